@@ -210,33 +210,37 @@ impl Request {
         let (Some(method), Some(path), true) = (parsed.method, parsed.path, is_complete) else {
             return Err((400, "the request is malformed"));
         };
-
-        // A header that occurs twice is refused, because its meaning is ambiguous.
-        let header = |name: &str| {
-            let mut found =
-                parsed.headers.iter().filter(|header| header.name.eq_ignore_ascii_case(name));
-            match (found.next(), found.next()) {
-                (None, _) => Ok(None),
-                (Some(only), None) => {
-                    let value = std::str::from_utf8(only.value);
-                    value.map(|value| Some(value.trim().to_owned())).map_err(|_| BAD_HEADER)
-                }
-                _ => Err(BAD_HEADER),
-            }
-        };
+        let header = |name: &str| Request::single_header(parsed.headers, name);
 
         // The body must have a known length. Chunks are not supported.
         if header("transfer-encoding")?.is_some() {
             return Err((411, "the size of the body is missing"));
         }
-        let length = header("content-length")?.map_or(Ok(0), |length| length.parse());
+        let length = match header("content-length")? {
+            Some(length) => length.parse().map_err(|_| BAD_HEADER)?,
+            None => 0,
+        };
         Ok(Request {
             method: method.to_owned(),
             path: path.to_owned(),
             host: header("host")?.unwrap_or_default(),
             origin: header("origin")?,
-            length: length.map_err(|_| BAD_HEADER)?,
+            length,
         })
+    }
+
+    /// Returns the value of a header. Refuses a header that occurs twice, because its meaning is ambiguous.
+    fn single_header(
+        headers: &[httparse::Header<'_>],
+        name: &str,
+    ) -> Result<Option<String>, Refusal> {
+        let mut found = headers.iter().filter(|header| header.name.eq_ignore_ascii_case(name));
+        let Some(header) = found.next() else { return Ok(None) };
+        if found.next().is_some() {
+            return Err(BAD_HEADER);
+        }
+        let value = std::str::from_utf8(header.value).map_err(|_| BAD_HEADER)?;
+        Ok(Some(value.trim().to_owned()))
     }
 }
 

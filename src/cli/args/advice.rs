@@ -41,20 +41,20 @@ const INSTEAD: [(&str, &str, &str); 32] = [
     ("shard corpus search", "run", "`fuzz SCENARIO` has it, and takes the same scenarios and seeds"),
 ];
 
-/// The error for an option, such as `-o` or `--json`, that this command lacks. None if no command has it.
+/// Returns the error for an option, such as `-o` or `--json`, that this command lacks. None if no command has it.
 pub fn instead(all: &Command, command: &str, typed: &str) -> Option<String> {
     // Find the commands that have this option, and all its long names.
     let mut owners = Vec::new();
     let mut names = Vec::new();
     for owner in all.get_subcommands() {
         for arg in owner.get_arguments().filter(|arg| !arg.is_hide_set()) {
-            let long = arg.get_long().into_iter().chain(arg.get_all_aliases().unwrap_or_default());
-            let long = Vec::from_iter(long);
-            if long.iter().any(|name| typed == format!("--{name}"))
-                || arg.get_short().is_some_and(|letter| typed == format!("-{letter}"))
-            {
+            let mut long_names = Vec::from_iter(arg.get_long());
+            long_names.extend(arg.get_all_aliases().unwrap_or_default());
+            let is_long_form = long_names.iter().any(|name| typed == format!("--{name}"));
+            let is_short_form = arg.get_short().is_some_and(|letter| typed == format!("-{letter}"));
+            if is_long_form || is_short_form {
                 owners.push(format!("`{}`", owner.get_name()));
-                names.extend(long);
+                names.extend(long_names);
             }
         }
     }
@@ -66,14 +66,22 @@ pub fn instead(all: &Command, command: &str, typed: &str) -> Option<String> {
         return Some(format!("`{typed}` must come after `{command}`"));
     }
 
-    // Prefer advice that is written for this option and command.
-    let has = |list: &str, word: &str| list.split(' ').any(|item| item == word);
-    let line = INSTEAD.iter().find(|(options, commands, _)| {
-        has(commands, command) && names.iter().any(|name| has(options, name))
-    });
-    let advice =
-        line.map_or_else(|| format!("it belongs to {}", join(&owners)), |line| line.2.into());
+    let advice = match written_advice(command, &names) {
+        Some(advice) => advice.to_owned(),
+        None => format!("it belongs to {}", join(&owners)),
+    };
     Some(format!("`{command}` has no option `{typed}`: {advice}"))
+}
+
+/// Looks up the advice that is written for this command and for an option with one of these names.
+fn written_advice(command: &str, names: &[&str]) -> Option<&'static str> {
+    let has_word = |list: &str, word: &str| list.split(' ').any(|item| item == word);
+    for &(options, commands, advice) in INSTEAD.iter() {
+        if has_word(commands, command) && names.iter().any(|name| has_word(options, name)) {
+            return Some(advice);
+        }
+    }
+    None
 }
 
 #[cfg(test)]

@@ -8,8 +8,8 @@ use clap::{Arg, ArgAction, ArgMatches, ColorChoice, CommandFactory as _, FromArg
 use protocols::Catalogue;
 use std::ffi::OsString;
 
-/// The arguments of this program, and the options of its command by name. The error is help, the version, or what is
-/// wrong, ready to be printed.
+/// Parses the command line. Returns the arguments, and the options of the subcommand by name. The error is help, the
+/// version, or what is wrong, ready to be printed.
 pub fn parse(catalogue: Catalogue, typed: &[OsString]) -> Result<(Cli, ArgMatches), clap::Error> {
     // Help and errors already need the format and the colours, so read these two options first.
     let words: Vec<String> =
@@ -21,22 +21,29 @@ pub fn parse(catalogue: Catalogue, typed: &[OsString]) -> Result<(Cli, ArgMatche
         _ => ColorChoice::Auto,
     };
 
-    // A wrong command line still writes the JUnit report that it names.
+    // Parse the rest. If the command line is wrong, still write the JUnit report that it names.
     let mut command = command(catalogue).color(colour);
-    let matches = command.try_get_matches_from_mut(typed);
-    let matches = matches.map_err(|error| {
-        let error = with_advice(error, &mut command, &words);
-        for path in values(&words, "--junit").into_iter().filter(|_| error.use_stderr()) {
-            junit::refuse(path.as_ref(), error.to_string());
+    let matches = match command.try_get_matches_from_mut(typed) {
+        Ok(matches) => matches,
+        Err(error) => {
+            let error = with_advice(error, &mut command, &words);
+            let is_mistake = error.use_stderr();
+            if is_mistake {
+                for path in values(&words, "--junit") {
+                    junit::refuse(path.as_ref(), error.to_string());
+                }
+            }
+            return Err(error);
         }
-        error
-    })?;
-
-    // `--allow` can stand before and after the command.
+    };
     let mut cli = Cli::from_arg_matches(&matches).map_err(|error| error.format(&mut command))?;
+
+    // Collect `--allow` from both sides of the subcommand.
     let own = matches.subcommand().map(|(_, own)| own.clone()).unwrap_or_default();
-    for place in [&matches, &own] {
-        cli.allow.extend(place.try_get_many("allow").ok().flatten().into_iter().flatten().cloned());
+    for side in [&matches, &own] {
+        if let Ok(Some(allowed)) = side.try_get_many("allow") {
+            cli.allow.extend(allowed.cloned());
+        }
     }
     Ok((cli, own))
 }

@@ -42,25 +42,15 @@ pub fn run(app: &App, args: &Check) -> Exit {
 
     let inputs = input::find(&args.files);
     app.junit.expect(inputs.iter().map(Input::name));
-    for input in inputs.iter().take_while(|_| !app.is_stopped()) {
-        // Read the history and judge it. Both steps together must keep the limits.
-        counter.show(|| format!("{}: reading", input.name()));
-        let begun = counter.elapsed();
-        let reached = limits(args).start();
-        let stop = || if app.is_stopped() { Some("interrupted".into()) } else { reached() };
-        let history = input.read(&reading, &|operations| {
-            counter.show(|| format!("{}: {} operations read", input.name(), count(operations)));
-            stop()
-        });
-        let read = counter.elapsed();
-        let judged = history
-            .and_then(|history| Ok((judge(app, args, input, &history, &counter, &stop)?, history)));
-        results.reading += read - begun;
-        results.judging += counter.elapsed() - read;
+    for input in &inputs {
+        if app.is_stopped() {
+            break;
+        }
+        let judged = read_and_judge(app, args, input, &reading, &counter, &mut results);
         counter.clear();
         app.junit.done(&input.name());
 
-        // A file that cannot be judged does not stop the others.
+        // Report a file that cannot be judged, and go on with the others.
         let (checked, history) = match judged {
             Ok(judged) => judged,
             Err(why) => {
@@ -72,7 +62,7 @@ pub fn run(app: &App, args: &Check) -> Exit {
 
         exit = exit.and(report(app, args, &checked, style));
 
-        // The page of `--report` shows the first history with the worst verdict.
+        // Keep the first history with the worst verdict for the page of `--report`.
         let is_worst = results.page.as_ref().is_none_or(|(worst, _)| checked.verdict > *worst);
         if args.report.path.is_some() && is_worst {
             let page = checked::page(&checked, &histories::bars(&history, &checked));
@@ -82,6 +72,36 @@ pub fn run(app: &App, args: &Check) -> Exit {
     }
 
     exit.and(finish(app, args, results))
+}
+
+/// Reads and judges one history, and adds the time of each step to `results`. Both steps share the limits.
+fn read_and_judge(
+    app: &App,
+    args: &Check,
+    input: &Input,
+    reading: &Reading,
+    counter: &Counter,
+    results: &mut Results,
+) -> Result<(Checked, History), String> {
+    counter.show(|| format!("{}: reading", input.name()));
+    let started_at = counter.elapsed();
+    let reached_limit = limits(args).start();
+    let reason_to_stop =
+        || if app.is_stopped() { Some("interrupted".into()) } else { reached_limit() };
+
+    let history = input.read(reading, &|operations| {
+        counter.show(|| format!("{}: {} operations read", input.name(), count(operations)));
+        reason_to_stop()
+    });
+    let read_at = counter.elapsed();
+    results.reading += read_at - started_at;
+
+    let judged = history.and_then(|history| {
+        let checked = judge(app, args, input, &history, counter, &reason_to_stop)?;
+        Ok((checked, history))
+    });
+    results.judging += counter.elapsed() - read_at;
+    judged
 }
 
 /// Prints the verdict of one history, and returns the exit code that follows.
@@ -108,6 +128,7 @@ fn limits(args: &Check) -> Limits {
     Limits { time, memory: args.max_memory.limit.unwrap_or(usual.memory) }
 }
 
+/// Judges one history. `stop` returns the reason if the search must end early.
 fn judge(
     app: &App,
     args: &Check,
@@ -126,11 +147,14 @@ fn judge(
     let stored = input.stored();
     options.test = stored.test;
 
-    // The checker calls this from time to time. It shows the progress, and can end the search.
+    // Judge the history. The checker calls `watch` from time to time, which shows the progress and can end the search.
     let watch = |ordered: u64| {
-        counter.show(|| match (ordered, count(history.operations() as u64)) {
-            (0, all) => format!("{name}: judging {all} operations"),
-            (_, all) => format!("{name}: {} of {all} operations ordered", count(ordered)),
+        counter.show(|| {
+            let total = count(history.operations() as u64);
+            match ordered {
+                0 => format!("{name}: judging {total} operations"),
+                _ => format!("{name}: {} of {total} operations ordered", count(ordered)),
+            }
         });
         stop()
     };
@@ -138,8 +162,12 @@ fn judge(
     let checked = judged.map_err(|error| file::located(&name, &error))?;
 
     // Add the verdict that the test itself has recorded, if it can be read.
-    let recorded_verdict =
-        stored.verdict.and_then(|read| read.inspect_err(|why| app.warn(why)).ok());
+    let mut recorded_verdict = None;
+    match stored.verdict {
+        Some(Ok(verdict)) => recorded_verdict = Some(verdict),
+        Some(Err(why)) => app.warn(&why),
+        None => {}
+    }
     Ok(Checked { file: name, recorded_verdict, ..checked })
 }
 

@@ -38,21 +38,25 @@ pub fn run(app: &App, args: &Compare) -> Exit {
 /// Reads the scenarios, compares their contenders, and reports the result.
 fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     // Find every mistake in the command line before the first run.
-    let form = args.output.path.as_deref().map(form).transpose()?;
-    let read = |name: &String| scenario_files::named(app.catalogue, family(name));
-    let sources: Vec<Source> =
-        scenarios(app, args)?.iter().map(read).collect::<Result<_, Error>>()?;
+    let render = args.output.path.as_deref().map(form).transpose()?;
+    let mut sources = Vec::new();
+    for name in &scenarios(app, args)? {
+        sources.push(scenario_files::named(app.catalogue, family(name))?);
+    }
     app.junit.expect(variants::select(app, &sources, &args.subjects)?.iter().map(Member::name));
     let runners = runners(app, args, &sources)?;
 
     let mut compared = run_contenders(app, args, &sources, &runners)?;
 
-    // Judge what each scenario expects between its contenders. After an interruption, they have run different seeds.
-    let judged = sources.iter().filter(|_| !app.is_stopped());
-    let expected: Vec<Vec<Expectation>> = judged
-        .map(|source| expected(source, &runners, &compared.contenders, args.strict.is_on))
-        .collect();
-    compared.expected = expected.concat();
+    // Judge what each scenario expects between its contenders. Skip this after an interruption, because they have then
+    // run different seeds.
+    let mut expectations: Vec<Vec<Expectation>> = Vec::new();
+    for source in &sources {
+        if !app.is_stopped() {
+            expectations.push(expected(source, &runners, &compared.contenders, args.strict.is_on));
+        }
+    }
+    compared.expected = expectations.concat();
 
     // Report the comparison. The worst contender decides the exit code.
     add_suites(app, &compared);
@@ -62,17 +66,17 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     print(app, args, &sources, &compared, exit);
 
     // Write the files of `--output` and `--report`.
-    if let (Some(path), Some(form)) = (&args.output.path, form) {
-        exit = exit.and(app.write(path, &form(&compared)));
+    if let (Some(path), Some(render)) = (&args.output.path, render) {
+        exit = exit.and(app.write(path, &render(&compared)));
     }
     if let Some(path) = &args.report.path {
         exit = exit.and(app.write(path, &compared::page(&compared)));
     }
 
-    // The printed verdict includes the expectations, so list them only if one is not met or the user wants details.
+    // List the expectations only if one is not met or the user wants details. The printed verdict includes them.
     let is_notable =
         |expectation: &Expectation| expectation.met != Some(true) && expectation.needs.is_none();
-    for (source, expected) in sources.iter().zip(&expected) {
+    for (source, expected) in sources.iter().zip(&expectations) {
         if app.is_json() || app.manner.verbose || expected.iter().any(is_notable) {
             exit = exit.and(expect_between::print(app, source, expected));
         }
@@ -315,7 +319,7 @@ fn form(path: &Path) -> Result<fn(&Compared) -> String, String> {
     }
 }
 
-/// Everything to run: each protocol of each scenario, or only the named protocols.
+/// Builds a named runner for each contender: each protocol of each scenario, or only the named protocols.
 fn runners<'a>(
     app: &App,
     args: &Compare,
@@ -327,7 +331,7 @@ fn runners<'a>(
         let mut names = source.scenario.names().into_iter();
         let is_alone = source.scenario.members().count() == 1;
         for (scenario, subject) in source.scenario.members() {
-            let own = names.next().unwrap_or_default();
+            let member_name = names.next().unwrap_or_default();
             if !args.subjects.has(&subject.protocol) {
                 continue;
             }
@@ -336,18 +340,14 @@ fn runners<'a>(
             let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
 
             // Give the contender the shortest name that sets it apart.
-            let name = match sources.len() {
-                1 => own,
-                _ if differ_in_model => own,
-                _ if is_alone => runner.name.clone(),
-                _ => format!("{} {own}", source.name),
+            let name = if sources.len() == 1 || differ_in_model {
+                member_name
+            } else if is_alone {
+                runner.name.clone()
+            } else {
+                format!("{} {member_name}", source.name)
             };
-
-            // A name that is taken gets a number: `raft`, `raft#2`.
-            let namesakes =
-                runners.iter().filter(|(known, _)| known.split('#').next() == Some(&name)).count();
-            let name = if namesakes == 0 { name } else { format!("{name}#{}", namesakes + 1) };
-            runners.push((name, runner));
+            runners.push((numbered_if_taken(name, &runners), runner));
         }
     }
 
@@ -359,7 +359,7 @@ fn runners<'a>(
         ));
     }
 
-    // Each bug of `--bug` must fit at least one contender.
+    // Check that each bug of `--bug` fits at least one contender.
     for bug in &args.subjects.bug {
         let fits = |runner: &Runner<'_>| protocol_names::fits(app.catalogue, runner.subject, bug);
         if !runners.iter().any(|(_, runner)| fits(runner)) {
@@ -367,6 +367,13 @@ fn runners<'a>(
         }
     }
     Ok(runners)
+}
+
+/// Adds a number to a name that an earlier contender has: `raft`, then `raft#2`.
+fn numbered_if_taken(name: String, earlier: &[(String, Runner<'_>)]) -> String {
+    let namesakes =
+        earlier.iter().filter(|(known, _)| known.split('#').next() == Some(&name)).count();
+    if namesakes == 0 { name } else { format!("{name}#{}", namesakes + 1) }
 }
 
 /// Whether these are the file of a model, and the same file with other models. Their protocols then name them.

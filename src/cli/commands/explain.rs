@@ -20,21 +20,19 @@ use std::fmt::Write as _;
 /// Describes the entry with this name, whatever kind of entry it is.
 pub fn run(app: &App, args: &Explain) -> Exit {
     let what = args.what.trim();
-    let found = find(app, what).or_else(|| {
-        // Try another spelling of the name, such as `RAFT` or `raft/vote_not_persisted`.
-        let names = names(app);
-        let same = names.iter().find(|name| near::is_same(name, what))?;
-        find(app, same)
-    });
 
-    // A scenario without its folder comes last: `crash` is the fault, and not `swim/crash`.
-    let found = found.or_else(|| listed(app, what)).or_else(|| scenario(app, what));
-    if let Some(text) = found.or_else(|| site(what)) {
+    // Look for a scenario without its folder late: `crash` is the fault, and not `swim/crash`.
+    let description = find(app, what)
+        .or_else(|| find_in_other_spelling(app, what))
+        .or_else(|| listed(app, what))
+        .or_else(|| scenario(app, what))
+        .or_else(|| site(what));
+    if let Some(text) = description {
         app.say(&text);
         return Exit::Held;
     }
 
-    // A path means a scenario file.
+    // Describe the scenario file at this path, if there is one.
     if storage::is_file(what) {
         return match scenario_files::find(app.catalogue, what) {
             Ok(file) => {
@@ -51,6 +49,13 @@ pub fn run(app: &App, args: &Explain) -> Exit {
     let list = || format!("`{} list` shows what exists", invocation::typed());
     let help = help.unwrap_or_else(list);
     app.complain(format!("nothing is called `{what}`; {help}"))
+}
+
+/// Describes the entry whose name is only spelt differently, such as `RAFT` or `raft/vote_not_persisted`.
+fn find_in_other_spelling(app: &App, what: &str) -> Option<String> {
+    let names = names(app);
+    let name = names.iter().find(|name| near::is_same(name, what))?;
+    find(app, name)
 }
 
 /// Every name that can be explained.
@@ -97,7 +102,7 @@ fn listed(app: &App, what: &str) -> Option<String> {
     (!lines.is_empty()).then(|| lines.join("\n"))
 }
 
-/// The description of the entry with exactly this name. If several kinds have the name, the first kind below wins.
+/// Describes the entry with exactly this name. If several kinds of entry have the name, the first kind below wins.
 fn find(app: &App, what: &str) -> Option<String> {
     if let Some(entry) = app.catalogue.get(what) {
         return Some(protocol(entry));
@@ -114,10 +119,13 @@ fn find(app: &App, what: &str) -> Option<String> {
         return Some(text + &shipped);
     }
 
-    // A scenario needs its folder here.
-    if let Some(text) =
-        scenario(app, what).filter(|_| what.contains('/')).or_else(|| variant(app, what))
+    // Accept a scenario only with its folder, because its bare name may mean one of the kinds below.
+    if let Some(text) = scenario(app, what)
+        && what.contains('/')
     {
+        return Some(text);
+    }
+    if let Some(text) = variant(app, what) {
         return Some(text);
     }
 
@@ -145,13 +153,13 @@ fn find(app: &App, what: &str) -> Option<String> {
         return Some(text);
     }
 
-    // The name of a bug or a property without its protocol. Several protocols may have it.
+    // Try a bug or a property without its protocol. Several protocols may have it.
     let found: Vec<String> = app
         .catalogue
         .iter()
         .filter_map(|entry| bug(entry, what).or_else(|| property(entry, what)))
         .collect();
-    (!found.is_empty()).then(|| found.join("\n"))
+    if found.is_empty() { None } else { Some(found.join("\n")) }
 }
 
 fn scenario(app: &App, name: &str) -> Option<String> {
@@ -202,9 +210,12 @@ fn protocol(entry: &dyn Entry) -> String {
     for promise in entry.promises(&entry.default_options()) {
         let _ = writeln!(text, "  {:22} {}", promise.property, promise.words);
     }
-    for (at, form) in entry.closed_forms().iter().enumerate() {
-        let head = if at == 0 { "\nCosts with n nodes and without faults\n" } else { "" };
-        let _ = writeln!(text, "{head}  {:22} {:12} {}", form.measure, form.formula, form.about);
+    let costs = entry.closed_forms();
+    if !costs.is_empty() {
+        text.push_str("\nCosts with n nodes and without faults\n");
+    }
+    for cost in costs.iter() {
+        let _ = writeln!(text, "  {:22} {:12} {}", cost.measure, cost.formula, cost.about);
     }
     let survives = entry.survives(&entry.default_options());
     let kinds: Vec<&str> = survives.iter().map(|kind| kind.name()).collect();
@@ -230,7 +241,11 @@ fn protocol(entry: &dyn Entry) -> String {
     let name = entry.name();
     let _ = write!(text, "Bugs      {bugs}: `{program} list bugs --protocol {name}` shows them");
 
-    // Text is wrapped between its words, and continues below the start of the last column.
+    wrap_columns(&text)
+}
+
+/// Wraps each line at the width of the terminal. A wrapped line continues below the start of its last column.
+fn wrap_columns(text: &str) -> String {
     let width = terminal::width();
     let wrap = |line: &str| {
         let indent = line.rfind("  ").map_or(2, |at| reports::words::width(&line[..at + 2]));
@@ -267,41 +282,46 @@ fn options_schema(entry: &dyn Entry) -> Value {
     entry.options_schema(&mut generator).to_value()
 }
 
-/// The options of protocols with this name, or with a value of this name.
+/// Describes each option of a protocol that has this name, or has a value of this name.
 fn option(app: &App, what: &str) -> Option<String> {
     let mut found = Vec::new();
     for entry in app.catalogue.iter() {
         let schema = options_schema(entry);
         let defaults = entry.defaults();
-        for (key, option) in schema["properties"].as_object().into_iter().flatten() {
-            // The name can be the key of the option, or one of its values. Bugs have descriptions of their own.
-            let values = values(option);
-            let is_value = key != "bugs" && values.iter().any(|(value, _)| value == what);
-            if key != what && !is_value {
+        let Some(options) = schema["properties"].as_object() else { continue };
+
+        for (key, option) in options {
+            // Skip the values of `bugs`, because bugs have descriptions of their own.
+            let is_value = key != "bugs" && values(option).iter().any(|(value, _)| value == what);
+            let heading = if is_value {
+                format!("{what}: a value of `{key}` in [{}]", entry.name())
+            } else if key == what {
+                format!("{key}: an option in [{}]", entry.name())
+            } else {
                 continue;
-            }
-
-            // Describe the option, with its default and its values.
-            let about = option["description"].as_str().unwrap_or_default().replace('\n', " ");
-            let default = defaults.get(key).filter(|value| !value.is_null());
-            let default = default.map_or("not set".to_owned(), for_people);
-            let name = entry.name();
-            let mut text = match is_value {
-                true => format!("{what}: a value of `{key}` in [{name}]. {about}\n"),
-                false => format!("{key}: an option in [{name}]. {about}\n"),
             };
-            let _ = writeln!(text, "  default   {default}");
-            if !values.is_empty() {
-                let names: Vec<String> =
-                    values.iter().map(|value| format!("\"{}\"", value.0)).collect();
-                let _ = writeln!(text, "  values    {}", names.join(", "));
-            }
-
-            let wrap = |line: &str| reports::words::fill(line, terminal::width(), 2);
-            found.push(text.trim_end().lines().map(wrap).collect::<Vec<_>>().join("\n"));
+            found.push(describe_option(&heading, option, defaults.get(key)));
         }
     }
-    (!found.is_empty()).then(|| found.join("\n"))
+    if found.is_empty() { None } else { Some(found.join("\n")) }
+}
+
+/// Describes the option with this schema: what it does, its default and its values.
+fn describe_option(heading: &str, option: &Value, default: Option<&Value>) -> String {
+    let about = option["description"].as_str().unwrap_or_default().replace('\n', " ");
+    let default = match default {
+        None | Some(Value::Null) => "not set".to_owned(),
+        Some(value) => for_people(value),
+    };
+    let mut text = format!("{heading}. {about}\n  default   {default}\n");
+
+    let names = Vec::from_iter(values(option).iter().map(|(value, _)| format!("\"{value}\"")));
+    if !names.is_empty() {
+        let _ = writeln!(text, "  values    {}", names.join(", "));
+    }
+
+    let wrap = |line: &str| reports::words::fill(line, terminal::width(), 2);
+    text.trim_end().lines().map(wrap).collect::<Vec<_>>().join("\n")
 }
 
 /// The values that an option can have, if they have names.

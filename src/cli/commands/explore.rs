@@ -16,9 +16,7 @@ use crate::failures::{breach_of, write_alone};
 use crate::recorded::limits::Limits;
 use crate::strict;
 use reports::words::count;
-use scenarios::explore::{
-    Exploration, Setup, Shows, Stage, Witness, smallest_cluster, with_witnesses,
-};
+use scenarios::explore::{Exploration, Setup, Shows, Stage, smallest_cluster, with_witnesses};
 use scenarios::failure::Failure;
 use scenarios::run::{Case, Runner};
 use sim_core::outcome::Verdict;
@@ -63,53 +61,55 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
         single_run::warn_of_last(app, members.len(), "each file");
     }
 
-    // All members share the limits of time and memory. The search asks `stops` whether it must end, and why.
+    // Start the limits of time and memory, which all members share. The search calls `reason_to_stop` regularly.
     let time = args.max_time.limit.map_or(Duration::MAX, |time| Duration::from_nanos(time.0));
-    let limit =
-        Limits { time, memory: args.max_memory.limit.unwrap_or(Limits::default().memory) }.start();
+    let memory = args.max_memory.limit.unwrap_or(Limits::default().memory);
+    let reached_limit = Limits { time, memory }.start();
     let counter = Counter::new(app.manner.quiet);
-    let mut stops = |stage: &Stage| {
+    let mut reason_to_stop = |stage: &Stage| {
         counter.show(|| {
             format!("{}: {} states, {} events deep", stage.bounds, count(stage.states), stage.depth)
         });
-        app.is_stopped().then(|| "the search was interrupted".to_owned()).or_else(&limit)
+        if app.is_stopped() {
+            Some("the search was interrupted".to_owned())
+        } else {
+            reached_limit()
+        }
     };
 
     let mut exit = Exit::Held;
     for member @ Member { source, scenario, subject } in &members {
-        // Build the model. The number of states grows very fast with the number of nodes.
+        // Build the model.
         let bugs = protocol_names::all_bugs_of(app.catalogue, subject, &args.subjects.bug)?;
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         let setup = Setup::new(&runner, &keys(args, &runner), args.settings.nodes)
             .map_err(|why| format!("{}: {why}", runner.name))?;
-        let fewer = smallest_cluster(runner.entry()).max(3);
-        if setup.model.nodes > fewer + 1 && args.settings.nodes.is_none() && !app.manner.quiet {
-            terminal::note(&format!(
-                "{} nodes can have very many states; try --nodes {fewer}",
-                setup.model.nodes
-            ));
+        if args.settings.nodes.is_none() && !app.manner.quiet {
+            suggest_fewer_nodes(&runner, setup.model.nodes);
         }
 
         // Search, and then run the orders that the search has found, for their stories.
-        let (mut result, runs) = with_witnesses(&runner, setup, &source.text, &mut stops);
+        let (mut result, runs) = with_witnesses(&runner, setup, &source.text, &mut reason_to_stop);
         counter.clear();
         if args.strict.is_on {
             strict::require_of_search(&mut result);
         }
-        let [story, plain] = stories(app, args, &runner, &mut result, runs)?;
+        let [story, plain_story] = stories(app, args, &runner, &mut result, runs)?;
 
-        // Even `--quiet` shows the limits of a search that has passed.
+        // Print the result. With `--quiet`, a search that has passed shows only its limits.
         if app.is_json() {
             app.say(&serde_json::to_string(&result).map_err(|e| e.to_string())?);
         } else if !app.manner.quiet || result.verdict != Verdict::Holds {
             app.say(&reports::explored::text(&result, &story, layout(app)));
         } else {
-            reports::explored::limits(&result).iter().for_each(|limit| app.warn(limit));
+            for limit in &reports::explored::limits(&result) {
+                app.warn(limit);
+            }
         }
 
         let is_interrupted = app.is_stopped() && result.stopped.is_some();
         exit = exit.and(if is_interrupted { Exit::Interrupted } else { result.verdict.into() });
-        app.junit.add(|report| report.add_search(&result, &plain));
+        app.junit.add(|report| report.add_search(&result, &plain_story));
         app.junit.done(&member.name());
         if is_interrupted {
             break;
@@ -117,6 +117,14 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
     }
 
     Ok(exit.and(app.judge_ignored(args.strict.is_on)))
+}
+
+/// Suggests a smaller cluster for a large one, because the number of states grows very fast with the number of nodes.
+fn suggest_fewer_nodes(runner: &Runner<'_>, nodes: u32) {
+    let fewer = smallest_cluster(runner.entry()).max(3);
+    if nodes > fewer + 1 {
+        terminal::note(&format!("{nodes} nodes can have very many states; try --nodes {fewer}"));
+    }
 }
 
 /// The section `[explore]`, with the arguments in the place of its keys.
@@ -136,8 +144,8 @@ fn keys(args: &Explore, runner: &Runner<'_>) -> scenarios::format::Explore {
     keys
 }
 
-/// The stories of the first witness and of those that were asked for: for the terminal, and without colours. This
-/// also stores their failures, and writes the page of the first.
+/// Returns the stories of the witnesses, which are the orders of events that the search has found: once for the
+/// terminal, and once without colours. Also stores their failures, and writes the files for the first witness.
 fn stories(
     app: &App,
     args: &Explore,
@@ -151,16 +159,15 @@ fn stories(
         app.warn("there is no order to show, so --report, --export and --trace write nothing; try --reach");
     }
 
-    // Without a violation, the witnesses are what the scenario has asked for.
-    let is_asked =
-        |witness: &Witness| result.violation.is_none() && witness.shows != Shows::Unpromised;
-    let mut stories = [String::new(), String::new()];
-
-    // Go backwards: the failure of the first witness is stored last, so that `last` means it.
-    for (place, (witness, (case, failure))) in
-        result.witnesses.iter_mut().zip(runs).enumerate().rev()
-    {
-        if place > 0 && !is_asked(witness) && !app.manner.verbose {
+    // Go backwards: the failure of the first witness must be stored last, so that `last` means it.
+    let mut story = String::new();
+    let mut plain_story = String::new();
+    let witnesses = result.witnesses.iter_mut().zip(runs);
+    for (index, (witness, (case, failure))) in witnesses.enumerate().rev() {
+        // Show the first witness, and those that the scenario has asked for. Only `--verbose` shows all.
+        let is_first = index == 0;
+        let is_asked_for = result.violation.is_none() && witness.shows != Shows::Unpromised;
+        if !(is_first || is_asked_for || app.manner.verbose) {
             continue;
         }
 
@@ -174,8 +181,8 @@ fn stories(
         let outcome = &output.outcome;
         let trace = &trace;
 
-        // The files show only the first witness.
-        if place == 0 {
+        // Write the files of `--report`, `--export` and `--trace`.
+        if is_first {
             let judgement = &outcome.judgement();
             let reproduce = &violation.replay;
             let run =
@@ -184,24 +191,23 @@ fn stories(
         }
 
         // Insert each story at the front, which restores the order of the witnesses.
-        for (story, layout) in stories.iter_mut().zip([layout(app), reports::Colour::Never.into()])
-        {
-            let text = match witness.shows {
-                Shows::Reached => reports::story::reached(&witness.name, trace, layout),
-                _ => reports::story::story(
-                    &violation,
-                    about_property(runner, &witness.name),
-                    trace,
-                    layout,
-                ),
-            };
-            story.insert_str(0, &(text + "\n"));
-        }
-        witness.replay = Some(violation.replay).filter(|line| !line.is_empty());
+        let story_in = |layout| match witness.shows {
+            Shows::Reached => reports::story::reached(&witness.name, trace, layout),
+            _ => {
+                let about = about_property(runner, &witness.name);
+                reports::story::story(&violation, about, trace, layout)
+            }
+        };
+        story = format!("{}\n{story}", story_in(layout(app)));
+        plain_story = format!("{}\n{plain_story}", story_in(reports::Colour::Never.into()));
+        witness.replay = if violation.replay.is_empty() { None } else { Some(violation.replay) };
     }
 
-    result.replay = result.violation.as_ref().and_then(|_| result.witnesses[0].replay.clone());
-    Ok(stories)
+    result.replay = match result.violation {
+        Some(_) => result.witnesses[0].replay.clone(),
+        None => None,
+    };
+    Ok([story, plain_story])
 }
 
 fn keep(app: &App, args: &Explore, mut failure: Failure) -> SeedViolation {

@@ -36,7 +36,7 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
     regressions::check_folder(app, &args.regressions.folder, args.strict.is_on)?;
     let Stage { targets, texts, corpora } = stage(app, args, &members)?;
 
-    // The known failures come first: they show at once if an old bug is back.
+    // Run the known failures first: they show at once if an old bug is back.
     let known = known(app, args, &targets)?;
     let stores = failure_stores(app, args, &targets, &texts);
     let exit = regressions::tell(app, &known).and(app.judge_ignored(args.strict.is_on));
@@ -50,20 +50,14 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
     // Print the report of each target, and then the speed of the whole search.
     let mut reported = Vec::new();
     let mut shares = Vec::new();
-    for (place, result) in results.into_iter().enumerate() {
-        let target = &targets[place];
-        let store = &stores[place];
-        let share =
-            Hunted { corpus: corpora[place].digest(), ..hunted(args, target, store, result) };
-        let shrinking = args.no_shrink.or(args.jobs.count);
-        reported.push(campaign::report(
-            app,
-            store,
-            &target.course,
-            &share,
-            args.strict.is_on,
-            shrinking,
-        ));
+    let shrinking = args.no_shrink.or(args.jobs.count);
+    let is_strict = args.strict.is_on;
+    for (index, result) in results.into_iter().enumerate() {
+        let target = &targets[index];
+        let store = &stores[index];
+        let mut share = hunted(args, target, store, result);
+        share.corpus = corpora[index].digest();
+        reported.push(campaign::report(app, store, &target.course, &share, is_strict, shrinking));
         shares.push(share);
     }
     let runs = reported.iter().map(|target| target.summary.seeds.run).sum();
@@ -71,19 +65,23 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
         reported.iter().fold(Span::ZERO, |sum, target| sum + target.summary.virtual_time);
     watcher.progress.tell_speed(runs, jobs, virtual_time);
 
-    // `--json` writes the complete result, as input for `merge`.
-    let json = args.json.as_ref().map(|path| {
+    // Write the complete result to the file of `--json`, as input for `merge`.
+    let mut json_written = None;
+    if let Some(path) = &args.json {
         let interrupted = app.is_stopped();
         let known = known.iter().cloned().map(Into::into).collect();
-        campaign::write_share(path, Share { interrupted, known, ..Share::new(shares) })
-    });
+        let whole = Share { interrupted, known, ..Share::new(shares) };
+        json_written = Some(campaign::write_share(path, whole));
+    }
 
-    // The worst result decides the exit code. A file that could not be written counts, too.
-    let exit = exit.and(campaign::between(app, &stores, &mut reported, args.strict.is_on));
-    let exit = reported.iter().map(|target| target.exit).fold(exit, Exit::and);
-    let views = campaign::write_views(app, &args.views, &reported, &stores);
+    // Exit with the worst result. A file that could not be written counts, too.
+    let mut exit = exit.and(campaign::between(app, &stores, &mut reported, is_strict));
+    for target in &reported {
+        exit = exit.and(target.exit);
+    }
+    let views_written = campaign::write_views(app, &args.views, &reported, &stores);
     let unsaved = stores.iter().filter_map(FailureStore::problem);
-    let exit = campaign::complain(app, exit, [json, Some(views)], unsaved);
+    let exit = campaign::complain(app, exit, [json_written, Some(views_written)], unsaved);
     Ok(if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit })
 }
 
@@ -178,7 +176,7 @@ fn stage<'a>(app: &App, args: &Fuzz, members: &[Member<'a>]) -> Result<Stage<'a>
     Ok(Stage { targets, texts, corpora })
 }
 
-/// The result of one target in the form that `merge` reads.
+/// Converts the result of one target into the form that `merge` reads.
 fn hunted(
     args: &Fuzz,
     target: &Target<'_>,
@@ -187,6 +185,7 @@ fn hunted(
 ) -> Hunted {
     let Target { course: runner, portion, .. } = target;
     let failures = store.all().into_values().map(|find| (find.seed, find.failure));
+    let first_version = runner.external().and_then(|program| program.versions.first());
     Hunted {
         // Name the target, so that `merge` can read its scenario again.
         name: runner.name.to_owned(),
@@ -205,7 +204,7 @@ fn hunted(
 
         // `merge` compares what the shards have started with. The caller sets the digest of the corpus.
         corpus: String::new(),
-        program: runner.external().and_then(|program| Some(program.versions.first()?.1.clone())),
+        program: first_version.map(|(_, version)| version.clone()),
 
         // Add the results.
         might: possible_faults(runner, 0..u64::MAX),

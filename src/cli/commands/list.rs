@@ -49,7 +49,7 @@ fn kinds() -> Vec<Value> {
     kinds.map(row).collect()
 }
 
-/// All entries of one kind, each with the keys of the JSON output.
+/// Returns all entries of one kind, each with the keys of the JSON output.
 pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
     // Some lists have entries for each protocol. `--protocol` narrows them to one.
     let protocols: Vec<&dyn Entry> = app
@@ -57,26 +57,20 @@ pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
         .iter()
         .filter(|entry| args.protocol.as_ref().is_none_or(|name| name == entry.name()))
         .collect();
-    let each = |list: &dyn Fn(&dyn Entry) -> Vec<Value>| -> Vec<Value> {
-        protocols.iter().flat_map(|entry| list(*entry)).collect()
+    let per_protocol = |rows_of: &dyn Fn(&dyn Entry) -> Vec<Value>| -> Vec<Value> {
+        protocols.iter().flat_map(|entry| rows_of(*entry)).collect()
     };
 
     match what {
         // These lists have the entries of each protocol.
-        Kind::Protocols => each(&|entry| vec![protocol(entry)]),
-        Kind::Properties => each(&properties),
-        Kind::Products => each(&products),
-        Kind::Events => each(&|entry| {
-            let events = entry.events().into_iter();
-            events.map(|event| json!({ "name": event, "protocol": entry.name() })).collect()
-        }),
-        Kind::Workloads => each(&|entry| {
-            let loads = entry.loads().into_iter();
-            loads.map(|load| json!({ "name": load, "protocol": entry.name() })).collect()
-        }),
+        Kind::Protocols => per_protocol(&|entry| vec![protocol(entry)]),
+        Kind::Properties => per_protocol(&properties),
+        Kind::Products => per_protocol(&products),
+        Kind::Events => per_protocol(&|entry| name_rows(entry, &entry.events())),
+        Kind::Workloads => per_protocol(&|entry| name_rows(entry, &entry.loads())),
 
-        // The whole list has each bug once, under the first name of its protocol.
-        Kind::Bugs => each(&|entry| {
+        // Without `--protocol`, list each bug once, under the first name of its protocol.
+        Kind::Bugs => per_protocol(&|entry| {
             let bugs = if args.protocol.is_some() { entry.plantable_bugs() } else { entry.bugs() };
             bugs.iter().map(|about| bug(entry, about)).collect()
         }),
@@ -94,6 +88,11 @@ pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
         Kind::Measures => measures(app),
         Kind::Topologies => topologies(),
     }
+}
+
+/// Returns a row for each of these names of a protocol.
+fn name_rows(entry: &dyn Entry, names: &[impl AsRef<str>]) -> Vec<Value> {
+    names.iter().map(|name| json!({ "name": name.as_ref(), "protocol": entry.name() })).collect()
 }
 
 /// The real products that a protocol can behave like.
@@ -260,44 +259,45 @@ fn by_topic(rows: &[Value]) -> String {
     sections.collect::<Vec<_>>().join("\n\n")
 }
 
-/// Names on the left, descriptions on the right. In a terminal, long descriptions are wrapped. Elsewhere, each entry is
-/// one line, for `grep` and `wc`.
+/// Lays out the rows with names on the left and descriptions on the right. In a terminal, long descriptions are
+/// wrapped. Elsewhere, each entry is one line, for `grep` and `wc`.
 fn table(rows: &[Value]) -> String {
-    // Bugs have an `id` and properties have `promised`. Both are named with their protocol.
-    let name = |row: &Value| {
-        let name = row["name"].as_str().or(row["id"].as_str()).unwrap_or_default().to_owned();
-        let is_own = row.get("id").or(row.get("promised")).is_some();
-        match row["protocol"].as_str() {
-            Some(protocol) if is_own => format!("{protocol}/{name}"),
-            _ => name,
-        }
-    };
-
-    // The description ends with what a bug violates, or with the protocol of the entry.
-    let about = |row: &Value| {
-        let protocol = row["protocol"].as_str();
-        let Some(summary) = row["summary"].as_str() else { return protocol.unwrap_or("").into() };
-        match (row["breaks"].as_array(), protocol) {
-            (Some(breaks), _) => {
-                let breaks: Vec<&str> = breaks.iter().filter_map(Value::as_str).collect();
-                format!("{summary} Violates {}.", breaks.join(", "))
-            }
-            // The names of targets do not say to which protocol they belong.
-            (None, Some(protocol)) if row.get("promised").is_none() => {
-                format!("{summary} ({protocol})")
-            }
-            _ => summary.to_owned(),
-        }
-    };
-
     // Pad the names, so that the descriptions start in one column.
-    let width = rows.iter().map(|row| name(row).chars().count()).max().unwrap_or(0);
-    let line = |row: &Value| {
-        let line = format!("{:width$}  {}", name(row), about(row)).trim_end().to_owned();
-        match std::io::stdout().is_terminal() {
-            true => reports::words::fill(&line, terminal::width(), width + 2),
-            false => line,
+    let width = rows.iter().map(|row| row_name(row).chars().count()).max().unwrap_or(0);
+    let mut lines = Vec::new();
+    for row in rows {
+        let line = format!("{:width$}  {}", row_name(row), row_description(row));
+        if std::io::stdout().is_terminal() {
+            lines.push(reports::words::fill(line.trim_end(), terminal::width(), width + 2));
+        } else {
+            lines.push(line.trim_end().to_owned());
         }
-    };
-    rows.iter().map(line).collect::<Vec<_>>().join("\n")
+    }
+    lines.join("\n")
+}
+
+/// Returns the name of a row. Bugs, which have an `id`, and properties, which have `promised`, include their protocol.
+fn row_name(row: &Value) -> String {
+    let name = row["name"].as_str().or(row["id"].as_str()).unwrap_or_default();
+    let is_bug_or_property = row.get("id").is_some() || row.get("promised").is_some();
+    match row["protocol"].as_str() {
+        Some(protocol) if is_bug_or_property => format!("{protocol}/{name}"),
+        _ => name.to_owned(),
+    }
+}
+
+/// Returns the description of a row. It ends with what a bug violates, or with the protocol of the entry.
+fn row_description(row: &Value) -> String {
+    let protocol = row["protocol"].as_str();
+    let Some(summary) = row["summary"].as_str() else { return protocol.unwrap_or("").into() };
+    if let Some(breaks) = row["breaks"].as_array() {
+        let breaks: Vec<&str> = breaks.iter().filter_map(Value::as_str).collect();
+        return format!("{summary} Violates {}.", breaks.join(", "));
+    }
+
+    // The names of targets do not say to which protocol they belong.
+    match protocol {
+        Some(protocol) if row.get("promised").is_none() => format!("{summary} ({protocol})"),
+        _ => summary.to_owned(),
+    }
 }

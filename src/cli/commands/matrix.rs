@@ -42,31 +42,28 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, Error> {
     }
     let runners = runners(app, args, &source)?;
 
-    // The shipped scenario has few seeds, because `run` prints a report for each of its many cells.
-    let own = if name.starts_with("survival/") && !is_file(name) {
-        0..SEEDS
-    } else {
-        source.scenario.own_seeds()
-    };
-    let seeds = args.seeds.range().unwrap_or(own);
+    // Choose the seeds. A shipped scenario gets more than its own, which are few to keep the output of `run` short.
+    let is_shipped = name.starts_with("survival/") && !is_file(name);
+    let default_seeds = if is_shipped { 0..SEEDS } else { source.scenario.own_seeds() };
+    let seeds = args.seeds.range().unwrap_or(default_seeds);
 
     // Run all cells on the same seeds.
     let runs = (seeds.end - seeds.start) * runners.len() as u64;
     let progress = Progress::new("matrix", runs, app.manner.quiet || app.is_json());
-    let seen = |outcome: &Outcome| {
+    let after_run = |outcome: &Outcome| {
         progress.step(outcome.verdict() != Verdict::Holds);
     };
-    let run = |_| survey(&source.scenario, &runners, seeds.clone(), &app.stop, &seen);
+    let run = |_| survey(&source.scenario, &runners, seeds.clone(), &app.stop, &after_run);
     let mut found = on_cores(args.jobs.count, run)?;
     progress.clear();
     found.reproduce = single_run::same_comparison(args, &seeds);
     add_replays(&mut found, &runners);
 
     // After an interruption, report only the classes of faults whose runs are complete.
-    let exit = Exit::from(judge(claims(&found)).verdict);
+    let mut exit = Exit::from(judge(claims(&found)).verdict);
     let has_failed = exit == Exit::Broken;
-    let exit = if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit };
     if app.is_stopped() {
+        exit = exit.and(Exit::Interrupted);
         keep_complete(app, &mut found, &runners);
         if found.faults.is_empty() {
             return Ok(exit);

@@ -22,16 +22,19 @@ pub fn run(app: &App, args: &Merge) -> Exit {
 
 /// Joins the result files of all shards, and reports them as `fuzz` reports a whole search.
 fn merge(app: &App, args: &Merge) -> Result<Exit, Error> {
-    // The files contain their scenarios, so the runners need no other input.
+    // Build a runner for each target. The files contain their scenarios, so this needs no other input.
     let mut whole = join(app, &args.shards)?;
     let targets = &whole.targets;
-    let sources = targets.iter().map(|target| source_of(app, target));
-    let sources = sources.collect::<Result<Vec<_>, _>>()?;
-    let runners =
-        targets.iter().zip(&sources).map(|(target, source)| runner_of(app, target, source));
-    let runners = runners.collect::<Result<Vec<_>, _>>()?;
+    let mut sources = Vec::new();
+    for target in targets {
+        sources.push(source_of(app, target)?);
+    }
+    let mut runners = Vec::new();
+    for (target, source) in targets.iter().zip(&sources) {
+        runners.push(runner_of(app, target, source)?);
+    }
 
-    // As in `fuzz`, the known failures come first.
+    // Report the known failures first, as `fuzz` does.
     let known = Vec::from_iter(whole.known.iter().cloned().map(Known::from));
     app.junit.expect([]);
     let mut exit = regressions::tell(app, &known);
@@ -58,19 +61,20 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, Error> {
         exit = exit.and(Exit::Interrupted);
     }
 
-    let views = campaign::write_views(app, &args.views, &reported, &stores);
+    let views_written = campaign::write_views(app, &args.views, &reported, &stores);
     let unsaved: Vec<String> = stores.iter().filter_map(FailureStore::problem).collect();
     drop(stores);
 
-    // `--output` writes the combined result as that of a search with one shard.
-    let output = args.output.path.as_ref().map(|path| {
+    // Write the combined result to the file of `--output`, as that of a search with one shard.
+    let mut output_written = None;
+    if let Some(path) = &args.output.path {
         for target in &mut whole.targets {
             target.shards = vec![0];
             target.of = 1;
         }
-        campaign::write_share(path, whole)
-    });
-    Ok(campaign::complain(app, exit, [Some(views), output], unsaved))
+        output_written = Some(campaign::write_share(path, whole));
+    }
+    Ok(campaign::complain(app, exit, [Some(views_written), output_written], unsaved))
 }
 
 /// Reads the scenario of a target, after checking that none of its shards is missing.

@@ -62,21 +62,34 @@ fn run_with(
     handle_signals(&app, matches!(cli.command, Command::Replay(_)));
     app.junit.start();
 
-    // A panic becomes an exit code, too.
+    // Run the command. If it panics, report that and keep the exit code of the report.
     let result = catch_unwind(AssertUnwindSafe(|| match prepare(&app, cli) {
         Ok(command) => app.after_printing(dispatch(&app, command)),
         Err(why) => app.complain(why),
     }));
     let result = result.map_err(|payload| app.report_panic(payload.as_ref()));
-    let code = |result: Result<Exit, u8>| result.map_or_else(|code| code, Exit::code);
-    let written =
-        app.junit.finish(code(result)).map_or_else(|why| app.complain(why), |()| Exit::Held);
+
+    // Finish the JUnit report. If it cannot be written, the command fails.
+    let junit_exit = match app.junit.finish(exit_code(result)) {
+        Ok(()) => Exit::Held,
+        Err(why) => app.complain(why),
+    };
 
     user_programs::free_copies();
-    if let Some(costs) = user_programs::take_costs().filter(|_| !app.manner.quiet) {
+    if let Some(costs) = user_programs::take_costs()
+        && !app.manner.quiet
+    {
         crate::cli::output::terminal::note(&costs);
     }
-    code(result.map(|exit| exit.and(written)))
+    exit_code(result.map(|exit| exit.and(junit_exit)))
+}
+
+/// Returns the exit code for the result of a command. The error is the exit code of a panic.
+fn exit_code(result: Result<Exit, u8>) -> u8 {
+    match result {
+        Ok(exit) => exit.code(),
+        Err(code_of_panic) => code_of_panic,
+    }
 }
 
 /// Checks and corrects the arguments.

@@ -86,11 +86,11 @@ fn hunt_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, Error> {
         }
 
         // Plant the bug in each scenario and variant that runs its protocol.
-        let stages = library.iter().flat_map(|source| {
-            let each = source.scenario.each().iter();
-            each.map(|scenario| Stage { name: &source.name, scenario })
-        });
-        let stages: Vec<Stage<'_>> = stages.filter(|stage| serves(entry, stage.scenario)).collect();
+        let mut stages = Vec::new();
+        for source in &library {
+            let serving = source.scenario.each().iter().filter(|scenario| serves(entry, scenario));
+            stages.extend(serving.map(|scenario| Stage { name: &source.name, scenario }));
+        }
         let caught = hunt(app.catalogue, entry, &bug, &stages, args.seeds, &app.stop)?;
 
         // An interrupted search says nothing about the bug, so it gets no row.
@@ -119,7 +119,8 @@ fn race_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, Error> {
     Ok(rows.into_iter().flatten().collect())
 }
 
-/// Searches for one bug in the swarm test of its protocol; none if the user has interrupted the command.
+/// Compares how fast uniform and guided search find one bug. None if no scenario runs its protocol, or if the user has
+/// interrupted the command.
 fn race(
     app: &App,
     args: &Mutants,
@@ -134,31 +135,31 @@ fn race(
     let stage = Stage { name: &source.name, scenario: &source.scenario };
 
     // Run each kind of search `--repeat` times, each time with other seeds.
-    let hunt = |search: Search| -> Result<Vec<Option<Catch>>, String> {
-        let each = (0..args.repeat).into_par_iter().map(|again| {
-            let from = args.first.saturating_add(again.saturating_mul(args.seeds));
-            let seeds = from..from.saturating_add(args.seeds);
+    let repeat = |search: Search| -> Result<Vec<Option<Catch>>, String> {
+        let attempts = (0..args.repeat).into_par_iter().map(|attempt| {
+            let first_seed = args.first.saturating_add(attempt.saturating_mul(args.seeds));
+            let seeds = first_seed..first_seed.saturating_add(args.seeds);
             let caught = chase(app.catalogue, entry, bug, &stage, search, seeds, &app.stop)?;
             progress.step(caught.is_none());
             Ok(caught)
         });
-        each.collect()
+        attempts.collect()
     };
-    let uniform = hunt(Search::Uniform)?;
-    let guided = hunt(Search::Guided)?;
+    let uniform = repeat(Search::Uniform)?;
+    let guided = repeat(Search::Guided)?;
     if app.is_stopped() {
         return Ok(None);
     }
 
     // The row shows the first detection, and how fast each kind of search was.
     let first = uniform.iter().chain(&guided).flatten().next().cloned();
-    let race = |caught: &[Option<Catch>]| Race {
+    let speed_of = |caught: &[Option<Catch>]| Race {
         median: median(caught, args.seeds),
         caught: caught.iter().flatten().count() as u64,
         of: args.repeat,
     };
     let mut row = row(entry, bug, first, args.seeds);
-    row.races = Some((race(&uniform), race(&guided)));
+    row.races = Some((speed_of(&uniform), speed_of(&guided)));
     Ok(Some(row))
 }
 

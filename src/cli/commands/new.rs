@@ -104,28 +104,17 @@ pub fn write(app: &App, args: &New) -> Result<Exit, String> {
     // Choose the protocol and the file.
     let first = app.catalogue.iter().next().ok_or("this program has no protocols")?;
     let named = args.file.as_deref().and_then(|file| protocol_named(app, file));
-    let (file, entry) = match (&args.file, &args.protocol) {
-        (file, Some(name)) => (file.clone(), protocol_names::protocol(app.catalogue, name)?),
+    let (file, entry) = match (&args.file, &args.protocol, named) {
+        (file, Some(name), _) => (file.clone(), protocol_names::protocol(app.catalogue, name)?),
         // `new raft` asks for a scenario of the protocol raft, and not for a file that is called `raft`.
-        (Some(file), None) if file.extension().is_none() && named.is_some() => {
-            let entry = named.unwrap_or(first);
+        (Some(file), None, Some(entry)) if file.extension().is_none() => {
             (Some(PathBuf::from(format!("{}.toml", entry.name()))), entry)
         }
-        (file, None) => (file.clone(), first),
+        (file, None, _) => (file.clone(), first),
     };
     let program = invocation::typed();
     let name = entry.name();
-
-    // An adapter brings its own first scenario, and the programs that this runs.
-    let (text, programs) = match entry.adapter().first_files {
-        [(_, text), programs @ ..] => ((*text).to_owned(), programs),
-        [] if name == "own-saga" && entry.is_shipped() => {
-            let trip =
-                scenarios::library::named("own-saga/trip").map_or("", |shipped| shipped.text);
-            (trip.replace("../../", "./"), &[][..])
-        }
-        [] => (scenario(entry), &[][..]),
-    };
+    let (text, programs) = first_files(entry);
 
     // Without a file, print the scenario.
     let Some(file) = file.filter(|file| !is_standard(file)) else {
@@ -163,13 +152,29 @@ pub fn write(app: &App, args: &New) -> Result<Exit, String> {
     Ok(Exit::Held)
 }
 
+/// Returns the text of a first scenario for a protocol, and the names and texts of the programs that it runs.
+fn first_files(entry: &dyn Entry) -> (String, &[(&'static str, &'static str)]) {
+    // An adapter brings its own first scenario.
+    if let [(_, text), programs @ ..] = entry.adapter().first_files {
+        return ((*text).to_owned(), programs);
+    }
+    if entry.name() == "own-saga" && entry.is_shipped() {
+        let trip = scenarios::library::named("own-saga/trip").map_or("", |shipped| shipped.text);
+        return (trip.replace("../../", "./"), &[]);
+    }
+    (scenario(entry), &[])
+}
+
 /// Warns if the name of the file suggests that the user has meant something else than a scenario for the protocol
 /// `name`. `named` is the protocol that the file is named after.
 fn warn_of_file_name(app: &App, args: &New, file: &Path, name: &str, named: Option<&dyn Entry>) {
     let program = invocation::typed();
 
     // The file is named after another protocol.
-    if let Some(meant) = named.filter(|meant| meant.name() != name && args.protocol.is_none()) {
+    if let Some(meant) = named
+        && meant.name() != name
+        && args.protocol.is_none()
+    {
         let meant = meant.name();
         let free = free_name(file);
         app.warn(&format!(
@@ -225,17 +230,17 @@ fn free_name(file: &Path) -> PathBuf {
     names.into_iter().find(|path| !storage::exists(path)).unwrap_or_default()
 }
 
-/// A scenario that makes sense for any protocol. It has a key for bugs if there are known bugs, clients if the
+/// Writes a scenario that makes sense for any protocol. It has a key for bugs if there are known bugs, clients if the
 /// protocol serves any, and only faults that its promises cover.
 fn scenario(entry: &dyn Entry) -> String {
     // Find the faults that the protocol tolerates. A protocol without promises gets all of them.
     let has_clients = !entry.loads().is_empty();
     let options = entry.default_options();
     let kinds = entry.survives(&options);
-    let is_timely = entry.delay_bound(&options).is_some();
-    let takes = |kind| entry.promises(&options).is_empty() || kinds.contains(&kind);
-    let is_quick = is_timely || !takes(FaultKind::Delay);
-    let title = match (takes(FaultKind::Crash), takes(FaultKind::Cut)) {
+    let has_delay_bound = entry.delay_bound(&options).is_some();
+    let tolerates = |kind| entry.promises(&options).is_empty() || kinds.contains(&kind);
+    let needs_quick_network = has_delay_bound || !tolerates(FaultKind::Delay);
+    let title = match (tolerates(FaultKind::Crash), tolerates(FaultKind::Cut)) {
         (true, true) => "A node crashes, and the network splits",
         (true, false) => "A node crashes",
         (false, true) => "The network splits",
@@ -248,19 +253,23 @@ fn scenario(entry: &dyn Entry) -> String {
         (HEAD, true),
         (LIKE, !entry.products().is_empty()),
         (BUGS, !entry.bugs().is_empty()),
-        (if is_quick { QUICK_NETWORK } else { NETWORK }, true),
-        (LOSS, takes(FaultKind::Loss)),
+        (if needs_quick_network { QUICK_NETWORK } else { NETWORK }, true),
+        (LOSS, tolerates(FaultKind::Loss)),
         (CLIENTS, has_clients),
         (READS, entry.service() == Some(TypeId::of::<Kv>())),
-        (CRASH, takes(FaultKind::Crash)),
-        (CUT, takes(FaultKind::Cut)),
+        (CRASH, tolerates(FaultKind::Crash)),
+        (CUT, tolerates(FaultKind::Cut)),
         (NEMESIS, true),
         (&explore, true),
         (EXPECT, has_clients),
     ];
     let text: String = parts.iter().filter(|(_, wanted)| *wanted).map(|(part, _)| *part).collect();
+    fill_placeholders(&text, entry, title)
+}
 
-    // Choose the values for the placeholders.
+/// Replaces the placeholders of the template with the values for a protocol.
+fn fill_placeholders(text: &str, entry: &dyn Entry, title: &str) -> String {
+    let has_clients = !entry.loads().is_empty();
     let least = *entry.sizes().start();
     let most = *entry.sizes().end();
     let load = entry.loads().first().copied().unwrap_or_default();

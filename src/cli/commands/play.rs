@@ -23,7 +23,7 @@ pub fn run(app: &App, args: &Play) -> Exit {
     play(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
-/// The scenario with which the page starts, and the lesson that it shows instead.
+/// Returns the scenario with which the page starts, and the lesson that it shows instead, if any.
 pub fn start<'a>(app: &App, args: &'a Play) -> Result<(String, Option<&'a str>), Error> {
     if args.subjects.protocol.len() > 1 {
         return Err("`play` shows one protocol; to see how several differ, use `compare`".into());
@@ -43,7 +43,8 @@ pub fn start<'a>(app: &App, args: &'a Play) -> Result<(String, Option<&'a str>),
     let lesson = match protocol {
         // With options, a protocol means a scenario with random faults, as in `run`.
         Some(_) if has_run_options || has_settings => None,
-        Some(entry) => lessons::first_of(entry.name()).filter(|_| entry.is_shipped()),
+        Some(entry) if entry.is_shipped() => lessons::first_of(entry.name()),
+        Some(_) => None,
         None => args.what.as_deref().filter(is_lesson),
     };
 
@@ -60,7 +61,8 @@ pub fn start<'a>(app: &App, args: &'a Play) -> Result<(String, Option<&'a str>),
         );
     }
 
-    let scenario = first_scenario(app, args, args.what.as_deref().filter(|_| lesson.is_none()))?;
+    let what = if lesson.is_some() { None } else { args.what.as_deref() };
+    let scenario = first_scenario(app, args, what)?;
     Ok((scenario, lesson))
 }
 
@@ -69,26 +71,28 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
     let (scenario, lesson) = start(app, args)?;
     user_programs::seal();
 
-    // The first run shows whether the page can show the scenario.
-    let asked = serde_json::json!({ "scenario": scenario, "lesson": lesson }).to_string();
+    // Run the scenario once, so that an error appears here and not in the page.
+    let request = serde_json::json!({ "scenario": scenario, "lesson": lesson }).to_string();
     let program = invocation::typed();
-    live::answer(app.catalogue, program, asked.as_bytes(), &|| true)?;
+    let is_always_wanted = || true;
+    live::answer(app.catalogue, program, request.as_bytes(), &is_always_wanted)?;
 
     // Start the server, and lead the user to its page.
     let lessons = lessons::listed(app.catalogue);
     let page = Start { scenario: &scenario, lesson, lessons, program }.page();
     let server = Server::start(args.port)?;
     let address = server.address();
-    match app.is_json() {
-        true => app.say(&serde_json::json!({ "address": address }).to_string()),
-        false => app.say(&format!("Open this page in your browser:  {address}")),
+    if app.is_json() {
+        app.say(&serde_json::json!({ "address": address }).to_string());
+    } else {
+        app.say(&format!("Open this page in your browser:  {address}"));
     }
     #[cfg(not(target_family = "wasm"))]
-    if !args.no_open
-        && std::io::IsTerminal::is_terminal(&std::io::stdout())
-        && open::that_detached(&address).is_err()
-    {
-        app.warn("no browser could be started; open the address yourself");
+    if !args.no_open && std::io::IsTerminal::is_terminal(&std::io::stdout()) {
+        let opened = open::that_detached(&address);
+        if opened.is_err() {
+            app.warn("no browser could be started; open the address yourself");
+        }
     }
     if !app.manner.quiet {
         terminal::note("Ctrl-C ends the program.");
@@ -96,32 +100,33 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
 
     // Answer one request for a run at a time, so that many requests do not need many times the memory.
     let turn = Mutex::new(());
-    let run = |asked: &[u8], is_wanted: &dyn Fn() -> bool| {
+    let run = |request: &[u8], is_wanted: &dyn Fn() -> bool| {
         let _turn = turn.lock();
         let go_on = || is_wanted() && !app.stop.load(Ordering::Relaxed);
-        live::answer(app.catalogue, program, asked, &go_on)
+        live::answer(app.catalogue, program, request, &go_on)
     };
     server.serve(&app.stop, &Site { page: &page, run: &run });
     Ok(Exit::Held)
 }
 
-/// The scenario with which the page starts.
-fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, Error> {
-    let written = |runner: &Runner<'_>, case: &Case<'_>| match runner.is_real_time() {
-        true => Err("this program runs in real time; `play` needs runs that repeat".to_owned()),
-        false => live::first_scenario(app.catalogue, runner, case),
-    };
+/// Writes one run as the text of a scenario for the page.
+fn scenario_of_run(app: &App, runner: &Runner<'_>, case: &Case<'_>) -> Result<String, String> {
+    if runner.is_real_time() {
+        return Err("this program runs in real time; `play` needs runs that repeat".to_owned());
+    }
+    live::first_scenario(app.catalogue, runner, case)
+}
 
+/// Returns the text of the scenario with which the page starts.
+fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, Error> {
     let source = match what {
         // Without an argument, start with the example of a protocol.
         None => {
             let wanted = args.subjects.protocol.first().map_or("raft", String::as_str);
             let entry = app.catalogue.get(wanted).or_else(|| app.catalogue.iter().next());
             let text = live::example(entry.ok_or("this program has no protocols")?);
-            overrides::apply(
-                app.catalogue,
-                scenario_files::read(app.catalogue, "play", text.as_bytes())?,
-            )?
+            let example = scenario_files::read(app.catalogue, "play", text.as_bytes())?;
+            overrides::apply(app.catalogue, example)?
         }
 
         // A failure file has its own seed and bugs. Any other name is a scenario or a protocol.
@@ -129,7 +134,7 @@ fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, 
             Ok(Some(path)) => {
                 let file = FailureFile::read_for(app, path, args.seed.number, &args.subjects)?;
                 let runner = file.runner(app)?;
-                return Ok(written(&runner, &file.case(&runner)?)?);
+                return Ok(scenario_of_run(app, &runner, &file.case(&runner)?)?);
             }
             Err(why) if what.eq_ignore_ascii_case("last") => return Err(why.into()),
             _ => scenario_files::or_protocol(app.catalogue, what)?,
@@ -141,5 +146,6 @@ fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, 
         variants::select(app, std::slice::from_ref(&source), &args.subjects)?[0];
     let bugs = Vec::from_iter(args.subjects.bug.iter().map(|bug| protocol_names::id(bug)));
     let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
-    Ok(written(&runner, &runner.case(args.seed.number.unwrap_or(scenario.own_seeds().start)))?)
+    let seed = args.seed.number.unwrap_or(scenario.own_seeds().start);
+    Ok(scenario_of_run(app, &runner, &runner.case(seed))?)
 }

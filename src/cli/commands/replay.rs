@@ -149,11 +149,10 @@ fn show(
 
     // Check the options and print the warnings before the run.
     let failure = file.map(|file| &file.failure);
-    user_programs::set_replays_violation(
-        failure.is_some_and(|failure| failure.verdict.property != "started"),
-    );
-    let mut inspection =
-        Inspection::new(&args.inside, args.inside.dump.as_deref().map(path), runner)?;
+    let is_violation = failure.is_some_and(|failure| failure.verdict.property != "started");
+    user_programs::set_replays_violation(is_violation);
+    let dump_folder = args.inside.dump.as_deref().map(path);
+    let mut inspection = Inspection::new(&args.inside, dump_folder, runner)?;
     single_run::warn_if_huge(app, case);
     warnings::of_retries(app, runner, case);
     views.check(runner)?;
@@ -163,21 +162,26 @@ fn show(
     let executed = recorded.as_ref().unwrap_or(case);
     let RunOutput { outcome, trace, .. } = match &mut inspection {
         Some(inspection) => {
-            inspection.survey(runner, executed, views.extras(), recorded.as_ref().and(failure))
+            let expected_failure = if recorded.is_some() { failure } else { None };
+            inspection.survey(runner, executed, views.extras(), expected_failure)
         }
         None => runner.run_case(executed, views.extras()),
     };
     let mut trace = trace.unwrap_or_default();
 
-    // A run that should repeat the recorded one, but does not, gets no report. Its trace helps to find the cause.
-    if failure.is_some_and(|failure| departs(app, runner, case, failure, &outcome)) {
+    // Stop if the run differs from the recorded one for no good reason. Its trace helps to find the cause.
+    let must_stop = match failure {
+        Some(failure) => departs(app, runner, case, failure, &outcome),
+        None => false,
+    };
+    if must_stop {
         views.write_trace(&trace, &path)?;
         let result = junit::Case::Failed("this run differs from the recorded one".into());
         task.add_case(app, &case_name(runner, case), result);
         return Ok(Exit::Unsteady);
     }
 
-    // The story starts with the recorded violation, and shows where planted bugs have acted.
+    // Start the story with the recorded violation, and mark where planted bugs have acted.
     if let Some(failure) = failure {
         trace.details.lead = Some(failure.verdict.property.clone());
     }
@@ -186,8 +190,10 @@ fn show(
     }
 
     // Judge the run, and report it.
-    let reproduce =
-        &file.map_or_else(|| single_run::by_seed(runner, case.seed), FailureFile::replay_line);
+    let reproduce = &match file {
+        Some(file) => file.replay_line(),
+        None => single_run::by_seed(runner, case.seed),
+    };
     let summary = runner.sum_up_one(case, &outcome);
     let judgement = &judgement(runner, &summary, file);
     let properties = &summary.properties;
@@ -232,7 +238,9 @@ fn report(
     let replayed =
         Replayed { run, file, unused: &unused, missed: &missed, is_verbose: app.manner.verbose };
     if app.is_json() {
-        unused.iter().chain(&missed).for_each(|text| app.warn(text));
+        for warning in unused.iter().chain(&missed) {
+            app.warn(warning);
+        }
         app.say(&json::judged(run.outcome, run.judgement));
     } else if args.inside.exec.is_none() && args.inside.gdb.is_none() {
         let hints = if is_inspected { "\n".into() } else { inspection::hints(&run) };

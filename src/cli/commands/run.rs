@@ -72,9 +72,9 @@ pub(super) fn run_all(
         single_run::warn_of_last(app, members.len(), "the file of --trace");
     }
 
-    // Prepare the file of measures, and run the known failures before any new seed.
     let measures = args.measures.as_deref().map(Measures::to).transpose()?;
 
+    // Run the known failures before any new seed.
     let exit = regressions(app, args, subjects, &members).and(app.judge_ignored(args.strict.is_on));
 
     // Run the members, grouped by their scenario. They share the time limit.
@@ -92,9 +92,12 @@ pub(super) fn run_all(
         batch.run_scenario(members, &subjects.bug, after);
     }
 
-    // After an interruption, the file of measures contains what was measured until then.
+    // Write the file of measures. After an interruption, it contains what was measured until then.
     let exit = if app.is_stopped() { batch.exit.and(Exit::Interrupted) } else { batch.exit };
-    Ok(campaign::complain(app, exit, [batch.measures.map(|measures| measures.write()), None], []))
+    match batch.measures.map(|measures| measures.write()) {
+        Some(Err(why)) => Ok(exit.and(app.complain(why))),
+        _ => Ok(exit),
+    }
 }
 
 fn nearby(args: &Runs) -> Nearby<'_> {
@@ -267,9 +270,10 @@ impl Batch<'_> {
         }
         summary.chosen.clone_from(&args.show.measures);
 
-        // If the nearby runs of a regression do not pass, leave out the report: it would start with HOLDS.
+        // Print the report, unless the nearby runs of a regression do not pass: it would then start with HOLDS.
         let fix = self.check_fix(store, &summary)?;
-        if app.is_json() || fix.as_ref().is_none_or(|fix| fix.fate == Fate::Holds) {
+        let nearby_runs_pass = fix.as_ref().is_none_or(|fix| fix.fate == Fate::Holds);
+        if app.is_json() || nearby_runs_pass {
             summary = summary::print(app, store, summary, &[]);
         }
         if let Some(measures) = &mut self.measures {
@@ -313,32 +317,36 @@ impl Batch<'_> {
             // Show the progress. Real programs are slow, so their first seed gets a line of its own.
             let failures = runner.failures(outcome);
             progress.step(!failures.is_empty());
-            if runner.external().is_some() && case.seed == seeds.start && has_several_seeds {
+            let is_first_of_several = has_several_seeds && case.seed == seeds.start;
+            if runner.external().is_some() && is_first_of_several {
                 progress.note(&first_verdict(outcome, &failures));
             }
 
             // Keep what the report needs of this run.
             store.see(case, outcome);
             store.see_undecided(case, outcome);
-            if args.twice
-                && second_run_differs(app, runner, case, outcome)
-                && let Ok(mut unsteady) = unsteady.lock()
-            {
+            let is_unsteady = args.twice && second_run_differs(app, runner, case, outcome);
+            if is_unsteady && let Ok(mut unsteady) = unsteady.lock() {
                 unsteady.insert(case.seed, determinism_check::counted_as(runner, outcome));
             }
             if let Some(measures) = &self.measures {
                 measures.see(outcome);
             }
         };
-        let first_at =
+        let show_time_of_first_seed =
             |at: Time| progress.within(|| format!("seed {} is at {}", seeds.start, at.short()));
         let save = |case: &Case<'_>, outcome: &Outcome| store.save_unconfirmed(case, outcome);
 
         // Each member that is left gets an equal share of the remaining time.
         self.deadline.share(self.left).watch(app, |stop| {
             on_cores(args.jobs.count, |jobs| {
-                let summary =
-                    runner.run_all_saving(seeds.clone(), stop, &after_run, &first_at, &save);
+                let summary = runner.run_all_saving(
+                    seeds.clone(),
+                    stop,
+                    &after_run,
+                    &show_time_of_first_seed,
+                    &save,
+                );
                 (summary, jobs, stop.load(Ordering::Relaxed))
             })
         })

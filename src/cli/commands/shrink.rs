@@ -44,7 +44,7 @@ pub fn run(app: &App, args: &Shrink) -> Exit {
     reduce(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
-/// The failure of a file, or that of one seed of a scenario.
+/// Returns the failure to shrink: that of a file, or that of one seed of a scenario.
 fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
     let program = invocation::typed();
     let what = invocation::quoted(&args.what);
@@ -52,7 +52,7 @@ fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
     // A failure file has all that is needed. With `--seed`, an unknown name is taken as a scenario.
     match failure_file(&args.what, &args.failures.folder) {
         Ok(Some(path)) => {
-            // `reduce` has its own error for another bug.
+            // Leave out `--bug` here, because `reduce` has its own error for another bug.
             let subjects = Subjects { protocol: args.subjects.protocol.clone(), bug: Vec::new() };
             return FailureFile::read_for(app, path, args.seed.number, &subjects);
         }
@@ -62,17 +62,18 @@ fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
 
     // A scenario needs the seed that fails.
     let source = scenario_files::or_protocol(app.catalogue, &args.what)?;
-    let search =
+    let advice =
         format!("To find a failure first:\n  {program} run {what}\n  {program} shrink last");
-    let seed = args.seed.number.or(source.scenario.seed);
-    let seed = seed.ok_or_else(|| {
-        format!("{what} is a scenario, so `shrink` needs a --seed that fails. {search}")
-    })?;
+    let Some(seed) = args.seed.number.or(source.scenario.seed) else {
+        return Err(format!(
+            "{what} is a scenario, so `shrink` needs a --seed that fails. {advice}"
+        )
+        .into());
+    };
 
     // Run the seed for each member, and take the earliest violation of the first member that has one.
-    for Member { scenario, subject, .. } in
-        variants::select(app, std::slice::from_ref(&source), &args.subjects)?
-    {
+    let members = variants::select(app, std::slice::from_ref(&source), &args.subjects)?;
+    for Member { scenario, subject, .. } in members {
         let bugs = protocol_names::all_bugs_of(app.catalogue, subject, &args.subjects.bug)?;
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         let case = runner.case(seed);
@@ -90,7 +91,7 @@ fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
         }
     }
 
-    Err(format!("seed {seed} of {what} violates no promise. {search}").into())
+    Err(format!("seed {seed} of {what} violates no promise. {advice}").into())
 }
 
 /// Shrinks the failure that the command line names, and writes the reduced scenario.
@@ -104,23 +105,21 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     args.views.check(&runner)?;
     let case = file.case(&runner)?;
 
-    // Real programs are slow, so they always have a time limit.
-    let limit = match (args.max_time.limit, runner.external()) {
-        // Leave a third of the time for nearby runs: without them, a regression cannot test a fix.
-        (Some(limit), Some(_)) if args.nearby.runs != Some(0) => Some(Span(limit.0 / 3 * 2)),
-        (limit, program) => limit.or(program.map(|_| TIME_FOR_PROGRAMS)),
-    };
+    let limit = time_limit(args, &runner);
     let counter = Counter::new(app.manner.quiet || app.is_json());
 
-    // Check that the failure repeats. A brief run of servers usually equals the full one, and later runs continue from
-    // its copies of machines.
-    let repeats_briefly = runner.entry().adapter().services.is_some() && {
+    // Check that the failure repeats. For servers, try a brief run first: it usually equals the full one, and later
+    // runs continue from its copies of machines.
+    let mut has_repeated = false;
+    if runner.entry().adapter().services.is_some() {
         let brief = runner.run_case(&case, Extras { brief: true, ..Extras::default() });
-        !matches!(failure.compare(&brief.outcome), Replayed::Departs(_))
-    };
-    let in_full = || runner.run_case(&case, Extras::default()).outcome;
-    if !repeats_briefly && departs(app, &runner, &case, failure, &in_full()) {
-        return Ok(Exit::Unsteady);
+        has_repeated = !matches!(failure.compare(&brief.outcome), Replayed::Departs(_));
+    }
+    if !has_repeated {
+        let outcome = runner.run_case(&case, Extras::default()).outcome;
+        if departs(app, &runner, &case, failure, &outcome) {
+            return Ok(Exit::Unsteady);
+        }
     }
 
     // Search for the smallest scenario that violates the same property.
@@ -140,6 +139,19 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     counter.tell_end(shrunk.runs);
     write(app, args, failure, &shrunk)?;
     Ok(if app.is_stopped() { Exit::Interrupted } else { Exit::Held })
+}
+
+/// Returns how long the search may take. Real programs are slow, so they always have a limit.
+fn time_limit(args: &Shrink, runner: &Runner<'_>) -> Option<Span> {
+    if runner.external().is_none() {
+        return args.max_time.limit;
+    }
+    match args.max_time.limit {
+        // Leave a third of the time for nearby runs: without them, a regression cannot test a fix.
+        Some(limit) if args.nearby.runs != Some(0) => Some(Span(limit.0 / 3 * 2)),
+        Some(limit) => Some(limit),
+        None => Some(TIME_FOR_PROGRAMS),
+    }
 }
 
 /// Refuses a failure that `shrink` cannot reduce with these arguments.
@@ -194,9 +206,8 @@ fn watched(
     limit: Option<Span>,
     counter: &Counter,
 ) -> Result<Shrunk, String> {
-    let left =
-        move || limit.map(|limit| Duration::from_nanos(limit.0).saturating_sub(counter.elapsed()));
-    let is_over = move || app.is_stopped() || left() == Some(Duration::ZERO);
+    let time_left = move || Some(Duration::from_nanos(limit?.0).saturating_sub(counter.elapsed()));
+    let is_over = move || app.is_stopped() || time_left() == Some(Duration::ZERO);
     let stop = &AtomicBool::new(is_over());
 
     // A web page has no threads, so there the search checks the time itself whenever it reports its progress.
@@ -218,7 +229,7 @@ fn watched(
                 Err(RecvTimeoutError::Disconnected) => return,
             }
             stop.store(is_over(), Ordering::Relaxed);
-            counter.show(|| match left() {
+            counter.show(|| match time_left() {
                 _ if is_over() => format!("{state}; checking this result"),
                 Some(left) => format!("{state}; at most {} left", rough(left)),
                 None => state.clone(),
@@ -228,7 +239,10 @@ fn watched(
 
     std::thread::scope(|scope| {
         scope.spawn(watch);
-        shrink(task, stop, &move |best, runs| _ = sender.send(remains(best, runs)))
+        let send_progress = move |best: &_, runs| {
+            let _ = sender.send(remains(best, runs));
+        };
+        shrink(task, stop, &send_progress)
     })
 }
 

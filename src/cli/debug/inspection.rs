@@ -28,7 +28,8 @@ pub struct Inspection {
 }
 
 impl Inspection {
-    /// Finds the mistakes that need no run. None if nothing was asked for.
+    /// Builds the inspection that the options ask for, and finds the mistakes that need no run. None if they ask for
+    /// nothing.
     pub fn new(
         args: &Inside,
         dump: Option<PathBuf>,
@@ -39,7 +40,9 @@ impl Inspection {
         }
 
         // Check that the options fit the protocol and each other.
-        dump.iter().try_for_each(|folder| dump::check(folder, runner))?;
+        if let Some(folder) = &dump {
+            dump::check(folder, runner)?;
+        }
         if runner.external().is_none() {
             return Err(
                 "--exec and --gdb are for servers and Linux programs; for Rust nodes, use --step N"
@@ -55,7 +58,9 @@ impl Inspection {
         if let Some(script) = args.gdb_script.as_ref().filter(|path| !path.exists()) {
             return Err(format!("--gdb-script: cannot find {}", script.display()));
         }
-        args.gdb.as_deref().map_or(Ok(()), inspect::check_gdb)?;
+        if let Some(gdb) = args.gdb.as_deref() {
+            inspect::check_gdb(gdb)?;
+        }
 
         let mut request = Request::default();
         request.dump = dump;
@@ -68,7 +73,8 @@ impl Inspection {
         Ok(Some(Inspection { request, has_calls: args.calls, history: None, seen: None }))
     }
 
-    /// The first execution. With the failure whose run it should be, it already looks inside.
+    /// Runs the case for the first time, and records its history. If it should repeat `failure`, this execution already
+    /// looks inside the machines.
     pub fn survey(
         &mut self,
         runner: &Runner<'_>,
@@ -80,22 +86,22 @@ impl Inspection {
         let job = case.job(Extras { record: true, ..extras });
         let mut run = || output = Some(runner.entry().run(&job));
 
-        // A recorded failure has a known time, so this execution can look inside, except with gdb. Any other run is
-        // only surveyed.
-        match failure.filter(|_| self.request.gdb.is_none()) {
-            Some(Failure { verdict, .. }) => {
-                self.request.end = verdict.at.unwrap_or(Time::NEVER);
-                self.request.property = Some(verdict.property.clone());
-                let mut is_written = true;
-                let mut run = || is_written = self.write_files(&mut run).is_ok();
-                let (history, seen) = inspect::look_at_once(&self.request, &mut run);
-                self.history = Some(history);
-                self.seen = seen.filter(|_| is_written);
-            }
-            None => self.history = Some(inspect::survey(self.request.dump.as_deref(), &mut run)),
+        // Look inside at once if a recorded failure gives the time, except with gdb. Only survey any other run.
+        if let Some(Failure { verdict, .. }) = failure
+            && self.request.gdb.is_none()
+        {
+            self.request.end = verdict.at.unwrap_or(Time::NEVER);
+            self.request.property = Some(verdict.property.clone());
+            let mut is_written = true;
+            let mut run_and_write = || is_written = self.write_files(&mut run).is_ok();
+            let (history, seen) = inspect::look_at_once(&self.request, &mut run_and_write);
+            self.history = Some(history);
+            self.seen = if is_written { seen } else { None };
+        } else {
+            self.history = Some(inspect::survey(self.request.dump.as_deref(), &mut run));
         }
 
-        // A folder that cannot be made keeps the run from starting. The second execution reports this.
+        // The run does not start if a folder cannot be made. Then only survey it: the second execution reports this.
         let Some(output) = output else { return self.survey(runner, case, extras, None) };
         if let Some(failure) = failure {
             self.keep_if_recorded(failure, &output.outcome);
@@ -182,12 +188,14 @@ impl Inspection {
             app.say(&text)
         }
 
-        // A different run is worse than an error of a command.
-        match seen.errors.is_empty() {
-            _ if !is_same => Ok(Exit::Unsteady),
-            true => Ok(Exit::Held),
-            false => Err(seen.errors.join("\n")),
+        // Report a different run before an error of a command, because it is worse.
+        if !is_same {
+            return Ok(Exit::Unsteady);
         }
+        if !seen.errors.is_empty() {
+            return Err(seen.errors.join("\n"));
+        }
+        Ok(Exit::Held)
     }
 
     /// Checks the times of `--at`, and sets the end of the request to the time of the main finding, or else of the run.

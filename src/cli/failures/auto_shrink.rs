@@ -73,43 +73,51 @@ impl Smallest {
     }
 }
 
-/// Writes each reduced scenario beside the file of its failure. Real programs are too slow for this.
+/// Shrinks one failure of each kind, and writes each reduced scenario beside the file of its failure.
 pub fn all(
     app: &App,
     store: &FailureStore<'_>,
     summary: &Summary,
     shrinking: Shrinking,
 ) -> Vec<Smallest> {
-    let (Shrinking::On(jobs), None) = (shrinking, store.runner.external()) else {
+    let Shrinking::On(jobs) = shrinking else { return Vec::new() };
+    if store.runner.external().is_some() {
+        // Real programs are too slow for this.
         return Vec::new();
-    };
+    }
 
     // The store has one failure of each kind. Pair each with its violation in the summary.
     let finds = store.all();
     let mut kinds = Vec::new();
     for violation in &summary.broken {
-        let find = finds.get(&shape_of(violation)).filter(|find| find.seed == violation.seed);
-        kinds.extend(find.map(|find| (violation, find)));
+        if let Some(find) = finds.get(&shape_of(violation))
+            && find.seed == violation.seed
+        {
+            kinds.push((violation, find));
+        }
     }
     if kinds.is_empty() {
         return Vec::new();
     }
 
-    // The first kind gets most of the work. The others share a small budget.
+    // Give most of the work to the first kind. The others share a small budget.
     let counter = Counter::new(app.manner.quiet || app.is_json());
+    let other_kinds = kinds.len() as u64 - 1;
     let shrink_each = |_| {
-        let mut all = Vec::new();
-        for (place, kind) in kinds.iter().enumerate().take_while(|_| !app.is_stopped()) {
-            counter.show(|| format!("shrinking failure {} of {}", place + 1, kinds.len()));
-            let work =
-                if place == 0 { WORK_OF_FIRST } else { WORK_OF_OTHERS / (kinds.len() as u64 - 1) };
-            all.extend(reduce(app, store, summary, *kind, work));
+        let mut reduced = Vec::new();
+        for (index, kind) in kinds.iter().enumerate() {
+            if app.is_stopped() {
+                break;
+            }
+            counter.show(|| format!("shrinking failure {} of {}", index + 1, kinds.len()));
+            let work = if index == 0 { WORK_OF_FIRST } else { WORK_OF_OTHERS / other_kinds };
+            reduced.extend(reduce(app, store, summary, *kind, work));
         }
-        all
+        reduced
     };
-    let all = on_cores(jobs, shrink_each).unwrap_or_default();
+    let reduced = on_cores(jobs, shrink_each).unwrap_or_default();
     counter.clear();
-    all
+    reduced
 }
 
 /// Shrinks one failure, and writes its scenario. None if a scenario file cannot repeat the failure. The report then
@@ -118,15 +126,15 @@ fn reduce(
     app: &App,
     store: &FailureStore<'_>,
     summary: &Summary,
-    (first, find): (&SeedViolation, &Find),
+    (original, find): (&SeedViolation, &Find),
     work: u64,
 ) -> Option<Smallest> {
     let runner = store.runner;
-    let path = store.file_of(first)?.with_extension("toml");
+    let path = store.file_of(original)?.with_extension("toml");
 
     // Choose the run to start from. In a guided search, the seed alone does not give the run.
     let case = if store.by_seed {
-        smallest_case(store, summary, first)?
+        smallest_case(store, summary, original)?
     } else {
         find.failure.case(runner)
     };
@@ -139,39 +147,38 @@ fn reduce(
         catalogue: app.catalogue,
         course: runner,
         case: &case,
-        property: &first.property,
+        property: &original.property,
         budget: BUDGET,
     };
     let shrunk = shrink_within(&task, Some(work), &app.stop, &|_, _| ()).ok()?;
 
     // Write the scenario beside the failure file. Its notes say what was removed and what is needed.
-    let file = invocation::quoted(&path.to_string_lossy());
-    let needs = |file: &str| match shrunk.end {
+    let removed = taken_away(&shrunk);
+    let what_is_needed = |command: &str| match shrunk.end {
         End::Minimal => it_takes(&shrunk),
-        _ => format!("`shrink{file}` may reduce it further"),
+        _ => format!("`{command}` may reduce it further"),
     };
+    let notes = [removed.clone(), what_is_needed("shrink")];
     let Reduced { text, ran, scenario, setup } =
-        Reduced::of(app, (&runner.name, seed), &shrunk, &[taken_away(&shrunk), needs("")]).ok()?;
-    write_whole(&path, text.as_bytes()).map_err(|why| app.warn(&why)).ok()?;
+        Reduced::of(app, (&runner.name, seed), &shrunk, &notes).ok()?;
+    if let Err(why) = write_whole(&path, text.as_bytes()) {
+        app.warn(&why);
+        return None;
+    }
 
-    // The report shows the violation of the reduced run, and not that of the original seed.
-    let violation = tally::breach(&ran.outcome, ran.outcome.finding(&first.property)?);
+    // Report the violation of the reduced run, and not that of the original seed.
+    let mut violation = tally::breach(&ran.outcome, ran.outcome.finding(&original.property)?);
+    violation.replay = replay_command(invocation::typed(), &path);
+    let needed = what_is_needed(&format!("shrink {}", invocation::quoted(&path.to_string_lossy())));
     Some(Smallest {
-        violation: SeedViolation {
-            replay: replay_command(invocation::typed(), &path),
-            ..violation
-        },
-        about: about_property(runner, &first.property),
+        violation,
+        about: about_property(runner, &original.property),
         trace: ran.trace?,
         path,
         scenario,
         text,
         size: format!("This run is reduced from seed {seed}. It has {setup}."),
-        note: format!(
-            "This run is reduced from seed {seed} ({}); {}.",
-            taken_away(&shrunk),
-            needs(&format!(" {file}"))
-        ),
+        note: format!("This run is reduced from seed {seed} ({removed}); {needed}."),
     })
 }
 

@@ -25,7 +25,7 @@ pub fn departs(
     outcome: &Outcome,
 ) -> bool {
     let Replayed::Departs(place) = failure.compare(outcome) else {
-        // The digest does not cover the memory and the logs of programs.
+        // The run is the same. Still warn of changed programs, because the digest does not cover their memory and logs.
         if let Some(files) = changes(failure, Vec::new(), outcome) {
             app.warn(&format!(
                 "{files} since this failure. The run still has the same messages, writes and times"
@@ -35,10 +35,6 @@ pub fn departs(
     };
 
     let steps = format!("the first difference is between steps {} and {}", place.after, place.by);
-    let is_steady = || {
-        outcome.finding(DETERMINISTIC).is_none()
-            && runner.run_once(case, Extras::default(), None).outcome.digest == outcome.digest
-    };
     let stop = |why: &str| {
         let name = &runner.name;
         let seed = failure.seed;
@@ -48,31 +44,41 @@ pub fn departs(
         true
     };
 
-    // Find the cause. A known change of the program explains the difference, and an edited file or an unsteady run ends
-    // the command.
-    let why = match changes(failure, runner.versions(), outcome) {
-        _ if failure.needs_native_engine(runner) => WEAKER.into(),
-        Some(changes) => changes,
-        None if runner.is_real_time() => "the program runs in real time".into(),
-        None if !failure.is_as_written() => return stop(&failure.why_it_departs()),
-        None if failure.is_from_another_version() => {
-            let then = &failure.engine;
-            let now = env!("CARGO_PKG_VERSION");
-            app.warn(&format!(
-                "this failure was recorded with version {then}, and runs differ since; this is the run of version \
-                 {now} with the same faults"
-            ));
-            return false;
-        }
-        None if failure.order.is_some() && outcome.finding(DETERMINISTIC).is_some() => {
-            return stop(unnamed(runner));
-        }
-        None if is_steady() => {
-            format!("{}. Two executions here agree, and {steps}", unnamed(runner))
-        }
-        None => return stop("two executions here differ too, so its runs are not deterministic"),
+    // Go on if a known change of the engine or the program explains the difference.
+    let known_cause = match changes(failure, runner.versions(), outcome) {
+        _ if failure.needs_native_engine(runner) => Some(WEAKER.into()),
+        None if runner.is_real_time() => Some("the program runs in real time".into()),
+        changes => changes,
     };
+    if let Some(why) = known_cause {
+        report_same_faults(app, runner, failure, outcome, &why);
+        return false;
+    }
 
+    // Stop at an edited file, but only warn about a file of another version.
+    if !failure.is_as_written() {
+        return stop(&failure.why_it_departs());
+    }
+    if failure.is_from_another_version() {
+        let then = &failure.engine;
+        let now = env!("CARGO_PKG_VERSION");
+        app.warn(&format!(
+            "this failure was recorded with version {then}, and runs differ since; this is the run of version \
+             {now} with the same faults"
+        ));
+        return false;
+    }
+
+    // The cause is unknown. Go on only if a second execution here gives the same run.
+    let is_known_unsteady = outcome.finding(DETERMINISTIC).is_some();
+    if is_known_unsteady && failure.order.is_some() {
+        return stop(unnamed(runner));
+    }
+    let second_digest = || runner.run_once(case, Extras::default(), None).outcome.digest;
+    if is_known_unsteady || second_digest() != outcome.digest {
+        return stop("two executions here differ too, so its runs are not deterministic");
+    }
+    let why = format!("{}. Two executions here agree, and {steps}", unnamed(runner));
     report_same_faults(app, runner, failure, outcome, &why);
     false
 }

@@ -33,7 +33,7 @@ fn other_seed(file: &FailureFile, seed: u64) -> String {
     )
 }
 
-/// The failure file that an argument means; none if it means a scenario.
+/// Finds the failure file that an argument means. None if it means a scenario.
 pub fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, String> {
     let path = Path::new(what);
     let has_ending = |wanted: &str| path.extension().is_some_and(|ending| ending == wanted);
@@ -51,7 +51,8 @@ pub fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, Stri
         if has_ending("txt") && storage::is_file(&beside) {
             return Ok(Some(beside));
         }
-        let is_failure = has_ending("json") || !has_ending("toml") && files::is_json(path);
+        let is_failure =
+            if has_ending("toml") { false } else { has_ending("json") || files::is_json(path) };
         return Ok(is_failure.then(|| path.to_path_buf()));
     }
 

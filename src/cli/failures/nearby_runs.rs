@@ -21,7 +21,8 @@ pub struct Nearby<'a> {
 }
 
 impl Nearby<'_> {
-    /// Adds their result to `known`. The run of `scenario` has kept this property in this many steps.
+    /// Runs variations of a known failure, and adds their result to `known`. The run of `scenario` itself has kept
+    /// `property`, and has taken `steps` steps.
     pub fn check(
         self,
         app: &App,
@@ -31,27 +32,31 @@ impl Nearby<'_> {
         known: &mut Known,
     ) -> Result<(), String> {
         let counter = Counter::new(app.manner.quiet || app.is_json());
-        let seen =
+        let show_progress =
             |done, all| counter.show(|| format!("{}: {done} of {all} nearby runs", runner.name));
         let is_stopped = || app.is_stopped();
         let mut search = Search::new(app.catalogue, runner, scenario, property, steps);
-        (search.seen, search.is_stopped) = (&seen, &is_stopped);
+        search.seen = &show_progress;
+        search.is_stopped = &is_stopped;
         let found = on_cores(self.jobs, |_| search.check(self.runs))?;
         counter.clear();
 
         // If a nearby run fails, the bug is not fixed. Store that run as a failure of its own.
         let counts = found.counts(&scenario.keys.regression);
         if let Some(mut failure) = found.failure {
-            // The file of the known failure may have the same name.
+            // Use a separate folder, because the file of the known failure may have the same name.
             let path =
                 write_alone(&mut failure, &self.failures.join("nearby"), invocation::stored())?;
             known.replay = replay_command(invocation::typed(), &path);
             known.why = format!("{OWN_RUN}, but {counts}.\n{}", failure.verdict.why);
-            (known.fate, known.property) = (Fate::Broken, Some(failure.verdict.property));
+            known.fate = Fate::Broken;
+            known.property = Some(failure.verdict.property);
         } else if found.runs > 0 {
             known.why = format!("{OWN_RUN}, and {counts}");
-            // Runs that could not be judged show no fix.
-            if found.not_judged == found.runs && scenario.keys.regression.failed > Some(0) {
+
+            // Leave the fix undecided if nearby runs used to fail, and none of them could be judged.
+            let used_to_fail = scenario.keys.regression.failed.is_some_and(|failed| failed > 0);
+            if used_to_fail && found.not_judged == found.runs {
                 known.fate = Fate::Unknown;
             }
         }

@@ -32,7 +32,8 @@ impl Reduced {
     ) -> Result<Reduced, Error> {
         let mut scenario = shrunk.scenario.clone();
         let property = &shrunk.breaks.property;
-        scenario.title = format!("{property} fails: reduced from {}", origin.0);
+        let (origin_name, _) = origin;
+        scenario.title = format!("{property} fails: reduced from {origin_name}");
 
         // The claim of the original scenario does not apply to the reduced one.
         scenario.claim = None;
@@ -85,70 +86,62 @@ fn wrap(text: &str) -> Vec<String> {
     reports::words::fill(text, WIDTH, 0).lines().map(str::to_owned).collect()
 }
 
-/// How much smaller the scenario is.
+/// Describes how much smaller the scenario has become. It mentions only the quantities that have changed.
 pub fn taken_away(shrunk: &Shrunk) -> String {
     let before = shrunk.before;
     let after = shrunk.after;
-    // Mention only the quantities that have changed.
-    let became = |quantity: &str, before: String, after: String| {
-        (before != after).then(|| format!("{quantity} {before} → {after}"))
-    };
-    let number = |quantity: &str, before: u64, after: u64| {
-        became(quantity, before.to_string(), after.to_string())
+    let mut changes = Vec::new();
+    let mut compare = |quantity: &str, before: String, after: String| {
+        if before != after {
+            changes.push(format!("{quantity} {before} → {after}"));
+        }
     };
 
     // If clients draw their requests, the number of operations is unknown.
-    let asks = match (&shrunk.scenario.operations, shrunk.scenario.clients.count) {
-        (None, 1..) => None,
-        _ => number("operations", before.operations as u64, after.operations as u64),
-    };
-
-    let parts = [
-        number("faults", before.faults as u64, after.faults as u64),
-        asks,
-        number("disturbed messages", before.messages as u64, after.messages as u64),
-        number("nodes", before.nodes.into(), after.nodes.into()),
-        number("clients", before.clients.into(), after.clients.into()),
-        became("time", before.duration.short(), after.duration.short()),
-    ];
-
-    let parts: Vec<String> = parts.into_iter().flatten().collect();
-    match parts.is_empty() {
-        true => "nothing could be removed".into(),
-        false => parts.join(", "),
+    let draws_requests = shrunk.scenario.operations.is_none() && shrunk.scenario.clients.count > 0;
+    compare("faults", before.faults.to_string(), after.faults.to_string());
+    if !draws_requests {
+        compare("operations", before.operations.to_string(), after.operations.to_string());
     }
+    compare("disturbed messages", before.messages.to_string(), after.messages.to_string());
+    compare("nodes", before.nodes.to_string(), after.nodes.to_string());
+    compare("clients", before.clients.to_string(), after.clients.to_string());
+    compare("time", before.duration.short(), after.duration.short());
+
+    if changes.is_empty() { "nothing could be removed".into() } else { changes.join(", ") }
 }
 
-/// Which faults are needed, and what happens without each of them.
+/// Describes which faults are needed, and what happens without each of them.
 pub fn it_takes(shrunk: &Shrunk) -> String {
-    if !shrunk.scenario.expect.each.is_empty()
-        && shrunk.without.len() < shrunk.scenario.faults.len()
-    {
+    let faults = &shrunk.scenario.faults;
+    let has_limit = !shrunk.scenario.expect.each.is_empty();
+    if has_limit && shrunk.without.len() < faults.len() {
         return "the faults stay, because the limit may depend on them".into();
     }
 
-    // Shrinking may have ended before it has tried to remove each fault.
-    let ids: Vec<FaultId> = shrunk
-        .scenario
-        .faults
-        .iter()
-        .map(|line| FaultId { fault: line.id, nth: line.nth })
-        .collect();
-    let is_tried = |id: &&FaultId| {
-        shrunk.without.iter().any(|(tried, result)| tried == *id && *result != Without::Unknown)
-    };
-    let named = Vec::from_iter(ids.iter().filter(is_tried).map(ToString::to_string));
-    if named.len() < ids.len() {
-        let open = reports::words::counted((ids.len() - named.len()) as u64, "fault");
-        let needed = if named.is_empty() {
-            String::new()
-        } else {
-            format!("; needed: {}", named.join(", "))
-        };
-        return format!("{open} may not be needed, because no run has decided that{needed}");
+    // Find the faults that shrinking has tried to remove. It may have ended before it has tried all.
+    let mut needed = Vec::new();
+    for line in faults {
+        let id = FaultId { fault: line.id, nth: line.nth };
+        let mut attempts = shrunk.without.iter();
+        if attempts.any(|(removed, result)| *removed == id && *result != Without::Unknown) {
+            needed.push(id.to_string());
+        }
+    }
+    if needed.len() == faults.len() {
+        return describe_needed(shrunk, &needed);
     }
 
-    // Each fault is needed. Name them, with whatever else the failure needs.
+    let untried = reports::words::counted((faults.len() - needed.len()) as u64, "fault");
+    let mut text = format!("{untried} may not be needed, because no run has decided that");
+    if !needed.is_empty() {
+        text += &format!("; needed: {}", needed.join(", "));
+    }
+    text
+}
+
+/// Describes a failure that needs each of its faults, with whatever else it needs. `named` has the faults' names.
+fn describe_needed(shrunk: &Shrunk, named: &[String]) -> String {
     let beside = beside(shrunk);
     let Some((last, others)) = named.split_last() else {
         return match beside.is_empty() {
@@ -164,7 +157,7 @@ pub fn it_takes(shrunk: &Shrunk) -> String {
     };
 
     // Say what the runs without one of the faults have shown.
-    let without = match ids.len() {
+    let without = match named.len() {
         1 => "it",
         2 => "either one",
         _ => "any one of them",

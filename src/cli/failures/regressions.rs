@@ -21,7 +21,7 @@ use scenarios::fingerprint::is_known;
 use scenarios::format::Scenario;
 use scenarios::run::{Extras, Runner};
 use sim_core::judge::Source as ClaimSource;
-use sim_core::outcome::Verdict;
+use sim_core::outcome::{Outcome, Verdict};
 use sim_core::stored_text;
 use sim_core::summary::Summary;
 use std::collections::BTreeSet;
@@ -91,14 +91,12 @@ impl Regressions<'_> {
             let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
             let seeds = scenario.own_seeds();
             let steps = AtomicU64::new(0);
-            let run = || {
-                runner.run_all(seeds.clone(), &app.stop, &|_, outcome| {
-                    steps.store(outcome.steps, Relaxed)
-                })
-            };
-            let summary = on_cores(self.nearby.jobs, |_| run())?;
+            let note_steps = |outcome: &Outcome| steps.store(outcome.steps, Relaxed);
+            let summary = on_cores(self.nearby.jobs, |_| {
+                runner.run_all(seeds.clone(), &app.stop, &|_, outcome| note_steps(outcome))
+            })?;
 
-            // An interrupted run has no result, and neither has one that ends in a known failure.
+            // Skip a run without a result: it was interrupted, or has ended in a known failure.
             if summary.seeds.run == 0 {
                 app.junit.skip(&source.name, "did not run");
                 break;
@@ -115,15 +113,11 @@ impl Regressions<'_> {
             let mut known = of_scenario(scenario, &summary);
             if plants_others(&runner, self.bugs) {
                 excuse(&mut known);
-            } else if let Some(property) = runner.regression().filter(|_| known.fate == Fate::Holds)
+            } else if let Some(property) = runner.regression()
+                && known.fate == Fate::Holds
             {
-                self.nearby.check(
-                    app,
-                    &runner,
-                    scenario,
-                    (property, steps.into_inner()),
-                    &mut known,
-                )?;
+                let own_run = (property, steps.into_inner());
+                self.nearby.check(app, &runner, scenario, own_run, &mut known)?;
             }
             all.push(known);
         }
@@ -180,26 +174,25 @@ fn excuse(known: &mut Known) {
     known.fate = Fate::Holds;
 }
 
-/// The result of a regression scenario.
+/// Turns the summary of a regression scenario into the result of a known failure.
 fn of_scenario(scenario: &Scenario, summary: &Summary) -> Known {
-    // What these runs could not test, they cannot call fixed.
+    // Look for a claim that these runs could not test. With one, the bug cannot count as fixed.
     let untested = summary.open_claims.iter().find(|claim| claim.source == ClaimSource::Runs);
 
     // The reason is the first violation, else the first missed expectation, else what was not judged.
     let missed = summary.expectations.iter().find(|expectation| expectation.met == Some(false));
     let broken = summary.failures().find(|violation| !summary.is_limit(violation));
-    let (property, why) = match (broken, missed) {
-        (Some(violation), _) => (Some(violation.property.clone()), violation.why.clone()),
-        (None, Some(missed)) => {
-            (Some(format!("expected {} {}", missed.scope, missed.text)), missed.measured.clone())
-        }
-        (None, None) => (
-            None,
-            untested.map_or(String::new(), |claim| {
-                format!("not judged: {} ({})", claim.name, claim.why)
-            }),
-        ),
-    };
+    let mut property = None;
+    let mut why = String::new();
+    if let Some(violation) = broken {
+        property = Some(violation.property.clone());
+        why = violation.why.clone();
+    } else if let Some(missed) = missed {
+        property = Some(format!("expected {} {}", missed.scope, missed.text));
+        why = missed.measured.clone();
+    } else if let Some(claim) = untested {
+        why = format!("not judged: {} ({})", claim.name, claim.why);
+    }
 
     let fate = match summary.verdict() {
         Verdict::NotJudged if untested.is_some() => Fate::Unknown,
@@ -249,7 +242,7 @@ fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option
     let file = path.display().to_string();
     let mut stored = FailureFile::read(app, path)?;
 
-    // The file has the scenario as it was before its failure was known.
+    // Take the known failures from today's scenario. The copy in the file is older than this failure.
     if let Some(target) = targets.iter().find(|target| target.course.name == stored.failure.name) {
         stored.scenario.keys.known_failures = target.course.scenario.keys.known_failures.clone();
     }
@@ -257,9 +250,10 @@ fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option
     // Skip the failure if the scenario accepts what the run shows.
     let runner = stored.runner(app)?;
     let outcome = runner.run_case(&stored.case(&runner)?, Extras::default()).outcome;
-    let still_fails = runner.finding(&outcome, &stored.failure.verdict.property);
+    let finding = runner.finding(&outcome, &stored.failure.verdict.property);
+    let unresolved = finding.filter(|finding| finding.verdict >= Verdict::Unknown);
     if let Some((name, _)) = outcome.known_failures.first()
-        && still_fails.is_none_or(|finding| finding.verdict < Verdict::Unknown)
+        && unresolved.is_none()
     {
         let why = format!("it has the known failure {name}");
         terminal::note(&format!("Skipped {file}: {why}"));
@@ -270,9 +264,7 @@ fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option
     // Judge only the recorded property. If it holds, say whether the run is still the recorded one.
     let failure = &stored.failure;
     let verdict = &stored.failure.verdict;
-    let broken = runner.finding(&outcome, &verdict.property);
-    let broken = broken.filter(|finding| finding.verdict >= Verdict::Unknown);
-    let (fate, why) = match (broken, failure.compare(&outcome)) {
+    let (fate, why) = match (unresolved, failure.compare(&outcome)) {
         (Some(finding), _) if finding.verdict == Verdict::Unknown => {
             (Fate::Unknown, finding.why.clone())
         }

@@ -27,7 +27,8 @@ pub struct Outputs {
 }
 
 impl Outputs {
-    /// `typed` has the options of the command. They are found by name, so a command that gains one is covered.
+    /// Collects the paths that a command writes. `typed` has its options, which are found by name, so that a command
+    /// that gains one is covered.
     pub fn of(cli: &Cli, typed: &ArgMatches) -> Outputs {
         let result = match cli.command {
             Command::Shrink(_) => Content::Reduced,
@@ -55,13 +56,16 @@ impl Outputs {
             }
         }
 
-        // `--export` can be repeated.
-        for Export { form, path } in
-            typed.try_get_many("export").ok().flatten().into_iter().flatten()
-        {
-            let content =
-                if form.starts_with("jepsen") { Content::ExportedHistory } else { Content::Report };
-            all.push(Output { option: "export", path: path.clone(), content: Some(content) });
+        // Add each `--export`, which can be repeated.
+        if let Ok(Some(exports)) = typed.try_get_many("export") {
+            for Export { form, path } in exports {
+                let content = if form.starts_with("jepsen") {
+                    Content::ExportedHistory
+                } else {
+                    Content::Report
+                };
+                all.push(Output { option: "export", path: path.clone(), content: Some(content) });
+            }
         }
 
         // Look for the inputs only if an output could replace one.

@@ -67,7 +67,7 @@ impl Replayed<'_> {
         text + &profile(runner, case, false) + &self.warnings() + &self.undecided()
     }
 
-    /// The text of a run with a violation. `lead` is the finding whose story comes first.
+    /// Writes the text of a run with a violation. `lead` is the finding whose story comes first.
     fn failure(&self, lead: &Finding, layout: Layout) -> String {
         let One { runner, case, outcome, trace, properties, .. } = self.run;
         let story = |finding: &Finding| {
@@ -76,15 +76,16 @@ impl Replayed<'_> {
             format!("\n{}", story::text(&violation, about, trace, self.is_verbose, layout))
         };
 
-        // A reader must know at once if the story is not the reason for the verdict.
+        // Start with the caveats if the story is about a property that is not promised, and so not about the verdict.
         let mut text = if lead.promised { String::new() } else { self.caveats() };
         text += &story(lead);
 
         // The other violations get their own stories only with `--verbose`.
         let further = story::further(outcome, trace, properties);
-        match self.is_verbose {
-            true => text.extend(further.into_iter().map(story)),
-            false => text += &story::further_text(&further, layout),
+        if self.is_verbose {
+            text.extend(further.into_iter().map(story));
+        } else {
+            text += &story::further_text(&further, layout);
         }
 
         // A reduced run is small only because it was reduced, and tests little besides its violation. So only
@@ -97,8 +98,9 @@ impl Replayed<'_> {
         // End with the setup of the run, the warnings, and the next commands.
         text.push('\n');
         if trace.details.is_reduced {
-            text +=
-                &(fill(&format!("This run has {}.", runner.setup(case)), layout.width, 2) + "\n");
+            let setup = format!("This run has {}.", runner.setup(case));
+            text += &fill(&setup, layout.width, 2);
+            text.push('\n');
         }
         text += &profile(runner, case, false);
         if lead.promised && (is_whole || !self.missed.is_empty()) {

@@ -161,13 +161,13 @@ impl Views {
         let violation = violation.unwrap_or_default();
         let shown = Shown { title: &title, outcome, trace, breach: &violation };
         for Export { form, path } in &self.export {
-            let bytes = match export::form(form) {
-                Some(form) => (form.write)(&shown).into_bytes(),
-                // A trace has only the first bytes of each packet, so the seed runs again.
-                None => user_programs::capture_packets(&|| {
-                    drop(runner.entry().run(&case.job(Extras::default())))
-                })
-                .map_err(|why| format!("cannot export the packets: {why}"))?,
+            let bytes = if let Some(form) = export::form(form) {
+                (form.write)(&shown).into_bytes()
+            } else {
+                // Run the seed again to capture its packets, because a trace has only the first bytes of each.
+                let run_again = || drop(runner.entry().run(&case.job(Extras::default())));
+                user_programs::capture_packets(&run_again)
+                    .map_err(|why| format!("cannot export the packets: {why}"))?
             };
             write_whole(&name(path), &bytes)?;
         }
@@ -195,17 +195,18 @@ pub struct One<'a> {
 }
 
 impl One<'_> {
-    /// The HTML page of this run.
+    /// Renders the HTML page of this run.
     fn page(&self, app: &App, violation: Option<&SeedViolation>) -> String {
         // The page quotes the scenario, and the story of the violation.
         let settings = format::write(&self.case.scenario, &app.catalogue, &[]);
         let settings: Vec<String> =
             settings.unwrap_or_else(|why| why).lines().map(str::to_owned).collect();
         let One { runner, case, outcome, trace, reproduce, judgement, properties } = *self;
-        let story = violation.map_or_else(String::new, |violation| {
+        let mut story = String::new();
+        if let Some(violation) = violation {
             let about = about_property(runner, &violation.property);
-            story::story(violation, about, trace, Colour::Never)
-        });
+            story = story::story(violation, about, trace, Colour::Never);
+        }
 
         let about = About {
             scenario: &runner.name,

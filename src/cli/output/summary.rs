@@ -79,13 +79,13 @@ fn print_text(
     let runner = store.runner;
 
     // Without a story, describe a typical run. The table of sites stands above it.
-    let typical = match stories.is_empty() && !app.manner.quiet {
-        true => typical(app, store, summary).unwrap_or_default(),
-        false => String::new(),
-    };
+    let mut typical_run = String::new();
+    if stories.is_empty() && !app.manner.quiet {
+        typical_run = typical(app, store, summary).unwrap_or_default();
+    }
     let sites = site_layout::of(runner.scenario, &|faults| runner.entry().tolerating(faults));
-    let gap = if sites.is_empty() || typical.is_empty() { "" } else { "\n" };
-    let typical = format!("{sites}{gap}{typical}");
+    let gap = if sites.is_empty() || typical_run.is_empty() { "" } else { "\n" };
+    let typical = format!("{sites}{gap}{typical_run}");
     let details = text::Details {
         stories,
         typical: &typical,
@@ -113,7 +113,7 @@ fn is_brief(app: &App, summary: &Summary) -> bool {
     is_soak && summary.verdict() == Verdict::Holds && summary.hunt.is_none() && !asks_for_more
 }
 
-/// What happened in a typical run. None when the runs are not determined by their seeds, or when there are none.
+/// Describes what happened in a typical run. None if the runs are not determined by their seeds, or if there are none.
 fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<String> {
     let runner = store.runner;
     let is_slow =
@@ -130,12 +130,14 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
         return reports::small::story(&ran.outcome, &ran.trace?, &replay, layout(app));
     }
 
-    // Prefer a run that has missed a limit. Leave out a run that is too large to repeat.
+    // Choose the run. Prefer one that has missed a limit. Leave out one that is too large to repeat, and one that may
+    // have ended in a known failure.
     let missed = summary.failures().next().map(|violation| violation.seed);
     let seed = missed.or_else(|| store.typical_seed())?;
     let case = runner.case(seed);
     let has_known = summary.known_failures.iter().any(|known| known.runs > 0);
-    if is_huge(&case) || has_known && missed.is_none() {
+    let may_be_known_failure = has_known && missed.is_none();
+    if is_huge(&case) || may_be_known_failure {
         return None;
     }
     if store.steps_of(seed)? > MOST_STEPS && !app.manner.verbose {
@@ -151,13 +153,9 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
     }
     let trace = ran.trace.unwrap_or_default();
     let replay = single_run::by_seed(runner, seed);
-    let text = if is_brief(app, summary) { typical::brief } else { typical::text };
-    Some(text(
-        &ran.outcome,
-        &trace,
-        (missed.map_or(summary.seeds.run, |_| 1), &replay),
-        layout(app),
-    ))
+    let render = if is_brief(app, summary) { typical::brief } else { typical::text };
+    let runs_represented = if missed.is_some() { 1 } else { summary.seeds.run };
+    Some(render(&ran.outcome, &trace, (runs_represented, &replay), layout(app)))
 }
 
 fn mark_first_as_last(store: &FailureStore<'_>, summary: &Summary, reduced: &[Smallest]) {
@@ -182,27 +180,30 @@ fn stories(
     let failures = store.all();
     let mut stories = Vec::new();
 
-    // No single step causes a missed limit. The report describes its run instead.
-    for violation in
-        summary.failures().filter(|violation| !summary.is_limit(violation) && store.may_run())
-    {
-        let Some(find) =
-            failures.get(&shape_of(violation)).filter(|find| find.seed == violation.seed)
-        else {
+    for violation in summary.failures() {
+        // Skip a missed limit, which no single step causes, and any real program after an interruption.
+        if summary.is_limit(violation) || !store.may_run() {
             continue;
-        };
-        // A story needs the whole run again.
-        if app.is_stopped() && (!stories.is_empty() || find.failure.steps > QUICK_STORY) {
+        }
+        let Some(find) = failures.get(&shape_of(violation)) else { continue };
+        if find.seed != violation.seed {
+            continue;
+        }
+
+        // After an interruption, write only a first story that is quick, because a story needs the whole run again.
+        let is_first_and_quick = stories.is_empty() && find.failure.steps <= QUICK_STORY;
+        if app.is_stopped() && !is_first_and_quick {
             break;
         }
 
-        // Only a story that is printed needs the full trace.
+        // Write the story to its file. Record the full trace only if this story is printed, and not a reduced one.
         let is_verbose = app.manner.verbose;
         let is_shown = stories.is_empty() || is_verbose;
         let smallest = auto_shrink::of(reduced, violation);
-        let trace = match is_shown && smallest.is_none() {
-            true => story::trace(store.runner, &find.failure),
-            false => story::quick_trace(store.runner, &find.failure),
+        let trace = if is_shown && smallest.is_none() {
+            story::trace(store.runner, &find.failure)
+        } else {
+            story::quick_trace(store.runner, &find.failure)
         };
         store.write_story(violation, &trace);
 
@@ -218,11 +219,10 @@ fn stories(
         }
     }
 
-    // A cluster that does not start has no story, but its logs show why.
-    if let Some(violation) = summary
-        .undecided
-        .first()
-        .filter(|violation| violation.property == "started" && !app.is_stopped())
+    // Write the logs of a cluster that does not start. It has no story, but they show why.
+    if let Some(violation) = summary.undecided.first()
+        && violation.property == "started"
+        && !app.is_stopped()
         && let Some(find) = failures.get(&shape_of(violation))
     {
         store.write_log(violation, &story::trace(store.runner, &find.failure));

@@ -92,22 +92,35 @@ fn of_argument(app: &App, name: &str) -> Result<Vec<Source>, Error> {
     Ok(all)
 }
 
-/// The swarm test for a protocol that ships without one.
+/// Writes the swarm test for a protocol that ships without one.
 pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
-    let name = entry.name();
-
     // Use the usual sizes of cluster that the protocol allows, or else its smallest size.
-    let sizes = entry.sizes();
-    let sizes: Vec<u32> = [3, 4, 5, 7].into_iter().filter(|n| sizes.contains(n)).collect();
-    let sizes = if sizes.is_empty() { vec![*entry.sizes().start()] } else { sizes };
-    let clients = if entry.loads().is_empty() { "" } else { "[clients]\ncount = 3\n" };
+    let allowed = entry.sizes();
+    let mut sizes: Vec<u32> = [3, 4, 5, 7].into_iter().filter(|n| allowed.contains(n)).collect();
+    if sizes.is_empty() {
+        sizes.push(*allowed.start());
+    }
 
-    // Some seeds get many readers. Look at the keys of the load, because a user's own can have the name of one of ours.
+    let name = entry.name();
+    let clients = if entry.loads().is_empty() { "" } else { "[clients]\ncount = 3\n" };
+    let readers = swarm_readers(entry);
+    let cuts = swarm_cuts(entry);
+    let networks = swarm_networks(entry);
+    format!(
+        "title = \"Swarm test of {name}\"\nprotocol = \"{name}\"\nnodes = {{ any = {sizes:?} }}\n\
+         duration = \"12s\"\nseeds = 1000\n\n[swarm]\nnetwork = [{networks}]\n{readers}{cuts}\n{clients}\n\
+         [nemesis]\nkinds = \"promised\"\nswarm = true\n"
+    )
+}
+
+/// Returns the line of `[swarm]` that gives some seeds many readers, if the workload has any.
+fn swarm_readers(entry: &dyn protocols::Entry) -> &'static str {
+    // Look at the keys of the load, because a user's own can have the name of one of ours.
     let generator = schemars::generate::SchemaSettings::default()
         .with(|settings| settings.inline_subschemas = true);
     let load = entry.load_schema(&mut generator.into_generator()).to_value();
     let has = |keys: [&str; 2]| keys.iter().all(|key| load["properties"].get(key).is_some());
-    let readers = match entry.loads().first().copied() {
+    match entry.loads().first().copied() {
         Some("kv") if has(["keys", "gets"]) => {
             "clients = [{}, {}, {}, { count = 8, keys = 1, gets = 30 }]\n"
         }
@@ -115,35 +128,32 @@ pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
             "clients = [{}, {}, {}, { count = 8, reads = 10 }]\n"
         }
         _ => "",
-    };
+    }
+}
 
-    // An election may have two leaders during a partition, and still promise one after it.
+/// Returns the line of `[swarm]` that adds partitions for an election that may have two leaders during one, and still
+/// promises one leader after it.
+fn swarm_cuts(entry: &dyn protocols::Entry) -> &'static str {
     let options = entry.default_options();
     let recovers_from_cuts = entry.promises(&options).iter().any(|promise| {
         promise.property == "leader-again" && promise.under.contains(&FaultKind::Cut)
     });
-    let cuts = match recovers_from_cuts && !entry.survives(&options).contains(&FaultKind::Cut) {
-        true => "nemesis = [{}, {}, {}, { kinds = [\"cut\"], beyond = true }]\n",
-        false => "",
-    };
+    if recovers_from_cuts && !entry.survives(&options).contains(&FaultKind::Cut) {
+        "nemesis = [{}, {}, {}, { kinds = [\"cut\"], beyond = true }]\n"
+    } else {
+        ""
+    }
+}
 
-    // In a slower network than the protocol has declared, nothing would be promised.
-    let networks = match entry.delay_bound(&options) {
-        Some((bound, _)) => [1, 4]
-            .map(|part| {
-                format!("{{ delay = \"{}..{}\" }}", Span(bound.0 / 20), Span(bound.0 / part))
-            })
-            .join(", "),
-        None => {
-            r#"{}, { delay = "1ms..5ms" }, { delay = { median = "2ms", p99 = "20ms" } }"#.to_owned()
-        }
+/// Returns the networks of `[swarm]`. They keep the protocol's bound on delays, because it promises nothing beyond it.
+fn swarm_networks(entry: &dyn protocols::Entry) -> String {
+    let Some((bound, _)) = entry.delay_bound(&entry.default_options()) else {
+        return r#"{}, { delay = "1ms..5ms" }, { delay = { median = "2ms", p99 = "20ms" } }"#
+            .to_owned();
     };
-
-    format!(
-        "title = \"Swarm test of {name}\"\nprotocol = \"{name}\"\nnodes = {{ any = {sizes:?} }}\n\
-         duration = \"12s\"\nseeds = 1000\n\n[swarm]\nnetwork = [{networks}]\n{readers}{cuts}\n{clients}\n\
-         [nemesis]\nkinds = \"promised\"\nswarm = true\n"
-    )
+    let shortest = Span(bound.0 / 20);
+    let network = |longest: Span| format!("{{ delay = \"{shortest}..{longest}\" }}");
+    [Span(bound.0), Span(bound.0 / 4)].map(network).join(", ")
 }
 
 /// The result of one target, after its report is printed.
@@ -171,9 +181,12 @@ pub fn report(
     let reduced = auto_shrink::all(app, store, &summary, shrinking);
     let summary = summary::print(app, store, summary, &reduced);
 
-    // An endless search always stops before its last seed, so it has skipped nothing.
+    // Add the result to the JUnit report, and note skipped seeds. An endless search always stops before its last seed.
     add_suite(app, &summary, store, &reduced);
-    if let Some(cut) = hunted.cut.filter(|_| hunted.seeds.1 != ENDLESS) {
+    let (_, end_of_seeds) = hunted.seeds;
+    if let Some(cut) = hunted.cut
+        && end_of_seeds != ENDLESS
+    {
         app.junit.skip(&suite_name(&summary), &format!("the search stopped before seed {cut}"));
     }
 
@@ -221,19 +234,19 @@ pub fn between(
     reported: &mut [Reported],
     is_strict: bool,
 ) -> Exit {
-    // The name of a variant is `FILE@VARIANT`.
-    let file = |store: &FailureStore<'_>| match store.runner.name.rsplit_once('@') {
+    // Take the name of the file from that of a target. The name of a variant is `FILE@VARIANT`.
+    let file_of = |store: &FailureStore<'_>| match store.runner.name.rsplit_once('@') {
         Some((file, _)) if store.runner.scenario.variant.is_some() => file.to_owned(),
         _ => store.runner.name.clone(),
     };
 
-    // The targets of one file follow each other.
+    // Judge the targets of each file together. They follow each other in the list.
     let mut all = Vec::from_iter(stores.iter().zip(reported));
     let mut exit = Exit::Held;
-    for targets in all.chunk_by_mut(|target, next| file(target.0) == file(next.0)) {
-        let first = targets[0].0;
-        let Ok(source) = scenario_files::read(app.catalogue, &file(first), first.text.as_bytes())
-        else {
+    for targets in all.chunk_by_mut(|(store, _), (next, _)| file_of(store) == file_of(next)) {
+        let (first_store, _) = targets[0];
+        let text = first_store.text.as_bytes();
+        let Ok(source) = scenario_files::read(app.catalogue, &file_of(first_store), text) else {
             continue;
         };
 
@@ -318,16 +331,18 @@ pub fn write_views(
     let worst = with_runs.min_by_key(|(target, _)| {
         (std::cmp::Reverse(target.summary.verdict()), target.summary.broken.is_empty())
     });
-    let Some((Reported { summary, reduced, .. }, store)) = worst.filter(|_| !app.is_stopped())
-    else {
-        app.warn("the search ended early, so --report, --export and --trace write nothing");
-        return Ok(());
+    let (Reported { summary, reduced, .. }, store) = match worst {
+        Some(worst) if !app.is_stopped() => worst,
+        _ => {
+            app.warn("the search ended early, so --report, --export and --trace write nothing");
+            return Ok(());
+        }
     };
     let runner = store.runner;
     let finds = store.all();
     views.check(runner)?;
 
-    // The reduced run of the first stored violation is the easiest to read.
+    // Prefer the reduced run of the first stored violation, because it is the easiest to read.
     let first = summary.broken.iter().find(|violation| store.file_of(violation).is_some());
     if let Some(smallest) = first.and_then(|first| auto_shrink::of(reduced, first)) {
         return write_reduced_views(app, views, smallest, summary);
@@ -340,9 +355,11 @@ pub fn write_views(
     });
 
     // Without a failure, show a run that passed.
-    let seed = store.typical_seed().filter(|_| store.by_seed).unwrap_or(summary.first_seed);
-    let (case, reproduce) =
-        failure.unwrap_or_else(|| (runner.case(seed), single_run::by_seed(runner, seed)));
+    let (case, reproduce) = failure.unwrap_or_else(|| {
+        let typical_seed = if store.by_seed { store.typical_seed() } else { None };
+        let seed = typical_seed.unwrap_or(summary.first_seed);
+        (runner.case(seed), single_run::by_seed(runner, seed))
+    });
     single_run::warn_if_huge(app, &case);
     views.run_and_write(app, runner, &case, Some(summary), &reproduce, &Path::to_path_buf)
 }

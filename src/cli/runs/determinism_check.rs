@@ -47,7 +47,7 @@ pub fn judge(
             seed,
             property: DETERMINISTIC.to_owned(),
             why: why.to_owned(),
-            step: first.step.filter(|_| seed == first.seed),
+            step: if seed == first.seed { first.step } else { None },
             promised: true,
             fingerprint: fingerprint(DETERMINISTIC, why),
             ..SeedViolation::default()

@@ -125,8 +125,10 @@ fn correct_measures(catalogue: Catalogue, measures: &mut [String]) -> Result<(),
         *text = text.trim().to_lowercase();
         let all =
             with_own(&Vec::from_iter(catalogue.iter().flat_map(|entry| entry.own_measures())));
-        let (name, statistic) =
-            text.split_once('.').map_or((&**text, None), |(name, rest)| (name, Some(rest)));
+        let (name, statistic) = match text.split_once('.') {
+            Some((name, statistic)) => (name, Some(statistic)),
+            None => (text.as_str(), None),
+        };
         let Some(measure) = all.iter().find(|measure| measure.name == name) else {
             let help = near::did_you_mean(name, all.iter().map(|measure| measure.name));
             let help = help
@@ -134,19 +136,15 @@ fn correct_measures(catalogue: Catalogue, measures: &mut [String]) -> Result<(),
             return Err(format!("there is no measure `{name}`; {help}"));
         };
 
-        // Only a measure with many values in a run has statistics.
+        // Check the statistic. Only a measure with many values in a run has one.
+        let Some(statistic) = statistic else { continue };
+        if !measure.distribution {
+            return Err(format!("`{name}` is one number in each run; write `{name}`"));
+        }
         let known = Statistic::ALL.map(Statistic::name);
-        match statistic {
-            Some(_) if !measure.distribution => {
-                return Err(format!("`{name}` is one number in each run; write `{name}`"));
-            }
-            Some(statistic) if !known.contains(&statistic) => {
-                return Err(format!(
-                    "there is no statistic `{statistic}`; there are {}",
-                    known.join(", ")
-                ));
-            }
-            _ => {}
+        if !known.contains(&statistic) {
+            let known = known.join(", ");
+            return Err(format!("there is no statistic `{statistic}`; there are {known}"));
         }
     }
     Ok(())

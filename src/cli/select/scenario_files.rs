@@ -31,7 +31,8 @@ pub struct Source {
 pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
     // A file comes before a shipped scenario of the same name, and that comes before a directory.
     let path = Path::new(what);
-    if files::is_standard(path) || storage::exists(path) && !storage::is_dir(path) {
+    let is_file = || storage::exists(path) && !storage::is_dir(path);
+    if files::is_standard(path) || is_file() {
         return read_file(catalogue, what);
     }
     if let Some(shipped) = shipped(what) {
@@ -79,10 +80,9 @@ pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
     if let Some(protocols) = protocols(catalogue, what).filter(|all| all.len() > 1) {
         return family(catalogue, &protocols);
     }
-    if let Some(protocols) = what
-        .strip_prefix("survival/")
-        .and_then(|list| protocols(catalogue, list))
-        .filter(|all| !all.is_empty())
+    if let Some(list) = what.strip_prefix("survival/")
+        && let Some(protocols) = protocols(catalogue, list)
+        && !protocols.is_empty()
     {
         return survival(catalogue, &protocols);
     }
@@ -320,7 +320,7 @@ pub fn with_matrices(text: &str, name: &str) -> Result<String, String> {
     })
 }
 
-/// The error for a name that is no scenario, with advice on what the user may have meant.
+/// Returns the error for a name that is no scenario, with advice on what the user may have meant.
 fn unknown(catalogue: Catalogue, what: &str) -> String {
     let program = invocation::typed();
     if what == "last" {
@@ -346,7 +346,10 @@ fn unknown(catalogue: Catalogue, what: &str) -> String {
         };
     }
 
-    if let Some(advice) = library::left_out(what).filter(|_| host::page().is_some()) {
+    // A web page lacks some shipped scenarios, and has advice for those.
+    if host::page().is_some()
+        && let Some(advice) = library::left_out(what)
+    {
         return advice;
     }
 

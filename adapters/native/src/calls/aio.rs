@@ -64,10 +64,10 @@ impl Kernel {
     fn submit(&mut self, id: u64, address: u64) -> Result<()> {
         // Check the context, the file, and the `eventfd` that announces the end of the request.
         let block = self.memory().read_struct::<ControlBlock>(Address(address))?;
-        self.context(id)
-            .and_then(|context| require(context.requests.len() < context.capacity, EAGAIN))?;
+        let context = self.context(id)?;
+        require(context.requests.len() < context.capacity, EAGAIN)?;
         let fd = field!(block, ControlBlock.fd);
-        self.open_file(fd)?.file().ok_or(EINVAL)?;
+        require(self.open_file(fd)?.file().is_some(), EINVAL)?;
         let mut counter = None;
         if field!(block, ControlBlock.flags) & HAS_COUNTER != 0 {
             let open_file = self.open_file(field!(block, ControlBlock.counter))?;
@@ -90,16 +90,20 @@ impl Kernel {
             _ => return Err(EINVAL),
         };
 
-        // If the call has started a sync, the request waits for it in the place of the thread. Most errors become the
-        // result of the request, and do not fail `io_submit`.
-        let (result, sync) =
-            match (result, std::mem::replace(&mut self.thread().state, State::Calls)) {
-                (_, State::Waits(Wait::Syncs(syncs, result))) => (result, syncs.first().copied()),
-                (Err(Error::Number(error)), _) if error != libc::EBADF => ((-error).into(), None),
-                _ => (result?, None),
-            };
+        // If the call has started a sync, let the request wait for it in the place of the thread.
+        let state_after_call = std::mem::replace(&mut self.thread().state, State::Calls);
+        let (result, sync) = if let State::Waits(Wait::Syncs(syncs, result)) = state_after_call {
+            (result, syncs.first().copied())
+        } else {
+            match result {
+                Ok(count) => (count, None),
+                // Most errors become the result of the request, and do not fail `io_submit`.
+                Err(Error::Number(errno)) if errno != libc::EBADF => ((-errno).into(), None),
+                Err(error) => return Err(error),
+            }
+        };
 
-        // A request that waits for no sync has ended already.
+        // Queue the request. If it waits for no sync, it has ended already, so announce that.
         let data = field!(block, ControlBlock.data);
         self.context(id)?.requests.push(Request { data, address, result, sync, counter });
         if sync.is_none() {

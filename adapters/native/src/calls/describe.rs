@@ -126,7 +126,7 @@ impl<'a> Caller<'a> {
         }
     }
 
-    /// The text of the argument at this place. Only the first `valid` bytes of a buffer are data.
+    /// Formats the argument at this place. Only the first `valid` bytes of a buffer are data.
     fn argument(&self, place: usize, valid: usize) -> Result<String> {
         let word = self.request.arguments[place];
         let at = Address(word);
@@ -159,11 +159,9 @@ impl<'a> Caller<'a> {
             Kind::SocketName => {
                 let family =
                     field!(self.memory.read_struct::<sa_family_t>(at)?, sockaddr.sa_family);
-                socket_name(&SocketAddress::read(
-                    self.memory,
-                    family.into(),
-                    Buffer { at, length },
-                )?)
+                let address =
+                    SocketAddress::read(self.memory, family.into(), Buffer { at, length })?;
+                socket_name(&address)
             }
             Kind::PollList => self.poll_list(at, length as usize)?,
             Kind::Data | Kind::Filled => self.data(Buffers::One(at, length), valid)?,

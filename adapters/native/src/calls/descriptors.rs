@@ -115,20 +115,20 @@ impl Kernel {
         Ok(pipe.capacity.min(LARGEST_PIPE) as i64)
     }
 
-    /// See ioctl(2). An unknown request fails with `ENOTTY`, as on a descriptor that is no terminal.
+    /// Answers a request of ioctl(2). An unknown one fails with `ENOTTY`, as on a descriptor that is no terminal.
     pub(super) fn ioctl(&mut self, fd: Fd, request: Ioctl, argument: Address) -> Result {
         let open_file = self.open_file(fd)?;
         match request {
             FIOCLEX | FIONCLEX => self.close_on_exec(fd, request == FIOCLEX),
 
-            // nginx needs the call to succeed, but not the signal.
+            // Accept the request for `SIGIO`, but never send it. nginx needs the call to succeed, but not the signal.
             FIOASYNC => {
                 self.report("asked for SIGIO, which is not simulated and never arrives".into());
                 self.memory().int(argument).map(|_| 0)
             }
 
-            // The C library flushes each line to a terminal, so a kill loses none. But on standard output, a program
-            // such as `jq` would add colours.
+            // Let the device for rules pass as a terminal: the C library then flushes each line, so a kill loses none.
+            // Leave out the standard streams, where a program such as `jq` would add colours.
             TCGETS if open_file.is_for_rules() && fd.0 > STDERR_FILENO => {
                 self.memory().write(argument, &[0; TERMINAL_SETTINGS]).map(|()| 0)
             }
@@ -145,23 +145,28 @@ impl Kernel {
 
             // Report how many bytes a read could get now.
             FIONREAD => {
-                let count = match &open_file.object {
-                    Object::Stream(Stream { reads, writes }) => {
-                        let pipe = reads.as_ref().or(writes.as_ref());
-                        pipe.map_or(0, |pipe| pipe.borrow().bytes.len() as u64)
-                    }
-                    Object::File(file) if self.status_of(&open_file).is(S_IFREG) => {
-                        self.status_of(&open_file).size.wrapping_sub(file.position.get())
-                    }
-                    Object::Inotify => {
-                        let events = self.instance(&open_file)?.queue.iter();
-                        events.map(|event| event.len() as u64).sum()
-                    }
-                    _ => return Err(ENOTTY),
-                };
+                let count = self.readable_bytes(&open_file)?;
                 self.memory().write(argument, &(count as u32).to_le_bytes()).map(|()| 0)
             }
 
+            _ => Err(ENOTTY),
+        }
+    }
+
+    /// Returns how many bytes a read could get now.
+    fn readable_bytes(&mut self, open_file: &OpenFile) -> Result<u64> {
+        match &open_file.object {
+            Object::Stream(Stream { reads, writes }) => {
+                let pipe = reads.as_ref().or(writes.as_ref());
+                Ok(pipe.map_or(0, |pipe| pipe.borrow().bytes.len() as u64))
+            }
+            Object::File(file) if self.status_of(open_file).is(S_IFREG) => {
+                Ok(self.status_of(open_file).size.wrapping_sub(file.position.get()))
+            }
+            Object::Inotify => {
+                let events = self.instance(open_file)?.queue.iter();
+                Ok(events.map(|event| event.len() as u64).sum())
+            }
             _ => Err(ENOTTY),
         }
     }

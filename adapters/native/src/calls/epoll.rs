@@ -29,19 +29,23 @@ impl Kernel {
         let events = field!(event, epoll_event.events) as c_int;
         let data = field!(event, epoll_event.u64);
 
-        // Files are always ready, so they cannot be watched. Instances must not contain each other in a cycle.
+        // Refuse to watch a file, which is always ready, and to nest instances in a cycle.
         let instance = self.open_file(fd)?;
         let target = self.open_file(target_fd)?;
         require(target.file().is_none(), EPERM)?;
         let Object::Epoll(epoll) = &instance.object else { return Err(EINVAL) };
         require(instance.id != target.id, EINVAL)?;
-        if let (Object::Epoll(inner), EPOLL_CTL_ADD) = (&target.object, operation) {
+        if operation == EPOLL_CTL_ADD
+            && let Object::Epoll(inner) = &target.object
+        {
             require(!inner.leads_to(epoll, 0), ELOOP)?;
         }
 
+        // Apply the operation.
         let key = (target_fd, target.id);
         let mut interests = epoll.0.borrow_mut();
-        match (operation, interests.contains_key(&key)) {
+        let is_watched = interests.contains_key(&key);
+        match (operation, is_watched) {
             (EPOLL_CTL_ADD, true) => return Err(EEXIST),
             (EPOLL_CTL_MOD | EPOLL_CTL_DEL, false) => return Err(ENOENT),
             (EPOLL_CTL_DEL, true) => interests.remove(&key),
@@ -88,16 +92,15 @@ impl Kernel {
         // disabled.
         for Ready { key, .. } in &ready {
             let stamp = self.stamp();
-            interests.entry(*key).and_modify(|interest| {
-                interest.stamp = stamp;
-                interest.was_reported = true;
-                if interest.events & EPOLLONESHOT != 0 {
-                    interest.events = 0;
-                }
-            });
+            let Some(interest) = interests.get_mut(key) else { continue };
+            interest.stamp = stamp;
+            interest.was_reported = true;
+            if interest.events & EPOLLONESHOT != 0 {
+                interest.events = 0;
+            }
         }
 
-        // An interest ends with its open file.
+        // Drop the interests in files that have been closed.
         interests.retain(|_, interest| interest.open_file.strong_count() > 0);
         self.found_or_wait(ready.len(), timeout)
     }

@@ -56,9 +56,10 @@ impl Kernel {
     fn execute_path(&mut self, text: &str, mut args: Address, env: Address) -> Result {
         let mut program = self.program(text)?;
 
-        // Linux can load a file of the host by itself, together with its interpreter or loader.
-        if self.overlay.root.is_none() && program.path == program.real {
-            // A script sees the name with which it was called.
+        // Let Linux load a file of the host by itself, together with its interpreter or loader.
+        let is_in_container = self.overlay.root.is_some();
+        if !is_in_container && program.path == program.real {
+            // Keep the caller's path if it means the same file on the host, because a script sees that name.
             let means_the_same = text.starts_with('/')
                 && !text.starts_with("/proc/")
                 && std::fs::canonicalize(text).is_ok_and(|real| real.as_os_str() == &*program.path);
@@ -79,20 +80,34 @@ impl Kernel {
             program = self.program(&interpreter[0])?;
             prefix = [interpreter, prefix].concat();
         }
+
+        // For a script, put the interpreters and its path in the place of the first argument.
         if depth > 0 {
-            let old = args.non_null().map_or(Ok(Vec::new()), |at| self.memory().pointers(at))?;
-            args = self.write_list(&prefix, old.get(1..).unwrap_or_default(), true)?;
+            let old_args = match args.non_null() {
+                Some(at) => self.memory().pointers(at)?,
+                None => Vec::new(),
+            };
+            let may_borrow_scratch = true;
+            args = self.write_list(
+                &prefix,
+                old_args.get(1..).unwrap_or_default(),
+                may_borrow_scratch,
+            )?;
         }
 
-        // Linux would take the dynamic loader from the host. So it executes only our loader, and we map the program.
+        // Find the dynamic loader ourselves, because Linux would take it from the host. It must not need a loader.
         let mut loader = None;
-        if (self.overlay.root.is_some() || program.is_on_disk)
+        if (is_in_container || program.is_on_disk)
             && let Some(path) = program.loader()?
         {
-            require(loader.insert(self.program(&path)?).loader()?.is_none(), ENOEXEC)?;
+            let found = self.program(&path)?;
+            require(found.loader()?.is_none(), ENOEXEC)?;
+            loader = Some(found);
         }
 
-        let real = padded(&loader.as_ref().unwrap_or(&program).real).ok_or(ENAMETOOLONG)?;
+        // Let Linux execute the loader, if there is one, and then map the program beside it.
+        let executed = loader.as_ref().unwrap_or(&program);
+        let real = padded(&executed.real).ok_or(ENAMETOOLONG)?;
         self.replace_program(text, &real, args, env)?;
         if self.complete(text, &program, loader.as_ref()).is_err() {
             // It is too late for an error, because the old program is gone. Linux kills the process, too.
@@ -125,6 +140,7 @@ impl Kernel {
         args: Address,
         env: Address,
     ) -> Result<()> {
+        // Put the path into the guest's scratch page, where the real call can read it.
         self.memory()
             .write(Address(SCRATCH), format!("{path}\0").as_bytes())
             .or(Err(ENAMETOOLONG))?;
@@ -133,13 +149,14 @@ impl Kernel {
         let mask = self.thread().mask;
         let has_threads = self.threads_of(self.pid()).any(|id| id != self.pid());
 
-        // The real kernel would wait until we have reaped the other threads. So they end before, and the first one
-        // makes the call.
+        // End the other threads, and let the first one make the call. The real kernel would wait until we have reaped
+        // them.
         for id in Vec::from_iter(self.threads_of(pid).filter(|id| *id != pid)) {
             self.end_thread(id);
         }
         self.current = pid;
 
+        // Make the real call. After a failure, the process can only go on if it has lost no threads.
         match self.execute(SYS_execve, [SCRATCH, args.0, env.0, 0, 0, 0]) {
             Ok(_) => {}
             Err(error) if error == Error::NoReturn || !has_threads => return Err(error),

@@ -22,7 +22,7 @@ impl Kernel {
         other: Address,
         last: u32,
     ) -> Result {
-        let is_wall = operation & FUTEX_CLOCK_REALTIME != 0;
+        let is_wall_clock = operation & FUTEX_CLOCK_REALTIME != 0;
         let command = operation & FUTEX_CMD_MASK;
         let is_private = operation & FUTEX_PRIVATE_FLAG != 0;
 
@@ -31,9 +31,11 @@ impl Kernel {
             FUTEX_WAIT | FUTEX_WAIT_BITSET => self.timeout(Address(fourth), Unit::Nano)?,
             _ => None,
         };
-        require(!is_wall || command == FUTEX_WAIT_BITSET, ENOSYS)?;
-        let bits =
-            if [FUTEX_WAIT_BITSET, FUTEX_WAKE_BITSET].contains(&command) { last } else { ALL_BITS };
+        require(!is_wall_clock || command == FUTEX_WAIT_BITSET, ENOSYS)?;
+        let bits = match command {
+            FUTEX_WAIT_BITSET | FUTEX_WAKE_BITSET => last,
+            _ => ALL_BITS,
+        };
         require(bits != 0, EINVAL)?;
         self.check_futex(address, is_private)?;
 
@@ -43,7 +45,7 @@ impl Kernel {
             // Only `FUTEX_WAIT_BITSET` has an absolute timeout.
             FUTEX_WAIT | FUTEX_WAIT_BITSET => {
                 let deadline = match timeout {
-                    Some(time) if command == FUTEX_WAIT_BITSET => absolute(is_wall, time),
+                    Some(time) if command == FUTEX_WAIT_BITSET => absolute(is_wall_clock, time),
                     span => self.clock.after(span),
                 };
                 let interrupted = if timeout.is_some() { EINTR } else { Error::Restart };
@@ -54,21 +56,28 @@ impl Kernel {
 
             // Wake some waiters, and move further ones to the other futex.
             FUTEX_REQUEUE | FUTEX_CMP_REQUEUE => {
-                require(value as i32 >= 0 && fourth as i32 >= 0, EINVAL)?;
+                let wake_count = value as i32;
+                let move_count = fourth as i32;
+                require(wake_count >= 0 && move_count >= 0, EINVAL)?;
                 self.check_futex(other, is_private)?;
-                require(command == FUTEX_REQUEUE || self.memory().int(address)? == last, EAGAIN)?;
-                let woken = self.wake(address, is_private, ALL_BITS, value as usize);
-                Ok(woken + self.requeue(address, other, is_private, fourth as u32 as usize))
+                if command == FUTEX_CMP_REQUEUE {
+                    let expected = last;
+                    require(self.memory().int(address)? == expected, EAGAIN)?;
+                }
+                let woken = self.wake(address, is_private, ALL_BITS, wake_count as usize);
+                Ok(woken + self.requeue(address, other, is_private, move_count as usize))
             }
 
             // Change the other futex. Wake its waiters too if its old value meets the condition.
             FUTEX_WAKE_OP => {
                 self.check_futex(other, is_private)?;
-                let (new, holds) = operate(last, self.memory().int(other)? as i32)?;
-                self.memory().write(other, &new.to_le_bytes())?;
-                let others = if holds { (fourth as i32).max(1) as usize } else { 0 };
-                Ok(self.wake(address, is_private, ALL_BITS, most)
-                    + self.wake(other, is_private, ALL_BITS, others))
+                let old_value = self.memory().int(other)? as i32;
+                let (new_value, meets_condition) = operate(last, old_value)?;
+                self.memory().write(other, &new_value.to_le_bytes())?;
+                let most_on_other =
+                    if meets_condition { (fourth as i32).max(1) as usize } else { 0 };
+                let woken = self.wake(address, is_private, ALL_BITS, most);
+                Ok(woken + self.wake(other, is_private, ALL_BITS, most_on_other))
             }
 
             _ => Err(self.not_simulated(&format!("futex({command})"))),

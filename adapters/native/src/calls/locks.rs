@@ -44,27 +44,27 @@ impl Kernel {
         };
         let start = start.checked_add(base as i64).ok_or(EOVERFLOW)?;
         let other_end = start.checked_add(length).ok_or(EOVERFLOW)?;
-        require(start.min(other_end) >= 0 && (F_RDLCK..=F_UNLCK).contains(&kind), EINVAL)?;
+        let first = start.min(other_end);
+        require(first >= 0, EINVAL)?;
+        require((F_RDLCK..=F_UNLCK).contains(&kind), EINVAL)?;
+        let end = if length == 0 { u64::MAX } else { start.max(other_end) as u64 };
 
         // A traditional lock belongs to the process, and an `F_OFD_` lock to the open file.
         let owner = match command {
             F_GETLK | F_SETLK | F_SETLKW => Owner::Process(self.pid()),
-            _ => require(pid == 0, EINVAL).map(|()| Owner::OpenFile(open_file.id))?,
+            _ if pid != 0 => return Err(EINVAL),
+            _ => Owner::OpenFile(open_file.id),
         };
-        let end = if length == 0 { u64::MAX } else { start.max(other_end) as u64 };
-        let lock = Lock {
-            start: start.min(other_end) as u64,
-            end,
-            ..self.whole_file(open_file, owner, kind)
-        };
+        let lock = Lock { start: first as u64, end, ..self.whole_file(open_file, owner, kind) };
 
-        // A read lock needs a descriptor for reading, and a write lock one for writing.
+        // Test or set the lock. A read lock needs a descriptor for reading, and a write lock one for writing.
+        let waits = [F_SETLKW, F_OFD_SETLKW].contains(&command);
         match (command, kind) {
             (F_GETLK, F_UNLCK) => Err(EINVAL),
             (F_GETLK | F_OFD_GETLK, _) => self.report_rival(&lock, at),
             (_, F_RDLCK) if !open_file.can_read() => Err(EBADF),
             (_, F_WRLCK) if !open_file.can_write() => Err(EBADF),
-            _ => self.set_lock(lock, [F_SETLKW, F_OFD_SETLKW].contains(&command)),
+            _ => self.set_lock(lock, waits),
         }
     }
 

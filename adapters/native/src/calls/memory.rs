@@ -27,7 +27,7 @@ impl Kernel {
         let has = |word: u64, flags| has(word as c_int, flags);
         require(offset.is_multiple_of(PAGE), EINVAL)?;
 
-        // With huge pages, the result would depend on the settings of the host.
+        // Refuse huge pages, because the result would depend on the settings of the host.
         require(!has(flags, MAP_HUGETLB), ENOMEM)?;
 
         // Choose the address, so that it is the same on each host. Anonymous memory needs nothing else.
@@ -43,27 +43,30 @@ impl Kernel {
         let is_shared = has(flags, MAP_SHARED);
         let changes_file = is_shared && has(access, PROT_WRITE);
         require(length > 0 && has(flags, MAP_SHARED | MAP_PRIVATE), EINVAL)?;
-        require(open_file.can_read() && (open_file.can_write() || !changes_file), EACCES)?;
+        require(open_file.can_read(), EACCES)?;
+        require(open_file.can_write() || !changes_file, EACCES)?;
         let file = open_file.file().ok_or(ENODEV)?;
 
-        // If a lower file is shared between machines, its mapping needs a copy on the disk.
+        // Copy a lower file (one of the host or the image) to the disk if machines share it and its mapping.
         if is_shared
             && let Source::Lower(lower) = &file.source
-            && lower.1.is_some()
-            && lower.0.data.size <= LARGEST_FILE
+            && lower.content.is_some()
+            && lower.file.data.size <= LARGEST_FILE
         {
             self.copy_if_shared(&file.path)?;
         }
 
+        // Map the file. A copy on the disk takes the place of the original.
         let args = [address, length, access, flags, 0, offset];
-        match *self.content_of(file).map(Source::Disk).as_ref().unwrap_or(&file.source) {
+        let copy = self.content_of(file).map(Source::Disk);
+        match *copy.as_ref().unwrap_or(&file.source) {
             Source::Disk(id) if !self.files.is_directory(id) => {
                 self.map_from_disk(&open_file, id, args)
             }
 
-            // A lower file is mapped from the host. Its code must not read real random numbers.
-            Source::Lower(ref lower) if lower.1.is_some() => {
-                let start = self.map_read_only(&lower.0.data.target, args)?;
+            // Map a lower file from the host, and keep its code from reading real random numbers.
+            Source::Lower(ref lower) if lower.content.is_some() => {
+                let start = self.map_read_only(&lower.file.data.target, args)?;
                 if has(access, PROT_EXEC) && !is_shared {
                     self.process().is_dotnet |= file.path.ends_with("/libcoreclr.so");
                     self.trap_random_instructions(&file.path, Address(start as u64), length);

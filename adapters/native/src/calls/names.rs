@@ -62,31 +62,37 @@ impl Kernel {
         let mut to = self.own_name(to)?;
         self.check_no_mount(&from.path).and(self.check_no_mount(&to.path))?;
         self.check_same_device(&from.path, &to.path)?;
-        check_rename(self, [&from, &to], flags == 0)?;
+        let may_replace = flags == 0;
+        check_rename(self, [&from, &to], may_replace)?;
 
-        // Lower files move as copies. For a lower directory with entries, the call fails as on Linux's overlayfs, and
-        // programs then move its files one by one.
+        // Copy lower files (those of the host or the image) to the disk. For a lower directory with entries, the call
+        // fails as on Linux's overlayfs, and programs then move its files one by one.
         self.copy_up(&mut from).map_err(|error| if error == ENOTEMPTY { EXDEV } else { error })?;
         self.copy_up(&mut to)?;
         self.check_changeable(&from)?;
         self.check_changeable(&to)?;
 
+        // Rename the file, and notify its watchers.
         self.files.rename(&from.path, &to.path).map_err(|error| self.disk_error(error))?;
-        [&from, &to].iter().for_each(|name| self.touch_directory(&name.path));
+        for name in [&from, &to] {
+            self.touch_directory(&name.path);
+        }
         if let Some(Entry::Disk(id)) = from.entry {
             let replaced = if let Some(Entry::Disk(old)) = to.entry { Some(old) } else { None };
             self.notify_rename([&from.path, &to.path], id, replaced);
         }
+        self.move_working_directories(&from.path, &to.path);
+        Ok(0)
+    }
 
-        // A working directory moves with the directory that contains it.
+    /// Moves each working directory that lies within a renamed directory.
+    fn move_working_directories(&mut self, from: &str, to: &str) {
         for process in self.processes.values_mut() {
-            if let Some(rest) =
-                format!("{}/", process.directory).strip_prefix(&format!("{}/", from.path))
-            {
-                process.directory = format!("{}/{rest}", to.path).trim_end_matches('/').to_owned();
+            let directory = format!("{}/", process.directory);
+            if let Some(rest) = directory.strip_prefix(&format!("{from}/")) {
+                process.directory = format!("{to}/{rest}").trim_end_matches('/').to_owned();
             }
         }
-        Ok(0)
     }
 
     pub(super) fn linkat(&mut self, from: PathAt, to: PathAt, flags: c_int) -> Result {
@@ -166,19 +172,21 @@ impl Kernel {
         Ok(0)
     }
 
-    /// The entries of a directory with their types, in the order of their names.
+    /// Lists the entries of a directory with their types, in the order of their names.
     fn listing(&self, file: &NamedFile) -> Result<Vec<(String, u8)>> {
-        let on_disk = |id| {
+        // The type of an entry is the part of its mode above the 12 bits of permissions.
+        let type_of = |id| (self.kind_of(id) >> 12) as u8;
+        let list_on_disk = |id| {
             let list = self.files.list(id).or(Err(ENOTDIR))?;
-            Ok(list.map(|(name, id)| (name.to_owned(), (self.kind_of(id) >> 12) as u8)))
+            Ok(list.map(|(name, id)| (name.to_owned(), type_of(id))))
         };
 
         let mut entries =
             sim_core::sorted::VecMap::from([(".".to_owned(), DT_DIR), ("..".to_owned(), DT_DIR)]);
         match file.source {
-            // A directory of the disk can show lower entries, too. Its own entries replace those of the same name.
+            // List a directory of the disk over its lower entries, which are those of the host or the image.
             Source::Disk(id) => {
-                let own = on_disk(id)?;
+                let own = list_on_disk(id)?;
                 let path = self.path_of(file).ok_or(ENOENT)?;
                 if self.overlay.shows(&path) {
                     entries.extend(self.lower_entries(&path));
@@ -186,23 +194,24 @@ impl Kernel {
                 entries.extend(own);
             }
 
-            // A lower directory has its new entries in its mirror on the disk.
-            Source::Lower(ref lower) if !lower.0.is(S_IFDIR) => return Err(ENOTDIR),
+            // List a lower directory, and then the new entries in its mirror on the disk.
+            Source::Lower(ref lower) if !lower.file.is(S_IFDIR) => return Err(ENOTDIR),
             Source::Lower(_) | Source::Directory => {
                 entries.extend(self.lower_entries(&file.path));
                 if let Ok(mirror) = self.files.find(&file.path) {
-                    entries.extend(on_disk(mirror)?);
+                    entries.extend(list_on_disk(mirror)?);
                 }
+
                 // Add the shared mounts that lie directly in this directory.
                 for path in self.shared_mounts() {
-                    if let (Some((parent, name)), Some(id)) =
-                        (path.rsplit_once('/'), self.on_disk(&path))
-                        && parent == file.path.trim_end_matches('/')
-                    {
-                        entries.insert(name.into(), (self.kind_of(id) >> 12) as u8);
+                    let Some(id) = self.on_disk(&path) else { continue };
+                    let Some((parent, name)) = path.rsplit_once('/') else { continue };
+                    if parent == file.path.trim_end_matches('/') {
+                        entries.insert(name.into(), type_of(id));
                     }
                 }
-                // The folder for shared memory is only reached through the link `/dev/shm`.
+
+                // Hide the folder for shared memory. It is only reached through the link `/dev/shm`.
                 if file.path == "/" {
                     entries.remove(&crate::SHARED_MEMORY[1..].to_owned());
                 }
@@ -211,7 +220,7 @@ impl Kernel {
             Source::Text(_) | Source::Device(_) => return Err(ENOTDIR),
         }
 
-        // `/proc` lists processes and descriptors by their numbers.
+        // Sort processes and descriptors by their numbers, as `/proc` does.
         let mut entries = Vec::from_iter(entries);
         if matches!(file.source, Source::Directory) {
             entries.compact_sort_by_key(|(name, _)| name.parse::<u32>().ok());

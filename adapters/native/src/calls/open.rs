@@ -1,7 +1,7 @@
 //! open(2).
 
 use crate::abi::*;
-use crate::kernel::descriptor::{NamedFile, Object, Source};
+use crate::kernel::descriptor::{NamedFile, Object, OpenLower, Source};
 use crate::kernel::paths::{Entry, Found, SHARED_MEMORY, host_error};
 use crate::kernel::pseudo_files::Device;
 use crate::kernel::{Kernel, Result, require};
@@ -45,7 +45,7 @@ impl Kernel {
             return self.await_other_end();
         }
 
-        // Without `O_TMPFILE`, programs create a file with a name.
+        // Refuse `O_TMPFILE`. Programs then create a file with a name.
         require(!has(O_TMPFILE), EOPNOTSUPP)?;
         require(!has(O_CREAT | O_DIRECTORY), EINVAL)?;
 
@@ -56,7 +56,7 @@ impl Kernel {
         let fd = self.free_descriptor(0)?;
         self.prepare_to_open(&mut found, flags)?;
 
-        // Some entries do not become a file with a name.
+        // Create or open the file. A named pipe, and a path that means a descriptor, are opened in their own ways.
         let is_emptied = has(O_TRUNC) && matches!(found.entry, Some(Entry::Disk(_)));
         let source = match found.entry {
             None if !has(O_CREAT) => return Err(ENOENT),
@@ -82,7 +82,8 @@ impl Kernel {
         Ok(fd)
     }
 
-    /// Checks that the flags of `open` fit what it has found. A lower file that will change is copied to the disk.
+    /// Checks that the flags of `open` fit what it has found. A lower file (one of the host or the image) that will
+    /// change is copied to the disk.
     fn prepare_to_open(&mut self, found: &mut Found, flags: c_int) -> Result<()> {
         let has = |flag: c_int| flags & flag == flag;
         let writes = flags & O_ACCMODE != O_RDONLY;
@@ -90,7 +91,7 @@ impl Kernel {
             self.check_permission(&found.path)?;
         }
 
-        // Only the disk can take a new file, a change, or the state of a named pipe.
+        // Make sure that a new file, a change, or the state of a named pipe goes to the disk. Nothing else can take it.
         match &found.entry {
             None if has(O_CREAT) && !found.has_slash => self.check_changeable(found)?,
             _ if has(O_CREAT | O_EXCL) || has(O_DIRECTORY) => {}
@@ -104,16 +105,17 @@ impl Kernel {
 
         // A real run of the program may have left a file in /tmp. Ignore it, so that the call creates a new one.
         let may_create = found.is_on_disk && writes && has(O_CREAT);
-        found
-            .entry
-            .take_if(|entry| may_create && matches!(entry, Entry::Lower(file) if file.is(S_IFREG)));
+        if may_create && matches!(&found.entry, Some(Entry::Lower(file)) if file.is(S_IFREG)) {
+            found.entry = None;
+        }
 
-        // A directory can only be opened for reading.
+        // Check the flags against an existing entry. A directory can only be opened for reading.
         let Some(entry) = &found.entry else { return Ok(()) };
         require(!has(O_CREAT | O_EXCL), EEXIST)?;
-        match self.is_directory(entry) {
-            true => require(!writes && !has(O_CREAT) && !has(O_TRUNC), EISDIR),
-            false => require(!has(O_DIRECTORY), ENOTDIR),
+        if self.is_directory(entry) {
+            require(!writes && !has(O_CREAT) && !has(O_TRUNC), EISDIR)
+        } else {
+            require(!has(O_DIRECTORY), ENOTDIR)
         }
     }
 
@@ -136,7 +138,7 @@ impl Kernel {
             Entry::Device(device) => Source::Device(device),
             Entry::Directory => Source::Directory,
 
-            // The C library names another thread in this way. The thread keeps its old name.
+            // Drop what is written to `/proc/PID/comm`. The C library names another thread so; it keeps its old name.
             Entry::Text(_)
                 if writes && self.process_at(path).is_some_and(|(.., name)| name == "comm") =>
             {
@@ -149,12 +151,12 @@ impl Kernel {
             }
             Entry::Text(text) => Source::Text(text),
             Entry::Lower(file) => {
-                let real = file.is(S_IFREG).then_some(&file.data.target);
-                let content = real.map(std::fs::File::open).transpose().map_err(host_error)?;
-                if content.is_some() {
+                let mut content = None;
+                if file.is(S_IFREG) {
+                    content = Some(std::fs::File::open(&file.data.target).map_err(host_error)?);
                     self.note_use(&file);
                 }
-                Source::Lower((file, content).into())
+                Source::Lower(OpenLower { file, content }.into())
             }
         })
     }

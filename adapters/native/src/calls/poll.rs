@@ -73,16 +73,7 @@ impl Kernel {
         time: (Address, Unit),
         mask_at: Address,
     ) -> Result {
-        let timeout = match time {
-            // Only this call accepts more microseconds than a second has.
-            (at, Unit::Micro) if !at.is_null() => {
-                let time = self.memory().read_struct::<timeval>(at)?;
-                let micros = field!(time, timeval.tv_usec);
-                let seconds = field!(time, timeval.tv_sec).saturating_add(micros / 1_000_000);
-                Some(Unit::Micro.nanoseconds(seconds, micros % 1_000_000)?)
-            }
-            (at, unit) => self.timeout(at, unit)?,
-        };
+        let timeout = self.select_timeout(time)?;
 
         // `pselect` has a signal mask of its own.
         if !mask_at.is_null() {
@@ -93,31 +84,52 @@ impl Kernel {
             })?;
         }
 
-        // Linux looks only at its table of descriptors, which grows in steps.
+        // Limit the count to Linux's table of descriptors, which has at least 64 entries and doubles as it grows.
         let highest = self.process().descriptors.keys().next_back().map_or(0, |fd| fd.0) as usize;
-        let count =
-            usize::try_from(count).or(Err(EINVAL))?.min((highest + 1).next_power_of_two().max(64));
+        let table_size = (highest + 1).next_power_of_two().max(64);
+        let count = usize::try_from(count).or(Err(EINVAL))?.min(table_size);
 
         // Test each descriptor whose bit is set.
         let mut results = Vec::new();
         let mut found = 0;
-        for (at, wanted) in sets.into_iter().zip(SELECTED).filter(|(at, _)| !at.is_null()) {
+        for (at, wanted) in sets.into_iter().zip(SELECTED) {
+            if at.is_null() {
+                continue;
+            }
             let asked = self.memory().word_list(at, count.div_ceil(64))?;
             let mut ready = vec![0; asked.len()];
-            for fd in (0..count).filter(|fd| asked[fd / 64] >> (fd % 64) & 1 != 0) {
-                if self.events(&*self.open_file(Fd(fd as c_int))?) & wanted != 0 {
-                    ready[fd / 64] |= 1 << (fd % 64);
+            for fd in 0..count {
+                let word = fd / 64;
+                let bit = 1 << (fd % 64);
+                let is_asked = asked[word] & bit != 0;
+                if is_asked && self.events(&*self.open_file(Fd(fd as c_int))?) & wanted != 0 {
+                    ready[word] |= bit;
                     found += 1;
                 }
             }
             results.push((at, ready));
         }
 
-        // A call that must wait is tried again, so its sets must stay as they are until it succeeds.
+        // Write the sets only on success. A call that must wait is tried again, and needs them unchanged.
         let result = self.found_or_wait(found, timeout);
-        for (at, ready) in results.iter().filter(|_| result.is_ok()) {
-            self.memory().write(*at, &words(ready))?;
+        if result.is_ok() {
+            for (at, ready) in &results {
+                self.memory().write(*at, &words(ready))?;
+            }
         }
         self.with_time_left(result, time)
+    }
+
+    /// Reads the timeout of `select`. Only this call accepts more microseconds than a second has.
+    fn select_timeout(&mut self, time: (Address, Unit)) -> Result<Option<u64>> {
+        match time {
+            (at, Unit::Micro) if !at.is_null() => {
+                let time = self.memory().read_struct::<timeval>(at)?;
+                let micros = field!(time, timeval.tv_usec);
+                let seconds = field!(time, timeval.tv_sec).saturating_add(micros / 1_000_000);
+                Ok(Some(Unit::Micro.nanoseconds(seconds, micros % 1_000_000)?))
+            }
+            (at, unit) => self.timeout(at, unit),
+        }
     }
 }

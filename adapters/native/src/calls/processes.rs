@@ -25,6 +25,18 @@ const SIMULATED: c_int = CLONE_PARENT_SETTID
     | CLONE_DETACHED
     | CSIGNAL;
 
+impl Process {
+    /// Returns the status of its last change, if these options of `wait4` ask for this kind of change.
+    fn status_for_wait(&self, options: c_int) -> Option<c_int> {
+        let (option, status) = match self.status {
+            Some(_) => (WEXITED, self.status),
+            None if self.is_stopped => (WSTOPPED, self.stop_status),
+            None => (WCONTINUED, self.stop_status),
+        };
+        if has(options, option) { status } else { None }
+    }
+}
+
 impl Kernel {
     /// Starts a thread or a process; see clone(2).
     pub(super) fn clone(
@@ -38,24 +50,28 @@ impl Kernel {
         // A thread must share all that threads usually share. A process can share only its memory.
         let is_thread = has(flags, CLONE_THREAD);
         let shared = flags & !(SIMULATED | CLONE_VM | CLONE_SETTLS | CLONE_SYSVSEM);
-        if shared != if is_thread { OF_THREADS } else { 0 } {
+        let expected = if is_thread { OF_THREADS } else { 0 };
+        if shared != expected {
             return Err(self.not_simulated(&format!("clone({flags:#x})")));
         }
 
+        // Count the processes that have ended too, until their parents have waited for them.
         let ended = self.processes.values().filter(|process| process.status.is_some());
         if self.threads.len() + ended.count() >= MOST_THREADS {
             return Err(self.refuse(format!("needed more than {MOST_THREADS} threads"), EAGAIN));
         }
 
+        // Start the real child, and read its registers at its first stop.
         let real = self.clone_real(flags, stack, tls)?;
-
-        // The child continues behind the same call, with the result 0 and its own stack.
         let id = self.new_id();
         let parent = self.pid();
-        let own = (real.wait() == Stop::Signal(SIGSTOP)).then(|| real.registers()).flatten();
+        let has_stopped = real.wait() == Stop::Signal(SIGSTOP);
+        let child_registers = if has_stopped { real.registers() } else { None };
+
+        // Add its thread. It continues behind the same call, with the result 0 and its own stack.
         let caller = self.thread();
         let pid = if is_thread { parent } else { id };
-        let Registers { rsp, fs_base, .. } = own.unwrap_or(caller.registers);
+        let Registers { rsp, fs_base, .. } = child_registers.unwrap_or(caller.registers);
         let registers = Registers { rax: 0, rsp, fs_base, ..caller.registers };
         let clear_tid = if has(flags, CLONE_CHILD_CLEARTID) { in_child } else { Address::NULL };
         let thread = Thread {
@@ -66,23 +82,28 @@ impl Kernel {
         };
         self.threads.insert(id, thread);
 
-        // The first rival of a thread makes breakpoints worthwhile.
+        // Renew the breakpoints, which switch between threads, when the process gets its second thread.
         if self.threads_of(parent).count() <= 2 {
             self.breakpoints().is_current = false;
         }
         if !is_thread {
             self.add_child_process(id, real, has(flags, CLONE_VM));
         }
-        if own.is_none() || !is_thread && start_ticks(real, &registers).is_none() {
+
+        // Give up the machine if the child does not obey. A new process needs its own ticks, which interrupt loops.
+        if child_registers.is_none() {
             return Err(self.lose());
+        }
+        if !is_thread {
+            start_ticks(real, &registers).ok_or_else(|| self.lose())?;
         }
 
         // Write the simulated id where the caller has asked for it.
-        for (flag, memory, at) in [
-            (CLONE_PARENT_SETTID, self.memory(), in_parent),
-            (CLONE_CHILD_SETTID, Memory(real), in_child),
-        ] {
-            memory.write_some(if has(flags, flag) { at } else { Address::NULL }, &id.to_le_bytes());
+        if has(flags, CLONE_PARENT_SETTID) {
+            self.memory().write_some(in_parent, &id.to_le_bytes());
+        }
+        if has(flags, CLONE_CHILD_SETTID) {
+            Memory(real).write_some(in_child, &id.to_le_bytes());
         }
         if has(flags, CLONE_VFORK) { self.block(Wait::Vfork(id)) } else { Ok(id.into()) }
     }
@@ -164,40 +185,41 @@ impl Kernel {
         Err(Error::NoReturn)
     }
 
-    /// A child that has ended, stopped or continued, with its status. `which` is the first argument of `wait4`.
+    /// Returns a child that has ended, stopped or continued, with its status, or waits for one. `which` is the first
+    /// argument of `wait4`.
     fn changed_child(&mut self, which: Id, options: c_int) -> Result<Option<(Id, c_int)>> {
-        // `which` is -1 for any child, 0 for those of the same group, the id of one child, or the negated id of a
-        // group.
+        // Select the children. `which` is -1 for any child, 0 for those of the same group, the id of one child, or the
+        // negated id of a group.
         let pid = self.pid();
-        let group = self.process().group;
-        let is_meant = |(id, child): &(&Id, &Process)| {
-            let has_group = child.group == if which == 0 { group } else { which.wrapping_neg() };
-            child.parent == Some(pid) && (which == -1 || which == **id || has_group)
-        };
-        let mut children = self.processes.iter().filter(is_meant).peekable();
-        children.peek().ok_or(ECHILD)?;
+        let group = if which == 0 { self.process().group } else { which.wrapping_neg() };
+        let mut children = self
+            .processes
+            .iter()
+            .filter(|(id, child)| {
+                let is_selected = which == -1 || which == **id || child.group == group;
+                child.parent == Some(pid) && is_selected
+            })
+            .peekable();
+        require(children.peek().is_some(), ECHILD)?;
 
-        // Take the first child with a change that the options ask for.
-        let status = |child: &Process| match child.status {
-            Some(status) => has(options, WEXITED).then_some(status),
-            None if child.is_stopped => child.stop_status.filter(|_| has(options, WSTOPPED)),
-            None => child.stop_status.filter(|_| has(options, WCONTINUED)),
+        // Take the first child with a change that the options ask for, or else wait for one.
+        let changed = children.find_map(|(id, child)| Some((*id, child.status_for_wait(options)?)));
+        let Some((id, status)) = changed else {
+            if has(options, WNOHANG) {
+                return Ok(None);
+            }
+            return self.wait(Wait::Change, Deadline::Never, Ok(None), Error::Restart);
         };
-        match children.find_map(|(id, child)| Some((*id, status(child)?))) {
-            None if options & WNOHANG == 0 => {
-                self.wait(Wait::Change, Deadline::Never, Ok(None), Error::Restart)
+
+        // Forget the change, so that it is reported once. An ended child is gone after that.
+        if !has(options, WNOWAIT) {
+            let child = self.process_named(id)?;
+            child.stop_status = None;
+            if child.status.is_some() {
+                self.processes.remove(&id);
             }
-            // A change is reported once. An ended child is gone after that.
-            Some((id, status)) if options & WNOWAIT == 0 => {
-                let child = self.process_named(id)?;
-                child.stop_status = None;
-                if child.status.is_some() {
-                    self.processes.remove(&id);
-                }
-                Ok(Some((id, status)))
-            }
-            found => Ok(found),
         }
+        Ok(Some((id, status)))
     }
 
     pub(super) fn wait4(

@@ -22,7 +22,7 @@ pub use messages::Header;
 use crate::abi::*;
 use crate::kernel::descriptor::{Object, OpenFile};
 use crate::kernel::pipe::Stream;
-use crate::kernel::socket::{Role, Socket, SocketAddress};
+use crate::kernel::socket::{Queue, Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
 use crate::{Choice, Port};
 use sim_core::{Rng, Time};
@@ -168,35 +168,33 @@ impl Kernel {
         require(flags & !FLAGS == 0, EINVAL)?;
         let listener = open_file.socket()?;
 
-        // Without a free descriptor, the connection must stay in the queue.
+        // Take the next connection. Without a free descriptor, it must stay in the queue.
         self.free_descriptor(0)?;
         let next = match listener.role() {
             Role::TcpListener(binding) => self.accept_tcp(binding),
-            Role::UnixListener(queue) => {
-                let next = queue.borrow_mut().0.pop_front().inspect(|_| _ = self.wake_waiters());
-                next.map(|(peer, stream)| {
-                    (Role::Pair(stream), listener.local.borrow().clone(), peer)
-                })
-            }
+            Role::UnixListener(queue) => self.accept_unix(listener, &queue),
             _ => return Err(if listener.kind == SOCK_DGRAM { EOPNOTSUPP } else { EINVAL }),
         };
         let Some((role, local, peer)) = next else { return self.wait_for(&open_file, 0) };
 
         // Give the caller the address of the peer.
-        let written = if address.at.is_null() {
-            Ok(0)
-        } else {
-            self.write_address(listener, address, Some(&peer))
-        };
+        let mut written = Ok(0);
+        if !address.at.is_null() {
+            written = self.write_address(listener, address, Some(&peer));
+        }
 
-        // The new socket inherits the options of the listener. If the address could not be written, the connection is
-        // lost.
-        let local = local.into();
-        let peer = Some(peer).into();
-        let options = listener.options.clone();
-        let socket =
-            Socket { local, peer, options, ..Socket::new(listener.domain(), listener.kind, role) };
-        written.inspect_err(|_| self.close_socket(&socket))?;
+        // Build the new socket, which inherits the options of the listener.
+        let socket = Socket {
+            local: local.into(),
+            peer: Some(peer).into(),
+            options: listener.options.clone(),
+            ..Socket::new(listener.domain(), listener.kind, role)
+        };
+        if let Err(error) = written {
+            // The address could not be written, so the connection is lost.
+            self.close_socket(&socket);
+            return Err(error);
+        }
         self.set_timeouts(&socket);
         if let Role::Pair(Stream { reads: Some(pipe), .. }) = socket.role() {
             socket.set_peer_process(pipe.borrow().connector);
@@ -208,6 +206,17 @@ impl Kernel {
             self.hold_port(&self.open_file(fd)?);
         }
         Ok(fd)
+    }
+
+    /// Takes the next connection of a Unix listener. Returns its role, its own address and that of its peer.
+    fn accept_unix(
+        &mut self,
+        listener: &Socket,
+        queue: &Queue<Stream>,
+    ) -> Option<(Role, SocketAddress, SocketAddress)> {
+        let (peer, stream) = queue.borrow_mut().entries.pop_front()?;
+        self.wake_waiters();
+        Some((Role::Pair(stream), listener.local.borrow().clone(), peer))
     }
 
     pub(super) fn connect(&mut self, fd: Fd, address: Buffer) -> Result {
@@ -242,23 +251,24 @@ impl Kernel {
         let reads = how != SHUT_WR;
         let writes = how != SHUT_RD;
 
+        // Mark the socket as shut. A UDP socket without a peer reports an error, but Linux still wakes its readers.
         let stamp = self.wake_waiters();
-        // A UDP socket without a peer reports an error, but Linux still wakes its readers.
         let is_connected = self.is_connected(socket);
         if is_connected || socket.kind == SOCK_DGRAM {
-            socket.is_shut.update(|before| [before[0] || reads, before[1] || writes]);
+            let [had_shut_reads, had_shut_writes] = socket.is_shut.get();
+            socket.is_shut.set([had_shut_reads || reads, had_shut_writes || writes]);
             socket.changed.set(stamp);
         }
 
         // Pass the end on to the peer.
         match socket.role() {
             Role::Pair(stream) => {
-                let pipes = stream
-                    .reads
-                    .iter()
-                    .filter(|_| reads)
-                    .chain(stream.writes.iter().filter(|_| writes));
-                pipes.for_each(|pipe| pipe.borrow_mut().close(stamp));
+                if reads && let Some(pipe) = &stream.reads {
+                    pipe.borrow_mut().close(stamp);
+                }
+                if writes && let Some(pipe) = &stream.writes {
+                    pipe.borrow_mut().close(stamp);
+                }
             }
 
             Role::Tcp(id) if is_connected => self.with_connection(id, |connection, wire| {
@@ -270,7 +280,7 @@ impl Kernel {
                 }
             })?,
 
-            // Programs wake a thread in `accept` in this way.
+            // Close a listener. Programs wake a thread in `accept` in this way.
             _ if socket.listens() && reads => self.close_socket(socket),
             _ => require(socket.family == AF_UNIX || socket.listens() || is_connected, ENOTCONN)?,
         }

@@ -93,10 +93,9 @@ impl Kernel {
         const HOW_TO_SYNC: c_int = 0x6000;
         const BASIC_FIELDS: u32 = 0x7ff;
 
-        require(
-            !has(flags, !(PATH_FLAGS | HOW_TO_SYNC)) && flags & HOW_TO_SYNC != HOW_TO_SYNC,
-            EINVAL,
-        )?;
+        let has_unknown_flags = has(flags, !(PATH_FLAGS | HOW_TO_SYNC));
+        let has_both_sync_modes = flags & HOW_TO_SYNC == HOW_TO_SYNC;
+        require(!has_unknown_flags && !has_both_sync_modes, EINVAL)?;
 
         let status = self.status_at(base, path_at, flags)?;
         let [accessed, modified] = status.times;
@@ -163,7 +162,7 @@ impl Kernel {
         require(!has(mode, X_OK) || status.mode & 0o111 != 0, EACCES).map(|()| 0)
     }
 
-    /// The file of the disk that takes the changes for a path. None if a change succeeds without an effect.
+    /// Returns the file of the disk that takes the changes for a path. None if a change succeeds without an effect.
     pub(super) fn changeable(
         &mut self,
         base: Fd,
@@ -175,15 +174,17 @@ impl Kernel {
             Some(found) => found,
             None => {
                 let open_file = self.open_file(base)?;
-                let Some(file) = open_file.file().filter(|_| open_file.on_disk().is_none()) else {
-                    return Ok(open_file.on_disk());
-                };
+                if let Some(id) = open_file.on_disk() {
+                    return Ok(Some(id));
+                }
+                let Some(file) = open_file.file() else { return Ok(None) };
                 self.find_text(base, &file.path, true)?
             }
         };
 
-        // A lower file changes in its copy on the disk. A lower directory changes in its mirror.
-        if !self.is_directory(found.entry.as_ref().ok_or(ENOENT)?) {
+        // Copy a lower file (one of the host or the image) to the disk. A lower directory gets a mirror there instead.
+        let entry = found.entry.as_ref().ok_or(ENOENT)?;
+        if !self.is_directory(entry) {
             self.copy_up(&mut found)?;
         }
 
@@ -271,7 +272,7 @@ impl Kernel {
         let (accessed, modified) = times.split_at(size_of::<timespec>());
 
         require(!has(flags, !PATH_FLAGS), EINVAL)?;
-        let flags = flags | if path_at.is_null() { AT_EMPTY_PATH } else { 0 };
+        let flags = if path_at.is_null() { flags | AT_EMPTY_PATH } else { flags };
         let Some(id) = self.changeable(base, path_at, flags)? else { return Ok(0) };
 
         // Each time can also be the current one, or stay as it is.
@@ -286,14 +287,15 @@ impl Kernel {
         attributes.modified = time(modified, attributes.modified)?;
         self.files.set_attributes(id, attributes);
 
-        // As on Linux, the event for watchers depends on which times were set.
-        let mask =
-            match [accessed, modified].map(|time| field!(time, timespec.tv_nsec) != UTIME_OMIT) {
-                [true, true] => IN_ATTRIB,
-                [true, false] => IN_ACCESS,
-                [false, true] => IN_MODIFY,
-                [false, false] => 0,
-            };
+        // Notify the watchers. As on Linux, the event depends on which times were set.
+        let sets_accessed = field!(accessed, timespec.tv_nsec) != UTIME_OMIT;
+        let sets_modified = field!(modified, timespec.tv_nsec) != UTIME_OMIT;
+        let mask = match (sets_accessed, sets_modified) {
+            (true, true) => IN_ATTRIB,
+            (true, false) => IN_ACCESS,
+            (false, true) => IN_MODIFY,
+            (false, false) => 0,
+        };
         self.notify_at(base, path_at, flags, mask)
     }
 }

@@ -54,16 +54,17 @@ impl Kernel {
             _ => return Err(EOPNOTSUPP),
         }
         require(open_file.can_write(), EBADF)?;
-        open_file.file().ok_or(ESPIPE)?;
+        require(open_file.file().is_some(), ESPIPE)?;
         let id = open_file.on_disk().ok_or(ENODEV)?;
 
-        // Both modes that clear the range punch a hole.
-        let bytes = offset as u64..offset.checked_add(length).ok_or(EFBIG)? as u64;
-        if kind != 0 {
+        // Punch a hole for both modes that clear the range.
+        let end = offset.checked_add(length).ok_or(EFBIG)?;
+        let bytes = offset as u64..end as u64;
+        if matches!(kind, FALLOC_FL_ZERO_RANGE | FALLOC_FL_PUNCH_HOLE) {
             self.punch_hole(id, bytes.clone());
         }
 
-        // Programs reserve more than they will ever write.
+        // Reserve the room. If the size stays, cut the range, because programs reserve more than they will ever write.
         let reserved =
             if keeps_size { bytes.start..bytes.end.min(LARGEST_FILE) } else { bytes.clone() };
         if kind != FALLOC_FL_PUNCH_HOLE && !reserved.is_empty() {
@@ -90,7 +91,7 @@ impl Kernel {
             Source::Disk(id) => self.sync_files(&[*id], 0),
             // Its mirror, or a copy that was made after `open`.
             Source::Lower(file) => {
-                self.sync_files(self.files.find(&file.0.path).ok().as_slice(), 0)
+                self.sync_files(self.files.find(&file.file.path).ok().as_slice(), 0)
             }
             Source::Device(Device::Rules) => Ok(0),
             _ => Err(EINVAL),

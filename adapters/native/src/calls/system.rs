@@ -119,14 +119,16 @@ impl Kernel {
                 self.process().orphan_signal = argument as c_int;
                 Ok(0)
             }
-            PR_SET_CHILD_SUBREAPER | PR_SET_KEEPCAPS | PR_SET_NO_NEW_PRIVS => {
-                let process = self.process();
-                let setting = match option {
-                    PR_SET_CHILD_SUBREAPER => &mut process.is_reaper,
-                    PR_SET_KEEPCAPS => &mut process.user.keeps_capabilities,
-                    _ => &mut process.user.gains_nothing,
-                };
-                *setting = argument != 0;
+            PR_SET_CHILD_SUBREAPER => {
+                self.process().is_reaper = argument != 0;
+                Ok(0)
+            }
+            PR_SET_KEEPCAPS => {
+                self.process().user.keeps_capabilities = argument != 0;
+                Ok(0)
+            }
+            PR_SET_NO_NEW_PRIVS => {
+                self.process().user.gains_nothing = argument != 0;
                 Ok(0)
             }
             PR_GET_CHILD_SUBREAPER | PR_GET_PDEATHSIG => {

@@ -36,7 +36,8 @@ impl Kernel {
 
         // Log the first attempt and the last one, but none between them.
         let waits = result == Err(Error::Blocked);
-        if !(waits && has_waited) {
+        let still_waits = waits && has_waited;
+        if !still_waits {
             let equals = if has_waited { "resumes =" } else { "=" };
             let is_address = [SYS_mmap, SYS_shmat].contains(&(request.number as c_long));
             let outcome = match result {

@@ -211,7 +211,9 @@ impl Kernel {
                 if count > 0 {
                     self.notify_open_file(&open_file, IN_ACCESS);
                 }
-                file.position.set(offset.map_or(start + count as u64, |_| file.position.get()));
+                if offset.is_none() {
+                    file.position.set(start + count as u64);
+                }
                 Ok(count as i64)
             }
 
@@ -244,8 +246,9 @@ impl Kernel {
                 part_of(self.files.read(*id).or(Err(EISDIR))?)
             }
             Source::Lower(lower) => {
-                let file = lower.1.as_ref().ok_or(EISDIR)?;
-                let mut bytes = vec![0; most.min(lower.0.data.size.saturating_sub(start) as usize)];
+                let file = lower.content.as_ref().ok_or(EISDIR)?;
+                let mut bytes =
+                    vec![0; most.min(lower.file.data.size.saturating_sub(start) as usize)];
                 file.read_exact_at(&mut bytes, start).map_err(host_error)?;
                 parts.scatter(&bytes)
             }
@@ -289,12 +292,12 @@ impl Kernel {
         let mut pipe = stream.reads.as_ref().ok_or(EBADF)?.borrow_mut();
         let Some(available) = pipe.available() else {
             // The pipe is empty. Report a reset once, then the end of the stream, or else wait.
-            let is_reset = stream
-                .writes
-                .as_ref()
-                .filter(|_| stream.is_socket())
-                .is_some_and(|pipe| std::mem::take(&mut pipe.borrow_mut().is_reset));
-            require(!is_reset, ECONNRESET)?;
+            if stream.is_socket()
+                && let Some(outgoing) = &stream.writes
+            {
+                let was_reset = std::mem::take(&mut outgoing.borrow_mut().is_reset);
+                require(!was_reset, ECONNRESET)?;
+            }
             return if pipe.is_closed { Ok((0, false)) } else { self.wait_for(open_file, flags) };
         };
 
@@ -308,13 +311,14 @@ impl Kernel {
             }
         }
 
-        // The rest of a message is lost. With `MSG_TRUNC`, the call still returns its whole length.
+        // Copy the bytes, and drop the rest of a message. With `MSG_TRUNC`, the call still returns its whole length.
         parts.fill(&pipe.bytes.make_contiguous()[..count])?;
         let is_cut = pipe.lengths.is_some() && count < available;
         if flags & MSG_PEEK == 0 {
             pipe.pop(count, self.wake_waiters());
         }
-        Ok((if is_cut && flags & MSG_TRUNC != 0 { available } else { count } as i64, is_cut))
+        let length = if is_cut && flags & MSG_TRUNC != 0 { available } else { count };
+        Ok((length as i64, is_cut))
     }
 
     /// `flags` are those of `pwritev2`.
@@ -361,18 +365,16 @@ impl Kernel {
             _ => return Ok(parts.length() as i64),
         };
 
-        // Linux appends even if the call has an offset.
+        // Find where the write starts. With `O_APPEND`, Linux appends even if the call has an offset.
         let start = if open_file.has(O_APPEND) || flags & RWF_APPEND != 0 {
             self.length_of(id)
         } else {
             offset.unwrap_or(file.position.get())
         };
-        require(
-            start.checked_add(parts.length() as u64).is_some_and(|end| end as i64 >= 0),
-            EINVAL,
-        )?;
+        let end = start.checked_add(parts.length() as u64).ok_or(EINVAL)?;
+        require(end <= i64::MAX as u64, EINVAL)?;
         parts.check_alignment(open_file, start)?;
-        let mut bytes = parts.gather(0, parts.length())?;
+        let bytes = parts.gather(0, parts.length())?;
 
         // Copy a write to a log file into the output first: a full disk must not hide what the program has done.
         if self.log_ending.as_ref().is_some_and(|ending| file.path.ends_with(ending)) {
@@ -380,21 +382,25 @@ impl Kernel {
             self.write_output(Output::Log(job), &bytes)?;
         }
 
-        // A disk that is nearly full takes only a part.
+        // Write the bytes. A disk that is nearly full takes only a part.
         let count = self.write_file(id, start, &bytes)?;
         if count < bytes.len() {
             self.turn.disk_trouble =
                 Some(format!("can write only {count} of {} bytes to {:?}", bytes.len(), file.path));
         }
-        bytes.truncate(count);
         self.notify_open_file(open_file, IN_MODIFY);
-        file.position.set(offset.map_or(start + bytes.len() as u64, |_| file.position.get()));
+        if offset.is_none() {
+            file.position.set(start + count as u64);
+        }
 
-        // A synchronous write stores only the pages that it has written to, as on Linux.
-        let syncs = open_file.has(O_DSYNC) || flags & (RWF_DSYNC | RWF_SYNC) != 0;
-        let pages =
-            start as usize / PAGE * PAGE..(start as usize + bytes.len()).next_multiple_of(PAGE);
-        self.sync_parts(Vec::from_iter(syncs.then_some((id, Some(pages)))), bytes.len() as i64)
+        // For a synchronous write, store only the pages that it has written to, as Linux does.
+        let mut to_sync = Vec::new();
+        if open_file.has(O_DSYNC) || flags & (RWF_DSYNC | RWF_SYNC) != 0 {
+            let pages =
+                start as usize / PAGE * PAGE..(start as usize + count).next_multiple_of(PAGE);
+            to_sync.push((id, Some(pages)));
+        }
+        self.sync_parts(to_sync, count as i64)
     }
 
     /// Writes to a pipe or a Unix socket, behind the bytes that earlier attempts of the call have written.
@@ -414,7 +420,7 @@ impl Kernel {
         // A write to a closed pipe fails, unless an earlier attempt has written bytes.
         if pipe.is_closed && (length > 0 || stream.is_socket()) {
             self.broken_pipe(if is_message { MSG_NOSIGNAL } else { flags });
-            return Some(written as i64).filter(|written| *written > 0).ok_or(EPIPE);
+            return if written > 0 { Ok(written as i64) } else { Err(EPIPE) };
         }
 
         // A message and a short write are never split, so they need room for all their bytes.
@@ -427,12 +433,13 @@ impl Kernel {
         };
 
         // Write as much as fits, or wait if nothing was written yet.
-        if pipe.room() >= needed_room && (length > 0 || is_message) {
+        let has_something_to_write = length > 0 || is_message;
+        if has_something_to_write && pipe.room() >= needed_room {
             let count = pipe.room().min(length - written);
-            let bytes =
-                parts.gather(written as u64, count).ok().filter(|bytes| bytes.len() == count);
-            let Some(bytes) = bytes else {
-                return Some(written as i64).filter(|written| *written > 0).ok_or(EFAULT);
+            let bytes = match parts.gather(written as u64, count) {
+                Ok(bytes) if bytes.len() == count => bytes,
+                _ if written > 0 => return Ok(written as i64),
+                _ => return Err(EFAULT),
             };
             if stream.is_socket() {
                 pipe.set_sender(self.real_credentials());
@@ -443,11 +450,15 @@ impl Kernel {
             return self.wait_to_write(open_file, flags);
         }
 
-        // Wait for room for the rest. If the call cannot wait any longer, it returns what it has written.
         self.thread().progress = written as u64;
-        match (written < length).then(|| self.wait_to_write(open_file, flags)) {
-            None | Some(Err(EAGAIN | EINTR | Error::Restart)) => Ok(written as i64),
-            Some(waits) => waits,
+        if written >= length {
+            return Ok(written as i64);
+        }
+
+        // Wait for room for the rest. If the call cannot wait any longer, it returns what it has written.
+        match self.wait_to_write(open_file, flags) {
+            Err(EAGAIN | EINTR | Error::Restart) => Ok(written as i64),
+            result => result,
         }
     }
 

@@ -111,36 +111,39 @@ impl Kernel {
     fn cover_new_code(&mut self, switches: bool) {
         let memory = self.memory();
         let mappings = memory.mappings();
-        let has_rivals = self.threads_of(self.owner()).nth(1).is_some()
-            || mappings.iter().any(Mapping::is_shared_data);
+        let has_several_threads = self.threads_of(self.owner()).nth(1).is_some();
+        let has_rivals = has_several_threads || mappings.iter().any(Mapping::is_shared_data);
 
         for Mapping { addresses, code, .. } in mappings {
-            // A site has its offset in the file. `place` turns that into an address, if this mapping contains it.
+            // A site is a place for a breakpoint, at an offset in a file. `locate` turns the offset into an address, if
+            // this mapping contains it.
             let Some((path, offset)) = code else { continue };
-            let place = |site: &Site| {
-                let site = Site { at: addresses.start + site.at.checked_sub(offset)?, ..*site };
-                addresses.contains(&site.at).then_some(site)
+            let locate = |site: &Site| {
+                let at = addresses.start + site.at.checked_sub(offset)?;
+                if addresses.contains(&at) { Some(Site { at, ..*site }) } else { None }
             };
 
-            // Known loops always get their breakpoints.
-            let loops = self.loops.iter().filter(|known| known.path == path);
-            let loops = Vec::from_iter(
-                loops.filter_map(|known| place(&Site { at: known.offset, code: known.code })),
-            );
-            let all = self.breakpoints();
+            // Set a breakpoint in each known loop.
+            let mut loops = Vec::new();
+            for known in self.loops.iter().filter(|known| known.path == path) {
+                loops.extend(locate(&Site { at: known.offset, code: known.code }));
+            }
+            let breakpoints = self.breakpoints();
             for site in loops {
                 site.set(memory, true);
-                if !all.loops.contains(&site) {
-                    all.loops.push(site);
+                if !breakpoints.loops.contains(&site) {
+                    breakpoints.loops.push(site);
                 }
             }
 
-            // Atomic instructions matter only if another thread can see the same memory.
-            let is_known = all.files.iter().any(|file| file.addresses == addresses);
-            if switches && has_rivals && !is_known {
+            // Set one at each atomic instruction, but only if another thread can see the same memory.
+            let is_covered = breakpoints.files.iter().any(|file| file.addresses == addresses);
+            if switches && has_rivals && !is_covered {
                 let sites = atomic_sites(&path);
-                sites.iter().filter_map(place).for_each(|site| _ = site.set(memory, true));
-                all.files.push(Code { addresses, offset, sites });
+                for site in sites.iter().filter_map(locate) {
+                    site.set(memory, true);
+                }
+                breakpoints.files.push(Code { addresses, offset, sites });
             }
         }
     }

@@ -100,8 +100,10 @@ impl Kernel {
     fn load_command(&mut self, command: &Exec) -> std::result::Result<(), Failure> {
         let Exec { args, directory, .. } = command;
 
-        // Mounts in memory are empty at each start of the container.
-        if let Some(root) = self.overlay.root.clone().filter(|_| command.is_service) {
+        // Empty the mounts in memory at each start of the container.
+        if command.is_service
+            && let Some(root) = self.overlay.root.clone()
+        {
             for mount in &root.mounts {
                 if matches!(mount.content, Content::Memory) && mount.shared.is_none() {
                     self.empty(&mount.target);
@@ -130,7 +132,9 @@ impl Kernel {
         // Unless the command sets `HOME`, it is the home directory of the user.
         let variable = |name| command.env.iter().find_map(|setting| setting.strip_prefix(name));
         let mut env = command.env.clone();
-        env.extend(variable("HOME=").is_none().then(|| format!("HOME={home}")));
+        if variable("HOME=").is_none() {
+            env.push(format!("HOME={home}"));
+        }
         self.execute_in_path(args, &env, variable("PATH=").unwrap_or_default())
     }
 
@@ -142,28 +146,32 @@ impl Kernel {
         folders: &str,
     ) -> std::result::Result<(), Failure> {
         let name = args.first().map_or("", |name| name);
-        let candidates = match name.contains('/') {
-            true => vec![name.to_owned()],
-            false => folders.split(':').map(|folder| format!("{folder}/{name}")).collect(),
+        let candidates = if name.contains('/') {
+            vec![name.to_owned()]
+        } else {
+            folders.split(':').map(|folder| format!("{folder}/{name}")).collect()
         };
 
         // Take the first candidate that can be executed. As in a shell, 127 means that there is none.
         let mut failure =
             (127, format!("the image has no program {name:?}; its PATH is {folders}"));
         for path in candidates {
-            if self.find_text(Fd::CWD, &path, true).is_ok_and(|found| found.entry.is_some()) {
-                let why = match self.execute_texts(&path, args, env) {
-                    Ok(_) | Err(Error::NoReturn) => return Ok(()),
-                    Err(ENOENT) => "the image lacks its loader or its interpreter, or \
-                                    its first line ends with CR LF"
-                        .into(),
-                    Err(ENOEXEC) => {
-                        "it is no program for x86-64, and no script that starts with #!".into()
-                    }
-                    Err(error) => cause(error),
-                };
-                failure = (126, format!("cannot execute {path}: {why}"));
+            let exists =
+                self.find_text(Fd::CWD, &path, true).is_ok_and(|found| found.entry.is_some());
+            if !exists {
+                continue;
             }
+            let why = match self.execute_texts(&path, args, env) {
+                Ok(_) | Err(Error::NoReturn) => return Ok(()),
+                Err(ENOENT) => "the image lacks its loader or its interpreter, or \
+                                its first line ends with CR LF"
+                    .into(),
+                Err(ENOEXEC) => {
+                    "it is no program for x86-64, and no script that starts with #!".into()
+                }
+                Err(error) => cause(error),
+            };
+            failure = (126, format!("cannot execute {path}: {why}"));
         }
         Err(failure)
     }

@@ -71,14 +71,14 @@ fn verb(request: &[u8]) -> Option<&'static str> {
 }
 
 impl Kernel {
-    /// Handles a call, and ends the turn at its points.
+    /// Handles a call, and ends the machine's turn at the crash points before and after it.
     pub fn pass_crash_points(
         &mut self,
         number: u64,
         arguments: &[u64; 6],
         call: fn(&mut Kernel) -> Result,
     ) -> Result {
-        // A health check is not under test.
+        // Give no points to another job than the service, such as a health check: it is not under test.
         if self.service.is_some_and(|(job, _)| job != self.processes[&self.pid()].job) {
             return call(self);
         }
@@ -94,14 +94,17 @@ impl Kernel {
             return Err(Error::Blocked);
         }
 
-        // Only a call that has succeeded has a point behind it.
+        // Execute the call. It has a point behind it only if it has succeeded. That of a read depends on its data.
         let result = call(self);
         let point = match (number, result) {
             (_, Err(Error::Blocked)) => None,
             (Some(Sysno::read | Sysno::readv | Sysno::recvfrom | Sysno::recvmsg), Ok(1..)) => {
                 self.has_read(Fd(arguments[0] as c_int))
             }
-            _ => self.crash_points.running.remove(&id).filter(|_| matches!(result, Ok(0..))),
+            _ => {
+                let point_after = self.crash_points.running.remove(&id);
+                if matches!(result, Ok(0..)) { point_after } else { None }
+            }
         };
         if let Some(point) = point {
             self.reach(point);
@@ -115,68 +118,76 @@ impl Kernel {
         (self.turn.crash_point, self.turn.point) = (Some(point.to_string()), Some(point));
     }
 
-    /// The point before a call, if the call is about to change a file or to send something.
+    /// Returns the point before a call, if the call is about to change a file or to send something.
     fn point_before(&self, call: Sysno, arguments: &[u64; 6]) -> Option<Point> {
         use Sysno::*;
-        let descriptor = |place: usize| Fd(arguments[place] as c_int);
 
-        // A point has the pattern of its path. Files in memory get none, because no crash keeps them.
-        let named = |verb: Call, path: &str| {
-            (!is_within(path, SHARED_MEMORY)).then(|| before(verb, pattern(path)))
-        };
-
-        // A call with a path changes the disk only if the file exists, or does not, as the call needs it.
-        let by_path = |verb, base, place: usize, exists: bool| {
-            let found = self.find(base, Address(arguments[place]), false).ok()?;
-            let can_change = found.is_on_disk || self.is_covered(&found.path);
-            named(verb, &found.path).filter(|_| can_change && found.entry.is_some() == exists)
-        };
-
-        let by_descriptor = |verb| {
-            let open_file = self.open_file(descriptor(0)).ok()?;
-            let path = self.path_of(open_file.file()?)?;
-            named(verb, &path).filter(|_| self.files.find(&path).is_ok())
-        };
-
-        // `open` changes the disk only if it creates or empties the file. Its flags follow its path.
-        let opens = |base, place: usize| {
-            let with = |flag, verb, exists| {
-                (arguments[place + 1] as c_int & flag != 0)
-                    .then(|| by_path(verb, base, place, exists))
-                    .flatten()
-            };
-            with(O_CREAT, Call::Create, false).or_else(|| with(O_TRUNC, Call::Truncate, true))
-        };
+        // Each number below is the position of an argument. A path starts at a descriptor, or the working directory.
+        let fd = |place: usize| Fd(arguments[place] as c_int);
+        let path = |place: usize| (Fd::CWD, Address(arguments[place]));
+        let path_at = |place: usize| (fd(place), Address(arguments[place + 1]));
 
         match call {
             // These calls change or store the content of a file.
             write | sendto | writev | pwrite64 | pwritev | pwritev2 | sendmsg | sendfile => {
-                by_descriptor(Call::Write).or_else(|| self.sending(call, arguments))
+                self.point_on_file(Call::Write, fd(0)).or_else(|| self.sending(call, arguments))
             }
-            fsync | fdatasync => by_descriptor(Call::Sync),
+            fsync | fdatasync => self.point_on_file(Call::Sync, fd(0)),
             io_submit => Some(before(Call::Transfer, "asynchronous transfer".into())),
             msync => Some(before(Call::Sync, "of a mapped file".into())),
             sync | syncfs => Some(before(Call::Sync, "of all files".into())),
-            ftruncate => by_descriptor(Call::Truncate),
-            fallocate => by_descriptor(Call::Allocate),
-            truncate => by_path(Call::Truncate, Fd::CWD, 0, true),
+            ftruncate => self.point_on_file(Call::Truncate, fd(0)),
+            fallocate => self.point_on_file(Call::Allocate, fd(0)),
+            truncate => self.point_on_path(Call::Truncate, path(0)),
 
             // These calls create, move or remove a name.
-            open => opens(Fd::CWD, 0),
-            openat => opens(descriptor(0), 1),
-            creat => by_path(Call::Create, Fd::CWD, 0, false)
-                .or_else(|| by_path(Call::Truncate, Fd::CWD, 0, true)),
-            mkdir => by_path(Call::Create, Fd::CWD, 0, false),
-            mkdirat => by_path(Call::Create, descriptor(0), 1, false),
-            link | symlink => by_path(Call::Link, Fd::CWD, 1, false),
-            symlinkat => by_path(Call::Link, descriptor(1), 2, false),
-            linkat => by_path(Call::Link, descriptor(2), 3, false),
-            rename => by_path(Call::Rename, Fd::CWD, 0, true),
-            renameat | renameat2 => by_path(Call::Rename, descriptor(0), 1, true),
-            unlink | rmdir => by_path(Call::Remove, Fd::CWD, 0, true),
-            unlinkat => by_path(Call::Remove, descriptor(0), 1, true),
+            open => self.point_of_open(path(0), arguments[1] as c_int),
+            openat => self.point_of_open(path_at(0), arguments[2] as c_int),
+            creat => self.point_of_open(path(0), O_CREAT | O_TRUNC),
+            mkdir => self.point_on_path(Call::Create, path(0)),
+            mkdirat => self.point_on_path(Call::Create, path_at(0)),
+            link | symlink => self.point_on_path(Call::Link, path(1)),
+            symlinkat => self.point_on_path(Call::Link, path_at(1)),
+            linkat => self.point_on_path(Call::Link, path_at(2)),
+            rename => self.point_on_path(Call::Rename, path(0)),
+            renameat | renameat2 => self.point_on_path(Call::Rename, path_at(0)),
+            unlink | rmdir => self.point_on_path(Call::Remove, path(0)),
+            unlinkat => self.point_on_path(Call::Remove, path_at(0)),
             _ => None,
         }
+    }
+
+    /// Returns the point before an `open` that creates or empties its file.
+    fn point_of_open(&self, path: (Fd, Address), flags: c_int) -> Option<Point> {
+        if flags & O_CREAT != 0
+            && let Some(point) = self.point_on_path(Call::Create, path)
+        {
+            return Some(point);
+        }
+        if flags & O_TRUNC != 0 { self.point_on_path(Call::Truncate, path) } else { None }
+    }
+
+    /// Returns the point before a call on a path, if the call can change the disk.
+    fn point_on_path(&self, verb: Call, (base, path_at): (Fd, Address)) -> Option<Point> {
+        let found = self.find(base, path_at, false).ok()?;
+        let can_change = found.is_on_disk || self.is_covered(&found.path);
+
+        // A call that makes a name needs a free one. All others need a file that exists.
+        let must_exist = !matches!(verb, Call::Create | Call::Link);
+        let can_succeed = found.entry.is_some() == must_exist;
+        if can_change && can_succeed { Self::point_named(verb, &found.path) } else { None }
+    }
+
+    /// Returns the point before a call on a descriptor, if that is a file of the disk.
+    fn point_on_file(&self, verb: Call, fd: Fd) -> Option<Point> {
+        let open_file = self.open_file(fd).ok()?;
+        let path = self.path_of(open_file.file()?)?;
+        if self.files.find(&path).is_ok() { Self::point_named(verb, &path) } else { None }
+    }
+
+    /// Names a point by the pattern of its path. Files in memory get none, because no crash keeps them.
+    fn point_named(verb: Call, path: &str) -> Option<Point> {
+        if is_within(path, SHARED_MEMORY) { None } else { Some(before(verb, pattern(path))) }
     }
 
     fn sending(&self, call: Sysno, arguments: &[u64; 6]) -> Option<Point> {

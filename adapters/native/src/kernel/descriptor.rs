@@ -77,11 +77,17 @@ impl NamedFile {
     }
 }
 
+/// An open file of the host or of an image.
+pub struct OpenLower {
+    pub file: LowerFile,
+    /// The real file. Only a regular file has one.
+    pub content: Option<std::fs::File>,
+}
+
 #[derive(Clone)]
 pub enum Source {
     Disk(FileId),
-    /// With its content, unless it is a directory.
-    Lower(Rc<(LowerFile, Option<std::fs::File>)>),
+    Lower(Rc<OpenLower>),
     Text(Vec<u8>),
     Device(Device),
     /// A directory of pseudo-files.

@@ -121,7 +121,7 @@ impl Kernel {
     pub(super) fn events_of(&self, file: &NamedFile, mask: u32) -> [Event; 2] {
         let is_directory = match &file.source {
             Source::Disk(id) => self.files.is_directory(*id),
-            Source::Lower(lower) => lower.0.is(S_IFDIR),
+            Source::Lower(lower) => lower.file.is(S_IFDIR),
             other => matches!(other, Source::Directory),
         };
         let path = self.path_of(file);

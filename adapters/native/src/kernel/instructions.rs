@@ -82,33 +82,37 @@ impl Kernel {
         at_this_place >= SAME_READS || reads.all.is_multiple_of(OTHER_READS)
     }
 
-    /// Executes the instruction that has caused this signal, if it is one of the three.
+    /// Executes the instruction that has caused this signal, if it is `rdtsc`, `rdrand` or `rdseed`. Returns whether so.
     pub(super) fn emulate(&mut self, signal: c_int) -> bool {
         let mut registers = self.thread().registers;
         let mut code = [0; 4];
         let now = self.clock.now;
         self.memory().read_some(Address(registers.rip), &mut code);
 
-        // A REX prefix selects 64 bits, or one of the registers from `r8` on.
-        let prefix = if code[0] >> 4 == 4 { code[0] } else { 0 };
-        match (signal, &code[usize::from(prefix != 0)..][..3]) {
-            // `rdtsc` and `rdtscp`. The counter has one tick in each nanosecond.
-            (SIGSEGV, [0x0f, 0x31, _] | [0x0f, 0x01, 0xf9]) if prefix == 0 => {
+        // Split off a REX prefix, which selects 64 bits, or one of the registers from `r8` on.
+        let has_prefix = code[0] >> 4 == 4;
+        let prefix = if has_prefix { code[0] } else { 0 };
+        let prefix_length = usize::from(has_prefix);
+        match (signal, &code[prefix_length..][..3]) {
+            // Answer `rdtsc` and `rdtscp` with the time in nanoseconds. `rdtscp` also gives the processor's number.
+            (SIGSEGV, [0x0f, 0x31, _] | [0x0f, 0x01, 0xf9]) if !has_prefix => {
                 registers.rax = now & 0xffff_ffff;
                 registers.rdx = now >> 32;
-                (registers.rip, registers.rcx) = match code[1] {
-                    0x31 => (registers.rip + 2, registers.rcx),
-                    _ => (registers.rip + 3, 0),
-                };
+                let is_rdtscp = code[1] == 0x01;
+                if is_rdtscp {
+                    registers.rcx = 0;
+                }
+                registers.rip += if is_rdtscp { 3 } else { 2 };
             }
 
-            // This was `rdrand` or `rdseed`. The carry flag reports its success.
+            // Answer a replaced `rdrand` or `rdseed` from the seed. The carry flag reports its success.
             (SIGILL, [0x0f, INVALID, operand @ 0xf0..=0xff]) => {
-                let unused_bits = if prefix & 8 != 0 { 0 } else { 32 };
-                *register(&mut registers, operand & 7 | (prefix & 1) << 3) =
-                    self.entropy.bits() >> unused_bits;
-                registers.eflags = registers.eflags & !FLAGS | CARRY;
-                registers.rip += 3 + u64::from(prefix != 0);
+                let has_64_bits = prefix & 8 != 0;
+                let unused_bits = if has_64_bits { 0 } else { 32 };
+                let register_number = (operand & 7) | ((prefix & 1) << 3);
+                *register(&mut registers, register_number) = self.entropy.bits() >> unused_bits;
+                registers.eflags = (registers.eflags & !FLAGS) | CARRY;
+                registers.rip += 3 + prefix_length as u64;
             }
             _ => return false,
         }

@@ -25,7 +25,7 @@ impl Kernel {
 
         // Add its process and its first thread.
         if self.last_id == 0 && self.overlay.root.is_none() {
-            // Programs put their id into names that must be unique among the nodes.
+            // Start at a random id, because programs put theirs into names that must be unique among the nodes.
             self.last_id = 999 + self.entropy.below(4_000_000) as Id;
         }
         let id = self.new_id();
@@ -36,10 +36,14 @@ impl Kernel {
         // Note where the program lies. If Linux has loaded it under another path, give it back its own name.
         let own_folder = paths::own_folder(on_host.as_deref().unwrap_or(name).as_ref());
         self.own_folder = self.own_folder.take().or(own_folder);
-        let resolved = padded.and_then(|_| {
-            self.memory().first_stack(registers.rsp).and_then(|stack| stack.rename(name)).ok()?;
-            Some(self.find_text(Fd::CWD, path, true).ok()?.path)
-        });
+        let mut resolved = None;
+        if padded.is_some() {
+            let renamed =
+                self.memory().first_stack(registers.rsp).and_then(|stack| stack.rename(name));
+            if renamed.is_ok() {
+                resolved = self.find_text(Fd::CWD, path, true).ok().map(|found| found.path);
+            }
+        }
         self.note_executable(name, resolved);
 
         if is_main {

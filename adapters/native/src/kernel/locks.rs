@@ -51,9 +51,9 @@ impl Kernel {
         own.copied().or_else(|| self.rival_elsewhere(lock))
     }
 
-    /// Replaces what the owner has in this range.
+    /// Sets or removes a lock. It replaces what its owner has in this range.
     pub fn set_lock(&mut self, mut new: Lock, waits: bool) -> Result {
-        // A conflicting lock of another owner must go first.
+        // Wait or fail while another owner has a conflicting lock.
         if self.rival(&new).is_some() {
             self.awaits_shared_lock |= waits && new.file.is_shared();
             return if waits {
@@ -66,10 +66,9 @@ impl Kernel {
         // Keep the locks that do not touch the new one. Join those of the same kind with it, and cut the range out of
         // others.
         for old in std::mem::take(&mut self.locks) {
-            if (old.owner, old.file) != (new.owner, new.file)
-                || old.end < new.start
-                || new.end < old.start
-            {
+            let is_related = old.owner == new.owner && old.file == new.file;
+            let touches = new.start <= old.end && old.start <= new.end;
+            if !is_related || !touches {
                 self.locks.push(old);
             } else if old.kind == new.kind {
                 new.start = new.start.min(old.start);
@@ -83,9 +82,12 @@ impl Kernel {
             }
         }
 
-        // Any change can free a range for which a thread waits.
+        if new.kind != F_UNLCK {
+            self.locks.push(new);
+        }
+
+        // Wake the waiting threads, because any change can free a range.
         self.files.has_shared |= new.file.is_shared();
-        self.locks.extend((new.kind != F_UNLCK).then_some(new));
         self.wake_waiters();
         Ok(0)
     }

@@ -37,41 +37,46 @@ pub fn empty_directory(path: &str, mode: mode_t) -> Entry {
     Entry::Lower(LowerFile { path: path.into(), device: INVENTED, data, is_of_user: false })
 }
 
-/// The entry at `real`, which guests see at `path`. `owner` translates its ids, which differ between hosts.
+/// Returns the entry at `real`, which guests see at `path`. `owner` translates its ids, which differ between hosts.
 pub fn on_host(
     real: &str,
     path: &str,
     owner: &dyn Fn([u32; 2]) -> [u32; 2],
 ) -> Result<Option<Entry>> {
-    match std::fs::symlink_metadata(real).map_err(host_error) {
-        Err(ENOENT | ENOTDIR) => Ok(None),
-        Err(error) => Err(error),
-        Ok(metadata) if metadata.is_symlink() => {
-            let target = std::fs::read_link(real).map_err(host_error)?;
-            Ok(target.to_str().map(|target| Entry::Link(target.to_owned())))
-        }
-
-        // A socket, a pipe or a device would lead out of the simulation.
-        Ok(metadata) if !metadata.is_file() && !metadata.is_dir() => Ok(None),
-
-        Ok(metadata) => {
-            // The time of a directory depends on what the host has done in it, so it is left out.
-            let data = ImageFile {
-                mode: metadata.mode(),
-                owner: owner([metadata.uid(), metadata.gid()]),
-                size: metadata.len(),
-                modified: if metadata.is_dir() { 0 } else { metadata.mtime().max(0) as u64 },
-                inode: metadata.ino(),
-                target: real.into(),
-            };
-            Ok(Some(Entry::Lower(LowerFile {
-                path: path.into(),
-                device: metadata.dev(),
-                data,
-                is_of_user: false,
-            })))
-        }
+    let metadata = match std::fs::symlink_metadata(real).map_err(host_error) {
+        Ok(metadata) => metadata,
+        Err(ENOENT | ENOTDIR) => return Ok(None),
+        Err(error) => return Err(error),
+    };
+    if metadata.is_symlink() {
+        let target = std::fs::read_link(real).map_err(host_error)?;
+        return Ok(target.to_str().map(|target| Entry::Link(target.to_owned())));
     }
+
+    // Hide a socket, a pipe or a device, because it would lead out of the simulation.
+    if !metadata.is_file() && !metadata.is_dir() {
+        return Ok(None);
+    }
+
+    // Leave out the time of a directory, because it depends on what the host has done in it.
+    let data = ImageFile {
+        mode: metadata.mode(),
+        owner: owner([metadata.uid(), metadata.gid()]),
+        size: metadata.len(),
+        modified: if metadata.is_dir() { 0 } else { metadata.mtime().max(0) as u64 },
+        inode: metadata.ino(),
+        target: real.into(),
+    };
+    let file = LowerFile { path: path.into(), device: metadata.dev(), data, is_of_user: false };
+    Ok(Some(Entry::Lower(file)))
+}
+
+/// Returns the entry for a file of an image, which guests see at `path`.
+fn in_image(data: ImageFile, path: &str) -> Entry {
+    if data.mode & S_IFMT == S_IFLNK {
+        return Entry::Link(data.target);
+    }
+    Entry::Lower(LowerFile { path: path.into(), device: IMAGE, data, is_of_user: false })
 }
 
 pub fn names_on_host(directory: &str) -> Vec<String> {
@@ -135,57 +140,55 @@ impl Root {
             .chain(["/etc", "/run"])
     }
 
-    /// What the container has at this path, apart from the disk.
+    /// Returns what the container has at this path, apart from the disk.
     pub fn entry(&self, path: &str) -> Result<Option<Entry>> {
         // The files that the container was given come before all mounts.
-        if let Some((_, text)) = self.files.iter().find(|file| file.0 == path) {
+        if let Some((_, text)) = self.files.iter().find(|(given, _)| given == path) {
             return Ok(Some(Entry::Text(text.clone().into())));
         }
 
+        // Look in the mount that contains the path.
         let Mount { target, content, .. } = self.source_of(path);
         let rest = &path[target.len()..];
         let found = match content {
             Content::Image(image) => {
-                image.file(if rest.is_empty() { "/" } else { rest }).map(|data| {
-                    match data.mode & S_IFMT {
-                        S_IFLNK => Entry::Link(data.target),
-                        _ => Entry::Lower(LowerFile {
-                            path: path.into(),
-                            device: IMAGE,
-                            data,
-                            is_of_user: false,
-                        }),
-                    }
-                })
+                let path_in_image = if rest.is_empty() { "/" } else { rest };
+                image.file(path_in_image).map(|data| in_image(data, path))
             }
-
-            Content::Host(folder) => {
-                let real = format!("{}{rest}", folder.trim_end_matches('/'));
-                let real = if real.is_empty() { "/" } else { &real };
-                // The owner of the root folder appears as root.
-                let owner = |ids: [u32; 2]| {
-                    [0, 1].map(|at| if ids[at] == self.owner[at] { 0 } else { ids[at] })
-                };
-
-                // Linux must not follow a link that an image or a mount has covered with a directory.
-                let is_plain =
-                    !self.has_link_above(real, rest) && !["/dev", "/proc", "/sys"].contains(&real);
-                match is_plain {
-                    true if target.is_empty() => on_host(real, path, &owner)?,
-                    true => in_checkout(real, path, rest)?,
-                    false => None,
-                }
-            }
-
+            Content::Host(folder) => self.entry_on_host(folder, path, rest)?,
             Content::Text(text) if rest.is_empty() => Some(Entry::Text(text.clone().into())),
             Content::Memory if rest.is_empty() => Some(empty_directory(path, 0o1777)),
             _ => None,
         };
 
+        if found.is_some() {
+            return Ok(found);
+        }
+
         // The directories above a mount or a given file exist even if the image lacks them.
-        let is_fixed =
-            || self.fixed_paths().any(|fixed| is_within(fixed, path.trim_end_matches('/')));
-        Ok(found.or_else(|| is_fixed().then(|| empty_directory(path, 0o755))))
+        let is_needed =
+            self.fixed_paths().any(|fixed| is_within(fixed, path.trim_end_matches('/')));
+        Ok(if is_needed { Some(empty_directory(path, 0o755)) } else { None })
+    }
+
+    /// Returns the entry at `path` in a mount of the host's `folder`. `rest` is the part of the path below the mount.
+    fn entry_on_host(&self, folder: &str, path: &str, rest: &str) -> Result<Option<Entry>> {
+        let real = format!("{}{rest}", folder.trim_end_matches('/'));
+        let real = if real.is_empty() { "/" } else { &real };
+
+        // Linux must not follow a link that an image or a mount has covered with a directory.
+        if self.has_link_above(real, rest) || ["/dev", "/proc", "/sys"].contains(&real) {
+            return Ok(None);
+        }
+        let is_root_mount = rest.len() == path.len();
+        if !is_root_mount {
+            return in_checkout(real, path, rest);
+        }
+
+        // The owner of the root folder appears as root.
+        let owner =
+            |ids: [u32; 2]| [0, 1].map(|at| if ids[at] == self.owner[at] { 0 } else { ids[at] });
+        on_host(real, path, &owner)
     }
 
     /// A volume shows the root, although the way to it may have led through another mount.

@@ -21,6 +21,32 @@ fn encode_name(name: &str) -> Vec<u8> {
     labels.flat_map(|label| [&[label.len() as u8], label.as_bytes()].concat()).collect()
 }
 
+/// The code of an answer for a name that exists.
+const NO_ERROR: u8 = 0;
+
+/// Reads the name in a query: labels with their lengths, up to an empty one. Returns it, and the offset behind it.
+fn decode_question(query: &[u8]) -> Option<(String, usize)> {
+    let mut labels = Vec::new();
+    let mut at = HEADER;
+    while let length @ 1.. = usize::from(*query.get(at)?) {
+        labels.push(String::from_utf8_lossy(query.get(at + 1..at + 1 + length)?));
+        at += 1 + length;
+    }
+    Some((labels.join("."), at + 1))
+}
+
+/// Encodes a record: a pointer to the question's name, the type, the class, Docker's lifetime of 600 s, and the data.
+fn encode_record(kind: u8, data: &[u8]) -> Vec<u8> {
+    [&[0xc0, HEADER as u8, 0, kind, 0, 1, 0, 0, 2, 88, 0, data.len() as u8], data].concat()
+}
+
+/// Turns the header of a query into that of an authoritative answer of a recursive server, with `count` records.
+fn mark_as_answer(message: &mut [u8], code: u8, count: u8) {
+    let wants_recursion = message[2] & 1;
+    message[2..4].copy_from_slice(&[0x84 | wants_recursion, 0x80 | code]);
+    message[4..HEADER].copy_from_slice(&[0, 1, 0, count, 0, 0, 0, 0]);
+}
+
 impl Kernel {
     fn host_names(&self) -> Vec<(String, Ipv4Addr)> {
         let local = |name: &str| (name.to_owned(), Ipv4Addr::LOCALHOST);
@@ -56,24 +82,21 @@ impl Kernel {
         lines + self.overlay.root.as_ref().map_or("", |root| &root.hosts)
     }
 
-    /// The answer to a DNS query for an address or for a name. None if the bytes are no such query.
+    /// Answers a DNS query for an address or for a name. None if the bytes are no such query.
     pub fn answer_query(&self, query: &[u8]) -> Option<Vec<u8>> {
-        // Read the name of the question: labels with their lengths, up to an empty one.
-        let mut labels = Vec::new();
-        let mut at = HEADER;
-        while let length @ 1.. = usize::from(*query.get(at)?) {
-            labels.push(String::from_utf8_lossy(query.get(at + 1..at + 1 + length)?));
-            at += 1 + length;
+        let (wanted, name_end) = decode_question(query)?;
+
+        // The answer repeats the header and the question, which ends with its type and class. Accept only a standard
+        // query with one question.
+        let mut answer = query.get(..name_end + 4)?.to_vec();
+        let wanted_kind = &query[name_end..name_end + 2];
+        let is_standard_query = query[2] & 0xf8 == 0;
+        let has_one_question = query[4..6] == [0, 1];
+        if !is_standard_query || !has_one_question {
+            return None;
         }
 
-        // The answer repeats the header and the question. Accept only a standard query with one question.
-        let mut answer = query
-            .get(..at + 5)
-            .filter(|query| query[2] & 0xf8 == 0 && query[4..6] == [0, 1])?
-            .to_vec();
-
         // Add a record for each matching host, if it has the type that was asked for and still fits.
-        let wanted = labels.join(".");
         let mut code = NO_SUCH_NAME;
         let mut count = 0;
         for (name, ip) in self.host_names() {
@@ -86,22 +109,16 @@ impl Kernel {
             } else {
                 continue;
             };
-            code = 0;
+            code = NO_ERROR;
 
-            // The name of the question, the type, the class, and Docker's lifetime of 600 s.
-            let record =
-                [&[0xc0, HEADER as u8, 0, kind, 0, 1, 0, 0, 2, 88, 0, data.len() as u8], &data[..]]
-                    .concat();
-            if query[at + 1..at + 3] == [0, kind] && answer.len() + record.len() <= LARGEST {
+            let record = encode_record(kind, &data);
+            if wanted_kind == [0, kind] && answer.len() + record.len() <= LARGEST {
                 answer.extend(record);
                 count += 1;
             }
         }
 
-        // Mark it as an authoritative answer of a recursive server, with one question and `count` records.
-        let flags = [0x84 | query[2] & 1, 0x80 | code];
-        answer[2..4].copy_from_slice(&flags);
-        answer[4..HEADER].copy_from_slice(&[0, 1, 0, count, 0, 0, 0, 0]);
+        mark_as_answer(&mut answer, code, count);
         Some(answer)
     }
 }

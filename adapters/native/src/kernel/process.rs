@@ -173,9 +173,9 @@ impl Kernel {
         }
 
         // End its threads. Their robust mutexes lie in its memory, so release those first.
-        Vec::from_iter(self.threads_of(pid))
-            .into_iter()
-            .for_each(|id| self.release_robust_futexes(id));
+        for id in Vec::from_iter(self.threads_of(pid)) {
+            self.release_robust_futexes(id);
+        }
         self.kill(pid);
 
         // Keep the status for `wait4`, and free all else that the process holds.
@@ -192,10 +192,12 @@ impl Kernel {
         self.wake_waiters();
         let orphan_signals = self.hand_over_children(pid, parent);
 
-        // The process stays as a zombie only if its parent may wait for it.
-        let action = parent.map(|parent| self.processes[&parent].actions[SIGCHLD as usize]);
-        if action.is_none_or(|action| action.handler == SIG_IGN as u64 || action.has(SA_NOCLDWAIT))
-        {
+        // Keep the process as a zombie only if its parent may wait for it.
+        let parent_may_wait = parent.is_some_and(|parent| {
+            let action = self.processes[&parent].actions[SIGCHLD as usize];
+            action.handler != SIG_IGN as u64 && !action.has(SA_NOCLDWAIT)
+        });
+        if !parent_may_wait {
             self.processes.remove(&pid);
         }
 
@@ -205,9 +207,12 @@ impl Kernel {
         } else {
             self.consider_end(job, pid, status);
         }
-        for (target, signal) in orphan_signals.into_iter().filter(|(_, signal)| signal.number != 0)
-        {
-            self.send_signal(target, None, signal);
+
+        // Signal the children that have asked for a signal at the death of their parent.
+        for (child, signal) in orphan_signals {
+            if signal.number != 0 {
+                self.send_signal(child, None, signal);
+            }
         }
     }
 

@@ -64,7 +64,7 @@ impl Kernel {
         names
     }
 
-    /// The pseudo-file at this path, if there is one.
+    /// Returns the pseudo-file at this path, if there is one.
     pub(super) fn pseudo_file(&self, path: &str) -> Option<Entry> {
         // The links of the project have a directory of their own.
         if is_within(path, Project::LINKS) {
@@ -98,10 +98,10 @@ impl Kernel {
 
             // Describe the simulated machine, and not the host.
             "/proc/meminfo" => {
-                let all = ["MemTotal", "MemFree", "MemAvailable"]
+                let all_memory = ["MemTotal", "MemFree", "MemAvailable"]
                     .map(|key| format!("{key}: {} kB\n", MOST_MEMORY >> 10));
-                let none = "Buffers: Cached: Active: Inactive: SwapTotal: SwapFree: Shmem: Slab: SReclaimable: ";
-                text(all.concat() + &none.replace(' ', " 0 kB\n"))
+                let unused = "Buffers: Cached: Active: Inactive: SwapTotal: SwapFree: Shmem: Slab: SReclaimable: ";
+                text(all_memory.concat() + &unused.replace(' ', " 0 kB\n"))
             }
             "/proc/self" => link(&self.pid().to_string()),
             "/proc/thread-self" => link(&format!("{}/task/{}", self.pid(), self.current)),
@@ -112,9 +112,10 @@ impl Kernel {
             // The remaining files are found by the directory that contains them.
             PROVIDED => Entry::Directory,
             _ if is_within(path, PROVIDED) => {
-                text((*self.provided.get(&path[PROVIDED.len() + 1..])?).into())
+                let name = &path[PROVIDED.len() + 1..];
+                text((*self.provided.get(name)?).into())
             }
-            _ if DIRECTORIES.iter().any(|listed| is_within(listed.0, path)) => Entry::Directory,
+            _ if DIRECTORIES.iter().any(|(listed, _)| is_within(listed, path)) => Entry::Directory,
             _ if is_within(path, rules::DIRECTORY) => Entry::Device(Device::Rules),
             _ if path.starts_with("/etc/") => text(self.file_in_etc(path)?),
             _ => self.file_of_process(path)?,

@@ -106,63 +106,82 @@ impl Kernel {
             .map_or(self.scheduler.policy.processors, u64::from)
     }
 
-    /// Runs threads until the clock is too far ahead of `world`. Returns when the next one can run.
+    /// Runs threads until the machine's clock is too far ahead of `world`, the time of the simulation. Returns when the
+    /// next thread can run, or none if the machine has ended.
     pub(super) fn schedule(&mut self, world: u64) -> Option<u64> {
+        let end_of_turn = world + LEAD;
         while self.turn.end.is_none() {
-            // Handle all that is due now. `next` is the time at which the next thing is due.
-            let next = self.fire_timers().min(self.serve_network()).min(self.wake_threads());
-
-            // The caller must see a crash point, or a line that it waits for, before the machine goes on.
-            if self.turn.crash_point.is_some()
-                || self.ends_turns_at_lines
-                    && self.turn.logs.values().any(|log| log.ends_with(b"\n"))
-            {
+            // Handle all that is due now. Each of the three returns when it has its next event.
+            let next_event = self.fire_timers().min(self.serve_network()).min(self.wake_threads());
+            if self.has_news_for_caller() {
                 return Some(self.clock.now);
             }
 
-            // Delayed events for watchers can wake a thread of an idle machine.
-            if self.scheduler.runnable.is_empty() && self.notify_unmapped() {
+            // If all threads wait, skip to the next event, unless it lies beyond this turn. First send the delayed
+            // events for watchers of files, because they can wake a thread.
+            if self.scheduler.runnable.is_empty() {
+                let has_notified = self.notify_unmapped();
+                if has_notified {
+                    continue;
+                }
+                self.note_pause();
+                if next_event > end_of_turn {
+                    return Some(next_event);
+                }
+                self.clock.now = next_event.max(self.clock.now + 1_000);
                 continue;
             }
 
-            let Scheduler { rng, runnable, switch, work, .. } = &mut self.scheduler;
-            if runnable.is_empty() {
-                // All threads wait. Unless one was only set aside, the count of work without a pause starts anew.
-                if *work > 0
-                    && self
-                        .threads
-                        .values()
-                        .all(|thread| thread.state != State::Waits(Wait::Processor))
-                {
-                    *work = 0;
-                    self.threads.values_mut().for_each(|thread| thread.busy_slices = 0);
-                }
-
-                // Skip to the next event, unless it lies beyond this turn.
-                if next > world + LEAD {
-                    return Some(next);
-                }
-                self.clock.now = next.max(self.clock.now + 1_000);
-            } else if self.clock.now >= world + LEAD {
+            // Otherwise run a thread, unless the turn is over or the machine never pauses.
+            if self.clock.now >= end_of_turn {
                 return Some(self.clock.now);
-            } else if *work > MOST_WORK {
-                // The machine never pauses. Report the thread that has done most of the work.
-                let busiest = self.threads.iter().max_by_key(|(_, thread)| thread.busy_slices);
-                let activity = format!(
-                    "kept its machine busy up to the limit of {MOST_WORK} system calls in a row"
-                );
-                self.end_busy(busiest.map_or(self.current, |(id, _)| *id), activity);
+            }
+            if self.scheduler.work > MOST_WORK {
+                self.end_with_busiest_thread();
             } else {
-                // Keep the current thread, unless it cannot run or the seed draws a switch.
-                if !runnable.contains(&self.current)
-                    || runnable.len() > 1 && rng.below(*switch) == 0
-                {
-                    self.current = runnable[rng.index(runnable.len())];
-                }
+                self.choose_thread();
                 self.step();
             }
         }
         None
+    }
+
+    /// Returns whether the caller must see a crash point, or a line that it waits for, before the machine goes on.
+    fn has_news_for_caller(&self) -> bool {
+        if self.turn.crash_point.is_some() {
+            return true;
+        }
+        self.ends_turns_at_lines && self.turn.logs.values().any(|log| log.ends_with(b"\n"))
+    }
+
+    /// Starts the count of work without a pause anew, unless a thread waits only because it was set aside.
+    fn note_pause(&mut self) {
+        let is_set_aside = |thread: &Thread| thread.state == State::Waits(Wait::Processor);
+        if self.scheduler.work == 0 || self.threads.values().any(is_set_aside) {
+            return;
+        }
+        self.scheduler.work = 0;
+        for thread in self.threads.values_mut() {
+            thread.busy_slices = 0;
+        }
+    }
+
+    /// Ends a machine that never pauses, and reports the thread that has done most of the work.
+    fn end_with_busiest_thread(&mut self) {
+        let busiest = self.threads.iter().max_by_key(|(_, thread)| thread.busy_slices);
+        let activity =
+            format!("kept its machine busy up to the limit of {MOST_WORK} system calls in a row");
+        self.end_busy(busiest.map_or(self.current, |(id, _)| *id), activity);
+    }
+
+    /// Keeps the current thread, unless it cannot run or the seed draws a switch.
+    fn choose_thread(&mut self) {
+        let Scheduler { rng, runnable, switch, .. } = &mut self.scheduler;
+        let must_switch = !runnable.contains(&self.current);
+        let mut draws_switch = || runnable.len() > 1 && rng.below(*switch) == 0;
+        if must_switch || draws_switch() {
+            self.current = runnable[rng.index(runnable.len())];
+        }
     }
 
     /// Wakes the threads whose wait is over, and lists those that can run. Returns the next deadline of the others.
@@ -184,7 +203,7 @@ impl Kernel {
                 continue;
             }
 
-            // A woken call is tried again, and finds out itself why it has woken.
+            // End the wait if its reason is over. A woken call is tried again, and finds out itself why it has woken.
             if let State::Waits(wait) = &thread.state {
                 let due = self.clock.due(thread.deadline.unwrap_or(Deadline::Never));
                 let is_due = due <= self.clock.now;
@@ -195,11 +214,16 @@ impl Kernel {
                         thread.state = State::Calls;
                     }
                     Wait::Rest | Wait::Processor if is_due => thread.state = State::Ready,
-                    // A spinning thread is worth a look only after another thread has run.
-                    Wait::Spin(before) if has_signal || before < slices && is_due => {
-                        thread.state = State::Ready;
+
+                    // A spinning thread loops until memory changes, so wake it only after another thread has run.
+                    Wait::Spin(slices_before) => {
+                        let others_have_run = slices_before < slices;
+                        if has_signal || (others_have_run && is_due) {
+                            thread.state = State::Ready;
+                        } else if others_have_run {
+                            spinning.push(*id);
+                        }
                     }
-                    Wait::Spin(before) => spinning.extend((before < slices).then_some(*id)),
                     _ => next = next.min(due),
                 }
             }
@@ -208,7 +232,7 @@ impl Kernel {
             }
         }
 
-        // Each look at a spinning thread is costly, so it runs only if no other thread can.
+        // Wake the spinning threads early only if no other thread can run, because each look at one is costly.
         if runnable.is_empty() {
             for id in spinning {
                 self.threads.entry(id).and_modify(|thread| thread.state = State::Ready);
@@ -253,39 +277,35 @@ impl Kernel {
         thread.progress = 0;
         thread.rounds = 0;
 
-        // A new mapping can bring new code, or a first rival.
+        // Renew the breakpoints after a new mapping: it can bring new code, or memory that another process sees.
         if matches!(Sysno::new(call as usize), Some(Sysno::mmap | Sysno::shmat)) {
             self.breakpoints().is_current = false;
         }
 
-        // The mask of a call applies to the signal that has interrupted it.
-        if result == Err(EINTR) && !self.deliver_signals() {
-            return;
+        // Deliver a signal that has interrupted the call under the call's own mask.
+        if result == Err(EINTR) {
+            let is_alive = self.deliver_signals();
+            if !is_alive {
+                return;
+            }
         }
+
+        // Restore the thread's mask, and deliver the signals that it lets through.
         let thread = self.thread();
-        thread.mask = thread.saved_mask.take().unwrap_or(thread.mask);
-        if self.deliver_signals() && !self.process().is_stopped {
+        if let Some(mask) = thread.saved_mask.take() {
+            thread.mask = mask;
+        }
+        let is_alive = self.deliver_signals();
+        if is_alive && !self.process().is_stopped {
             let is_idle = repeats_in_vain(self.thread(), call, result);
             self.consider_rest(if is_idle { Effect::Looked } else { effect(call, result) });
         }
     }
 
-    /// Decides whether the current thread goes on at once.
+    /// Decides whether the current thread goes on at once, or waits for a while.
     pub(super) fn consider_rest(&mut self, effect: Effect) {
         let clock = self.clock;
-        let has_shared = std::mem::take(&mut self.files.has_shared);
-        let has_rivals = self.threads.len() > 1 || has_shared;
-
-        // The seed may set the thread aside, as a busy computer would. Each stall delays the next one.
-        let Scheduler { rng, policy, calm_until, .. } = &mut self.scheduler;
-        let calm_until = &mut calm_until[usize::from(has_shared)];
-        let stall = if has_shared { Some(STALL_ON_VOLUME) } else { policy.stall };
-        let stall = stall.filter(|(chance, _)| {
-            has_rivals && clock.now >= *calm_until && rng.below(*chance) == 0
-        });
-        let stall = stall.map(|(_, longest)| rng.below(longest));
-        *calm_until =
-            (*calm_until).max(clock.now - STALL_MEMORY) + stall.unwrap_or(0) * STALL_SHARE;
+        let stall = self.draw_stall();
 
         // A thread that keeps looking for work in vain must rest, twice as long each time.
         let thread = self.thread();
@@ -294,14 +314,40 @@ impl Kernel {
             Effect::Worked => 0,
             Effect::Other => thread.polls,
         };
-        let polls = thread.polls.checked_sub(PATIENCE).filter(|_| effect == Effect::Looked);
-        let rest = polls.map(|polls| LONGEST_REST.min(2_000 << polls.min(10)));
+        let mut rest = None;
+        if effect == Effect::Looked && thread.polls >= PATIENCE {
+            let doublings = (thread.polls - PATIENCE).min(10);
+            rest = Some(LONGEST_REST.min(2_000 << doublings));
+        }
 
         if let Some(span) = stall.max(rest) {
             let wait = if rest.is_some() { Wait::Rest } else { Wait::Processor };
             thread.state = State::Waits(wait);
             thread.deadline = Some(clock.after(Some(span)));
         }
+    }
+
+    /// Draws whether the current thread is set aside, as on a busy computer, and for how many nanoseconds.
+    fn draw_stall(&mut self) -> Option<u64> {
+        let now = self.clock.now;
+        let has_shared = std::mem::take(&mut self.files.has_shared);
+        let has_rivals = self.threads.len() > 1 || has_shared;
+        let Scheduler { rng, policy, calm_until, .. } = &mut self.scheduler;
+        let calm_until = &mut calm_until[usize::from(has_shared)];
+
+        let rule = if has_shared { Some(STALL_ON_VOLUME) } else { policy.stall };
+        let mut stall = None;
+        if let Some((chance, longest)) = rule
+            && has_rivals
+            && now >= *calm_until
+            && rng.below(chance) == 0
+        {
+            stall = Some(rng.below(longest));
+        }
+
+        // Each stall delays the next one.
+        *calm_until = (*calm_until).max(now - STALL_MEMORY) + stall.unwrap_or(0) * STALL_SHARE;
+        stall
     }
 }
 

@@ -99,41 +99,42 @@ impl Kernel {
         if number == SIGSTOP || number == SIGCONT {
             self.set_stopped(pid, number == SIGSTOP);
         }
-        let Some(process) = self.processes.get(&pid).filter(|process| process.status.is_none())
-        else {
+        let Some(process) = self.processes.get(&pid) else { return };
+        let has_ended = process.status.is_some();
+        if has_ended {
             return;
-        };
-
-        // A standard signal is pending at most once, and so is the signal of one timer.
-        let is_blocked = self
-            .threads
-            .get(&thread.unwrap_or(pid))
-            .is_some_and(|target| target.mask & bit(number) != 0);
-        let merges = |pending: &Pending| {
-            pending.signal.number == number
-                && pending.thread == thread
-                && (number < FIRST_QUEUED
-                    || signal.code == SI_TIMER && pending.signal.source == signal.source)
-        };
+        }
+        if number == SIGKILL {
+            return self.end_process(pid, SIGKILL);
+        }
 
         // The first process of a container ignores signals without a handler; see pid_namespaces(7). `abort` would
         // end the process in another way.
         let action = process.actions[number as usize];
-        let is_ignored =
-            action.ignores(number) || pid == 1 && !action.has_handler() && number != SIGABRT;
+        let is_ignored_by_init = pid == 1 && !action.has_handler() && number != SIGABRT;
+        let is_ignored = action.ignores(number) || is_ignored_by_init;
 
-        // A blocked signal is kept even if it is ignored, because the action can change before its delivery.
-        if number == SIGKILL {
-            self.end_process(pid, SIGKILL);
-        } else if (is_blocked || !is_ignored)
-            && !process.pending.iter().any(merges)
-            && process.pending.len() < MOST_PENDING
-        {
-            let stamp = self.wake_waiters();
-            self.processes.entry(pid).and_modify(|process| {
-                process.pending.push(Pending { signal, thread });
-                process.signalled = stamp;
-            });
+        // Drop an ignored signal. Keep it if it is blocked, because the action can change before its delivery.
+        let target = self.threads.get(&thread.unwrap_or(pid));
+        let is_blocked = target.is_some_and(|target| target.mask & bit(number) != 0);
+        if is_ignored && !is_blocked {
+            return;
+        }
+
+        // Drop a duplicate: a standard signal is pending at most once, and so is the signal of one timer.
+        let is_duplicate = process.pending.iter().any(|pending| {
+            let is_same_signal = pending.signal.number == number && pending.thread == thread;
+            let is_same_timer = signal.code == SI_TIMER && pending.signal.source == signal.source;
+            is_same_signal && (number < FIRST_QUEUED || is_same_timer)
+        });
+        if is_duplicate || process.pending.len() >= MOST_PENDING {
+            return;
+        }
+
+        let stamp = self.wake_waiters();
+        if let Some(process) = self.processes.get_mut(&pid) {
+            process.pending.push(Pending { signal, thread });
+            process.signalled = stamp;
         }
     }
 
@@ -196,7 +197,7 @@ impl Kernel {
             let pid = self.pid();
             let process = self.process();
             let signal = process.pending.remove(place).signal;
-            let first = process.real;
+            let first_thread = process.real;
             self.log_signal(signal.number);
 
             // Without a handler, the signal ends the process.
@@ -208,7 +209,7 @@ impl Kernel {
             // Send the real signal, so that Linux builds the frame of the handler.
             let thread = self.thread();
             thread.real.set_registers(&thread.registers);
-            if thread.real.raise(first, signal.number, &signal.info()).is_none() {
+            if thread.real.raise(first_thread, signal.number, &signal.info()).is_none() {
                 self.lose();
                 return false;
             }
@@ -217,13 +218,15 @@ impl Kernel {
             }
         }
 
-        // An ignored signal stays only while it is blocked.
+        // Drop the ignored signals that this thread could take. An ignored signal stays only while it is blocked.
         let id = self.current;
         let mask = self.thread().mask;
         let process = self.process();
         process.pending.retain(|Pending { signal, thread }| {
-            let is_open = mask & bit(signal.number) == 0 && thread.unwrap_or(id) == id;
-            !(is_open && process.actions[signal.number as usize].ignores(signal.number))
+            let is_blocked = mask & bit(signal.number) != 0;
+            let is_for_other_thread = thread.is_some_and(|target| target != id);
+            let is_ignored = process.actions[signal.number as usize].ignores(signal.number);
+            is_blocked || is_for_other_thread || !is_ignored
         });
         true
     }

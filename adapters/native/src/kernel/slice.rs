@@ -43,15 +43,15 @@ impl Kernel {
         self.run_slice();
     }
 
-    /// Resumes the thread without writing its registers.
+    /// Runs the current thread up to its next call, fault or waiting loop, without writing its registers first.
     pub(super) fn run_slice(&mut self) {
         // Give the guest its part of the virtual time, and let it run.
         let before = self.clock.now;
         let start = self.clock.now + SLICE;
-        let look = if self.process().is_dotnet { LOOK_OF_DOTNET } else { LOOK };
-        self.shared.set_clock(start..start + LEAD, self.clock.wall_offset, look);
-        let known = self.thread().spin.take();
-        let (end, registers) = self.run_past_lookups(known.as_ref());
+        let cost_of_clock_read = if self.process().is_dotnet { LOOK_OF_DOTNET } else { LOOK };
+        self.shared.set_clock(start..start + LEAD, self.clock.wall_offset, cost_of_clock_read);
+        let known_loop = self.thread().spin.take();
+        let (end, registers) = self.run_past_lookups(known_loop.as_ref());
 
         // Take over the time that the guest has used. It can write to the page, so limit the value.
         self.clock.now = self.shared.clock().clamp(start, start + LEAD);
@@ -59,13 +59,17 @@ impl Kernel {
         let work = self.clock.now - before;
         self.process().work += work;
 
-        // A thread that only repeats its known loop has changed no memory.
+        // Count the slice as one that may have changed memory, unless the thread has only repeated its known loop.
         self.scheduler.work += 1;
-        let repeats_loop = matches!(&end, SliceEnd::Spin(spin) if Some(spin) == known.as_ref());
-        self.scheduler.slices += u64::from(!repeats_loop);
+        let repeats_loop =
+            matches!(&end, SliceEnd::Spin(spin) if Some(spin) == known_loop.as_ref());
+        if !repeats_loop {
+            self.scheduler.slices += 1;
+        }
         let slices = self.scheduler.slices;
         let is_alone = self.threads.len() == 1 && self.timers.is_empty();
 
+        // Update the thread. Without registers, the real thread is gone.
         let thread = self.thread();
         thread.work += work;
         thread.deadline = None;
@@ -77,8 +81,8 @@ impl Kernel {
         thread.ran_until = clock.now;
         thread.busy_slices += 1;
 
-        // A loop without calls can only end if another thread or a timer changes something. Until then, the thread
-        // waits.
+        // Act on how the slice has ended. A loop without calls (a spin) can only end if another thread or a timer
+        // changes something. Until then, the thread waits.
         match end {
             SliceEnd::Call => thread.state = State::Calls,
             SliceEnd::Fault(signal) => self.fault(signal),
@@ -129,26 +133,28 @@ impl Kernel {
         let real = self.thread().real;
         let is_first = self.current == self.pid();
 
-        // The kernel would not report the death of a first thread before that of all others.
+        // Check that a first thread is alive, because Linux would not report its death before that of all others.
         if is_first && self.threads.len() > 1 && real.unexpected_stop().is_some() {
             self.lose();
             return SliceEnd::Machine;
         }
 
-        // The first tick can come at once, so only the second one shows that the slice is long.
+        // A tick of real time interrupts the thread regularly. The first one can come at once, so only the second one
+        // shows that the slice is long, and starts a search for a loop.
         let mut ticks = 0;
-        let mut next_look = 2;
-        let mut steps = known.map(Spin::length);
+        let mut next_search = 2;
+        let mut search_steps = known.map(Spin::length);
         loop {
-            // Look for a loop if that is due. Otherwise let the thread run.
-            let found = steps.take().map_or(Ok(None), |steps| find_spin(real, steps, known));
-            let stop = match found {
-                Ok(Some(spin)) => return SliceEnd::Spin(spin),
-                Ok(None) => match &self.probe {
-                    None => real.run(),
-                    Some(probe) => probe.run(Inside(self), real),
-                },
-                Err(stop) => stop,
+            // Search for a loop if that is due. Otherwise let the thread run.
+            let found = match search_steps.take() {
+                Some(steps) => find_spin(real, steps, known),
+                None => Ok(None),
+            };
+            let stop = match (found, &self.probe) {
+                (Ok(Some(spin)), _) => return SliceEnd::Spin(spin),
+                (Ok(None), None) => real.run(),
+                (Ok(None), Some(probe)) => probe.run(Inside(self), real),
+                (Err(stop), _) => stop,
             };
 
             match stop {
@@ -156,9 +162,9 @@ impl Kernel {
                 // This is a tick. Look for a loop less and less often, but with more steps.
                 Stop::Signal(SIGSTOP) => {
                     ticks += 1;
-                    if ticks >= next_look {
-                        steps = Some(STEPS_PER_TICK * ticks as usize);
-                        next_look = 2 * ticks;
+                    if ticks >= next_search {
+                        search_steps = Some(STEPS_PER_TICK * ticks as usize);
+                        next_search = 2 * ticks;
                     }
                     self.check_limits(ticks);
                 }

@@ -43,18 +43,22 @@ impl Snapshot {
 impl Kernel {
     /// Saves the state of the machine. None if it has failed, or cannot be copied at this moment.
     pub fn snapshot(&mut self) -> Option<Snapshot> {
-        // A copy could not share its memory as a process does after `vfork`.
+        // Refuse after a failure, and during a `vfork`: a copy could not share its memory in that way.
         let has_failed = self.turn.end.is_some() && !self.threads.is_empty();
-        let mut processes = self.processes.values();
-        if has_failed || processes.any(|process| process.borrows_memory && process.status.is_none())
-        {
+        let is_in_vfork = self
+            .processes
+            .values()
+            .any(|process| process.borrows_memory && process.status.is_none());
+        if has_failed || is_in_vfork {
             return None;
         }
 
-        // A process may have been killed from outside since its last slice.
-        let mut threads = self.threads.iter();
-        if threads.any(|(id, thread)| *id == thread.pid && thread.real.unexpected_stop().is_some())
-        {
+        // Check that no process has been killed from outside since its last slice.
+        let was_killed = self
+            .threads
+            .iter()
+            .any(|(id, thread)| *id == thread.pid && thread.real.unexpected_stop().is_some());
+        if was_killed {
             self.lose();
             return None;
         }
@@ -63,10 +67,12 @@ impl Kernel {
         let kernel = self.without_threads(None)?;
         let mut threads = Vec::from_iter(self.threads.clone());
         threads.compact_sort_by_key(|(id, thread)| (thread.pid, *id));
-        let callers = |threads: &[(Id, Thread)]| {
-            Vec::from_iter(threads.iter().map(|(_, thread)| Caller(thread.real, thread.registers)))
-        };
-        let processes = Vec::from_iter(threads.chunk_by(|a, b| a.1.pid == b.1.pid).map(callers));
+        let mut processes = Vec::new();
+        for own_threads in threads.chunk_by(|(_, thread), (_, next)| thread.pid == next.pid) {
+            let callers =
+                own_threads.iter().map(|(_, thread)| Caller(thread.real, thread.registers));
+            processes.push(Vec::from_iter(callers));
+        }
         let image = Image::of(&processes, &self.shared, &kernel.shared);
 
         // The copying has made calls in the real threads. Some must return to their stops, even if it has failed.
@@ -229,7 +235,7 @@ impl Copier {
                 Role::Pair(stream) => self.stream(stream),
                 Role::Mailbox(queue) => _ = Rc::make_mut(queue),
                 Role::UnixListener(queue) => {
-                    for (_, stream) in &mut Rc::make_mut(queue).get_mut().0 {
+                    for (_, stream) in &mut Rc::make_mut(queue).get_mut().entries {
                         self.stream(stream);
                     }
                 }

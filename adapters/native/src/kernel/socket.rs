@@ -23,8 +23,23 @@ pub enum SocketAddress {
     Netlink(u32),
 }
 
-/// What waits for a socket, with its sender, and the stamp of the last arrival.
-pub type Queue<T> = Rc<RefCell<(VecDeque<(SocketAddress, T)>, u64)>>;
+/// What waits for a socket. Several references share it.
+pub type Queue<T> = Rc<RefCell<Arrivals<T>>>;
+
+/// The connections or datagrams that have arrived at a socket.
+#[derive(Clone)]
+pub struct Arrivals<T> {
+    /// Each one with its sender.
+    pub entries: VecDeque<(SocketAddress, T)>,
+    /// The stamp of the last arrival.
+    pub stamp: u64,
+}
+
+impl<T> Default for Arrivals<T> {
+    fn default() -> Self {
+        Arrivals { entries: VecDeque::new(), stamp: 0 }
+    }
+}
 
 #[derive(Clone)]
 pub enum Role {
@@ -184,30 +199,34 @@ fn events_of(connection: &Connection) -> c_short {
 }
 
 impl Kernel {
-    /// The events of poll(2), and the stamps of the last change for a reader and for a writer.
+    /// Returns the events of poll(2), and the stamps of the last change for a reader and for a writer.
     pub(super) fn readiness(&self, socket: &Socket) -> (c_short, [u64; 2]) {
         let tcp = &self.network.tcp;
         let udp = &self.network.udp;
 
         // A socket with a queue is readable while that has entries. Unless it listens, it is always writable.
         let always = when(!socket.listens(), POLLOUT) | when(socket.is_refused.get(), POLLERR);
-        let queue = |length: usize, stamp| (always | when(length > 0, POLLIN), [stamp, 0]);
+        let of_queue = |length: usize, stamp| (always | when(length > 0, POLLIN), [stamp, 0]);
 
         let found = match &*socket.role.borrow() {
             Role::Fresh => None,
             Role::TcpListener(at) => tcp
                 .listener(*at)
-                .map(|listener| queue(listener.backlog.len(), listener.waiters.stamp)),
+                .map(|listener| of_queue(listener.backlog.len(), listener.waiters.stamp)),
             Role::Tcp(id) => {
                 tcp.connection(*id).map(|connection| (events_of(connection), connection.stamps()))
             }
             Role::Udp(at) => {
-                udp.get(*at).map(|bound| queue(bound.waiting.len(), bound.readers.stamp))
+                udp.get(*at).map(|bound| of_queue(bound.waiting.len(), bound.readers.stamp))
             }
-            Role::UnixListener(waiting) => {
-                Some(queue(waiting.borrow().0.len(), waiting.borrow().1))
+            Role::UnixListener(queue) => {
+                let queue = queue.borrow();
+                Some(of_queue(queue.entries.len(), queue.stamp))
             }
-            Role::Mailbox(waiting) => Some(queue(waiting.borrow().0.len(), waiting.borrow().1)),
+            Role::Mailbox(queue) => {
+                let queue = queue.borrow();
+                Some(of_queue(queue.entries.len(), queue.stamp))
+            }
             Role::Pair(stream) => Some((stream.events(), stream.stamps())),
         };
 
@@ -216,8 +235,9 @@ impl Kernel {
             found.unwrap_or((POLLOUT | when(socket.kind != SOCK_DGRAM, POLLHUP), [0; 2]));
 
         // For datagrams, `shutdown` has no connection to end, so add its events here.
-        let [reads, writes] = socket.is_shut.get().map(|is| is && socket.kind == SOCK_DGRAM);
-        let ended = when(reads, POLLIN | POLLRDHUP) | when(reads && writes, POLLHUP);
+        let [shut_reads, shut_writes] =
+            if socket.kind == SOCK_DGRAM { socket.is_shut.get() } else { [false; 2] };
+        let ended = when(shut_reads, POLLIN | POLLRDHUP) | when(shut_reads && shut_writes, POLLHUP);
         (events | ended, stamps.map(|stamp| stamp.max(socket.changed.get())))
     }
 

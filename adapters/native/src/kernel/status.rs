@@ -133,14 +133,14 @@ impl Kernel {
         }
     }
 
-    /// The status of what an open file refers to.
+    /// Returns the status of what an open file refers to.
     pub fn status_of(&mut self, open_file: &OpenFile) -> Status {
         // An object without a path belongs to the user of the calling process.
-        let owner = self
-            .threads
-            .get(&self.current)
-            .map_or([USER; 2], |thread| self.processes[&thread.pid].user.effective());
-        let own = |kind: mode_t| Status {
+        let owner = match self.threads.get(&self.current) {
+            Some(thread) => self.processes[&thread.pid].user.effective(),
+            None => [USER; 2],
+        };
+        let without_path = |kind: mode_t| Status {
             owner,
             ..Status::pseudo_file(kind | 0o600, open_file.inode(), 0)
         };
@@ -154,7 +154,7 @@ impl Kernel {
                 Source::Disk(id) => self.status_on_disk(*id),
                 Source::Lower(lower) => match self.content_of(file) {
                     Some(copy) => self.status_on_disk(copy),
-                    None => self.status_of_lower(&lower.0),
+                    None => self.status_of_lower(&lower.file),
                 },
                 Source::Text(text) => {
                     self.status_of_pseudo_file(&file.path, S_IFREG | 0o444, text.len())
@@ -163,12 +163,12 @@ impl Kernel {
                 Source::Directory => self.status_of_entry(&file.path, &Entry::Directory),
             },
 
-            Object::Socket(_) => own(S_IFSOCK | 0o777),
+            Object::Socket(_) => without_path(S_IFSOCK | 0o777),
             Object::Output(Output::Log(job)) if self.terminal == Some(*job) => {
-                Status { special: TERMINAL, ..own(S_IFCHR) }
+                Status { special: TERMINAL, ..without_path(S_IFCHR) }
             }
-            Object::Stream(_) | Object::Output(_) => own(S_IFIFO),
-            _ => own(0),
+            Object::Stream(_) | Object::Output(_) => without_path(S_IFIFO),
+            _ => without_path(0),
         }
     }
 }

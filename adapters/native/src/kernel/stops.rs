@@ -15,18 +15,33 @@ const INTERRUPTED: [c_long; 4] =
 impl Kernel {
     /// Stops or continues a process. Nothing happens if it has ended, or is in this state already.
     pub(super) fn set_stopped(&mut self, pid: Id, is_stopped: bool) {
-        let changes = self.processes.get_mut(&pid).filter(|process| process.status.is_none());
-        let Some(process) = changes.filter(|process| process.is_stopped != is_stopped) else {
+        let Some(process) = self.processes.get_mut(&pid) else { return };
+        let has_ended = process.status.is_some();
+        if has_ended || process.is_stopped == is_stopped {
             return;
-        };
+        }
 
         let status = if is_stopped { STOPPED } else { CONTINUED };
         process.is_stopped = is_stopped;
         process.stop_status = Some(status);
         let parent = process.parent;
 
-        // A stop ends some waits.
-        for thread in self.threads.values_mut().filter(|thread| is_stopped && thread.pid == pid) {
+        if is_stopped {
+            self.end_waits_for_stop(pid);
+        }
+
+        // Notify the parent, unless it has asked not to be.
+        self.wake_waiters();
+        if let Some(parent) = parent
+            && !self.processes[&parent].actions[SIGCHLD as usize].has(SA_NOCLDSTOP)
+        {
+            self.send_signal(parent, None, Signal::of_child(pid, status));
+        }
+    }
+
+    /// Ends those waits of a process's threads that a stop interrupts.
+    fn end_waits_for_stop(&mut self, pid: Id) {
+        for thread in self.threads.values_mut().filter(|thread| thread.pid == pid) {
             let is_interrupted = INTERRUPTED.contains(&(thread.registers.orig_rax as c_long));
             thread.state = match thread.state {
                 State::Waits(Wait::Change) if is_interrupted => {
@@ -38,14 +53,6 @@ impl Kernel {
                 State::Waits(Wait::Processor) => State::Ready,
                 _ => continue,
             };
-        }
-
-        // Notify the parent, unless it has asked not to be.
-        self.wake_waiters();
-        if let Some(parent) = parent
-            && !self.processes[&parent].actions[SIGCHLD as usize].has(SA_NOCLDSTOP)
-        {
-            self.send_signal(parent, None, Signal::of_child(pid, status));
         }
     }
 

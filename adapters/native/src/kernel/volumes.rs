@@ -244,7 +244,7 @@ impl Kernel {
 
         // Add its locks on shared files.
         for lock in self.locks.iter().filter(|lock| lock.file.is_shared()) {
-            // No process or open file of the reader has these ids.
+            // Give the owner the id 0, which no process or open file of another machine has.
             let owner = match lock.owner {
                 Owner::Process(_) => Owner::Process(0),
                 Owner::OpenFile(_) => Owner::OpenFile(0),
@@ -255,7 +255,8 @@ impl Kernel {
 
         // Add its sockets and named pipes, and the events that closing its files would cause.
         for (name, socket) in &self.network.names {
-            if let (UnixName::File(id), 1..) = (name, socket.strong_count()) {
+            let is_open = socket.strong_count() > 0;
+            if is_open && let UnixName::File(id) = name {
                 holds.channels.push(*id);
             }
         }
@@ -263,9 +264,8 @@ impl Kernel {
             let open_file = &descriptor.open_file;
             match &open_file.object {
                 Object::Stream(stream) => {
-                    holds
-                        .channels
-                        .extend(stream.pipe().and_then(|pipe| Some(pipe.borrow().name?.file)));
+                    let name = stream.pipe().and_then(|pipe| pipe.borrow().name);
+                    holds.channels.extend(name.map(|name| name.file));
                 }
                 Object::File(file)
                     if open_file.can_write() && self.identity_of(file).is_shared() =>

@@ -87,7 +87,9 @@ pub fn place(tracee: Tracee, first: Registers) -> Option<Registers> {
     }
     let mut loader = Object::within(&mappings, END..STACK_END);
     if let Some(span) = loader.span() {
-        loader.move_to((VDSO - (span.end - span.start)) / HUGE_PAGE * HUGE_PAGE, &process)?;
+        let size = span.end - span.start;
+        let aligned_below_vdso = (VDSO - size) / HUGE_PAGE * HUGE_PAGE;
+        loader.move_to(aligned_below_vdso, &process)?;
     }
 
     // Build the new stack. Its pointers into the program and the loader follow their moves.
@@ -104,8 +106,9 @@ pub fn place(tracee: Tracee, first: Registers) -> Option<Registers> {
     };
     process.call(SYS_munmap, &[STACK_END - STACK_ROOM, STACK_ROOM])?;
     map(END..STACK_END - STACK_ROOM, PROT_NONE, MAP_NORESERVE)?;
-    let access = PROT_READ | PROT_WRITE | if old_stack.is_executable { PROT_EXEC } else { 0 };
-    map(rsp / PAGE * PAGE - SPARE_STACK..STACK_END, access, MAP_GROWSDOWN)?;
+    let execute = if old_stack.is_executable { PROT_EXEC } else { 0 };
+    let stack_start = rsp / PAGE * PAGE - SPARE_STACK;
+    map(stack_start..STACK_END, PROT_READ | PROT_WRITE | execute, MAP_GROWSDOWN)?;
     memory.write(Address(rsp), &stack).ok()?;
 
     // Let Linux know the new layout.
@@ -115,7 +118,8 @@ pub fn place(tracee: Tracee, first: Registers) -> Option<Registers> {
     Some(Registers { rip: moved(first.rip), rsp, ..first })
 }
 
-/// The bytes of a first stack that ends at [`STACK_END`]. Linux has left a random gap below the texts.
+/// Builds the bytes of a first stack that ends at [`STACK_END`]. It holds the texts of the arguments and the
+/// environment, and below them the tables that point to them. Linux has left a random gap there.
 fn stack_image(memory: Memory, old: Range<u64>, moved: &dyn Fn(u64) -> u64) -> Option<Vec<u8>> {
     let stack = memory.first_stack(old.start).ok()?;
     let texts_at = stack.texts.into_iter().find(|at| *at != 0)?;
@@ -127,8 +131,8 @@ fn stack_image(memory: Memory, old: Range<u64>, moved: &dyn Fn(u64) -> u64) -> O
     let random = platform - 16;
 
     // The pointers to the arguments and the environment move with the texts.
-    let lists = (stack.vector_at - old.start) as usize / 8;
-    let mut table = memory.word_list(Address(old.start), lists).ok()?;
+    let pointer_words = (stack.vector_at - old.start) as usize / 8;
+    let mut table = memory.word_list(Address(old.start), pointer_words).ok()?;
     // The first word is the number of arguments.
     for pointer in table.iter_mut().skip(1).filter(|pointer| **pointer != 0) {
         *pointer += distance;
@@ -148,7 +152,7 @@ fn stack_image(memory: Memory, old: Range<u64>, moved: &dyn Fn(u64) -> u64) -> O
     table.extend([AT_NULL, 0]);
 
     // Put the parts together from the lowest address up, with zeros between them.
-    let rsp = (random - (8 * lists as u64 + VECTOR).max(8 * table.len() as u64)) / 16 * 16;
+    let rsp = (random - (8 * pointer_words as u64 + VECTOR).max(8 * table.len() as u64)) / 16 * 16;
     let mut image = words(&table);
     image.resize((platform - rsp) as usize, 0);
     image.extend(b"x86_64");

@@ -51,12 +51,15 @@ fn rule(conditions: &[Condition], action: u32) -> Vec<sock_filter> {
     code
 }
 
-/// The instructions of the filter. The first rule that matches a call decides.
+/// Builds the instructions of the filter. The first rule that matches a call decides.
 pub fn program() -> Vec<sock_filter> {
     // A condition is the offset of a word, a mask, and the value that the masked word must have.
     let is = |offset: u32, value: u32| (offset, u32::MAX, value);
     let call = |number: c_long| is(NUMBER, number as u32);
     let behind_gate = vdso::gate() + 2;
+
+    // A plain mapping is anonymous and has no unusual flags. A small one is shorter than a huge page. An argument has
+    // two words, and its upper one lies 4 bytes behind it.
     let other_flags = !PLAIN_MAPPING as u32 | MAP_ANONYMOUS as u32;
     let plain_mapping = [call(SYS_mmap), (argument(3), other_flags, MAP_ANONYMOUS as u32)];
     let is_small = [(argument(1), !(HUGE_PAGE as u32 - 1), 0), is(argument(1) + 4, 0)];
@@ -86,7 +89,7 @@ pub fn program() -> Vec<sock_filter> {
     // Each other call stops the thread.
     rules.extend(rule(&[], SECCOMP_RET_TRACE));
 
-    // The calls of 32-bit code have other numbers.
+    // Kill a process that makes a call of 32-bit code, because such calls have other numbers.
     let head = [
         instruction(BPF_LD | BPF_W | BPF_ABS, ARCHITECTURE, 0),
         instruction(BPF_JMP | BPF_JEQ | BPF_K, X86_64, rules.len()),

@@ -27,14 +27,22 @@ pub fn launch(
     shared: &Shared,
     random: [u64; 2],
 ) -> Result<(Tracee, Registers), String> {
-    let text = |text: &OsStr| {
+    // Convert the arguments and the environment. The first argument is the path that the user has named.
+    let c_string = |text: &OsStr| {
         CString::new(text.as_bytes()).map_err(|_| "an argument contains a zero byte".to_owned())
     };
-    let path = text(command.path.as_os_str())?;
-    let args = command.args.iter().map(|arg| text(arg.as_ref()));
-    let args = Result::<Vec<_>, _>::from_iter([Ok(path.clone())].into_iter().chain(args))?;
-    let env = Result::<Vec<_>, _>::from_iter(command.env.iter().map(|variable| text(variable)))?;
-    let path = real.map_or(Ok(path), |real| text(real.as_ref()))?;
+    let mut path = c_string(command.path.as_os_str())?;
+    let mut args = vec![path.clone()];
+    for arg in &command.args {
+        args.push(c_string(arg.as_ref())?);
+    }
+    let mut env = Vec::new();
+    for variable in &command.env {
+        env.push(c_string(variable)?);
+    }
+    if let Some(real) = real {
+        path = c_string(real.as_ref())?;
+    }
 
     // Start the process. It stops before its first instruction.
     let refusal = |failed| explain(failed, &command.path, Barrier::here());
@@ -51,13 +59,11 @@ pub fn launch(
         | Options::PTRACE_O_TRACEEXIT;
     let is_traced =
         tracee.wait() == Stop::Signal(SIGTRAP) && ptrace::setoptions(tracee.pid(), options).is_ok();
-    match is_traced.then(|| prepare(tracee, random)).flatten() {
-        Some(registers) => Ok((tracee, registers)),
-        None => {
-            tracee.kill(&[]);
-            Err(refusal(None))
-        }
+    if is_traced && let Some(registers) = prepare(tracee, random) {
+        return Ok((tracee, registers));
     }
+    tracee.kill(&[]);
+    Err(refusal(None))
 }
 
 /// Prepares a program that the kernel has just loaded, and returns its first registers.

@@ -27,18 +27,19 @@ impl Barrier {
     }
 }
 
-/// The error for a program that did not start. `failed` is none if it started, but did not obey its tracer.
+/// Returns the error for a program that did not start. `failed` is none if it started, but did not obey its tracer.
 pub fn explain(failed: Option<(Step, Errno)>, path: &Path, barrier: Option<Barrier>) -> String {
     let path = path.display();
     let cause = failed.map(|(_, why)| why.desc().to_lowercase()).unwrap_or_default();
 
+    if barrier == Some(Barrier::Emulator) {
+        return "splitbrain runs under emulation here, such as QEMU or Rosetta, where it cannot trace a \
+                program. Use an x86-64 processor, or a virtual machine with its own Linux for x86-64"
+            .into();
+    }
+
     // Name the step that has failed, and what would allow it. Some errors need no further advice.
     let text = match failed {
-        _ if barrier == Some(Barrier::Emulator) => {
-            return "splitbrain runs under emulation here, such as QEMU or Rosetta, where it cannot trace a \
-                    program. Use an x86-64 processor, or a virtual machine with its own Linux for x86-64"
-                .into();
-        }
         Some((Step::Process, _)) => return format!("cannot start a process: {cause}"),
         Some((Step::Execute, Errno::ENOENT)) => {
             return format!(
@@ -64,9 +65,12 @@ pub fn explain(failed: Option<(Step, Errno)>, path: &Path, barrier: Option<Barri
         ),
     };
 
-    // If a seccomp filter is active, it is the likely cause.
+    if barrier.is_none() {
+        return text;
+    }
+
+    // A seccomp filter is active, so it is the likely cause.
     match failed {
-        _ if barrier.is_none() => text,
         // Of all these calls, Docker's default profile refuses only `personality`.
         Some((Step::FixAddresses, _)) => {
             text + ". In Docker, add `--security-opt seccomp=unconfined`"

@@ -263,31 +263,43 @@ impl Contents {
     /// Adds the anonymous shared memory of a process. It skips unused pages, because a read would allocate them.
     pub fn add(&mut self, process: &Caller, layout: &Layout) -> Option<()> {
         for region in &layout.regions {
+            // Copy each range once, even if several processes map it.
             let Some(backing @ Backing::Anonymous(inode)) = region.backing else { continue };
             let range = (region.offset, region.offset + region.length);
-            if !self.ranges.entry(inode).or_default().insert(range) {
+            let is_new = self.ranges.entry(inode).or_default().insert(range);
+            if !is_new {
                 continue;
             }
+            self.add_used_pages(process, region, backing)?;
 
-            // `mincore` shows which pages are in use. Read each run of them at once.
-            let memory = memory_of(process.0)?;
-            for (mut address, count) in region.batches() {
-                process.call(SYS_mincore, &[address, count as u64 * PAGE, SCRATCH])?;
-                let states = Memory(process.0).read(Address(SCRATCH), count).ok()?;
-                for run in states.chunk_by(|a, b| a == b) {
-                    if run[0] & 1 != 0 {
-                        let bytes = read_pages(&memory, address, run.len())?;
-                        let offset = region.offset + (address - region.start);
-                        self.parts.entry(backing).or_default().push((offset, bytes));
-                    }
-                    address += run.len() as u64 * PAGE;
-                }
-            }
-
-            // For `mincore`, a page in the swap space looks unused.
+            // Give up if a page is in the swap space, because it has looked unused.
             let now = Region::all_of(process.0)?;
             if now.iter().any(|later| later.backing == region.backing && later.is_swapped) {
                 return None;
+            }
+        }
+        Some(())
+    }
+
+    /// Adds the pages of a region that `mincore` shows as in use. It reads each run of such pages at once.
+    fn add_used_pages(
+        &mut self,
+        process: &Caller,
+        region: &Region,
+        backing: Backing,
+    ) -> Option<()> {
+        let memory = memory_of(process.0)?;
+        for (mut address, count) in region.batches() {
+            process.call(SYS_mincore, &[address, count as u64 * PAGE, SCRATCH])?;
+            let states = Memory(process.0).read(Address(SCRATCH), count).ok()?;
+            for run in states.chunk_by(|a, b| a == b) {
+                let is_in_use = run[0] & 1 != 0;
+                if is_in_use {
+                    let bytes = read_pages(&memory, address, run.len())?;
+                    let offset = region.offset + (address - region.start);
+                    self.parts.entry(backing).or_default().push((offset, bytes));
+                }
+                address += run.len() as u64 * PAGE;
             }
         }
         Some(())

@@ -43,9 +43,10 @@ pub fn find_spin(tracee: Tracee, steps: usize, known: Option<&Spin>) -> Result<O
     // Step until the registers repeat. The states since their first occurrence are the loop.
     let mut seen = vec![state(tracee).ok_or(Stop::Dying)?];
     let start = loop {
-        let Some(next) = step(tracee)?.filter(|_| seen.len() <= steps.min(LONGEST)) else {
+        let Some(next) = step(tracee)? else { return Ok(None) };
+        if seen.len() > steps.min(LONGEST) {
             return Ok(None);
-        };
+        }
         match seen.iter().position(|earlier| *earlier == next) {
             Some(start) => break start,
             None => seen.push(next),
@@ -64,24 +65,29 @@ pub fn find_spin(tracee: Tracee, steps: usize, known: Option<&Spin>) -> Result<O
         return Ok(Some(spin));
     }
 
-    // Run one more round, and check that it changes nothing. Most loops only read, and a look at all memory of a
-    // database takes a good part of a second. So compare the memory only if the loop may write.
+    let is_endless = round_changes_nothing(tracee, &spin)?;
+    Ok(if is_endless { Some(spin) } else { None })
+}
+
+/// Runs the thread through its loop again, and returns whether that has changed nothing.
+fn round_changes_nothing(tracee: Tracee, spin: &Spin) -> Result<bool, Stop> {
+    // Most loops only read, and a look at all memory of a database takes a good part of a second. So run a second
+    // round, which compares the memory, only if the loop may write.
+    let Spin(states) = spin;
     for with_memory in [false, true] {
         let before = whole_state(tracee, with_memory);
         let mut writes = false;
-        for expected in spin.0[1..].iter().chain(&spin.0[..1]) {
+        for expected in states[1..].iter().chain(&states[..1]) {
             writes |= may_write(tracee);
             if step(tracee)? != Some(*expected) {
-                return Ok(None);
+                return Ok(false);
             }
         }
         if with_memory || !writes {
-            return Ok(
-                (before.is_some() && whole_state(tracee, with_memory) == before).then_some(spin)
-            );
+            return Ok(before.is_some() && whole_state(tracee, with_memory) == before);
         }
     }
-    Ok(None)
+    Ok(false)
 }
 
 /// Whether the next instruction may change other memory than the top of the stack.

@@ -82,7 +82,7 @@ pub fn spawn(
     calls.extend((1..=64).map(|signal| (None, SYS_rt_sigaction, [signal, zeros, 0, 8])));
 
     // Then it lets us trace it, installs the filter, and executes the program.
-    let fixing = needed(Step::FixAddresses).filter(|_| !super::addresses::can_be_placed());
+    let fixing = if super::addresses::can_be_placed() { None } else { needed(Step::FixAddresses) };
     calls.extend([
         (fixing, SYS_personality, [number(ADDR_NO_RANDOMIZE), 0, 0, 0]),
         (needed(Step::Trace), SYS_ptrace, [PTRACE_TRACEME as usize, 0, 0, 0]),
@@ -115,10 +115,11 @@ pub fn spawn(
 
     // A child that has given up has ended, and must be reaped.
     let pid = started.map_err(|why| (Step::Process, why))?;
-    script.failure.get().map_or(Ok(pid), |failure| {
+    if let Some(failure) = script.failure.get() {
         let _ = wait(pid, 0);
-        Err(failure)
-    })
+        return Err(failure);
+    }
+    Ok(pid)
 }
 
 /// Whether this kernel has `PR_SET_MM_MAP`, and lets us use it.

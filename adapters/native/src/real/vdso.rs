@@ -30,7 +30,7 @@ pub fn gate() -> u64 {
     VDSO + place(0)
 }
 
-/// The page, in the format of elf(5).
+/// Builds the page of the vDSO, in the format of elf(5).
 pub fn image() -> Vec<u8> {
     let mut page = vec![0; 4096];
     let mut put = |at: u64, bytes: &[u8]| page[at as usize..][..bytes.len()].copy_from_slice(bytes);
@@ -38,29 +38,33 @@ pub fn image() -> Vec<u8> {
         |values: &[u16]| Vec::from_iter(values.iter().flat_map(|value| value.to_le_bytes()));
     let ints = |values: &[u32]| Vec::from_iter(values.iter().flat_map(|value| value.to_le_bytes()));
 
-    // A shared object for x86-64 with two segments: all of it, and the dynamic section.
+    // Write the header of a shared object (3) for x86-64 (62), with the place and the sizes of its tables.
     put(0, b"\x7fELF\x02\x01\x01");
     put(16, &halves(&[3, 62, 1]));
     put(32, &words(&[SEGMENTS]));
     put(52, &halves(&[64, 56, 2, 64]));
-    put(SEGMENTS, &words(&[1 | 5 << 32, 0, 0, 0, 4096, 4096, 4096]));
-    put(SEGMENTS + 56, &words(&[2 | 4 << 32, DYNAMIC, DYNAMIC, DYNAMIC, 160, 160, 8]));
 
-    // The dynamic section has the place of each table.
+    // Write two segments: the whole page, and the dynamic section. Each starts with its type and its access.
+    let executable_load = 1 | 5 << 32;
+    let readable_dynamic = 2 | 4 << 32;
+    put(SEGMENTS, &words(&[executable_load, 0, 0, 0, 4096, 4096, 4096]));
+    put(SEGMENTS + 56, &words(&[readable_dynamic, DYNAMIC, DYNAMIC, DYNAMIC, 160, 160, 8]));
+
+    // Write the dynamic section, which has the place of each table.
     let dynamic = [
-        [4, HASH],
-        [5, NAMES],
-        [6, SYMBOLS],
-        [10, TEXT - NAMES],
-        [11, 24], // the size of a symbol
-        [14, 1],  // the name of the object
-        [0x6fff_fff0, VERSIONS],
-        [0x6fff_fffc, DEFINITIONS],
-        [0x6fff_fffd, 2], // the number of definitions
+        [4, HASH],                  // DT_HASH
+        [5, NAMES],                 // DT_STRTAB
+        [6, SYMBOLS],               // DT_SYMTAB
+        [10, TEXT - NAMES],         // DT_STRSZ: the size of the names
+        [11, 24],                   // DT_SYMENT: the size of a symbol
+        [14, 1],                    // DT_SONAME: the name of the object
+        [0x6fff_fff0, VERSIONS],    // DT_VERSYM
+        [0x6fff_fffc, DEFINITIONS], // DT_VERDEF
+        [0x6fff_fffd, 2],           // DT_VERDEFNUM: the number of definitions
     ];
     put(DYNAMIC, &words(dynamic.as_flattened()));
 
-    // One bucket, with a chain through all symbols.
+    // Write a hash table of one bucket, with a chain through all symbols.
     put(HASH, &ints(&[1, 5, 1, 0, 2, 3, 4, 0]));
 
     // Go crashes without versions. The first definition is the object, and the second is LINUX_2.6 with its hash.

@@ -117,28 +117,29 @@ impl Input {
         stopped.take().map_or(history, |reason| Ok(History::unread(reason)))
     }
 
-    /// Reads the history from all files of this input. `text` returns the text of a file.
+    /// Reads the history from all files of this input. `read_text` returns the text of a file.
     fn read_whole(
         &self,
         reading: &Reading,
         watch: Watch<'_>,
-        text: &dyn Fn(&Path) -> Result<String, String>,
+        read_text: &dyn Fn(&Path) -> Result<String, String>,
     ) -> Result<History, String> {
-        let file = |path: &Path| {
-            read::history_while(&text(path)?, reading, watch)
+        let read_file = |path: &Path| {
+            read::history_while(&read_text(path)?, reading, watch)
                 .map_err(|error| located(&self.name(), &error))
         };
 
         match self {
-            Input::File(path) => file(path),
-            Input::Store(store) => store.read(&file),
+            Input::File(path) => read_file(path),
+            Input::Store(store) => store.read(&read_file),
 
-            // Each etcd client has a file of its own. An error names the file that it is in.
+            // Read the file of each etcd client. Keep their names, so that an error can say which file it is in.
             Input::Etcd(folder, paths) => {
-                let name =
-                    |path: &Path| path.strip_prefix(folder).unwrap_or(path).display().to_string();
-                let files = paths.iter().map(|path| Ok((name(path), text(path)?)));
-                let files = files.collect::<Result<Vec<_>, String>>()?;
+                let mut files = Vec::new();
+                for path in paths {
+                    let name = path.strip_prefix(folder).unwrap_or(path).display().to_string();
+                    files.push((name, read_text(path)?));
+                }
                 read::etcd_report_while(&files, reading, watch)
                     .map_err(|(name, error)| located(&folder.join(name).to_string_lossy(), &error))
             }

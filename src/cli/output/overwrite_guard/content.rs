@@ -107,21 +107,25 @@ fn of_output(text: &str) -> Option<Content> {
 
     // Recognise the other files by their title or their first lines.
     let title = text.lines().find(|line| line.starts_with("title")).unwrap_or_default();
-    let is_story = stored_text::starts_story(first);
     if stored_text::reduced_property(title).is_some() {
-        Some(Content::Reduced)
-    } else if stored_text::is_title_of_saved_test(title) {
-        Some(Content::SavedTest)
-    } else if packed.starts_with('<') && packed.contains("<testsuite") {
-        Some(Content::Junit)
-    } else if is_exported(text) {
-        Some(Content::ExportedHistory)
-    } else {
-        let is_report = REPORTS.iter().any(|start| text.starts_with(start))
-            || TABLES.iter().any(|head| text.contains(head));
-        (is_report || is_story && !first.starts_with(['#', '/']) && title.is_empty())
-            .then_some(Content::Report)
+        return Some(Content::Reduced);
     }
+    if stored_text::is_title_of_saved_test(title) {
+        return Some(Content::SavedTest);
+    }
+    if packed.starts_with('<') && packed.contains("<testsuite") {
+        return Some(Content::Junit);
+    }
+    if is_exported(text) {
+        return Some(Content::ExportedHistory);
+    }
+
+    // Take a story as a report too, but not a comment or a scenario that only starts like one.
+    let is_report = REPORTS.iter().any(|start| text.starts_with(start))
+        || TABLES.iter().any(|head| text.contains(head));
+    let is_comment = first.starts_with(['#', '/']);
+    let is_story = stored_text::starts_story(first) && !is_comment && title.is_empty();
+    if is_report || is_story { Some(Content::Report) } else { None }
 }
 
 /// Whether the first event has the keys of `--export`, in their order.

@@ -27,8 +27,9 @@ impl Inputs {
         for path in &cli.allow {
             inputs.add(path);
         }
-        let settings = cli.command.settings().into_iter().flat_map(|all| &all.set);
-        inputs.words.extend(settings.map(|setting| setting.text.clone()));
+        if let Some(settings) = cli.command.settings() {
+            inputs.words.extend(settings.set.iter().map(|setting| setting.text.clone()));
+        }
 
         // An operand can mean a failure file, a path, or a scenario without its variant or ending. Take the first that
         // exists.
@@ -51,7 +52,9 @@ impl Inputs {
         match &cli.command {
             Command::Check(args) => {
                 inputs.texts.clear();
-                commands::histories_in(&args.files).iter().for_each(|path| inputs.add(path));
+                for path in &commands::histories_in(&args.files) {
+                    inputs.add(path);
+                }
             }
             Command::Merge(_) => inputs.texts.clear(),
             #[cfg(feature = "programs")]

@@ -147,11 +147,11 @@ impl Kernel {
         })
     }
 
-    /// Linux has loaded only the loader. This adds the program, and lets the loader find it.
+    /// Maps a program into a process in which Linux has loaded only the loader, and lets the loader find it.
     pub(super) fn map_program(&mut self, program: &Program, loader: &Program) -> Result<()> {
         let head = program.head;
         let memory = self.memory();
-        let top = self.thread().registers.rsp;
+        let stack_top = self.thread().registers.rsp;
 
         // Reserve one range for all segments. Only a program of the type `ET_EXEC` needs the addresses that it names.
         let mut loads = program.segments()?;
@@ -160,7 +160,8 @@ impl Kernel {
         let high =
             loads.iter().map(|segment| segment.address + segment.in_memory).fold(low, u64::max);
         let is_fixed = field!(head, Elf64_Ehdr.e_type) == ET_EXEC;
-        let base = self.map_zeros(is_fixed.then_some(low), high - low)?.wrapping_sub(low);
+        let fixed_address = if is_fixed { Some(low) } else { None };
+        let base = self.map_zeros(fixed_address, high - low)?.wrapping_sub(low);
 
         // Map the segments, and note where the table of segments ends up.
         let table = field!(head, Elf64_Ehdr.e_phoff);
@@ -173,11 +174,11 @@ impl Kernel {
             }
         }
 
-        // The heap can start behind the loader. It must not grow into the room of the stack.
-        let _ = self.map_zeros(Some(top / PAGE * PAGE - BELOW_STACK), PAGE);
+        // Map a page as a barrier below the stack. The heap can start behind the loader, and must not grow that far.
+        let _ = self.map_zeros(Some(stack_top / PAGE * PAGE - BELOW_STACK), PAGE);
 
         // The auxiliary vector describes the loader as the program. Make it describe the real program.
-        let stack = memory.first_stack(top)?;
+        let stack = memory.first_stack(stack_top)?;
         stack.set(&[
             (AT_PHDR, table_at),
             (AT_PHNUM, field!(head, Elf64_Ehdr.e_phnum).into()),

@@ -14,12 +14,12 @@ impl SocketAddress {
         require(length <= size_of::<sockaddr_storage>(), EINVAL)?;
         let bytes = memory.read(at, length)?;
         let rest = bytes.get(size_of::<sa_family_t>()..).ok_or(EINVAL)?;
-        let fits = c_int::from(field!(bytes, sockaddr.sa_family)) == family;
+        let has_family = c_int::from(field!(bytes, sockaddr.sa_family)) == family;
 
         match family {
             // Ports and addresses are in network byte order.
             AF_INET if length >= size_of::<sockaddr_in>() => {
-                require(fits, EAFNOSUPPORT)?;
+                require(has_family, EAFNOSUPPORT)?;
                 let ip = u32::from_be(field!(bytes, sockaddr_in.sin_addr.s_addr));
                 let port = u16::from_be(field!(bytes, sockaddr_in.sin_port));
                 Ok(SocketAddress::Inet((ip.to_be_bytes(), port).into()))
@@ -27,7 +27,7 @@ impl SocketAddress {
 
             // An IPv6 address that only maps an IPv4 address becomes that address.
             AF_INET6 if length >= offset_of!(sockaddr_in6, sin6_scope_id) => {
-                require(fits, EAFNOSUPPORT)?;
+                require(has_family, EAFNOSUPPORT)?;
                 let ip = *bytes[offset_of!(sockaddr_in6, sin6_addr)..]
                     .first_chunk::<16>()
                     .ok_or(EINVAL)?;
@@ -36,12 +36,15 @@ impl SocketAddress {
             }
 
             // A path ends at its first zero byte. An abstract name starts with one, and takes all bytes.
-            AF_UNIX if fits && length <= size_of::<sockaddr_un>() => {
-                let end = rest.iter().position(|byte| *byte == 0).filter(|end| *end > 0);
-                Ok(SocketAddress::Unix(rest[..end.unwrap_or(rest.len())].to_vec()))
+            AF_UNIX if has_family && length <= size_of::<sockaddr_un>() => {
+                let name = match rest.iter().position(|byte| *byte == 0) {
+                    Some(end) if end > 0 => &rest[..end],
+                    _ => rest,
+                };
+                Ok(SocketAddress::Unix(name.to_vec()))
             }
 
-            AF_NETLINK if fits => Ok(SocketAddress::Netlink(0)),
+            AF_NETLINK if has_family => Ok(SocketAddress::Netlink(0)),
             _ => Err(EINVAL),
         }
     }

@@ -87,18 +87,18 @@ impl Kernel {
         ]
     }
 
-    /// Lists the interfaces or their addresses. Any other list is empty.
+    /// Answers a netlink request for the interfaces or their addresses. Any other list is empty.
     pub(super) fn answer_netlink(&mut self, socket: &Socket, request: &[u8]) {
-        let (Role::Mailbox(queue), Some(request)) = (socket.role(), request.first_chunk::<17>())
-        else {
-            return;
-        };
+        // A request starts with a header, and one byte for the family of addresses.
+        const HEADER: usize = size_of::<nlmsghdr>();
+        let Role::Mailbox(queue) = socket.role() else { return };
+        let Some(request) = request.first_chunk::<{ HEADER + 1 }>() else { return };
 
         // Each message of the answer repeats the sequence number of the request.
         let port = self.pid() as u32;
         let message = |kind: u16, body: &[u8]| {
             let head = encode!(nlmsghdr {
-                nlmsg_len: size_of::<nlmsghdr>() + body.len(),
+                nlmsg_len: HEADER + body.len(),
                 nlmsg_type: kind,
                 nlmsg_flags: NLM_F_MULTI,
                 nlmsg_seq: field!(request, nlmsghdr.nlmsg_seq),
@@ -109,31 +109,33 @@ impl Kernel {
 
         // Describe each interface in the way that the request asks for.
         let kind = field!(request, nlmsghdr.nlmsg_type) & 0xff;
-        let family = c_int::from(request[size_of::<nlmsghdr>()]);
+        let family = c_int::from(request[HEADER]);
         let list = self.interfaces().map(|interface| match (kind, family) {
             (RTM_GETLINK, _) => message(RTM_NEWLINK, &interface.link()),
             (RTM_GETADDR, AF_UNSPEC | AF_INET) => message(RTM_NEWADDR, &interface.address()),
             _ => Vec::new(),
         });
-        let answer = match socket.option(SOL_SOCKET, SO_PROTOCOL)[0] as c_int {
-            NETLINK_ROUTE => [list.concat(), message(NLMSG_DONE as u16, &[0; 4])].concat(),
-            // As without the modules of sock_diag(7). `ss` then reads `/proc/net`.
-            _ => message(
-                NLMSG_ERROR as u16,
-                &[&(-libc::ENOENT).to_le_bytes(), &request[..16]].concat(),
-            ),
+
+        // Refuse any other protocol, as Linux does without the modules of sock_diag(7). `ss` then reads `/proc/net`.
+        let [protocol, _] = socket.option(SOL_SOCKET, SO_PROTOCOL);
+        let answer = if protocol as c_int == NETLINK_ROUTE {
+            [list.concat(), message(NLMSG_DONE as u16, &[0; 4])].concat()
+        } else {
+            let error = [&(-libc::ENOENT).to_le_bytes(), &request[..HEADER]].concat();
+            message(NLMSG_ERROR as u16, &error)
         };
 
-        // The answer waits in the socket's own queue, as a datagram from the kernel.
-        queue.borrow_mut().0.push_back((SocketAddress::Netlink(0), (answer, Default::default())));
-        queue.borrow_mut().1 = self.wake_waiters();
+        // Put the answer into the socket's own queue, as a datagram from the kernel.
+        let mut queue = queue.borrow_mut();
+        queue.entries.push_back((SocketAddress::Netlink(0), (answer, Default::default())));
+        queue.stamp = self.wake_waiters();
     }
 
-    /// The requests of netdevice(7). Most have a `struct ifreq`: the name of an interface, and room for the answer.
+    /// Answers a request of netdevice(7). Most have a `struct ifreq`: an interface's name, and room for the answer.
     pub(super) fn interface_ioctl(&mut self, request: Ioctl, at: Address) -> Result {
         let memory = self.memory();
         let all = self.interfaces();
-        let named = || {
+        let named_interface = || {
             let name = memory.read(at, IFNAMSIZ)?;
             all.iter().find(|interface| name.starts_with(interface.name)).ok_or(ENODEV)
         };
@@ -160,12 +162,14 @@ impl Kernel {
             }
 
             // These requests ask for one value of the named interface.
-            SIOCGIFINDEX => named()?.index.to_le_bytes().to_vec(),
-            SIOCGIFFLAGS => (named()?.flags as u16).to_le_bytes().to_vec(),
-            SIOCGIFMTU => named().map(|_| MTU.to_le_bytes().to_vec())?,
-            SIOCGIFADDR => address(named()?.ip),
-            SIOCGIFNETMASK => named().map(|_| address(MASK))?,
-            SIOCGIFHWADDR => [&named()?.hardware.to_le_bytes()[..], &named()?.mac()].concat(),
+            SIOCGIFINDEX => named_interface()?.index.to_le_bytes().to_vec(),
+            SIOCGIFFLAGS => (named_interface()?.flags as u16).to_le_bytes().to_vec(),
+            SIOCGIFMTU => named_interface().map(|_| MTU.to_le_bytes().to_vec())?,
+            SIOCGIFADDR => address(named_interface()?.ip),
+            SIOCGIFNETMASK => named_interface().map(|_| address(MASK))?,
+            SIOCGIFHWADDR => {
+                [&named_interface()?.hardware.to_le_bytes()[..], &named_interface()?.mac()].concat()
+            }
 
             // Report any other request of the range for sockets, because a program may depend on it.
             0x8900..0x8a00 => {

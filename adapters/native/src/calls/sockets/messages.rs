@@ -67,6 +67,7 @@ impl Kernel {
 
         // A connection has its own way to write. A datagram goes to the address of the call, or else to the socket's
         // peer.
+        let has_address = !to.at.is_null() && to.length as u32 != 0;
         let to = match (socket.role(), socket.family, socket.kind) {
             (Role::Tcp(id), ..) => return self.write_tcp(open_file, id, parts, flags),
             (Role::Pair(stream), ..) => {
@@ -74,19 +75,15 @@ impl Kernel {
             }
             (_, AF_NETLINK, _) => SocketAddress::Netlink(0),
             (_, AF_INET, SOCK_STREAM) => return Err(self.broken_pipe(flags)),
-            (_, _, SOCK_DGRAM) if !to.at.is_null() && to.length as u32 != 0 => {
-                self.read_address(socket, to)?
-            }
-            (_, family, _) => socket.peer.borrow().clone().ok_or(if family == AF_INET {
-                EDESTADDRREQ
-            } else {
-                ENOTCONN
-            })?,
+            (_, _, SOCK_DGRAM) if has_address => self.read_address(socket, to)?,
+            (_, AF_INET, _) => socket.peer.borrow().clone().ok_or(EDESTADDRREQ)?,
+            _ => socket.peer.borrow().clone().ok_or(ENOTCONN)?,
         };
 
         // A datagram is sent whole, or not at all.
         require(parts.length() < SOCKET_CAPACITY, EMSGSIZE)?;
-        require(!socket.is_shut.get()[1], EPIPE)?;
+        let [_, is_shut_for_writing] = socket.is_shut.get();
+        require(!is_shut_for_writing, EPIPE)?;
         let bytes = parts.gather(0, parts.length())?;
         require(bytes.len() == parts.length(), EFAULT)?;
 
@@ -112,7 +109,7 @@ impl Kernel {
             }
 
             Role::Mailbox(queue) => {
-                let waiting = &mut queue.borrow_mut().0;
+                let waiting = &mut queue.borrow_mut().entries;
                 let (from, (bytes, sender)) = match peeks {
                     true => waiting.front().cloned(),
                     false => waiting.pop_front().inspect(|_| _ = self.wake_waiters()),
@@ -136,39 +133,49 @@ impl Kernel {
         require(flags & MSG_ERRQUEUE == 0, EAGAIN)?;
         require(flags & MSG_OOB == 0, EINVAL)?;
 
-        // A connection has its own way to read. A socket for datagrams first reports its pending error.
-        match (socket.role(), socket.family, socket.kind) {
-            (Role::Tcp(id), ..) => {
-                return Ok((self.read_tcp(open_file, id, parts, flags)?, false, None));
+        // Read from a connection in its own way. Only a datagram has a sender.
+        let waits_for_all = flags & (MSG_WAITALL | MSG_PEEK) == MSG_WAITALL;
+        let (count, is_cut) = match (socket.role(), socket.family, socket.kind) {
+            (Role::Tcp(id), ..) => (self.read_tcp(open_file, id, parts, flags)?, false),
+            (Role::Pair(stream), _, SOCK_STREAM) if waits_for_all => {
+                (self.read_whole(open_file, &stream, parts, flags)?, false)
             }
-            (Role::Pair(stream), _, SOCK_STREAM)
-                if flags & (MSG_WAITALL | MSG_PEEK) == MSG_WAITALL =>
-            {
-                return Ok((self.read_whole(open_file, &stream, parts, flags)?, false, None));
-            }
-            (Role::Pair(stream), ..) => {
-                return self
-                    .read_stream(open_file, &stream, parts, flags)
-                    .map(|(count, is_cut)| (count, is_cut, None));
-            }
+            (Role::Pair(stream), ..) => self.read_stream(open_file, &stream, parts, flags)?,
             (_, AF_UNIX, SOCK_STREAM) => return Err(EINVAL),
             (.., SOCK_STREAM | SOCK_SEQPACKET) => return Err(ENOTCONN),
-            _ => self.take_error(socket).map_or(Ok(()), Err)?,
+            _ => return self.receive_datagram(open_file, socket, parts, flags),
+        };
+        Ok((count, is_cut, None))
+    }
+
+    /// Takes one datagram, unless the socket has a pending error to report.
+    fn receive_datagram(
+        &mut self,
+        open_file: &OpenFile,
+        socket: &Socket,
+        parts: &Parts,
+        flags: c_int,
+    ) -> Result<Received> {
+        if let Some(error) = self.take_error(socket) {
+            return Err(error);
         }
 
         // Without a datagram, wait for one. After `shutdown`, a blocking call returns 0 instead.
         let Some((from, bytes)) = self.next_datagram(socket, flags & MSG_PEEK != 0) else {
-            if socket.is_shut.get()[0] && !open_file.has(O_NONBLOCK) && flags & MSG_DONTWAIT == 0 {
+            let [is_shut_for_reading, _] = socket.is_shut.get();
+            let blocks = !open_file.has(O_NONBLOCK) && flags & MSG_DONTWAIT == 0;
+            if is_shut_for_reading && blocks {
                 return Ok((0, false, None));
             }
             return self.wait_for(open_file, flags);
         };
 
-        // The rest of a long datagram is lost. With `MSG_TRUNC`, the call still returns its whole length.
+        // Copy what fits, and drop the rest. With `MSG_TRUNC`, the call still returns the whole length.
         let count = parts.fill(&bytes[..bytes.len().min(parts.length())])?;
         let length = if flags & MSG_TRUNC != 0 { bytes.len() as i64 } else { count };
-        let from = Some(from).filter(|from| *from != SocketAddress::Unix(Vec::new()));
-        Ok((length, bytes.len() > parts.length(), from))
+        let is_cut = bytes.len() > parts.length();
+        let is_unnamed = from == SocketAddress::Unix(Vec::new());
+        Ok((length, is_cut, if is_unnamed { None } else { Some(from) }))
     }
 
     pub fn recvfrom(

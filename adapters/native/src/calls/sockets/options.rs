@@ -111,54 +111,65 @@ impl Kernel {
     pub fn setsockopt(&mut self, fd: Fd, name: Name, at: Address, length: c_int) -> Result {
         let open_file = self.open_file(fd)?;
         let socket = open_file.socket()?;
+
+        // Read the value, which has at most two numbers. Only the options of IP may be shorter than their size.
+        let (level, _) = name;
         let size = size(socket, name)?;
-        require(length >= if name.0 == SOL_IP { 0 } else { size as c_int }, EINVAL)?;
+        let least_length = if level == SOL_IP { 0 } else { size as c_int };
+        require(length >= least_length, EINVAL)?;
         let [first, second] = stored(&self.memory().read(at, size.min(length as usize))?);
+        let first = self.check_option(socket, name, [first, second])?;
 
-        // A value has at most two numbers. Check the first one, and round it as Linux does.
-        let first = match name {
-            // These options can only be read.
-            (
-                SOL_SOCKET,
-                SO_TYPE | SO_DOMAIN | SO_PROTOCOL | SO_ERROR | SO_ACCEPTCONN | SO_PEERCRED,
-            ) => {
-                return Err(ENOPROTOOPT);
-            }
-
-            (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO) if second >= 1_000_000 => return Err(EDOM),
-            (SOL_SOCKET, SO_SNDBUF | SO_RCVBUF) => 2 * first.clamp(2_304, SOCKET_CAPACITY as u64),
-            (SOL_SOCKET, SO_BROADCAST | SO_KEEPALIVE | SO_REUSEADDR | SO_REUSEPORT)
-            | (SOL_TCP, TCP_NODELAY) => first.min(1),
-
-            // Refuse the values that Linux refuses.
-            (SOL_TCP, TCP_KEEPIDLE | TCP_KEEPINTVL | TCP_KEEPCNT)
-                if !(1..32_768).contains(&first) =>
-            {
-                return Err(EINVAL);
-            }
-            (SOL_TCP, TCP_KEEPCNT) if first > 127 => return Err(EINVAL),
-            (SOL_TCP, TCP_USER_TIMEOUT) if (first as c_int) < 0 => return Err(EINVAL),
-            (SOL_IPV6, IPV6_V6ONLY) if socket.inet().port() != 0 => return Err(EINVAL),
-            (SOL_IP, IP_ADD_MEMBERSHIP) | (SOL_IPV6, IPV6_ADD_MEMBERSHIP) => {
-                return Err(self.not_simulated("setsockopt(IP_ADD_MEMBERSHIP)"));
-            }
-            _ => first,
-        };
-
-        // The program would wait in vain for this data, so the report must mention it.
+        // Report an option that asks for control data, because the program would wait for it in vain.
         if first != 0
             && let Some((_, option)) = UNANSWERED.iter().find(|(known, _)| *known == name)
         {
             self.report(format!("set `{option}`, whose control data is not simulated"));
         }
 
+        // Store the value, and apply it to the connection.
         socket.options.borrow_mut().insert(name, [first, second]);
         self.set_timeouts(socket);
         self.tune(socket, 0, 0);
-        if let ((SOL_TCP, TCP_QUICKACK), 1.., Role::Tcp(id)) = (name, first, socket.role()) {
+        let enables_quick_acks = name == (SOL_TCP, TCP_QUICKACK) && first != 0;
+        if enables_quick_acks && let Role::Tcp(id) = socket.role() {
             self.with_connection(id, |connection, wire| connection.acknowledge_quickly(wire))?;
         }
         Ok(0)
+    }
+
+    /// Checks the value of an option. Returns its first number, rounded as Linux does.
+    fn check_option(
+        &mut self,
+        socket: &Socket,
+        name: Name,
+        [first, second]: [u64; 2],
+    ) -> Result<u64> {
+        match name {
+            // These options can only be read.
+            (
+                SOL_SOCKET,
+                SO_TYPE | SO_DOMAIN | SO_PROTOCOL | SO_ERROR | SO_ACCEPTCONN | SO_PEERCRED,
+            ) => Err(ENOPROTOOPT),
+
+            // Limit and double the size of a buffer, and turn a switch into 0 or 1.
+            (SOL_SOCKET, SO_SNDBUF | SO_RCVBUF) => {
+                Ok(2 * first.clamp(2_304, SOCKET_CAPACITY as u64))
+            }
+            (SOL_SOCKET, SO_BROADCAST | SO_KEEPALIVE | SO_REUSEADDR | SO_REUSEPORT)
+            | (SOL_TCP, TCP_NODELAY) => Ok(first.min(1)),
+
+            // Refuse the values that Linux refuses. The second number of a timeout is its microseconds.
+            (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO) if second >= 1_000_000 => Err(EDOM),
+            (SOL_TCP, TCP_KEEPIDLE | TCP_KEEPINTVL) if !(1..32_768).contains(&first) => Err(EINVAL),
+            (SOL_TCP, TCP_KEEPCNT) if !(1..128).contains(&first) => Err(EINVAL),
+            (SOL_TCP, TCP_USER_TIMEOUT) if (first as c_int) < 0 => Err(EINVAL),
+            (SOL_IPV6, IPV6_V6ONLY) if socket.inet().port() != 0 => Err(EINVAL),
+            (SOL_IP, IP_ADD_MEMBERSHIP) | (SOL_IPV6, IPV6_ADD_MEMBERSHIP) => {
+                Err(self.not_simulated("setsockopt(IP_ADD_MEMBERSHIP)"))
+            }
+            _ => Ok(first),
+        }
     }
 
     /// Writes the value of an option, as far as it fits into the buffer.
@@ -189,13 +200,14 @@ impl Kernel {
             (SOL_TCP, TCP_INFO) => {
                 number(if self.is_connected(socket) { ESTABLISHED } else { CLOSED })
             }
-            (SOL_SOCKET, SO_SNDBUF) => self
-                .small_buffer(socket, SOCKET_CAPACITY)
-                .map_or(value(socket, name), |size| [size as u64, 0]),
+            (SOL_SOCKET, SO_SNDBUF) => match self.small_buffer(socket, SOCKET_CAPACITY) {
+                Some(size) => [size as u64, 0],
+                None => value(socket, name),
+            },
             _ => value(socket, name),
         };
 
-        // The caller also learns how many bytes it has got.
+        // Write the value, and then its length.
         let mut bytes = words(&option);
         bytes.resize(length, 0);
         self.memory().write(at, &bytes)?;

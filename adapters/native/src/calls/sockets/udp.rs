@@ -56,27 +56,46 @@ impl Kernel {
         // Build the packet. One that is too large fails before an unreachable address does.
         let port = socket.inet().port();
         let destination = self.destination(socket.inet(), Port { is_udp: true, address: to });
-        let header =
-            destination.and_then(|(_, route)| Some(Header { route: route?, wants_refusal: false }));
+        let header = match destination {
+            Some((_, Some(route))) => Some(Header { route, wants_refusal: false }),
+            _ => None,
+        };
         let packet = sockets::udp::packet(port, to.port(), header, bytes).or(Err(EMSGSIZE))?;
         let (peer, _) = destination.ok_or_else(|| self.unreachable(to))?;
-        self.take_error(socket).map_or(Ok(()), Err)?;
 
-        // A closed port of this machine refuses the datagram at once. At the name server's port, the kernel answers
-        // itself.
-        let is_closed = to.is_ipv4()
-            && self.network.is_own(peer.0)
-            && !self.network.udp.accepts((peer.0, port), peer.0 == LOOPBACK, peer.1);
-        if is_closed && peer == NAME_SERVER {
-            let answer = self
-                .answer_query(bytes)
-                .and_then(|answer| sockets::udp::packet(peer.1, port, None, &answer).ok());
-            answer.into_iter().for_each(|answer| self.send_packet(LOOPBACK, answer));
-        } else if is_closed && self.is_connected(socket) {
-            socket.is_refused.set(true);
-            socket.changed.set(self.wake_waiters());
+        // Report an error that an earlier datagram has caused.
+        if let Some(error) = self.take_error(socket) {
+            return Err(error);
         }
-        self.send_packet(peer.0, packet);
+
+        if to.is_ipv4() {
+            self.answer_at_closed_port(socket, peer, bytes);
+        }
+        let (peer_machine, _) = peer;
+        self.send_packet(peer_machine, packet);
         Ok(())
+    }
+
+    /// Reacts at once if a datagram goes to a closed port of this machine. The kernel answers a query to the name
+    /// server itself, and refuses any other datagram of a connected socket.
+    fn answer_at_closed_port(&mut self, sender: &Socket, peer: Endpoint, bytes: &[u8]) {
+        let (machine, port) = peer;
+        let sender_port = sender.inet().port();
+        let is_closed = self.network.is_own(machine)
+            && !self.network.udp.accepts((machine, sender_port), machine == LOOPBACK, port);
+        if !is_closed {
+            return;
+        }
+
+        if peer == NAME_SERVER {
+            if let Some(answer) = self.answer_query(bytes)
+                && let Ok(packet) = sockets::udp::packet(port, sender_port, None, &answer)
+            {
+                self.send_packet(LOOPBACK, packet);
+            }
+        } else if self.is_connected(sender) {
+            sender.is_refused.set(true);
+            sender.changed.set(self.wake_waiters());
+        }
     }
 }

@@ -94,23 +94,22 @@ impl Kernel {
 
             // A stream is connected at once, and its other end waits in the listener's queue for `accept`.
             (Role::Fresh, Role::UnixListener(queue)) => {
-                if queue.borrow().0.len() > target.backlog.get() {
+                if queue.borrow().entries.len() > target.backlog.get() {
                     return self.wait_to_write(open_file, 0);
                 }
                 let [own, accepted] = ends(socket.kind);
                 let mut queue = queue.borrow_mut();
-                queue.0.push_back((socket.local.borrow().clone(), accepted));
-                queue.1 = self.wake_waiters();
+                queue.entries.push_back((socket.local.borrow().clone(), accepted));
+                queue.stamp = self.wake_waiters();
 
-                // Each side learns which process the other one is.
-                if let Some(mut pipe) = own.writes.as_ref().map(|pipe| pipe.borrow_mut()) {
-                    pipe.for_writer = queue.1;
+                // Let each side know which process the other one is.
+                if let Some(pipe) = &own.writes {
+                    let mut pipe = pipe.borrow_mut();
+                    pipe.for_writer = queue.stamp;
                     pipe.connector = self.credentials();
                 }
-                socket
-                    .options
-                    .borrow_mut()
-                    .insert((SOL_SOCKET, SO_PEERCRED), target.option(SOL_SOCKET, SO_PEERCRED));
+                let listening_process = target.option(SOL_SOCKET, SO_PEERCRED);
+                socket.options.borrow_mut().insert((SOL_SOCKET, SO_PEERCRED), listening_process);
                 socket.role.replace(Role::Pair(own));
                 target.local.borrow().clone()
             }
@@ -133,12 +132,12 @@ impl Kernel {
             return Err(EPERM);
         };
         let mut queue = queue.borrow_mut();
-        if queue.0.len() >= MOST_DATAGRAMS {
+        if queue.entries.len() >= MOST_DATAGRAMS {
             return self.wait_to_write(open_file, flags);
         }
         let datagram = (bytes.to_vec(), self.real_credentials());
-        queue.0.push_back((open_file.socket()?.local.borrow().clone(), datagram));
-        queue.1 = self.wake_waiters();
+        queue.entries.push_back((open_file.socket()?.local.borrow().clone(), datagram));
+        queue.stamp = self.wake_waiters();
         Ok(())
     }
 
@@ -189,8 +188,8 @@ impl Kernel {
         (control, lacks_rights || wants_sender && room < WHOLE)
     }
 
-    /// Opens the descriptors that came with the bytes that were read, as far as control data of this length can name
-    /// them. Returns this data, and whether it lacks some.
+    /// Opens the descriptors that came with the bytes that were read, as far as `room` bytes of control data can name
+    /// them. Returns this data, and whether some descriptors are missing in it.
     pub(super) fn take_rights(
         &mut self,
         socket: &Socket,
@@ -203,14 +202,14 @@ impl Kernel {
 
         // Each descriptor takes 4 bytes. One that has no room, or no free number, is closed.
         let passed = pipe.borrow_mut().take_passed();
-        let mut fds = Vec::new();
+        let mut data = Vec::new();
         let mut is_cut = false;
         for open_file in passed {
-            if HEADER + fds.len() as u64 + 4 <= room
+            if HEADER + data.len() as u64 + 4 <= room
                 && let Ok(fd) = self.free_descriptor(0)
             {
                 self.install(fd, open_file, flags & MSG_CMSG_CLOEXEC != 0);
-                fds.extend(fd.0.to_le_bytes());
+                data.extend(fd.0.to_le_bytes());
             } else {
                 self.release_open_file(0, open_file);
                 is_cut = true;
@@ -218,15 +217,15 @@ impl Kernel {
         }
 
         // Put the header before the numbers, and pad the message.
-        if !fds.is_empty() {
+        if !data.is_empty() {
             let head = encode!(cmsghdr {
-                cmsg_len: HEADER + fds.len() as u64,
+                cmsg_len: HEADER + data.len() as u64,
                 cmsg_level: SOL_SOCKET,
                 cmsg_type: SCM_RIGHTS
             });
-            fds.splice(..0, head);
-            fds.resize(fds.len().next_multiple_of(8).min(room as usize), 0);
+            data.splice(..0, head);
+            data.resize(data.len().next_multiple_of(8).min(room as usize), 0);
         }
-        (fds, is_cut)
+        (data, is_cut)
     }
 }

@@ -6,7 +6,7 @@ use crate::kernel::user::LAST_CAPABILITY;
 use sim_core::Rng;
 
 impl Kernel {
-    /// The text of such a file, without the last line end.
+    /// Returns the text of a file of `/proc` that describes the machine, without the last line end.
     pub(super) fn figures(&self, path: &str) -> Option<String> {
         let path = path.strip_prefix("/proc/")?;
         let pid = self.pid();

@@ -4,6 +4,7 @@ use crate::abi::*;
 use crate::kernel::clock::SECOND;
 use crate::kernel::descriptor::{Object, OpenFile};
 use crate::kernel::paths::Entry;
+use crate::kernel::process::Process;
 use crate::kernel::thread::State;
 use crate::kernel::user::BOUNDING_SET;
 use crate::kernel::{Id, Kernel};
@@ -37,6 +38,44 @@ fn numbered(path: &str) -> Option<(Id, &str)> {
     Some((number.parse().ok()?, rest))
 }
 
+impl Process {
+    /// Reads its memory between two addresses. A process that has ended has none.
+    fn bytes_between(&self, from: u64, to: u64) -> Vec<u8> {
+        if self.status.is_some() {
+            return Vec::new();
+        }
+        Memory(self.real).read(Address(from), to.saturating_sub(from) as usize).unwrap_or_default()
+    }
+
+    /// Reads its arguments, or the title that it has written over them.
+    fn command_line(&self) -> Vec<u8> {
+        let [start, env_start, env_end] = self.texts;
+        let arguments = self.bytes_between(start, env_start);
+        if arguments.last().is_none_or(|byte| *byte == 0) {
+            return arguments;
+        }
+
+        // A new title can continue in the place of the environment.
+        self.bytes_between(start, env_end).into_iter().take_while(|byte| *byte != 0).collect()
+    }
+
+    /// Returns the entry for a name such as `fd/3` or `fdinfo/3`, if this descriptor is open.
+    fn entry_of_descriptor(&self, name: &str) -> Option<Entry> {
+        let (directory, number) = name.split_once('/')?;
+        let open_file = &self.descriptors.get(&Fd(number.parse().ok()?))?.open_file;
+        match (directory, open_file.file()) {
+            ("fd", Some(file)) => Some(Entry::Link(file.path.clone())),
+            ("fd", None) => Some(Entry::Descriptor(open_file.clone())),
+            ("fdinfo", file) => {
+                let position = file.map_or(0, |file| file.position.get());
+                let text = format!("pos:\t{position}\nflags:\t0{:o}\n", open_file.flags.get());
+                Some(Entry::Text(text.into()))
+            }
+            _ => None,
+        }
+    }
+}
+
 impl Kernel {
     /// The process and the thread that a path describes, and the rest of the path.
     pub fn process_at<'a>(&self, path: &'a str) -> Option<(Id, Id, &'a str)> {
@@ -61,71 +100,43 @@ impl Kernel {
         numbers.iter().map(Id::to_string).collect()
     }
 
-    /// The entry at a path below `/proc/PID`, if there is one.
+    /// Returns the entry at a path below `/proc/PID`, if there is one.
     pub(super) fn file_of_process(&self, path: &str) -> Option<Entry> {
         let (pid, id, name) = self.process_at(path)?;
         let process = &self.processes[&pid];
-
-        // A process that has ended has no memory to read.
-        let memory = process.status.is_none().then_some(Memory(process.real));
-        let between = |from: u64, to: u64| {
-            memory
-                .and_then(|memory| {
-                    memory.read(Address(from), to.saturating_sub(from) as usize).ok()
-                })
-                .unwrap_or_default()
-        };
-        let open_file = |prefix| {
-            Some(&process.descriptors.get(&Fd(name.strip_prefix(prefix)?.parse().ok()?))?.open_file)
-        };
-        let [arguments, env, end] = process.texts;
+        let has_ended = process.status.is_some();
+        let [_, env_start, env_end] = process.texts;
 
         Some(match name {
             "" | "fd" | "fdinfo" | "task" => Entry::Directory,
             "cwd" => Entry::Link(process.directory.clone()),
-            "exe" => Entry::Link(memory.map(|_| process.executable.clone())?),
             "root" => Entry::Link("/".into()),
             "net" | "mounts" => Entry::Link(format!("/proc/{name}")),
+            "exe" | "maps" if has_ended => return None,
+            "exe" => Entry::Link(process.executable.clone()),
 
-            // The arguments and the environment are read from the memory, where the program may have changed them.
-            "environ" => Entry::Text(between(env, end)),
-            "cmdline" => Entry::Text(match between(arguments, env) {
-                // A new title can continue in the place of the environment.
-                own if own.last().is_some_and(|byte| *byte != 0) => {
-                    between(arguments, end).into_iter().take_while(|byte| *byte != 0).collect()
-                }
-                own => own,
-            }),
+            // Read the arguments and the environment from the memory, where the program may have changed them.
+            "environ" => Entry::Text(process.bytes_between(env_start, env_end)),
+            "cmdline" => Entry::Text(process.command_line()),
 
-            // The C library finds the stack of the first thread here.
+            // List only the stack of the first thread, which the C library looks for here.
             "maps" => {
-                let stack =
-                    memory?.mappings().into_iter().find(|mapping| mapping.is_stack)?.addresses;
-                Entry::Text(
-                    format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", stack.start, stack.end)
-                        .into(),
-                )
+                let mappings = Memory(process.real).mappings();
+                let stack = mappings.into_iter().find(|mapping| mapping.is_stack)?.addresses;
+                let line =
+                    format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", stack.start, stack.end);
+                Entry::Text(line.into())
             }
 
             // The rest are the entries of a descriptor, and the files with figures.
-            _ => match (open_file("fd/"), open_file("fdinfo/")) {
-                (Some(opened), _) => {
-                    opened.file().map_or(Entry::Descriptor(opened.clone()), |file| {
-                        Entry::Link(file.path.clone())
-                    })
-                }
-                (_, Some(opened)) => {
-                    let position = opened.file().map_or(0, |file| file.position.get());
-                    Entry::Text(
-                        format!("pos:\t{position}\nflags:\t0{:o}\n", opened.flags.get()).into(),
-                    )
-                }
-                _ => Entry::Text((self.figures_of_process(pid, id, name)? + "\n").into()),
+            _ => match process.entry_of_descriptor(name) {
+                Some(entry) => entry,
+                None => Entry::Text((self.figures_of_process(pid, id, name)? + "\n").into()),
             },
         })
     }
 
-    /// The text of a file with figures on the thread `id` of a process, without the last line end.
+    /// Returns the text of a file with figures on the thread `id` of a process, without the last line end.
     fn figures_of_process(&self, pid: Id, id: Id, file: &str) -> Option<String> {
         // Collect what several files show.
         let process = &self.processes[&pid];

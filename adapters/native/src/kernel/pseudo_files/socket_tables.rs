@@ -52,19 +52,22 @@ impl Kernel {
         }
     }
 
-    /// The table of the sockets with this family, kind and use of IPv6. That of `AF_UNIX` has all kinds.
+    /// Writes the table of the sockets with this family, kind and use of IPv6. That of `AF_UNIX` has all kinds.
     fn list_sockets(&self, wanted: (c_int, c_int, bool)) -> String {
         // Several descriptors can share a socket, so collect the sockets by their inodes.
         let mut sockets = VecMap::new();
         for process in self.processes.values() {
-            for open_file in process.descriptors.values().map(|descriptor| &descriptor.open_file) {
-                if let Ok(socket) = open_file.socket() {
-                    sockets.insert(open_file.inode(), (socket, process.user.effective()[0]));
+            let [user, _] = process.user.effective();
+            for descriptor in process.descriptors.values() {
+                if let Ok(socket) = descriptor.open_file.socket() {
+                    sockets.insert(descriptor.open_file.inode(), (socket, user));
                 }
             }
         }
 
-        let is_unix = wanted.0 == AF_UNIX;
+        // Write the head, and a line for each socket of the wanted kind.
+        let (family, ..) = wanted;
+        let is_unix = family == AF_UNIX;
         let mut lines = vec![if is_unix { UNIX } else { INET }.to_owned()];
         for (inode, (socket, user)) in sockets {
             match &*socket.local.borrow() {
@@ -93,7 +96,7 @@ impl Kernel {
         lines.join("\n")
     }
 
-    /// The number of its state in Linux's tcp_states.h, and the bytes in its two queues.
+    /// Returns the number of a socket's state in Linux's tcp_states.h, and its unsent and unread bytes.
     fn state_of(&self, socket: &Socket) -> Option<(u8, usize, usize)> {
         const ESTABLISHED: u8 = 1;
         const SYN_SENT: u8 = 2;
