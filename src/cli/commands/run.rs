@@ -286,18 +286,24 @@ impl Batch<'_> {
         self.exit = self.exit.and(Exit::of(&summary));
 
         // End with the result of `--twice`, and with any failure that could not be saved.
-        match difference {
-            Some(line) if app.is_json() => terminal::note(&line),
-            Some(line) => app.say(&line),
-            None if args.twice && !app.is_stopped() && summary.seeds.run > 0 => {
-                terminal::note("Both runs of every seed were identical");
-            }
-            None => {}
-        }
+        self.report_second_runs(difference, summary.seeds.run);
         if let Some(problem) = store.problem() {
             app.complain(problem);
         }
         Ok(summary)
+    }
+
+    /// Prints the result of `--twice`. `difference` describes the first seed whose two runs have differed.
+    fn report_second_runs(&self, difference: Option<String>, runs: u64) {
+        let Batch { app, args, .. } = *self;
+        match difference {
+            Some(line) if app.is_json() => terminal::note(&line),
+            Some(line) => app.say(&line),
+            None if args.twice && !app.is_stopped() && runs > 0 => {
+                terminal::note("Both runs of every seed were identical");
+            }
+            None => {}
+        }
     }
 
     /// Runs the seeds on the worker threads. Returns their summary, the number of threads, and whether the time limit
@@ -337,7 +343,7 @@ impl Batch<'_> {
             |at: Time| progress.within(|| format!("seed {} is at {}", seeds.start, at.short()));
         let save = |case: &Case<'_>, outcome: &Outcome| store.save_unconfirmed(case, outcome);
 
-        // Each member that is left gets an equal share of the remaining time.
+        // Run the seeds. Each member that is left gets an equal share of the remaining time.
         self.deadline.share(self.left).watch(app, |stop| {
             on_cores(args.jobs.count, |jobs| {
                 let summary = runner.run_all_saving(

@@ -24,7 +24,7 @@ use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Breaks, End, ROUNDS, Shrunk, Size, Task, shrink};
 use scenarios::tally;
 use sim_core::Span;
-use sim_core::outcome::Verdict;
+use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::summary::SeedViolation;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -79,19 +79,23 @@ fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
         let case = runner.case(seed);
         let outcome = runner.run_case(&case, Extras::default()).outcome;
 
-        let mut findings = runner.failures(&outcome);
-        if findings.is_empty() {
-            // A violation that the scenario expects can be reduced too.
-            findings.extend(outcome.findings.iter().filter(|finding| finding.promised).cloned());
-        }
-        let broken = findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
-        if let Some(finding) = broken.min_by_key(|finding| finding.step.unwrap_or(u64::MAX)) {
-            let failure = Failure::of(&runner, &case, &source.text, &outcome, finding);
+        if let Some(finding) = earliest_violation(&runner, &outcome) {
+            let failure = Failure::of(&runner, &case, &source.text, &outcome, &finding);
             return FailureFile::of(app, args.what.clone().into(), failure);
         }
     }
 
     Err(format!("seed {seed} of {what} violates no promise. {advice}").into())
+}
+
+/// Returns the first violation of a run. If the run has no failure, one that the scenario expects counts too.
+fn earliest_violation(runner: &Runner<'_>, outcome: &Outcome) -> Option<Finding> {
+    let mut findings = runner.failures(outcome);
+    if findings.is_empty() {
+        findings.extend(outcome.findings.iter().filter(|finding| finding.promised).cloned());
+    }
+    let broken = findings.into_iter().filter(|finding| finding.verdict == Verdict::Broken);
+    broken.min_by_key(|finding| finding.step.unwrap_or(u64::MAX))
 }
 
 /// Shrinks the failure that the command line names, and writes the reduced scenario.
@@ -218,7 +222,7 @@ fn watched(
         });
     }
 
-    // The second thread ends when the search drops its sender.
+    // Let a second thread show the latest state and check the time. It ends when the search drops its sender.
     let (sender, states) = mpsc::channel();
     let watch = move || {
         let mut state = "repeating the failure".to_owned();

@@ -34,20 +34,20 @@ fn test(app: &App, args: &Test) -> Result<Exit, Error> {
     let saved = args.save.as_ref().filter(|path| !files::is_standard(path));
     let name = saved.map_or(args.bin.clone(), |path| path.display().to_string());
 
-    // Failure files store the text. Reading it checks the limits, and shows which keys the warnings can name.
-    let read = |seeds| {
+    // Write the scenario as text, which failure files store, and read it back. That checks the limits, and shows
+    // which keys the warnings can name.
+    let source_with = |seeds| {
         let text = format::write(&scenario(args, seeds), &app.catalogue, &[])?;
-        overrides::apply(
-            app.catalogue,
-            scenario_files::read(app.catalogue, &name, text.as_bytes())?,
-        )
+        let source = scenario_files::read(app.catalogue, &name, text.as_bytes())?;
+        overrides::apply(app.catalogue, source)
     };
 
     // Runs in real time are slow, so such a program gets only one seed by default.
-    let is_real_time = runner(app, &read(1)?)?.is_real_time();
-    let source = read(if is_real_time { 1 } else { 10 })?;
+    let is_real_time = runner(app, &source_with(1)?)?.is_real_time();
+    let default_seeds = if is_real_time { 1 } else { 10 };
+    let source = source_with(default_seeds)?;
 
-    // Without a file, the commands that repeat a seed must repeat this command line.
+    // Save the scenario. Without a file, the commands that repeat a seed must repeat this command line.
     if let Some(path) = &args.save {
         write_whole(path, source.text.as_bytes())?;
     }
@@ -78,7 +78,7 @@ fn check_options(app: &App, args: &Test) -> Result<(), Error> {
         ).into());
     }
 
-    // The test can run despite the rest.
+    // Only warn about the rest, because the test can still run.
     for (option, why) in without_effect(args) {
         app.warn(&format!("{option} has no effect: {why}"));
     }
@@ -89,7 +89,9 @@ fn check_options(app: &App, args: &Test) -> Result<(), Error> {
             "only {clients} of {nodes} nodes have a client, because each client keeps to one node"
         ));
     }
-    if let Some(note) = programs::note(&args.bin).filter(|_| !app.manner.quiet) {
+    if !app.manner.quiet
+        && let Some(note) = programs::note(&args.bin)
+    {
         terminal::note(note);
     }
     Ok(())
@@ -99,43 +101,34 @@ fn runner<'a>(app: &App, source: &'a Source) -> Result<Runner<'a>, String> {
     Runner::new(app.catalogue, &source.name, &source.scenario, &source.scenario.subjects[0], &[])
 }
 
-/// The options that were given and cannot apply, each with the reason.
+/// Lists the options that were given and cannot apply, each with the reason.
 fn without_effect(args: &Test) -> Vec<(&'static str, String)> {
-    // These options belong to other workloads. Each has the condition under which it is given in vain.
-    let workload = args.workload;
-    let of_other_workloads = [
-        (args.topology.is_some() && workload != Workload::Broadcast, "--topology"),
-        (
-            !args.consistency_models.is_empty() && !workload.has_transactions(),
-            "--consistency-models",
-        ),
-        (args.max_txn_length.is_some() && !workload.has_transactions(), "--max-txn-length"),
-        (args.key_count.is_some() && !workload.has_keys(), "--key-count"),
-        (args.max_writes_per_key.is_some() && !workload.has_keys(), "--max-writes-per-key"),
-    ];
-
-    // These options lose their effect through the value of another option.
-    let cuts = args.nemesis.contains(&Nemesis::Kind(FaultKind::Cut));
-    let cancelled = [
-        (
-            args.nemesis_interval.is_some() && args.nemesis.is_empty(),
-            "--nemesis-interval",
-            "--nemesis names no fault",
-        ),
-        (
-            args.latency_dist != Distribution::Constant && args.latency == 0,
-            "--latency-dist",
-            "--latency is 0",
-        ),
-        (cuts && args.nodes() == 1, "--nemesis partition", "there is only one node"),
-    ];
-
     let mut all = Vec::new();
-    for (_, option) in of_other_workloads.into_iter().filter(|(is_given, _)| *is_given) {
-        all.push((option, format!("the workload {} does not use it", workload.name())));
+
+    // Add the options that belong to other workloads.
+    let workload = args.workload;
+    let has_transactions = workload.has_transactions();
+    for (option, is_given, is_used) in [
+        ("--topology", args.topology.is_some(), workload == Workload::Broadcast),
+        ("--consistency-models", !args.consistency_models.is_empty(), has_transactions),
+        ("--max-txn-length", args.max_txn_length.is_some(), has_transactions),
+        ("--key-count", args.key_count.is_some(), workload.has_keys()),
+        ("--max-writes-per-key", args.max_writes_per_key.is_some(), workload.has_keys()),
+    ] {
+        if is_given && !is_used {
+            all.push((option, format!("the workload {} does not use it", workload.name())));
+        }
     }
-    for (_, option, why) in cancelled.into_iter().filter(|(is_given, ..)| *is_given) {
-        all.push((option, why.to_owned()));
+
+    // Add the options that lose their effect through the value of another option.
+    if args.nemesis_interval.is_some() && args.nemesis.is_empty() {
+        all.push(("--nemesis-interval", "--nemesis names no fault".to_owned()));
+    }
+    if args.latency_dist != Distribution::Constant && args.latency == 0 {
+        all.push(("--latency-dist", "--latency is 0".to_owned()));
+    }
+    if args.nemesis.contains(&Nemesis::Kind(FaultKind::Cut)) && args.nodes() == 1 {
+        all.push(("--nemesis partition", "there is only one node".to_owned()));
     }
 
     // Jepsen's own options are only accepted, so that existing command lines work.
@@ -145,7 +138,7 @@ fn without_effect(args: &Test) -> Vec<(&'static str, String)> {
     all
 }
 
-/// The test as a scenario. It has this number of seeds, unless `--seeds` names others from 0.
+/// Builds the scenario of the test. It has this number of seeds, unless `--seeds` names others from 0.
 fn scenario(args: &Test, seeds: u64) -> Scenario {
     // The scenario has one protocol: the user's program, under the load of the workload.
     let defaults = programs::Options::default();
@@ -169,7 +162,7 @@ fn scenario(args: &Test, seeds: u64) -> Scenario {
     };
 
     // With a rate of 0, the clients get an empty list of operations.
-    scenario.operations = (args.rate == 0.0).then(Vec::new);
+    scenario.operations = if args.rate == 0.0 { Some(Vec::new()) } else { None };
     set_network(args, &mut scenario.network);
     set_clients(args, &mut scenario.clients);
     if !args.nemesis.is_empty() {
@@ -246,21 +239,23 @@ fn set_faults(args: &Test, scenario: &mut Scenario) {
     kinds.dedup();
 
     let has_cuts = kinds.contains(&FaultKind::Cut);
-    scenario.set_partitions(has_cuts.then(|| args.nemesis_interval.unwrap_or(INTERVAL)));
+    let cut_interval = args.nemesis_interval.unwrap_or(INTERVAL);
+    scenario.set_partitions(if has_cuts { Some(cut_interval) } else { None });
     scenario.keys.aim = Some(true);
 
     // Choose how often the faults occur, and how long they last.
     let mut nemesis = format::Nemesis::default();
     let quarter = Span(args.time_limit.0 / 4);
     if kinds != [FaultKind::Cut] {
-        // The other kinds must occur also in a short test.
-        let half = Span(args.nemesis_interval.unwrap_or(quarter.min(INTERVAL)).0 / 2);
+        // Shorten the interval in a short test, so that the other kinds still occur.
+        let interval = args.nemesis_interval.unwrap_or(quarter.min(INTERVAL));
+        let half = Span(interval.0 / 2);
         nemesis.every = SpanRange { from: half.min(quarter), to: (half * 5).min(quarter * 3) };
         nemesis.lasts = SpanRange { from: half, to: half * 3 };
     }
     scenario.nemesis = Some(format::Nemesis { kinds: FaultKinds::These(kinds), ..nemesis });
 
-    // A sync takes as long as on a hard disk. Otherwise a crash would rarely fall between an early answer and its end.
+    // Make a sync as slow as on a hard disk. Otherwise a crash would rarely fall between an early answer and its end.
     if args.nemesis.iter().any(Nemesis::affects_disk) {
         scenario.costs.sync = SpanRange::millis(1, 15);
     }

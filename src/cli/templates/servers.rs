@@ -62,19 +62,16 @@ impl Example {
             write_whole(&folder.join(name), text.as_bytes())?;
             #[cfg(unix)]
             if text.starts_with("#!") {
-                std::fs::set_permissions(
-                    folder.join(name),
-                    std::os::unix::fs::PermissionsExt::from_mode(0o755),
-                )
-                .map_err(|why| format!("cannot make {name} executable: {why}"))?;
+                let executable = std::os::unix::fs::PermissionsExt::from_mode(0o755);
+                std::fs::set_permissions(folder.join(name), executable)
+                    .map_err(|why| format!("cannot make {name} executable: {why}"))?;
             }
         }
 
         // The comment at the top of the scenario says what it needs. Print that, and the command that runs it.
         let (scenario, text) = self.files[0];
-        let needs = String::from_iter(
-            text.lines().map_while(|line| Some(format!("{}\n", line.strip_prefix("# ")?))),
-        );
+        let comment = text.lines().map_while(|line| line.strip_prefix("# "));
+        let needs = String::from_iter(comment.map(|line| format!("{line}\n")));
         let allowed =
             String::from_iter(self.programs.split(' ').map(|name| format!(" --allow {name}")));
         let run = format!("{program}{allowed} run {scenario}");

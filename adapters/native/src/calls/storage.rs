@@ -90,8 +90,8 @@ impl Kernel {
         match &self.open_file(fd)?.file().ok_or(EINVAL)?.source {
             Source::Disk(id) => self.sync_files(&[*id], 0),
             // Its mirror, or a copy that was made after `open`.
-            Source::Lower(file) => {
-                self.sync_files(self.files.find(&file.file.path).ok().as_slice(), 0)
+            Source::Lower(lower) => {
+                self.sync_files(self.files.find(&lower.file.path).ok().as_slice(), 0)
             }
             Source::Device(Device::Rules) => Ok(0),
             _ => Err(EINVAL),
