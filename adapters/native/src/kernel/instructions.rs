@@ -82,7 +82,7 @@ impl Kernel {
         at_this_place >= SAME_READS || reads.all.is_multiple_of(OTHER_READS)
     }
 
-    /// Executes the instruction that has caused this signal, if it is `rdtsc`, `rdrand` or `rdseed`. Returns whether so.
+    /// Executes the instruction behind this signal if it is `rdtsc`, `rdrand` or `rdseed`, and returns whether it was.
     pub(super) fn emulate(&mut self, signal: c_int) -> bool {
         let mut registers = self.thread().registers;
         let mut code = [0; 4];

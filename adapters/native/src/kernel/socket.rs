@@ -281,7 +281,7 @@ impl Kernel {
                 network.tcp.close(id, socket.usage(), socket.resets_at_close(), wire)
             }),
             Role::UnixListener(queue) => {
-                for (_, stream) in queue.take().0 {
+                for (_, stream) in queue.take().entries {
                     self.close_pair(&stream);
                     stream.reads.iter().for_each(|pipe| pipe.borrow_mut().is_reset = true);
                 }
