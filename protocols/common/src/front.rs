@@ -202,18 +202,24 @@ impl<S: Service> WatchesAndTimeouts<S> {
         let mut due = Vec::new();
         self.track(service, now);
 
-        // With `expiry_check`, the leader looks at the timeouts only once in each period.
-        if let Some(next) = self.next_check.filter(|_| self.rules.expiry_check != Span::ZERO) {
-            if now < next {
+        // With `expiry_check`, look at the timeouts only once in each period.
+        let period = self.rules.expiry_check;
+        if period != Span::ZERO
+            && let Some(next_check) = self.next_check
+        {
+            if now < next_check {
                 return due;
             }
-            let period = self.rules.expiry_check;
-            self.next_check = Some(next + period * ((now - next).0 / period.0 + 1));
+            let missed_periods = (now - next_check).0 / period.0;
+            self.next_check = Some(next_check + period * (missed_periods + 1));
         }
 
-        // The leader proposes the operation of each expired timeout, as if it were a client.
-        let is_expired = |timeout: &&mut Timeout<S::Op>| now >= timeout.since + timeout.after;
-        for timeout in self.timeouts.iter_mut().filter(is_expired) {
+        // Propose the operation of each expired timeout, as if the leader were a client. Restart the timeout, so that
+        // a lost proposal is repeated.
+        for timeout in &mut self.timeouts {
+            if now < timeout.since + timeout.after {
+                continue;
+            }
             timeout.since = now;
             timeout.is_proposed = true;
             self.proposed += 1;

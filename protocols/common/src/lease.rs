@@ -1,7 +1,9 @@
 //! Leader leases: their length, and the check that two nodes never hold one at the same time.
 
 use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, NodeId, Nodes, Process, ReadPath, Span, Step, Time, Violation};
+use sim_core::{
+    Fact, Invariant, Machine, NodeId, Nodes, Process, ReadPath, Span, Step, Time, Violation,
+};
 
 /// How long a leader may use its lease, measured by its own clock from the start of the heartbeat round that
 /// granted it.
@@ -54,6 +56,25 @@ pub fn let_down<P: Process + Lessee>(
 #[derive(Clone, Debug, Default)]
 pub struct LeaseDisjointness;
 
+/// Returns when the lease of a machine ends, if it holds one that is still valid by its own clock.
+#[inline]
+fn valid_until<P: Process + Lessee>(nodes: &Nodes<P>, machine: Machine, at: Time) -> Option<Time> {
+    let until = nodes.process(machine)?.lease_until()?;
+    (nodes.clock(machine, at) < until).then_some(until)
+}
+
+/// Returns whether a node reports with this fact that it leads or decides.
+#[inline]
+fn shows_leadership(fact: &Fact) -> bool {
+    matches!(fact, Fact::Leads { .. } | Fact::Decides { .. })
+}
+
+/// Returns whether a node reports with this fact that it has got or used a lease.
+#[inline]
+fn shows_lease(fact: &Fact) -> bool {
+    matches!(fact, Fact::Leases { .. } | Fact::Reads { by: ReadPath::Lease })
+}
+
 impl<P: Process + Lessee> Invariant<P> for LeaseDisjointness {
     const PROPERTIES: &'static [&'static str] = &["lease-disjointness"];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
@@ -61,39 +82,35 @@ impl<P: Process + Lessee> Invariant<P> for LeaseDisjointness {
     /// After a node has led or used a lease, checks that no other node holds one.
     #[inline]
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        // Only a step in which the node leads or holds a lease can violate the property.
-        let leads = |fact: &Fact| matches!(fact, Fact::Leads { .. } | Fact::Decides { .. });
-        let holds =
-            |fact: &Fact| matches!(fact, Fact::Leases { .. } | Fact::Reads { by: ReadPath::Lease });
-        let until = |machine| {
-            let until = nodes.process(machine)?.lease_until();
-            until.filter(|until| nodes.clock(machine, step.at) < *until)
-        };
-        let epoch = |machine| nodes.role(machine).map(|(_, epoch)| epoch);
-        let leads =
-            step.facts().any(leads) && nodes.process(step.machine).is_some_and(Lessee::can_decide);
-        let holds = step.facts().any(holds) && until(step.machine).is_some();
-        if !leads && !holds {
+        // Skip steps in which the node neither leads nor holds a lease, because they cannot violate the property.
+        let leads = step.facts().any(shows_leadership)
+            && nodes.process(step.machine).is_some_and(Lessee::can_decide);
+        let holds_lease =
+            step.facts().any(shows_lease) && valid_until(nodes, step.machine, step.at).is_some();
+        if !leads && !holds_lease {
             return Ok(());
         }
 
-        // Each lease is judged by the clock of its holder.
-        for (machine, _) in nodes.live().filter(|(machine, _)| *machine != step.machine) {
-            // An earlier leader may still learn that its last values were chosen.
-            let is_later = leads && epoch(step.machine) > epoch(machine);
-            let (does, other_does) = match holds {
-                true => ("holds a lease", "also holds one"),
-                false => ("leads", "holds a lease"),
+        // Look for another node with a valid lease.
+        let epoch = |machine| nodes.role(machine).map(|(_, epoch)| epoch);
+        for (other, _) in nodes.live().filter(|(machine, _)| *machine != step.machine) {
+            let Some(until) = valid_until(nodes, other, step.at) else { continue };
+
+            let (does, other_does) = if holds_lease {
+                ("holds a lease", "also holds one")
+            } else if epoch(step.machine) > epoch(other) {
+                ("leads", "holds a lease")
+            } else {
+                // Allow an earlier leader to decide, because it may still learn that its last values were chosen.
+                continue;
             };
-            if let Some(until) = until(machine).filter(|_| holds || is_later) {
-                let why = format!(
-                    "{} {does}, but {} {other_does} until {} on its own clock",
-                    step.node,
-                    nodes.identity(machine),
-                    until.short()
-                );
-                return Err(Violation { property: "lease-disjointness", why });
-            }
+            let why = format!(
+                "{} {does}, but {} {other_does} until {} on its own clock",
+                step.node,
+                nodes.identity(other),
+                until.short()
+            );
+            return Err(Violation { property: "lease-disjointness", why });
         }
         Ok(())
     }

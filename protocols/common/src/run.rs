@@ -341,25 +341,25 @@ pub fn handling_time(costs: &Costs) -> Span {
 
 /// Runs the world, judges it, and collects the results.
 fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
-    // Some jobs only ask the protocol for its quorums.
+    // Answer at once if the job only asks the protocol for its quorums.
     if let Some(output) = quorums::answer(sim, job) {
         return output;
     }
 
-    // Run the world. A warning depends on whether a node reads its wall clock, so clear the flag of an earlier run.
+    // Run the world. First clear the flag that an earlier run has read a wall clock, because a warning depends on it.
     let rules = &sim.rules();
     sim_core::context::take_wall_was_read();
     let order = ordered::order_of(job.options);
     let course = run_world(sim, (job, rules), order.as_ref(), go_on);
 
-    // If only reads or only writes succeeded, `conclude` denies the recovery. Keep the measures from before that,
-    // because the final check may find that contention was the only cause.
+    // End the measures. If only reads or only writes succeeded (the other kind has starved), `conclude` denies the
+    // recovery. Keep a copy from before that, because the final check may find that contention was the only cause.
     let ended = &course.ended;
     let was_stopped = ended.panicked || ended.at_limit;
     let starved = ended
         .lacking
         .map(|kind| final_check::Starved { kind, measures: sim.observers().measures.clone() });
-    sim.conclude(ended.lacking.is_some());
+    sim.conclude(starved.is_some());
 
     // Judge each property. A run that took its full time must also have sent every written operation.
     let (mut outcome, judged) = judge(sim, (job, rules), course, go_on);
@@ -367,17 +367,18 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         outcome.open_claims = clients::unsent(sim, job, rules);
     }
 
+    // Collect the measures and the trace.
     let mut output = output::collect(sim, (job, rules), order.as_ref(), outcome);
     if let Some(trace) = &mut output.trace {
         output::add_history(trace, sim, job, judged.blame);
     }
 
-    // The final check comes last, because it lets the world go on.
-    if order.is_none()
-        && let Some(blame) =
-            final_check::add(sim, (job, rules), (was_stopped, starved), &mut output.outcome)
-        && let Some(trace) = &mut output.trace
-    {
+    // Run the final check last, because it lets the world go on. A run with an exact order of events has none.
+    if order.is_some() {
+        return output;
+    }
+    let blame = final_check::add(sim, (job, rules), (was_stopped, starved), &mut output.outcome);
+    if let (Some(blame), Some(trace)) = (blame, &mut output.trace) {
         output::add_final_blame(trace, sim, blame);
     }
     output
@@ -438,7 +439,7 @@ fn judge(
     course: Course,
     go_on: &dyn Fn(Time) -> bool,
 ) -> (Outcome, HistoryVerdict) {
-    // The observers have already checked safety at every step.
+    // Add the verdicts on safety, which the observers have checked at every step.
     let mut findings = Findings::new(job, rules, sim);
     findings.safety();
     findings.panic(course.panic);
@@ -447,10 +448,12 @@ fn judge(
     }
 
     // Check the history. A caller that wants the trace of a stopped run also wants the verdict on it.
-    let mut judged = sim.judge_history(job.budget, &|| job.trace || go_on(sim.environment().now()));
+    let keeps_checking = || job.trace || go_on(sim.environment().now());
+    let mut judged = sim.judge_history(job.budget, &keeps_checking);
     findings.history(&mut judged);
 
-    // Check liveness. After an exact order, the goals replace the recovery, and the outcome reports how long they took.
+    // Check liveness. A run that follows an exact order of events has goals instead of a recovery, and reports how long
+    // they took as its recovery time.
     let mut settle = course.settle;
     if !course.is_ordered {
         findings.liveness(course.ended, settle);

@@ -89,29 +89,24 @@ pub struct Prescription;
 type Sent = (NodeId, Order, Vec<NodeId>);
 
 impl Prescription {
-    /// The messages that a general must send in this round.
+    /// Returns the messages that a general must send in this round. `everybody` is the number of generals.
     fn prescribed(general: &General, me: NodeId, everybody: u32) -> Vec<Sent> {
         let (_, round) = general.moment();
         let config = general.config();
         let commander = general.commander();
-        let last = config.traitors + 1;
-
-        // An order goes to all others that are not on its path, with this general added to the path.
-        let others = (0..everybody).map(NodeId).filter(|other| *other != me);
-        let relay = |order: Order, path: &[NodeId]| {
-            let to = others.clone().filter(|to| !path.contains(to)).collect::<Vec<_>>();
-            let through = [path, &[me]].concat();
-            to.into_iter().map(move |to| (to, order, through.clone())).collect::<Vec<Sent>>()
-        };
+        let last_round = config.traitors + 1;
+        let relay = |order, path: &[NodeId]| Self::relay(order, path, me, everybody);
 
         // The commander sends his order in the first round, and nothing else.
         if commander == me {
-            let order = general.ordered().filter(|_| round == 1).map(|(_, order)| order);
-            return order.map_or_else(Vec::new, |order| relay(order, &[]));
+            return match general.ordered() {
+                Some((_, order)) if round == 1 => relay(order, &[]),
+                _ => Vec::new(),
+            };
         }
 
         // In each later round, a lieutenant relays what he heard in the round before.
-        if round < 2 || round > last {
+        if round < 2 || round > last_round {
             return Vec::new();
         }
         match config.algorithm {
@@ -125,6 +120,13 @@ impl Prescription {
                 .flat_map(|signed| relay(signed.order(), &signed.authors()))
                 .collect(),
         }
+    }
+
+    /// Returns the messages that relay an order to all others that are not on its path, with `me` added to the path.
+    fn relay(order: Order, path: &[NodeId], me: NodeId, everybody: u32) -> Vec<Sent> {
+        let through = [path, &[me]].concat();
+        let receivers = (0..everybody).map(NodeId).filter(|to| !through.contains(to));
+        receivers.map(|to| (to, order, through.clone())).collect()
     }
 
     /// The messages that he sends.
@@ -167,27 +169,28 @@ impl Invariant<General> for Prescription {
         sent.compact_sort_by(Ord::cmp);
 
         // Report a wrong message first, then a repeated one, then a missing one.
-        let show = |(to, order, through): &Sent| format!("{order} with path {through:?} to {to}");
-        let why = |problem, message| {
-            format!(
-                "in round {round} of battle {battle}, {} {problem} {}",
-                step.node,
-                show(message)
-            )
+        let me = step.node;
+        let fail = |problem: &str, (to, order, through): &Sent| {
+            let why = format!(
+                "in round {round} of battle {battle}, {me} {problem} {order} with path {through:?} to {to}"
+            );
+            Err(PRESCRIBED_PATHS.violation(why))
         };
-
-        let wrong = match sent.iter().find(|message| prescribed.binary_search(message).is_err()) {
-            Some(message) => Some(why("sent a message that is not prescribed:", message)),
-            None if sent.len() > prescribed.len() => Some(format!(
-                "{} sent the same message twice in round {round} of battle {battle}",
-                step.node
-            )),
-            None => prescribed
-                .iter()
-                .find(|message| sent.binary_search(message).is_err())
-                .map(|message| why("did not send a prescribed message:", message)),
-        };
-        wrong.map_or(Ok(()), |why| Err(PRESCRIBED_PATHS.violation(why)))
+        if let Some(wrong) = sent.iter().find(|message| prescribed.binary_search(message).is_err())
+        {
+            return fail("sent a message that is not prescribed:", wrong);
+        }
+        if sent.len() > prescribed.len() {
+            let why =
+                format!("{me} sent the same message twice in round {round} of battle {battle}");
+            return Err(PRESCRIBED_PATHS.violation(why));
+        }
+        if let Some(missing) =
+            prescribed.iter().find(|message| sent.binary_search(message).is_err())
+        {
+            return fail("did not send a prescribed message:", missing);
+        }
+        Ok(())
     }
 }
 

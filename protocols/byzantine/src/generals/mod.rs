@@ -194,7 +194,7 @@ const LIES: &[(&str, &str)] = &[
     ("changed-lists", "a path or a chain of signatures has repeated, missing or moved generals"),
 ];
 
-/// The messages that a traitor sends instead of a true one; `None` if this behaviour does not change it.
+/// Returns the messages that a traitor sends instead of a true one; `None` if this behaviour does not change it.
 fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<Vec<Message>> {
     match (lie, message) {
         // A traitor relays the opposite of what he heard.
@@ -208,16 +208,18 @@ fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<
         // Next to the true message, he sends the opposite order in the name of another general.
         ("forged-path", Message::Oral { battle, path, order }) => {
             let generals = u64::from(liar.nodes());
-            let someone = NodeId(liar.rng().below(generals) as u32);
+            let impersonated = NodeId(liar.rng().below(generals) as u32);
             let known = path.without_last();
-            let fits = someone != liar.id() && someone != to && !known.contains(someone);
+            if impersonated == liar.id() || impersonated == to || known.contains(impersonated) {
+                return None;
+            }
 
             let forged = Message::Oral {
                 battle: *battle,
-                path: known.then(someone),
+                path: known.then(impersonated),
                 order: order.reversed(),
             };
-            fits.then(|| vec![message.clone(), forged])
+            Some(vec![message.clone(), forged])
         }
 
         // Only a commander can sign the opposite order.

@@ -172,22 +172,30 @@ impl<S: Service> Pbft<S> {
         });
     }
 
-    /// The complete content of the disk, without records that are no longer needed.
+    /// Returns the complete content of the disk, without records that are no longer needed.
     fn journal(&self) -> Vec<Record<S>> {
-        // The checkpoints, and how far the replica has executed.
+        // Write the checkpoints, except the initial state, and how far the replica has executed beyond them.
         let mut records = vec![Record::Stable(self.checkpoints.stable)];
-        let own = self.checkpoints.own.values().filter(|(_, snapshot)| snapshot.seq > 0);
-        records.extend(own.map(|(_, snapshot)| Record::Checkpoint(snapshot.clone())));
-        records.extend(
-            (self.reading_from > self.low()).then_some(Record::Executed(self.reading_from)),
-        );
+        for (_, snapshot) in self.checkpoints.own.values() {
+            if snapshot.seq > 0 {
+                records.push(Record::Checkpoint(snapshot.clone()));
+            }
+        }
+        if self.reading_from > self.low() {
+            records.push(Record::Executed(self.reading_from));
+        }
 
-        // The view.
-        let left = self.change.clone().map(Record::ViewChange);
-        let began = self.began.clone().filter(|_| self.active).map(Record::NewView);
-        records.extend(left.into_iter().chain(began));
+        // Write how the replica has left the last view, and how the current one has started.
+        if let Some(change) = &self.change {
+            records.push(Record::ViewChange(change.clone()));
+        }
+        if self.active
+            && let Some(new_view) = &self.began
+        {
+            records.push(Record::NewView(new_view.clone()));
+        }
 
-        // The set Q, with the batches that the replica has.
+        // Write what it has pre-prepared (the set Q), with the batches that it has.
         for ((seq, digest), view) in &self.pre_prepared {
             let vote = Vote { view: *view, seq: *seq, digest: *digest };
             records.push(match self.batch(*digest) {
@@ -196,11 +204,10 @@ impl<S: Service> Pbft<S> {
             });
         }
 
-        // The set P.
-        let prepared = self.prepared.iter();
-        records.extend(prepared.map(|(seq, (view, digest))| {
-            Record::Prepared(Vote { view: *view, seq: *seq, digest: *digest })
-        }));
+        // Write what it has prepared (the set P).
+        for (seq, (view, digest)) in &self.prepared {
+            records.push(Record::Prepared(Vote { view: *view, seq: *seq, digest: *digest }));
+        }
         records
     }
 

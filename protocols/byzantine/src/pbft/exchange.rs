@@ -17,29 +17,31 @@ use std::sync::Arc;
 /// The name of this behaviour.
 pub(super) const NAME: &str = "exchanged-contents";
 
-/// A message that contains a part of an earlier one of the same kind. Some receivers get the true message instead.
+/// Returns a message that contains a part of an earlier one of the same kind, or `None` to send the true message.
 pub(super) fn with_earlier<S: Service>(
     message: &Message<S>,
     earlier: &Message<S>,
     to: NodeId,
 ) -> Option<Vec<Message<S>>> {
-    // Half of the messages are changed, and each of them only for about half of the receivers.
+    // Change half of the messages, each for about half of the receivers. The hash of the message serves as the random
+    // number: its lowest bits choose the message and the variant, and each receiver has one of the higher bits.
     let draw = stable_hash(message);
     let is_chosen = draw % 4 < 2;
-    let which = draw / 4 % 8;
-    let is_spared = draw >> (8 + to.index() % 48) & 1 == 1;
+    let variant = draw / 4 % 8;
+    let receiver_bit = 8 + to.index() % 48;
+    let is_spared = (draw >> receiver_bit) & 1 == 1;
     if !is_chosen || is_spared {
         return None;
     }
 
     let mixed = match (message, earlier) {
-        // The proposal gets the earlier digest, the earlier batch, or both.
+        // The proposal gets the earlier digest (variant 0), both digest and batch (1), or the earlier batch.
         (Message::PrePrepare(now), Message::PrePrepare(old)) => {
             let mut now = now.clone();
-            if which != 0 {
+            if variant != 0 {
                 now.batch = old.batch.clone();
             }
-            if which < 2 {
+            if variant < 2 {
                 now.digest = old.digest;
             }
             Message::PrePrepare(now)

@@ -21,35 +21,35 @@ impl<S: Service> Pbft<S> {
     /// Executes committed batches in order and answers the clients. If a committed batch has not arrived yet,
     /// it is probably on its way; the replica requests it only if it gets stuck.
     pub(super) fn execute_committed(&mut self, ctx: &mut Context<Self>) {
-        let head = self.waiting.first();
+        let oldest_request = self.waiting.first();
         let before = self.executed;
 
-        while let Some((view, digest)) =
-            self.log.get(&(self.executed + 1)).and_then(|s| s.committed)
+        while let Some(slot) = self.log.get(&(self.executed + 1))
+            && let Some((view, digest)) = slot.committed
         {
-            // A batch of which only the digest is known blocks all later ones.
+            // Stop at a batch of which only the digest is known, because it blocks all later ones.
             let Some(batch) = self.batch(digest) else { break };
             self.executed += 1;
-            // When a checkpoint becomes stable, the primary may propose again, but not at a number that is
-            // already committed.
+
+            // Keep the next proposal above this number, in case the replica proposes again as the primary.
             self.next = self.next.max(self.executed + 1);
             self.remember_executed(digest, ctx);
             self.execute(&batch, digest, ctx);
 
             // Report the decision to the observers. At a checkpoint, the report includes the digest of the state.
-            let is_due = self.executed.is_multiple_of(self.config.checkpoint_every);
-            let state = if is_due { self.state_digest() } else { 0 };
+            let is_checkpoint = self.executed.is_multiple_of(self.config.checkpoint_every);
+            let state = if is_checkpoint { self.state_digest() } else { 0 };
             let slot = self.executed;
             let value = digest.hash();
             ctx.claim(Fact::Decides { slot, epoch: view, value, state });
-            if is_due {
+            if is_checkpoint {
                 self.take_checkpoint(state, ctx);
             }
         }
 
         // Progress restarts the timer, and may let the next batch run tentatively.
         if self.executed > before {
-            self.on_progress(head, ctx);
+            self.on_progress(oldest_request, ctx);
             self.execute_tentatively(ctx);
         }
     }

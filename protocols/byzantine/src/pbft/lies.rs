@@ -58,7 +58,7 @@ pub(super) const LIES: &[(&str, &str)] = &[
     ),
 ];
 
-/// The messages that replace an original message; `None` if this behaviour does not change it.
+/// Returns the messages that replace an original message; `None` if this behaviour does not change it.
 pub(super) fn lie<S: Service>(
     lie: &str,
     message: &Message<S>,
@@ -71,9 +71,9 @@ pub(super) fn lie<S: Service>(
         ("forged-digest", _) => on_vote(message, |vote| vote.digest.hash ^= 1),
         ("forged-request", Message::PrePrepare(proposal)) => Some(vec![forge(proposal, liar)]),
         ("wrong-view", _) => {
-            let up = liar.rng().below(2) == 0;
+            let goes_up = liar.rng().below(2) == 0;
             on_vote(message, |vote| {
-                vote.view = if up || vote.view == 0 { vote.view + 1 } else { vote.view - 1 };
+                vote.view = if goes_up || vote.view == 0 { vote.view + 1 } else { vote.view - 1 };
             })
         }
         ("seq-gap", Message::PrePrepare(_)) => on_vote(message, |vote| vote.seq += 1),
@@ -93,12 +93,12 @@ pub(super) fn lie<S: Service>(
             Some(leave(hide(change.content.clone()), liar))
         }
 
-        // A view change without a reason, next to the true vote.
+        // Next to one true vote in eight, a view change without a reason, one or two views ahead.
         ("needless-viewchange", Message::Prepare(vote) | Message::Commit(vote))
             if stable_hash(vote) % 8 == 0 =>
         {
             let view = vote.view + 1 + stable_hash(vote) / 8 % 2;
-            let nothing = ViewChange {
+            let empty_change = ViewChange {
                 view,
                 replica: liar.id(),
                 stable: 0,
@@ -106,7 +106,7 @@ pub(super) fn lie<S: Service>(
                 prepared: Vec::new(),
                 pre_prepared: Vec::new(),
             };
-            Some([leave(nothing, liar), vec![message.clone()]].concat())
+            Some([leave(empty_change, liar), vec![message.clone()]].concat())
         }
 
         // A false start of a view, or a false state.
@@ -121,12 +121,13 @@ pub(super) fn lie<S: Service>(
         }
 
         ("bad-state-transfer", Message::State(snapshot)) => {
+            // Forge the sessions (0), the state of the service (1), or both.
             let mut forged = (**snapshot).clone();
-            let draw = liar.rng().below(3);
-            if draw != 0 {
+            let variant = liar.rng().below(3);
+            if variant != 0 {
                 forged.state = S::default();
             }
-            if draw != 1 {
+            if variant != 1 {
                 forged.sessions = forgotten::<S>();
             }
             Some(vec![Message::State(Arc::new(forged))])

@@ -334,7 +334,7 @@ impl<S: Service> Pbft<S> {
         self.next = self.lowest_free().max(last + 1);
 
         // If the replica was changing its view, that view counts as one that may fail.
-        self.attempts = u32::from(!self.active);
+        self.attempts = if self.active { 0 } else { 1 };
     }
 
     /// Restores its own checkpoint and reports it again. After a restart, this replica therefore counts

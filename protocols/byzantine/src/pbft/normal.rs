@@ -218,15 +218,17 @@ impl<S: Service> Pbft<S> {
 
         // Only the primary of the current view may propose, and only between the water marks.
         let in_view = self.active && *view == self.view && from == self.primary(*view);
-        let is_of_batch =
+        let has_right_digest =
             Digest::of(batch) == *digest || self.bugs.on(Bug::PrePrepareDigestUnchecked);
-        if !in_view || !self.is_in_window(*seq) || !is_of_batch {
+        if !in_view || !self.is_in_window(*seq) || !has_right_digest {
             return;
         }
 
         // The NEW-VIEW message has fixed the lowest sequence numbers. The primary may only repeat its choice there.
-        let is_choice = self.choice_at(*seq) == Some(*digest);
-        if !is_choice && (self.choice_at(*seq).is_some() || *seq < self.lowest_of_view()) {
+        let choice = self.choice_at(*seq);
+        let is_choice = choice == Some(*digest);
+        let is_fixed = choice.is_some() || *seq < self.lowest_of_view();
+        if is_fixed && !is_choice {
             return;
         }
 
@@ -236,7 +238,7 @@ impl<S: Service> Pbft<S> {
             return;
         }
 
-        // Honest replicas have already accepted the batches that the view started with.
+        // Accept the batch if its requests are authentic. Honest replicas have already checked a choice of the view.
         let is_proven = is_choice || batch.iter().all(|sealed| self.is_authentic(sealed));
         if is_proven {
             self.accept(*seq, *digest, batch.clone(), ctx);

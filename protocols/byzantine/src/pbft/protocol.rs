@@ -50,27 +50,32 @@ impl<S: Model> Protocol for Pbft<S> {
             .promise(&under, &[CATCH_UP])
             // A replica that has left its view alone waits until a request makes the others leave it too.
             .awaits_requests(|nodes| {
-                let has = |active| nodes.live().any(|(_, replica)| replica.active == active);
-                has(true) && has(false)
+                let has_active = nodes.live().any(|(_, replica)| replica.active);
+                let has_changing = nodes.live().any(|(_, replica)| !replica.active);
+                has_active && has_changing
             })
             .duties::<super::invariants::duties::Duties>()
-            // A replica that restarts from its disk (`b`) must agree with the live one (`a`) on these parts.
-            .durable("its view", |a, b| {
-                (a.view, a.active, &a.change) == (b.view, b.active, &b.change)
-                    && (!a.active || a.began == b.began)
+            // A replica that restarts from its disk must agree with the live one on these parts.
+            .durable("its view", |live, restarted| {
+                let has_same_start = !live.active || live.began == restarted.began;
+                live.view == restarted.view
+                    && live.active == restarted.active
+                    && live.change == restarted.change
+                    && has_same_start
             })
-            .durable("its sets P and Q", |a, b| {
-                a.prepared == b.prepared && a.pre_prepared == b.pre_prepared
+            .durable("its sets P and Q", |live, restarted| {
+                live.prepared == restarted.prepared && live.pre_prepared == restarted.pre_prepared
             })
             .shown_as(|replica| format!("P {:?}, Q {:?}", replica.prepared, replica.pre_prepared))
             .durable("its votes in this view", has_same_votes)
-            .durable("its checkpoints", |a, b| {
-                a.stable() == b.stable()
-                    && a.checkpoints.own.keys().eq(b.checkpoints.own.keys())
-                    && a.state_after(b.executed) == Some(b.state_digest())
+            .durable("its checkpoints", |live, restarted| {
+                live.stable() == restarted.stable()
+                    && live.checkpoints.own.keys().eq(restarted.checkpoints.own.keys())
+                    && live.state_after(restarted.executed) == Some(restarted.state_digest())
             })
-            .durable("the earliest state from which it may read", |a, b| {
-                !a.config.read_only || b.reading_from.max(b.executed) >= a.executed
+            .durable("the earliest state from which it may read", |live, restarted| {
+                let earliest = restarted.reading_from.max(restarted.executed);
+                !live.config.read_only || earliest >= live.executed
             })
             // A property is judged only if the run has put it to the test.
             .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])

@@ -535,9 +535,9 @@ fn differing(begin: &Section, options: Section) -> Section {
     options.into_iter().filter(differs).collect()
 }
 
-/// A few different operations of a client: those that it calls if it gets no answer.
+/// Returns a few different operations as examples: those that a client calls if it gets no answer.
 fn examples<S: Service>(load: <S::Client as Client>::Load) -> Vec<String> {
-    // The client calls an operation every millisecond, without waiting for an answer.
+    // Start a single client that calls an operation every millisecond, without waiting for an answer.
     let settings = ClientSettings {
         think: SpanRange::millis(1, 1),
         interval: Some(Span::millis(1)),
@@ -554,21 +554,21 @@ fn examples<S: Service>(load: <S::Client as Client>::Load) -> Vec<String> {
     let mut ctx = ClientContext::new(NodeId::client(0), 3, Time::ZERO, Rng::named(1, 1));
     client.start(&mut ctx);
 
-    // Collect its calls, and fire its timer for the next one.
+    // Collect the client's calls for up to 40 rounds. Each round fires the timer that causes the next call.
     let mut shown = Vec::new();
     for _ in 0..40 {
-        let mut next = None;
+        let mut next_timer = None;
         for effect in ctx.take() {
             match effect {
                 ClientEffect::Invoke { op, .. } => shown.push(S::show_op(&op)),
-                // The timer for the next operation expires first.
+                // Take only the short timer, which starts the next operation. The longer ones are timeouts.
                 ClientEffect::SetTimer { timer, after } if after <= Span::millis(1) => {
-                    next = Some(timer);
+                    next_timer = Some(timer);
                 }
                 _ => {}
             }
         }
-        let Some(timer) = next else { break };
+        let Some(timer) = next_timer else { break };
         client.on_timer(timer, &mut ctx);
     }
 

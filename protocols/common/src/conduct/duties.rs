@@ -197,17 +197,18 @@ pub(crate) struct Dutiful<D> {
 impl<P: Process, D: Duties<P>> Check<P> for Dutiful<D> {
     /// Checks the duties of the node that took the step, and describes the first that it has missed.
     fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
-        let place = step.machine as usize;
-        // A restarted node has received nothing yet.
+        // Skip steps in which the node's code does not run. At a start, forget what the node had received.
+        let index = step.machine as usize;
         match step.cause {
             Cause::Synced | Cause::Killed => return None,
             Cause::Boot => {
                 self.nodes.resize_with(nodes.len(), D::default);
-                *self.nodes.get_mut(place)? = D::default();
+                *self.nodes.get_mut(index)? = D::default();
             }
             _ => self.turns += 1,
         }
 
+        // Show the step to the node's duties, with the effects that still wait for the disk.
         let node = nodes.process(step.machine)?;
         let held = nodes.held_back(step);
         let turn = Turn {
@@ -219,9 +220,10 @@ impl<P: Process, D: Duties<P>> Check<P> for Dutiful<D> {
             held,
             expected: &self.expected,
         };
-        let duty = self.nodes.get_mut(place)?.check(&turn).err()?;
+        let duties = self.nodes.get_mut(index)?;
+        let Err(duty) = duties.check(&turn) else { return None };
 
-        // A duty is missed. Show what was expected next to what the node did.
+        // Report the missed duty: what was expected, and what the node did instead.
         let expected = self.expected.take().unwrap_or_else(|| format!("it must {duty}"));
         let occasion = occasion(&step.cause);
         let actual = actual(&turn);

@@ -29,33 +29,56 @@ impl<P: Elects> Invariant<P> for OneLeader {
     }
 }
 
+impl OneLeader {
+    /// Gives the other nodes until `deadline` to notice that a machine has restarted.
+    fn note_restart(
+        &mut self,
+        restarted: Machine,
+        deadline: Time,
+        leads: impl Fn(Machine) -> bool,
+    ) {
+        self.unnoticed.retain(|(machine, _)| *machine != restarted);
+
+        // Extend the time of nodes that restarted just before, because this restart can delay their election.
+        for (machine, until) in &mut self.unnoticed {
+            if !leads(*machine) {
+                *until = deadline;
+            }
+        }
+        self.unnoticed.push((restarted, deadline));
+    }
+
+    /// Returns whether the other nodes have had time to notice the last restart of a machine.
+    fn is_noticed(&self, machine: Machine) -> bool {
+        self.unnoticed.iter().all(|(other, _)| *other != machine)
+    }
+}
+
 impl<P: Elects> Check<P> for OneLeader {
     /// Reports two nodes that lead at the same time, unless one of them has just restarted.
     fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
         let node = nodes.process(step.machine)?;
-        let leads =
-            |at| nodes.process(at).is_some_and(|process| process.leader() == Some(NodeId(at)));
+        let leads = |machine| {
+            nodes.process(machine).is_some_and(|process| process.leader() == Some(NodeId(machine)))
+        };
 
-        // A restarted node may rightly lead beside another until the others have noticed it.
+        // Track recent restarts, because a restarted node may lead beside another until the others have noticed it.
+        // The first steps of a run start the nodes, and are no restarts.
         self.unnoticed.retain(|(_, until)| step.at <= *until);
-        if matches!(step.cause, Cause::Boot) && step.number > nodes.len() as u64 {
-            // This restart can delay the election of a node that restarted just before.
-            let later = step.at + node.noticing();
-            self.unnoticed.retain(|(at, _)| *at != step.machine);
-            for (_, until) in self.unnoticed.iter_mut().filter(|(at, _)| !leads(*at)) {
-                *until = later;
-            }
-            self.unnoticed.push((step.machine, later));
+        let is_restart = matches!(step.cause, Cause::Boot) && step.number > nodes.len() as u64;
+        if is_restart {
+            self.note_restart(step.machine, step.at + node.noticing(), leads);
         }
 
-        // Among the other nodes, at most one may lead.
-        let is_noticed = |at| self.unnoticed.iter().all(|(other, _)| *other != at);
-        if node.leader() != Some(step.node) || !is_noticed(step.machine) {
+        // Check only the steps of a leader that has not just restarted.
+        if node.leader() != Some(step.node) || !self.is_noticed(step.machine) {
             return None;
         }
         self.steps += 1;
-        let (other, _) =
-            nodes.live().find(|(at, _)| *at != step.machine && leads(*at) && is_noticed(*at))?;
+
+        // Look for a second leader of this kind.
+        let is_rival = |other| other != step.machine && leads(other) && self.is_noticed(other);
+        let (other, _) = nodes.live().find(|(machine, _)| is_rival(*machine))?;
         Some(format!(
             "{} and {} lead at the same time, although neither has just restarted",
             step.node,

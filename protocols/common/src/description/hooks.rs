@@ -22,14 +22,15 @@ pub(crate) fn from_hooks<P: Protocol>(options: Configured<'_, P>) -> Description
     let mut description = Description::<P>::new();
     description.terms.has_hooks = true;
 
-    // If a hook asks, the protocol has not defined it. Reading the hooks here would recurse for ever.
+    // Return the empty description if the default of a hook asks for it. Reading the hooks would recurse for ever.
     if is_for_hook {
         return description;
     }
 
-    // These parts do not depend on the options.
-    let evidence =
-        P::TESTED_BY.iter().flat_map(|(fact, all)| all.iter().map(|property| (*property, *fact)));
+    // Read the hooks that do not depend on the options. `TESTED_BY` lists properties by fact; turn it into pairs.
+    let evidence = P::TESTED_BY
+        .iter()
+        .flat_map(|(fact, properties)| properties.iter().map(|property| (*property, *fact)));
     description.fixed = Fixed {
         liveness: P::ENDINGS.to_vec(),
         evidence: evidence.collect(),
@@ -38,17 +39,18 @@ pub(crate) fn from_hooks<P: Protocol>(options: Configured<'_, P>) -> Description
         ..description.fixed
     };
 
-    // These are the promises and their assumptions.
+    // Read the promises, and the bounds on clock drift and delay that they assume.
     description.terms.promises = P::promises_with(config, added);
     for property in crate::run::properties::<P>(P::ENDINGS) {
-        let bound = P::drift_bound(config, property).map(|ppm| (property, ppm));
-        description.terms.max_drift.extend(bound);
+        if let Some(ppm) = P::drift_bound(config, property) {
+            description.terms.max_drift.push((property, ppm));
+        }
     }
     description.terms.max_delay = P::delay_bound(config).map(|bound| (bound, ""));
     description.terms.check_every = P::check_every(config);
     description.terms.program = Box::new(|| P::external(config));
 
-    // These parts have no builder method that takes the hook as it is.
+    // Set these fields directly, because no builder method takes their hooks as they are.
     description.applies = Some(P::applies);
     description.unfinished.push(P::unfinished);
     description.fixed.roles = P::roles();
@@ -56,7 +58,7 @@ pub(crate) fn from_hooks<P: Protocol>(options: Configured<'_, P>) -> Description
     description.planting.plant_added = Some(P::plant_added);
     description.planting.unmask = Some(Box::new(P::unmask));
 
-    // The builder takes the remaining hooks.
+    // Pass the remaining hooks to the builder.
     description
         .nodes(P::sizes())
         .nodes_to_tolerate(P::tolerating)

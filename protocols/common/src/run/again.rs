@@ -11,8 +11,8 @@ use std::cell::Cell;
 /// One run of a job.
 pub type Simulate = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool) -> RunOutput;
 
-/// Runs a job. If it must repeat, it runs again, and `deterministic` fails if that run differs. Before this, `first`
-/// gets the result of the first run.
+/// Runs a job, and returns its output. If the adapter asks for it, runs the job a second time, and fails the property
+/// `deterministic` if the runs differ. `first` gets the outcome of the first run before the second one starts.
 pub(crate) fn confirmed(
     simulate: Simulate,
     (job, trace): (&Job<'_>, Option<Trace>),
@@ -25,37 +25,46 @@ pub(crate) fn confirmed(
     // Remember whether the caller has stopped a run. A stopped run differs from any other, which proves nothing.
     let was_stopped = Cell::new(false);
     let go_on = |at| {
-        was_stopped.set(was_stopped.get() || !go_on(at));
+        if !was_stopped.get() && !go_on(at) {
+            was_stopped.set(true);
+        }
         !was_stopped.get()
     };
 
     let mut output = simulate(job, trace, &go_on);
 
-    // Most runs need no second one. Brief runs are the attempts of shrinking, which are not reported.
+    // Skip the second run if it cannot be compared. Brief runs are the attempts of shrinking, which are not reported.
     let is_comparable =
         job.digest && !job.brief && !output.outcome.is_real_time && !was_stopped.get();
-    let repeats_recorded =
-        || Recorded::of(job.options).is_some_and(|run| run.digest == output.outcome.digest);
-    let is_due = || must_repeat(job, &output.outcome) || is_always_repeated;
-    if !is_comparable || repeats_recorded() || !is_due() {
+    if !is_comparable {
         return output;
     }
 
+    // Skip it too if this run has already repeated a recorded one, or if the adapter does not ask for it.
+    if Recorded::of(job.options).is_some_and(|run| run.digest == output.outcome.digest) {
+        return output;
+    }
+    let needs_second_run = must_repeat(job, &output.outcome) || is_always_repeated;
+    if !needs_second_run {
+        return output;
+    }
+
+    // Hand over the first outcome. The caller may then stop.
     first(&output.outcome);
     if !go_on(Time::ZERO) {
         return output;
     }
 
-    // The story of the failure comes from a run with a trace, so that is the run which must agree.
+    // Run again with a trace, because the story of a failure comes from such a run.
     let recorded = Job { record: true, ..job.clone() };
-    let again = || simulate(&recorded, Some(Trace::default()), &go_on);
-    let second = again();
+    let run_again = || simulate(&recorded, Some(Trace::default()), &go_on);
+    let second = run_again();
     if second.outcome.digest == output.outcome.digest || was_stopped.get() {
         return output;
     }
 
-    // The runs differ. A third one helps to find the first step at which they do.
-    let (place, at, step) = difference(&output.outcome, &second, &again());
+    // Report that the runs differ. A third run helps to find the first step at which they do.
+    let (place, at, step) = difference(&output.outcome, &second, &run_again());
     let finding = Finding {
         property: DETERMINISTIC.to_owned(),
         verdict: Verdict::Broken,

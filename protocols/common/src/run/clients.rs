@@ -11,7 +11,7 @@ use sim_core::CompactSort;
 use sim_core::judge::{Claim, Source};
 use sim_core::{Added, Client, ClientSettings, Matching, Service, SettingWarning, Span, Time};
 
-/// The settings of the clients, with the planted bugs. None if there are no clients.
+/// Returns the settings of the clients, with the planted bugs, or `None` if there are no clients.
 pub(super) fn settings<P: Protocol>(
     job: &Job<'_>,
     (config, added): (&mut P::Config, &mut Added),
@@ -21,12 +21,14 @@ pub(super) fn settings<P: Protocol>(
     type Load<P> = <ClientOf<P> as Client>::Load;
     let settings = job.clients.as_ref()?;
 
-    // The planted bugs and the limits of the servers change the load.
+    // Ask the protocol for the bugs of its service, and add what the clients must know about the cluster.
     let mut load = additions::base::<Load<P>>(&settings.load).clone();
     let (bugs, stores_any_key) = with_default::<P, _>(|description| {
         (description.planting.of_service(config), description.fixed.stores_any_key)
     });
     add_cluster(added, job, stores_any_key);
+
+    // Adapt the load to these bugs and to the limits of the servers.
     if let Some(bugs) = bugs {
         <ClientOf<P> as Client>::plant(&mut load, bugs);
     }

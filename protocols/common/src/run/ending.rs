@@ -52,7 +52,7 @@ pub(super) fn until_recovered(
     }
     *totals = totals_at(driver.at, driver.sim, rules);
 
-    // The recovery time starts here.
+    // Start the recovery time (`settle`). Unless the scenario sets it, add time for nodes that lack many slots.
     if job.settle.is_none() {
         let sim = &*driver.sim;
         let slots = sim.observers().catch_up.backlog_among(&sim.live(false).members());
@@ -67,7 +67,7 @@ pub(super) fn until_recovered(
         return Ended { at_limit: true, open_change, ..Ended::default() };
     }
 
-    // Work that is still open gets the rest of its time before it is judged.
+    // Give work that is still open the rest of its time before it is judged.
     driver.await_written_operations(end);
     let unfinished = driver.await_deadlines(end);
     let owed = driver.await_clients(end + rules.extra_time, recovered);
@@ -143,6 +143,8 @@ impl Driver<'_> {
         open_change: &mut Option<String>,
     ) -> bool {
         let asked = clients::asked(self.job, self.rules.is_op).filter(|_| self.job.brief);
+
+        // The change that was open when half of the time had passed, and the number of committed changes then.
         let mut at_half_time = None;
         while self.at < end {
             self.advance_to_next_check(end);
@@ -150,16 +152,20 @@ impl Driver<'_> {
                 return false;
             }
 
+            // Check whether the membership change has ended.
             if open_change.is_some() {
                 *open_change = self.sim.open_change();
             }
 
-            // With many clients, one change can follow the other without a gap. So in the second half of the time, it
-            // is enough that a change was committed and another one is open.
+            // In the second half of the time, count the change as ended if one was committed and another one is open.
+            // With many clients, one change can follow the other without a gap.
             if open_change.is_some() && (end - self.at) * 2 <= settle {
                 let committed = self.sim.observers().measures.claimed("reconfigures");
-                let (old, before) = at_half_time.get_or_insert((open_change.clone(), committed));
-                if *old != *open_change && *before < committed {
+                let (earlier_change, committed_earlier) =
+                    at_half_time.get_or_insert((open_change.clone(), committed));
+                let has_moved_on =
+                    *earlier_change != *open_change && *committed_earlier < committed;
+                if has_moved_on {
                     *open_change = None;
                 }
             }

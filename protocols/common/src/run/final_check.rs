@@ -10,7 +10,7 @@ use sim_core::judge::Excuse;
 use sim_core::measure::Measures;
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::trace::TraceBlame;
-use sim_core::{Chance, Time};
+use sim_core::{Chance, Property, Time};
 
 /// One client alone has fewer chances than all together, so each question gets this many recovery times.
 const RECOVERY_TIMES: u64 = 2;
@@ -33,14 +33,16 @@ pub(super) fn add(
 ) -> Option<TraceBlame> {
     let properties = rules.final_check?;
 
-    // Without clients there are no final questions. A watched election that has kept its promise needs none.
     let has_leader = outcome
         .finding(LEADERS_AGREE.name)
         .is_some_and(|finding| finding.verdict == Verdict::Holds);
+
+    // Stop if there is no client to ask the final questions. Say so if `leader-again` would have needed them.
     if !job.has_clients() {
         let is_promised =
             rules.promises.iter().any(|promise| promise.property == LEADER_AGAIN.name);
-        if is_promised && !has_leader && !rules.is_foreign && !was_stopped {
+        let needs_questions = is_promised && !has_leader && !rules.is_foreign && !was_stopped;
+        if needs_questions {
             outcome.excuses.push((LEADER_AGAIN.name.to_owned(), Excuse::NoRequests));
         }
         return None;
@@ -48,28 +50,34 @@ pub(super) fn add(
 
     // First find out whether a late recovery was only contention, because the questions depend on that verdict.
     let end = sim.environment().now();
-    if let Some(starved) = starved.filter(|_| !was_stopped) {
-        probe(sim, job, starved, outcome);
+    if !was_stopped && let Some(starved) = starved {
+        retry_without_load(sim, job, starved, outcome);
     }
 
-    // If no leader can be found and none was watched, a lasting fault or a lossy network may excuse that.
-    let mut exam = circumstances(sim, job, was_stopped, outcome);
-    let excuse = match exam.obstacle {
-        _ if was_stopped || has_leader => None,
-        Some(_) => Some(liveness::hindrance(sim)),
-        None => exam.is_lossy.then_some(Excuse::LossyNetwork),
+    // Prepare the questions, and an excuse in case they find no leader: a lasting fault, or a lossy network.
+    let mut exam = prepare_exam(sim, job, was_stopped, outcome);
+    let excuse = if was_stopped || has_leader {
+        None
+    } else if exam.obstacle.is_some() {
+        Some(liveness::hindrance(sim))
+    } else if exam.is_lossy {
+        Some(Excuse::LossyNetwork)
+    } else {
+        None
     };
 
-    // Ask the questions. A panic leaves their properties undecided.
-    if let Some(panic) = panics::catch(&mut || sim.final_check(&mut exam)) {
-        exam.skip(properties, "a request after the run caused a panic");
-        if !exam.is_new_question {
-            let why = panic.sentence(sim.environment());
-            exam.verdicts.push(FinalVerdict::new(NO_PANIC, Verdict::Broken, &why));
-        }
-    }
-
+    ask_questions(sim, &mut exam, properties);
     merge(Findings::new(job, rules, sim), exam.verdicts, end, excuse, outcome)
+}
+
+/// Asks the final questions, and adds their verdicts to the exam. A panic leaves the properties undecided.
+fn ask_questions(sim: &mut dyn Simulation, exam: &mut Exam, properties: &[Property]) {
+    let Some(panic) = panics::catch(&mut || sim.final_check(exam)) else { return };
+    exam.skip(properties, "a request after the run caused a panic");
+    if !exam.is_new_question {
+        let why = panic.sentence(sim.environment());
+        exam.verdicts.push(FinalVerdict::new(NO_PANIC, Verdict::Broken, &why));
+    }
 }
 
 /// Adds the verdicts of the final check to the outcome of a run that ended at `end`. `excuse` applies to `leader-again`
@@ -83,25 +91,30 @@ fn merge(
 ) -> Option<TraceBlame> {
     let mut blame = None;
     for FinalVerdict { property, verdict, why, evidence, suspect, .. } in verdicts {
-        // `findings` decides whether the verdict is promised under the faults that occurred.
+        // Turn the verdict into a finding, which also says whether it is promised under the faults that occurred.
+        let is_violated = verdict == Verdict::Broken;
         if findings.sim.applies(property) {
-            let is_suspect = property == LEADER_AGAIN.name && verdict == Verdict::NotJudged;
-            if let Some(excuse) = excuse.filter(|_| is_suspect) {
+            let lacks_leader = property == LEADER_AGAIN.name && verdict == Verdict::NotJudged;
+            if lacks_leader && let Some(excuse) = excuse {
                 findings.excuse(property, excuse);
             }
-            findings.add(property, verdict, why, (verdict == Verdict::Broken).then_some(end), None);
+            let violated_at = is_violated.then_some(end);
+            findings.add(property, verdict, why, violated_at, None);
         }
         let Some(new) = findings.list.pop() else { continue };
 
         // Blame an operation only if the run has no other failure to explain.
-        if let Some(id) = suspect.filter(|_| outcome.verdict() != Verdict::Broken) {
+        if let Some(id) = suspect
+            && outcome.verdict() != Verdict::Broken
+        {
             let sentence = new.why.clone();
             blame = Some(TraceBlame { key: 0, operations: vec![id], at: end, sentence });
         }
 
-        // An invariant with the same name knows the step of a violation, so only a new violation replaces its finding.
+        // Add the finding. Replace that of an invariant with the same name only by a new violation, because the
+        // invariant knows the exact step.
         match outcome.findings.iter_mut().find(|old| old.property == property) {
-            Some(old) if verdict == Verdict::Broken && old.verdict != Verdict::Broken => *old = new,
+            Some(old) if is_violated && old.verdict != Verdict::Broken => *old = new,
             Some(_) => {}
             None => {
                 outcome.findings.push(new);
@@ -116,19 +129,25 @@ fn merge(
 
 /// Tries the starved kind of operation without load, and withdraws the violation of `live-again` if it succeeds. The
 /// operation has then only lost to other operations, which is no outage.
-fn probe(sim: &mut dyn Simulation, job: &Job<'_>, starved: Starved, outcome: &mut Outcome) {
-    let mut exam = circumstances(sim, job, false, outcome);
+fn retry_without_load(
+    sim: &mut dyn Simulation,
+    job: &Job<'_>,
+    starved: Starved,
+    outcome: &mut Outcome,
+) {
+    let was_stopped = false;
+    let mut exam = prepare_exam(sim, job, was_stopped, outcome);
 
-    // Only a violation needs this test, and contention needs at least two clients.
+    // Stop unless the recovery was late, and there were at least two clients to contend.
     let is_late = |finding: &&mut Finding| {
         finding.property == LIVE_AGAIN.name && finding.verdict == Verdict::Broken
     };
-    let Some(finding) = outcome.findings.iter_mut().find(is_late).filter(|_| exam.clients > 1)
-    else {
+    let Some(finding) = outcome.findings.iter_mut().find(is_late) else { return };
+    if exam.clients <= 1 {
         return;
-    };
+    }
 
-    // One client tries alone, for one recovery time.
+    // Let one client try alone, for one recovery time. A panic counts as a failure.
     exam.obstacle = None;
     exam.time = outcome.settle;
     let end = exam.now;
@@ -150,7 +169,7 @@ fn probe(sim: &mut dyn Simulation, job: &Job<'_>, starved: Starved, outcome: &mu
     );
     outcome.notes.add(&note, None);
 
-    // The measures must count the recovery too.
+    // Count the recovery in the measures too, as they were before it was denied.
     let mut served = Outcome::default();
     starved.measures.finish(end, &mut served);
     outcome.open_waits.remove("recovery");
@@ -159,16 +178,11 @@ fn probe(sim: &mut dyn Simulation, job: &Job<'_>, starved: Starved, outcome: &mu
 }
 
 /// Describes the end of the run for the final check: which questions it may ask, and how long it must wait.
-fn circumstances(
-    sim: &dyn Simulation,
-    job: &Job<'_>,
-    was_stopped: bool,
-    outcome: &Outcome,
-) -> Exam {
+fn prepare_exam(sim: &dyn Simulation, job: &Job<'_>, was_stopped: bool, outcome: &Outcome) -> Exam {
     let env = sim.environment();
     let live = sim.live(false);
     let network = &job.settings.network;
-    let stays = |is_kind: fn(FaultKind) -> bool| {
+    let never_heals = |is_kind: fn(FaultKind) -> bool| {
         liveness::endless(sim, job).any(|planned| is_kind(planned.fault.kind()))
     };
 
@@ -178,28 +192,32 @@ fn circumstances(
     exam.clients = job.settings.clients;
     exam.time = outcome.settle.max(sim.recovery_time()) * RECOVERY_TIMES;
 
-    // An obstacle means that the cluster need not answer at all.
+    // Look for an obstacle: a reason why the cluster need not answer at all.
     exam.obstacle = if was_stopped {
         Some("the run ended early")
-    } else if stays(|kind| !kind.is_crash() && kind.disturbs() != Disturbs::Clock) {
+    } else if never_heals(|kind| !kind.is_crash() && kind.disturbs() != Disturbs::Clock) {
         Some("a fault never heals")
+    } else if !live.can_make_progress {
+        Some("too few nodes were up at the end")
     } else {
-        (!live.can_make_progress).then_some("too few nodes were up at the end")
+        None
     };
 
-    exam.is_whole = live.all.len() == job.settings.nodes as usize && !stays(FaultKind::is_crash);
-    exam.is_lossy = [network.loss, network.corrupt] != [Chance::NEVER; 2]
-        && env.fired().of(FaultKind::Loss) + env.fired().of(FaultKind::Corrupt) > 0;
+    // Note whether all nodes are up, and whether the network keeps losing messages.
+    let are_all_up = live.all.len() == job.settings.nodes as usize;
+    exam.is_whole = are_all_up && !never_heals(FaultKind::is_crash);
+    let can_lose = network.loss != Chance::NEVER || network.corrupt != Chance::NEVER;
+    let lost = env.fired().of(FaultKind::Loss) + env.fired().of(FaultKind::Corrupt);
+    exam.is_lossy = can_lose && lost > 0;
 
-    // Keys are tried only after faults from which the whole cluster has recovered as promised. Where messages are
-    // always lost, a single request may never get its answer.
-    exam.tries_keys = exam.obstacle.is_none()
-        && exam.is_whole
-        && !exam.is_lossy
-        && env.fired().by(Time::NEVER).next().is_some()
-        && outcome
-            .finding(LIVE_AGAIN.name)
-            .is_some_and(|finding| finding.promised && finding.verdict == Verdict::Holds);
+    // Try each key only after faults from which the whole cluster has recovered as promised. On a lossy network, a
+    // single request may never get its answer.
+    let is_healthy = exam.obstacle.is_none() && exam.is_whole && !exam.is_lossy;
+    let had_faults = env.fired().by(Time::NEVER).next().is_some();
+    let has_recovered = outcome
+        .finding(LIVE_AGAIN.name)
+        .is_some_and(|finding| finding.promised && finding.verdict == Verdict::Holds);
+    exam.tries_keys = is_healthy && had_faults && has_recovered;
     exam.live = live.members();
     exam
 }

@@ -65,25 +65,29 @@ impl<'a> Findings<'a> {
         at: Option<Time>,
         step: Option<u64>,
     ) {
-        // A property that does not apply to this run is listed only if it is violated.
+        // List a property that does not apply to this run only if it is violated.
         if verdict != Verdict::Broken && !self.sim.applies(property) {
             return;
         }
 
-        // A property does not hold if the adapter or its check doubts that a violation would have been seen.
+        // Withdraw a pass if the adapter doubts that a violation would have been seen.
         if verdict == Verdict::Holds
             && let Some(doubt) = (self.rules.fixed.adapter.doubts)(property)
         {
             (verdict, why) = (Verdict::NotJudged, doubt);
         }
-        let mut is_suspect = verdict == Verdict::Broken
-            || self.excuses.iter().any(|(excused, _)| excused == property);
-        if let Some(doubt) = self.sim.doubt(property).filter(|_| verdict == Verdict::Holds) {
+
+        // Do the same if the property's own check has a doubt. The property is then suspect: it may have failed.
+        let has_excuse = self.excuses.iter().any(|(excused, _)| excused == property);
+        let mut is_suspect = verdict == Verdict::Broken || has_excuse;
+        if let Some(doubt) = self.sim.doubt(property)
+            && verdict == Verdict::Holds
+        {
             (verdict, why) = (Verdict::NotJudged, doubt.to_owned());
             is_suspect = true;
         }
 
-        // A property also needs evidence: the run must contain events that test it.
+        // Withdraw a pass without evidence: the run must contain events that test the property.
         if let Some(evidence) = self.evidence_of(property) {
             if evidence.count == 0 && verdict == Verdict::Holds {
                 (verdict, why) = (Verdict::NotJudged, format!("there were no {}", evidence.of));
@@ -109,34 +113,43 @@ impl<'a> Findings<'a> {
         let promise = rules.promises.iter().find(|promise| promise.property == property);
         let exceeded = self.exceeded(property, promise, by);
 
-        // No fault excuses a panic. But if there are too many Byzantine nodes, their messages may cause one.
-        let always = property == "no-panic" && !exceeded.liars;
+        // Find the faults that occurred and that the promise does not cover. No fault excuses a panic, unless there
+        // are too many Byzantine nodes, whose messages may cause one.
+        let is_always_promised = property == "no-panic" && !exceeded.liars;
         let is_covered = |kind: FaultKind| {
-            // Only protocols that tolerate it take the fault `timeout`.
-            always
-                || kind == FaultKind::Timeout
-                || promise.is_some_and(|promise| promise.under.contains(&kind))
-                    && !(exceeded.drift && kind == FaultKind::ClockDrift)
-                    && !(exceeded.liars && (rules.makes_liars)(kind))
+            // Count `timeout` as covered, because only protocols that tolerate this fault take it.
+            if is_always_promised || kind == FaultKind::Timeout {
+                return true;
+            }
+            let is_named = promise.is_some_and(|promise| promise.under.contains(&kind));
+            let drifts_too_far = exceeded.drift && kind == FaultKind::ClockDrift;
+            let has_too_many_liars = exceeded.liars && (rules.makes_liars)(kind);
+            is_named && !drifts_too_far && !has_too_many_liars
         };
         let fired = self.sim.environment().fired().by(by);
         let uncovered = fired.filter(|kind| !is_covered(*kind)).collect();
         let beyond = self.faults_beyond(property, uncovered, exceeded, by);
 
-        // The checks ignore Byzantine nodes, so too many of them can also hide a violation.
+        // Record the excuses. Too many Byzantine nodes can also hide a violation, because the checks ignore them.
         if is_suspect || exceeded.liars {
-            for kind in &beyond {
-                let excuse = match kind {
-                    FaultKind::ClockDrift if exceeded.drift => Excuse::TooMuchDrift,
-                    FaultKind::Delay if exceeded.delay => Excuse::SlowNetwork,
-                    _ if exceeded.liars && (rules.makes_liars)(*kind) => Excuse::TooManyByzantine,
-                    _ => Excuse::UncoveredFault,
-                };
-                self.excuse(property, excuse);
-            }
+            self.excuse_by_faults(property, &beyond, exceeded);
         }
 
-        ((always || promise.is_some()) && beyond.is_empty(), beyond)
+        let has_promise = is_always_promised || promise.is_some();
+        (has_promise && beyond.is_empty(), beyond)
+    }
+
+    /// Records an excuse of the property for each kind of fault that is beyond its promise.
+    fn excuse_by_faults(&mut self, property: &str, beyond: &[FaultKind], exceeded: Exceeded) {
+        for kind in beyond {
+            let excuse = match kind {
+                FaultKind::ClockDrift if exceeded.drift => Excuse::TooMuchDrift,
+                FaultKind::Delay if exceeded.delay => Excuse::SlowNetwork,
+                _ if exceeded.liars && (self.rules.makes_liars)(*kind) => Excuse::TooManyByzantine,
+                _ => Excuse::UncoveredFault,
+            };
+            self.excuse(property, excuse);
+        }
     }
 
     /// The limits of a property's promise that the run has exceeded until `by`.
@@ -164,8 +177,8 @@ impl<'a> Findings<'a> {
         Exceeded { liars, drift, delay }
     }
 
-    /// The kinds of faults that can excuse a violation: the `uncovered` ones that had an effect, and those that stand
-    /// for an exceeded limit.
+    /// Returns the kinds of faults that can excuse a violation: the `uncovered` ones that had an effect, and those that
+    /// stand for an exceeded limit.
     fn faults_beyond(
         &self,
         property: &str,
@@ -173,18 +186,22 @@ impl<'a> Findings<'a> {
         exceeded: Exceeded,
         by: Time,
     ) -> Vec<FaultKind> {
+        // Drop each kind of fault whose occurrences all had no effect.
         let env = self.sim.environment();
         let mut beyond = uncovered;
         beyond.retain(|kind| env.fired().of(*kind) > self.sim.observers().measures.unfelt(*kind));
 
-        // The checks ignore a node from the moment when it becomes Byzantine, even before it sends a wrong message.
-        for kind in env.became_liars(by).filter(|_| exceeded.liars) {
-            if !beyond.contains(&kind) {
-                beyond.push(kind);
+        // Add the faults that made too many nodes Byzantine. They count even before a node sends a wrong message,
+        // because the checks ignore the node from then on.
+        if exceeded.liars {
+            for kind in env.became_liars(by) {
+                if !beyond.contains(&kind) {
+                    beyond.push(kind);
+                }
             }
         }
 
-        // The clocks or the network may have been beyond their limits from the start, without any fault.
+        // Add drift and delay if they were beyond their limits. They can be so from the start, without any fault.
         if exceeded.drift && !beyond.contains(&FaultKind::ClockDrift) {
             beyond.push(FaultKind::ClockDrift);
         }
@@ -192,7 +209,7 @@ impl<'a> Findings<'a> {
             beyond.push(FaultKind::Delay);
         }
 
-        // The check of the property may know that a kind of fault does not explain what it has seen.
+        // Drop the kinds that cannot explain what the check of the property has seen.
         beyond.retain(|kind| self.sim.excuses(property, *kind));
         beyond
     }

@@ -30,31 +30,35 @@ impl Goals {
     pub fn pursue(sim: &mut dyn Simulation, rules: &Rules, order: &Order, settle: Span) -> Goals {
         let start = sim.environment().now();
         let mut goals = Goals::default();
-        let exceeds = |sim: &mut dyn Simulation, time: Span| {
-            let left = MOST_EVENTS.saturating_sub(sim.environment().steps());
-            sim.advance(start + time, left) == Stopped::AtLimit
+
+        // Runs until this time after the start. Returns whether the limit of events was reached first.
+        let run_for = |sim: &mut dyn Simulation, time: Span| {
+            let events_left = MOST_EVENTS.saturating_sub(sim.environment().steps());
+            sim.advance(start + time, events_left) == Stopped::AtLimit
         };
+
         for round in 0.. {
-            // Repeat the clients' requests, and look at what is still open.
+            // Repeat the clients' requests, and list the goals. If there are requests, their answers are a goal too.
             let waiting = sim.ask_again(order, Some(round));
             goals.all = open(sim, rules, start);
-            let unanswered =
-                waiting.map(|client| format!("{}#1 got no answer", NodeId::client(client)));
-            goals.all.extend((!order.requests.is_empty()).then_some((LIVE_AGAIN.name, unanswered)));
+            if !order.requests.is_empty() {
+                let unanswered =
+                    waiting.map(|client| format!("{}#1 got no answer", NodeId::client(client)));
+                goals.all.push((LIVE_AGAIN.name, unanswered));
+            }
 
-            if goals.at_limit
-                || goals.took >= settle
-                || goals.all.iter().all(|(_, open)| open.is_none())
-            {
+            // Run for another round, unless all goals are reached or a limit is.
+            let are_reached = goals.all.iter().all(|(_, open)| open.is_none());
+            if are_reached || goals.at_limit || goals.took >= settle {
                 break;
             }
             goals.took += ROUND;
-            goals.at_limit = exceeds(sim, goals.took);
+            goals.at_limit = run_for(sim, goals.took);
         }
 
-        // This invariant waits for the end of an election itself.
+        // Give `leaders-agree` its full time, because this invariant waits for the end of an election itself.
         if rules.safety.contains(&LEADERS_AGREE.name) {
-            goals.at_limit |= exceeds(sim, goals.took.max(rules.time_after_recovery));
+            goals.at_limit |= run_for(sim, goals.took.max(rules.time_after_recovery));
             sim.ask_again(order, None);
         }
         goals

@@ -18,7 +18,7 @@ pub(super) fn judge<S: Model>(
     budget: u64,
     go_on: &dyn Fn() -> bool,
 ) -> HistoryVerdict {
-    // The service chooses the checker. The `const` conditions keep unused checkers out of its code.
+    // Run the checker that the service has chosen. The `const` conditions keep unused checkers out of its code.
     let judged = S::judged();
     let verdicts = match judged {
         _ if !go_on() => HistoryVerdict {
@@ -40,16 +40,16 @@ pub(super) fn judge<S: Model>(
     };
 
     // Note whether any checked operation has succeeded, because otherwise the check proves nothing.
-    let has_replies =
-        history.operations.iter().any(|operation| match (&operation.returned, &judged) {
-            // A transfer shows nothing about the transactions on lists.
-            (Some((_, Ending::Ok(reply))), Judged::Transactions(micros))
-                if verdicts.operations > 0 =>
-            {
+    let has_replies = history.operations.iter().any(|operation| {
+        let Some((_, Ending::Ok(reply))) = &operation.returned else { return false };
+        match &judged {
+            // Among transactions on lists, count only those. A transfer has no micro-operations, and shows nothing.
+            Judged::Transactions(micros) if verdicts.operations > 0 => {
                 !micros(&operation.op, Some(reply)).is_empty()
             }
-            (returned, _) => matches!(returned, Some((_, Ending::Ok(_)))),
-        });
+            _ => true,
+        }
+    });
 
     HistoryVerdict { property: judged.property().or(verdicts.property), has_replies, ..verdicts }
 }

@@ -30,6 +30,7 @@ enum Due {
 impl Due {
     /// Finds the nodes that must recover, given the faults that never heal.
     fn of(Findings { job, rules, sim, .. }: &Findings<'_>) -> Due {
+        // Demand nothing if too few nodes are up.
         let live = sim.live(false);
         if !live.can_make_progress {
             let live = live.all.len();
@@ -37,20 +38,22 @@ impl Due {
             return Due::None(format!("only {live} of {nodes} honest nodes were up at the end"));
         }
 
-        // The whole cluster must recover, unless a fault that never heals gets in its way.
+        // Demand that the whole cluster recovers, unless a fault that never heals gets in its way.
         let tolerates_liars =
             sim.environment().became_liars(Time::NEVER).count() <= rules.liars as usize;
-        let lasting = |kind: FaultKind| {
-            // The world knows which nodes are down, and a wrong clock does not keep a node from recovering.
-            let hinders = kind.lasts() && !kind.is_crash() && kind.disturbs() != Disturbs::Clock;
-            hinders && !(tolerates_liars && kind.is_lie())
+        let hinders = |kind: FaultKind| {
+            // Ignore crashes, which `live` has counted, and wrong clocks, which do not keep a node from recovering.
+            let is_harmless = kind.is_crash() || kind.disturbs() == Disturbs::Clock;
+            let is_tolerated = tolerates_liars && kind.is_lie();
+            kind.lasts() && !is_harmless && !is_tolerated
         };
-        let Some(planned) = endless(*sim, job).find(|planned| lasting(planned.fault.kind())) else {
+        let Some(planned) = endless(*sim, job).find(|planned| hinders(planned.fault.kind())) else {
             return Due::All;
         };
 
-        // Then the unaffected nodes must recover, if they are enough.
-        let well = sim.live(true);
+        // Otherwise demand it of the nodes that the fault does not affect, if they are enough.
+        let only_well = true;
+        let well = sim.live(only_well);
         let kind = planned.fault.kind();
         if well.can_make_progress && !kind.is_lie() {
             return Due::Some(well);
@@ -219,7 +222,7 @@ impl Findings<'_> {
         }
     }
 
-    /// The verdict on one check, with its reason. It depends on which nodes were `due` to recover.
+    /// Returns the verdict on one liveness check, with its reason. It depends on which nodes were `due` to recover.
     fn verdict(
         &self,
         property: &str,

@@ -107,51 +107,66 @@ impl<P: Protocol> Observers<P> {
     }
 }
 
+impl<P: Protocol> Observers<P> {
+    /// Checks the safety properties after a step, and records their violations.
+    #[inline]
+    fn check_safety(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
+        let general = &mut *self.general;
+        self.safety
+            .check(nodes, step, &mut |violation| general.report(violation, step.at, step.number));
+        for (property, check) in &mut self.checks {
+            if let Some(why) = check.step(nodes, step) {
+                general.report(Violation { property, why }, step.at, step.number);
+            }
+        }
+    }
+
+    /// Records what a node has decided and executed in a step, and any change of the voters.
+    #[inline]
+    fn track_progress(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
+        let general = &mut *self.general;
+        general.catch_up.observe(nodes, step);
+        general.all_end.observe(nodes, step);
+
+        for effect in step.effects {
+            let Effect::Claim(Claim { group, fact }) = effect else { continue };
+            match *fact {
+                Fact::Executes { slot, client, number } => {
+                    let id = RequestId { client: NodeId::client(client), number };
+                    general.order.executes(*group, slot, id);
+                }
+                Fact::Reconfigures { slot, .. } if slot > general.voters.slot => {
+                    general.voters.slot = slot;
+                    general.voters.see(step.at, (self.voters)(nodes));
+                }
+                _ => {}
+            }
+        }
+        general.order.end_step();
+    }
+}
+
 /// Each observer gets only the steps that concern it.
 impl<P: Protocol> Observer<P> for Observers<P> {
     /// Shows a step of a node to the observers.
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
         // The digest, the measures and the history see every step.
-        let general = &mut *self.general;
-        general.digest.observe(nodes, step);
-        general.measures.observe(nodes, step);
+        self.general.digest.observe(nodes, step);
+        self.general.measures.observe(nodes, step);
         self.history.observe(nodes, step);
 
-        // No promise covers what a Byzantine node believes or claims.
+        // Check only honest nodes, because no promise covers what a Byzantine node believes or claims.
         if !nodes.is_liar(step.machine) {
-            self.safety.check(nodes, step, &mut |violation| {
-                general.report(violation, step.at, step.number)
-            });
-            for (property, check) in &mut self.checks {
-                if let Some(why) = check.step(nodes, step) {
-                    general.report(Violation { property, why }, step.at, step.number);
-                }
-            }
+            self.check_safety(nodes, step);
 
             // Only a reported fact or a restart changes what a node has decided and executed.
             if step.kinds.any_of(Kinds::CLAIMS) || matches!(step.cause, Cause::Boot) {
-                general.catch_up.observe(nodes, step);
-                general.all_end.observe(nodes, step);
-                for effect in step.effects {
-                    let Effect::Claim(Claim { group, fact }) = effect else { continue };
-                    match *fact {
-                        Fact::Executes { slot, client, number } => {
-                            let id = RequestId { client: NodeId::client(client), number };
-                            general.order.executes(*group, slot, id);
-                        }
-                        Fact::Reconfigures { slot, .. } if slot > general.voters.slot => {
-                            general.voters.slot = slot;
-                            general.voters.see(step.at, (self.voters)(nodes));
-                        }
-                        _ => {}
-                    }
-                }
-                general.order.end_step();
+                self.track_progress(nodes, step);
             }
         }
 
         // The trace also shows the steps of Byzantine nodes.
-        general.records.observe(nodes, step);
+        self.general.records.observe(nodes, step);
         if const { describes_later::<P>() } && self.general.is_tracing() {
             self.undescribed.keep(step);
         }

@@ -49,7 +49,7 @@ pub(super) fn collect(
     order: Option<&Order>,
     mut outcome: Outcome,
 ) -> RunOutput {
-    // Notes point out what the verdicts do not show.
+    // Add notes on what the verdicts do not show.
     if let Some(note) = causes::early_retries(sim, job) {
         outcome.notes.add(&note, []);
     }
@@ -63,8 +63,9 @@ pub(super) fn collect(
     let highlights = sim.observers().is_tracing().then(|| highlights::all(sim, job));
     let has_log = has_log(&outcome, rules);
 
-    // Complete the measures.
-    let (mut trace, recording, reach) = sim.finish(&mut outcome).records.take().unwrap_or_default();
+    // Complete the measures, and take the records from the observers.
+    let observers = sim.finish(&mut outcome);
+    let (mut trace, recording, reach) = observers.records.take().unwrap_or_default();
     outcome.requests.routes = sim.routes();
     outcome.requests.overloaded = highlights::long_backlog(sim).map(|backlog| backlog.node);
     if has_log {

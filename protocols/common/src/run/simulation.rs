@@ -146,7 +146,7 @@ impl<'a, P: Protocol> Typed<'a, P> {
         let mut observers = Observers::<P>::new(job, trace, &description);
         observers.checks = description.checks(&own, added);
 
-        // Clients must know how many equal replies they need, and their check must know their settings.
+        // Tell the clients how many equal replies they need, and give their settings to their check.
         if let Some(clients) = &mut clients {
             clients.matching = (description.terms.matching)(job.settings.nodes);
             if let Some(check) = &mut observers.client_check {
@@ -155,13 +155,14 @@ impl<'a, P: Protocol> Typed<'a, P> {
             }
         }
 
-        let all = clients::all::<P::Service>(job, clients.as_ref());
+        // Create the world.
+        let all_clients = clients::all::<P::Service>(job, clients.as_ref());
         let (settings, plan) = job.settings_and_plan();
-        let mut world = World::new(settings, own, all, plan, job.seed)
+        let mut world = World::new(settings, own, all_clients, plan, job.seed)
             .with_guests(clients::guests(job))
             .with_added(added);
 
-        // An exercise may start with data on the disks.
+        // Fill the disks, if the scenario starts from a given state.
         if let Some(start) = description.start {
             start(&mut world, &mut observers.history);
         }

@@ -13,17 +13,19 @@ pub(super) fn with_common(
     env: &Environment,
     rules: &super::simulation::Rules,
 ) -> Vec<SettingWarning> {
-    // A setting replaces another one only if it is not ignored itself.
+    // Find the settings that replace others. Such a setting counts only if it is not ignored itself.
     let network = &job.settings.network;
     let clients = job.clients.as_ref();
-    let has_rate = clients.is_some_and(|clients| clients.interval.is_some())
-        && all.iter().all(|warning| warning.key != "clients.interval");
+    let is_ignored = |key: &str| all.iter().any(|warning| warning.key == key);
+    let has_interval = clients.is_some_and(|clients| clients.interval.is_some());
+    let has_rate = has_interval && !is_ignored("clients.interval");
     let written = clients.and_then(|clients| clients.written.as_deref());
-    let only_written = written
-        .is_some_and(|written| !written.iter().any(ScriptedOperation::is_random))
-        && all.iter().all(|warning| warning.key != ".operations");
+    let has_no_random =
+        written.is_some_and(|written| !written.iter().any(ScriptedOperation::is_random));
+    let only_written = has_no_random && !is_ignored(".operations");
     let only_jitter = job.added().find::<Backoff>().is_some_and(|set| set.backoff.is_none());
 
+    // Add the warnings. Each row has a condition, the keys that are ignored under it, and the reason.
     all.extend(SettingWarning::all_ignored(&[
         (!job.has_clients(), "clients.*", "there are no clients"),
         (has_rate, "clients.think", "`rate` or `interval` replaces it"),
@@ -38,12 +40,12 @@ pub(super) fn with_common(
         ),
     ]));
 
-    // Only the run can show that these two settings had no effect.
-    if job.settings.clocks.skew.0 > 0
-        && !rules.is_foreign
-        && !sim_core::context::take_wall_was_read()
-    {
-        all.push(SettingWarning::ignored("clocks.skew", "no node read its wall clock"));
+    // Add the warnings that only the run can show: a clock that was never read, and messages that were never sent.
+    if job.settings.clocks.skew.0 > 0 && !rules.is_foreign {
+        let was_read = sim_core::context::take_wall_was_read();
+        if !was_read {
+            all.push(SettingWarning::ignored("clocks.skew", "no node read its wall clock"));
+        }
     }
     for kind in env.unused_delays() {
         let why = "no node sent a message of this kind to another";

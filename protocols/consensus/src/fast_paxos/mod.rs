@@ -114,7 +114,9 @@ impl Process for FastPaxos {
 
             // Learners pass decisions on to nodes that missed the votes.
             Message::Learn { decided } => {
-                decided.iter().for_each(|(key, value)| self.node.decide(*key, *value, ctx));
+                for (key, value) in decided.iter() {
+                    self.node.decide(*key, *value, ctx);
+                }
             }
             Message::Lacks { beyond, missing } => {
                 let decided = self.node.learner.those(*beyond, missing, self.config.batch);

@@ -9,7 +9,7 @@ use super::log::{Command, Slot};
 use super::message::{Message, Timer};
 use super::{MultiPaxos, Role};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, NodeSet, Service};
+use sim_core::{Context, Fact, NodeId, NodeSet, Service, Time};
 
 /// The acceptors of all slots that may still be decided: sets in order, each with its first slot.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -114,32 +114,32 @@ impl<S: Service> MultiPaxos<S> {
         ctx.set_timer(Timer::Replacement, period);
 
         // Only an established leader starts a change, and only after the last one has taken effect.
-        let (from, current) = self.memberships.newest();
-        let is_under_way = self.executed + 1 < from || self.is_changing();
+        let (effective_from, acceptors) = self.memberships.newest();
+        let is_under_way = self.executed + 1 < effective_from || self.is_changing();
         if self.role != Role::Leader || is_under_way || !self.is_established() {
             return;
         }
 
-        // Find the acceptor to remove, and a live spare server to add.
-        let me = self.id;
-        let now = ctx.now();
-        let patience = self.config.election_timeout.to;
-        let heard = |server: &NodeId| match *server == me {
-            true => now,
-            false => self.peers[server.index()].heard,
-        };
-        let servers = (0..self.peers.len() as u32).map(NodeId);
-        let (ins, outs): (Vec<_>, Vec<_>) = servers.partition(|server| current.contains(*server));
-        let spares = outs.into_iter().filter(|server| now - heard(server) < patience);
-        let (Some(out), Some(new)) = (ins.into_iter().min_by_key(heard), spares.max_by_key(heard))
-        else {
-            return;
-        };
-
-        // The change is chosen in a slot, like any other command.
-        let staying = current.iter().filter(|acceptor| *acceptor != out);
-        let acceptors = staying.chain([new]).collect();
+        // Propose the new acceptors. The change is chosen in a slot, like any other command.
+        let Some((silent, spare)) = self.pick_replacement(*acceptors, ctx.now()) else { return };
+        let staying = acceptors.iter().filter(|acceptor| *acceptor != silent);
+        let acceptors = staying.chain([spare]).collect();
         self.queue.push_back(Command::Acceptors(acceptors));
         self.propose(ctx);
+    }
+
+    /// Returns the acceptor that has been silent for the longest time, and the live spare server that answered last.
+    fn pick_replacement(&self, acceptors: NodeSet, now: Time) -> Option<(NodeId, NodeId)> {
+        let last_heard = |server: &NodeId| {
+            if *server == self.id { now } else { self.peers[server.index()].heard }
+        };
+        let is_live = |server: &NodeId| now - last_heard(server) < self.config.election_timeout.to;
+
+        let servers = (0..self.peers.len() as u32).map(NodeId);
+        let (voting, spares): (Vec<_>, Vec<_>) =
+            servers.partition(|server| acceptors.contains(*server));
+        let silent = voting.into_iter().min_by_key(last_heard)?;
+        let spare = spares.into_iter().filter(is_live).max_by_key(last_heard)?;
+        Some((silent, spare))
     }
 }

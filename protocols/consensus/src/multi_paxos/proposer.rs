@@ -291,20 +291,20 @@ impl<S: Service> MultiPaxos<S> {
         open.accepted.insert(self.bugs.voter(from, &open.accepted));
         let acceptors = self.acceptors_of(slot);
         let quorum = self.bugs.quorum(acceptors.len());
-        let is_chosen = |open: &Open<S>| acceptors.and(open.accepted).len() >= quorum;
-        if !self.open.get(&slot).is_some_and(is_chosen) {
+        let is_chosen =
+            self.open.get(&slot).is_some_and(|open| acceptors.and(open.accepted).len() >= quorum);
+        if !is_chosen {
             return;
         }
 
-        // The value is chosen. It is executed once all earlier slots are, which makes room in the window.
-        if let Some(open) = self.open.remove(&slot) {
-            if slot > self.executed + 1 {
-                ctx.claim(Fact::Overtakes { slot });
-            }
-            self.log.choose(slot, open.value);
-            self.execute(ctx);
-            self.propose(ctx);
+        // Record the chosen value. It is executed once all earlier slots are, which makes room for more proposals.
+        let Some(open) = self.open.remove(&slot) else { return };
+        if slot > self.executed + 1 {
+            ctx.claim(Fact::Overtakes { slot });
         }
+        self.log.choose(slot, open.value);
+        self.execute(ctx);
+        self.propose(ctx);
     }
 
     /// Handles a refusal: an acceptor has promised a higher number, so this ballot has failed. Before the next

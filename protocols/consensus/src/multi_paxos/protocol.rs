@@ -53,22 +53,22 @@ impl<S: Model> Protocol for MultiPaxos<S> {
             .promise_if(needs_no_clock, CRASH_RECOVERY, &[LINEARIZABLE])
             // These checks look at one server: what it must do in a step, and what it must remember after a crash.
             .duties::<super::invariants::duties::Duties>()
-            .durable("its promise", |a, b| a.promised == b.promised)
-            .durable("its votes", |a, b| {
-                a.log.votes(b.executed + 1).eq(b.log.votes(b.executed + 1))
+            .durable("its promise", |live, restarted| live.promised == restarted.promised)
+            .durable("its votes", |live, restarted| {
+                let first = restarted.executed + 1;
+                live.log.votes(first).eq(restarted.log.votes(first))
             })
-            .durable("its snapshot", |a, b| {
-                a.snapshot.as_ref().is_none_or(|snapshot| {
-                    (
-                        snapshot.slot,
-                        &snapshot.state,
-                        &snapshot.sessions,
-                        &snapshot.frame.memberships,
-                    ) == (b.executed, &b.service, &b.sessions, &b.memberships)
-                })
+            .durable("its snapshot", |live, restarted| {
+                let Some(snapshot) = &live.snapshot else { return true };
+                snapshot.slot == restarted.executed
+                    && snapshot.state == restarted.service
+                    && snapshot.sessions == restarted.sessions
+                    && snapshot.frame.memberships == restarted.memberships
             })
-            .durable("an unused number for its next read", |a, b| {
-                !(1..1 << 24).contains(&a.reads.ticket.wrapping_sub(b.reads.ticket))
+            .durable("an unused number for its next read", |live, restarted| {
+                // A ticket numbers a read. The last 2^24 tickets of the live server count as used.
+                let distance = live.reads.ticket.wrapping_sub(restarted.reads.ticket);
+                !(1..1 << 24).contains(&distance)
             })
             // Some properties apply only to certain clocks, options or workloads.
             .max_drift(drift, &[LINEARIZABLE, LEASE_DISJOINTNESS])

@@ -69,11 +69,13 @@ impl<S: Service> MultiPaxos<S> {
         let before = self.executed;
         let mut is_overtaken = false;
         for (slot, value) in (first..).zip(values.iter()) {
-            if slot > before && self.log.chosen(slot).is_none() {
-                self.log.choose(slot, value.clone());
-                let own = self.open.remove(&slot);
-                is_overtaken |= own.is_some_and(|open| open.value != *value);
+            let is_known = slot <= before || self.log.chosen(slot).is_some();
+            if is_known {
+                continue;
             }
+            self.log.choose(slot, value.clone());
+            let own_proposal = self.open.remove(&slot);
+            is_overtaken |= own_proposal.is_some_and(|open| open.value != *value);
         }
         if is_overtaken && !self.bugs.on(Bug::OvertakenLeaderGoesOn) {
             self.yield_to(None, ctx);

@@ -130,29 +130,29 @@ impl<S: Service> MultiPaxos<S> {
             return;
         }
 
+        // Ignore a piece of another snapshot while a different server is still sending its own. A leader asks several
+        // servers, and if their snapshots replaced each other, none would become complete.
         let is_same = |incoming: &Incoming<S>| {
             (incoming.slot, incoming.count) == (slot, count) || self.bugs.on(Bug::SnapshotChunkMix)
         };
-
-        // A leader asks several servers. If their snapshots replaced each other, none would become complete.
-        let is_under_way = |incoming: &Incoming<S>| {
-            let (sender, at) = incoming.last;
-            sender != from
-                && incoming.slot > self.executed
-                && ctx.now() - at < self.config.election_timeout.from
-        };
-        if self
-            .incoming
-            .as_ref()
-            .is_some_and(|incoming| !is_same(incoming) && is_under_way(incoming))
+        if let Some(incoming) = &self.incoming
+            && !is_same(incoming)
         {
-            return;
+            let (sender, heard_at) = incoming.last;
+            let is_under_way = sender != from
+                && incoming.slot > self.executed
+                && ctx.now() - heard_at < self.config.election_timeout.from;
+            if is_under_way {
+                return;
+            }
         }
 
-        // A piece of another snapshot starts a new collection. Only the next piece in order is taken.
+        // Continue the snapshot, or start to collect a new one. Take only the next piece in order.
         let last = (from, ctx.now());
-        let incoming = self.incoming.take().filter(is_same);
-        let mut incoming = incoming.unwrap_or(Incoming { slot, count, last, pieces: Vec::new() });
+        let mut incoming = match self.incoming.take() {
+            Some(incoming) if is_same(&incoming) => incoming,
+            _ => Incoming { slot, count, last, pieces: Vec::new() },
+        };
         if offset as usize == incoming.pieces.len() {
             incoming.pieces.push(data.clone());
             incoming.last = last;

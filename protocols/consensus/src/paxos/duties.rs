@@ -17,20 +17,18 @@ impl conduct::Duties<Paxos> for Duties {
     /// Checks one step of a node.
     fn check(&mut self, turn: &Turn<'_>) -> Due {
         // Promises and votes must be on disk first. A decision need not be, because the node can learn it again.
-        must(
-            "sync before it answered",
-            turn.forces(&|record| !matches!(record, Record::Decided(..))),
-        )?;
+        let is_binding = |record: &Record| !matches!(record, Record::Decided(..));
+        must("sync before it answered", turn.forces(&is_binding))?;
 
         let learner = &turn.node.node.learner;
         match *turn.cause {
             Cause::Message { from, message } => receive(from, message, turn),
+
+            // A request gets its answer, or waits while the node works for the decision.
             Cause::Request(request) => {
-                must(
-                    "answer or wait",
-                    turn.replies(request.id) || learner.is_awaited(request.op.key()),
-                )?;
-                pursue(request.op.key(), turn)
+                let key = request.op.key();
+                must("answer or wait", turn.replies(request.id) || learner.is_awaited(key))?;
+                pursue(key, turn)
             }
 
             // Messages may be lost, so a proposer repeats its phase, and a learner keeps asking for decisions.
@@ -43,10 +41,9 @@ impl conduct::Duties<Paxos> for Duties {
             Cause::Timer(Timer::CatchUp) => {
                 let is_question = |sent: &_| matches!(sent, Message::Lacks { .. });
                 let asks = turn.peers().any(|peer| turn.sends(peer, &is_question));
-                must(
-                    "look for missing decisions",
-                    (asks || turn.nodes.len() == 1) && turn.awaits(Timer::CatchUp),
-                )
+                let has_asked_or_is_alone = asks || turn.nodes.len() == 1;
+                let goes_on = turn.awaits(Timer::CatchUp);
+                must("look for missing decisions", has_asked_or_is_alone && goes_on)
             }
             _ => must("look for missing decisions", turn.awaits(Timer::CatchUp)),
         }
@@ -65,12 +62,17 @@ fn receive(from: NodeId, message: &Message, turn: &Turn<'_>) -> Due {
 
         // The proposer stays in phase 1 only while it lacks a majority and is not refused.
         Message::Promise { key, ballot, .. } => {
-            let preparing = running(key, turn)
-                .filter(|own| (own.phase, own.duel.ballot) == (Phase::Preparing, ballot));
-            let waits_rightly = preparing.is_none_or(|own| {
-                own.promises.contains_key(&from) && own.promises.len() * 2 <= turn.nodes.len()
-            });
-            must("count the promise, and propose at a majority", waits_rightly)?;
+            if let Some(own) = running(key, turn)
+                && own.phase == Phase::Preparing
+                && own.duel.ballot == ballot
+            {
+                let has_counted = own.promises.contains_key(&from);
+                let lacks_majority = own.promises.len() * 2 <= turn.nodes.len();
+                must(
+                    "count the promise, and propose at a majority",
+                    has_counted && lacks_majority,
+                )?;
+            }
             pursue(key, turn)
         }
         Message::Nack { key, ballot, .. } => {
@@ -84,17 +86,15 @@ fn receive(from: NodeId, message: &Message, turn: &Turn<'_>) -> Due {
             count_vote(from, key, ballot, turn)?;
             pursue(key, turn)
         }
-        Message::Learn { ref decided } => must(
-            "learn the decisions",
-            decided.iter().all(|(key, _)| learner.decided(*key).is_some()),
-        ),
+        Message::Learn { ref decided } => {
+            let knows_all = decided.iter().all(|(key, _)| learner.decided(*key).is_some());
+            must("learn the decisions", knows_all)
+        }
         Message::Lacks { beyond, ref missing } => {
             let knows_more = learner.highest() > beyond
                 || missing.iter().any(|key| learner.decided(*key).is_some());
-            must(
-                "send the missing decisions",
-                !knows_more || turn.sends(from, &|sent| matches!(sent, Message::Learn { .. })),
-            )
+            let is_answer = |sent: &_| matches!(sent, Message::Learn { .. });
+            must("send the missing decisions", !knows_more || turn.sends(from, &is_answer))
         }
     }
 }

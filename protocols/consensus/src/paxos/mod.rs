@@ -110,8 +110,10 @@ impl Process for Paxos {
             // Phase 1 finds out which value is safe.
             Message::Prepare { key, ballot } => self.on_prepare(from, *key, *ballot, ctx),
             Message::Promise { key, ballot, vote } => {
-                let current = || Some(self.node.proposals.get(key)?.duel.ballot);
-                self.on_promise(from, *key, self.bugs.promised(*ballot, current), *vote, ctx);
+                // Count the promise for the ballot that it names. Only a planted bug credits it to the current one.
+                let current_ballot = || Some(self.node.proposals.get(key)?.duel.ballot);
+                let ballot = self.bugs.promised(*ballot, current_ballot);
+                self.on_promise(from, *key, ballot, *vote, ctx);
             }
             Message::Nack { key, ballot, promised } => {
                 self.on_nack(from, *key, *ballot, *promised, ctx);
@@ -127,7 +129,9 @@ impl Process for Paxos {
 
             // Learners pass decisions on to nodes that missed the votes.
             Message::Learn { decided } => {
-                decided.iter().for_each(|(key, value)| self.node.decide(*key, *value, ctx));
+                for (key, value) in decided.iter() {
+                    self.node.decide(*key, *value, ctx);
+                }
             }
             Message::Lacks { beyond, missing } => {
                 let decided = self.node.learner.those(*beyond, missing, self.config.batch);

@@ -38,45 +38,50 @@ pub struct GivenAcceptor {
 }
 
 impl Start {
-    /// The promise and the last vote of each given acceptor, or why no run leads to them.
+    /// Returns the promise and the last vote of each given acceptor, or why no run leads to them.
     pub(super) fn acceptors(&self) -> Result<Given<Ballot>, String> {
         let given = in_order(&self.start)?;
 
         // The ballots belong to a proposer outside the cluster. Round 0 means no ballot.
         let proposer = NodeId(given.len() as u32);
-        let ballot =
+        let ballot_of =
             |round| if round == 0 { Ballot::default() } else { Ballot { round, proposer } };
+
+        // By default, an acceptor has promised the highest ballot that any has accepted.
         let highest = given.iter().map(|acceptor| acceptor.accepted).max().unwrap_or(0);
-        let promised = |acceptor: &GivenAcceptor| acceptor.promised.unwrap_or(highest);
+        let promise_of = |acceptor: &GivenAcceptor| acceptor.promised.unwrap_or(highest);
 
         let mut all = Vec::new();
         for (node, acceptor) in (0..).map(NodeId).zip(&given) {
             let accepted = acceptor.accepted;
-            if acceptor.value.is_some() != (accepted > 0) || promised(acceptor) > HIGHEST {
+            let promised = promise_of(acceptor);
+            let has_voted = accepted > 0;
+            if acceptor.value.is_some() != has_voted || promised > HIGHEST {
                 return Err(format!(
                     "`start` is incomplete for {node}; write `accepted` and `value` together, and ballots \
                         from 1 to {HIGHEST}"
                 ));
             }
 
-            // A vote is a promise as well, and needs a proposal, which a majority of promises must precede.
-            if promised(acceptor) < accepted {
+            // Refuse a vote above the promise, because a vote is a promise as well.
+            if promised < accepted {
                 let why = format!(
                     "{node} has accepted ballot {accepted}, which is also a promise; raise its `promised`"
                 );
                 return Err(refusal(PROMISE_INTEGRITY.name, &why));
             }
-            if 2 * given.iter().filter(|other| promised(other) >= accepted).count() <= given.len() {
+
+            // Refuse a vote in a ballot that no majority has promised, because it cannot have had a proposal.
+            let promisers = given.iter().filter(|other| promise_of(other) >= accepted).count();
+            if 2 * promisers <= given.len() {
                 let why = format!(
                     "{node} has accepted ballot {accepted}, but no majority has promised it; raise `promised` of others"
                 );
                 return Err(refusal(PROPOSAL_RULE.name, &why));
             }
 
-            all.push((
-                ballot(promised(acceptor)),
-                acceptor.value.map(|value| Vote { ballot: ballot(accepted), value }),
-            ));
+            let vote = acceptor.value.map(|value| Vote { ballot: ballot_of(accepted), value });
+            all.push((ballot_of(promised), vote));
         }
         Ok(all)
     }

@@ -154,6 +154,8 @@ impl<S: Service> Raft<S> {
         }
     }
 
+    /// Continues the catch-up of the new servers (the learners), and returns whether they are ready to become voters.
+    ///
     /// "The replication of entries to the new server is split into rounds. Each round replicates all
     /// the log entries present in the leader's log at the start of the round [...]. If the last
     /// round lasts less than an election timeout, then the leader adds the new server" (thesis,
@@ -175,16 +177,20 @@ impl<S: Service> Raft<S> {
             return false;
         }
 
-        // A round lasts until every learner has reached its goal.
+        if change.is_ready {
+            return true;
+        }
+
+        // Wait until every learner has reached the goal of the round: the end of the log when the round began.
         let has_reached_goal = |learner: NodeId| {
             let progress = &self.progress[learner.index()];
             learner == self.id || progress.match_index >= change.goal
         };
-        if change.is_ready || !change.learners.iter().all(has_reached_goal) {
-            return change.is_ready;
+        if !change.learners.iter().all(has_reached_goal) {
+            return false;
         }
 
-        // After a short round, the learners are close enough. After too many long ones, they are too slow.
+        // Start the next round. After a short one, the learners are close enough. After too many long ones, give up.
         let was_short = now - change.began < self.config.election_timeout.from;
         change.goal = last;
         change.began = now;

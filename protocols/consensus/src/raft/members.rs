@@ -143,38 +143,36 @@ impl<S: Service> Raft<S> {
         self.bugs.groups(self.membership()).all(is_enough)
     }
 
-    /// The highest number above `known` that a quorum of voters has reached.
+    /// Returns the highest number above `known` that a quorum of voters has reached. `reached` reads the number of one
+    /// server, such as its match index.
     #[inline]
     pub(super) fn agreed_beyond(
         &self,
         known: u64,
         reached: impl Fn(&Progress<S>) -> u64 + Copy,
     ) -> Option<u64> {
-        // Most answers arrive after a majority has agreed.
+        // Return early if no server is ahead. Most answers arrive after a majority has agreed.
         if self.progress.iter().all(|progress| reached(progress) <= known) {
             return None;
         }
 
-        // Find the number that a majority of one group of voters has reached.
-        let by = |group: NodeSet| {
-            let counted = self.bugs.counted(group, self.peers);
-            let value = |(server, progress)| {
-                let value = reached(progress);
-                if value > known && counted.contains(sim_core::NodeId(server as u32)) {
-                    value
-                } else {
-                    0
-                }
-            };
-            agreed_beyond(known, self.progress.iter().enumerate().map(value), self.enough(group))
+        // Find the number that a majority of one group has reached. Servers outside the group count as 0.
+        let agreed_in = |group: NodeSet| {
+            let voters = self.bugs.counted(group, self.peers);
+            let numbers = self.progress.iter().enumerate().map(|(server, progress)| {
+                let number = reached(progress);
+                let counts = number > known && voters.contains(sim_core::NodeId(server as u32));
+                if counts { number } else { 0 }
+            });
+            agreed_beyond(known, numbers, self.enough(group))
         };
 
-        // During joint consensus, both groups must agree, so the lower number counts.
+        // During joint consensus, both groups must agree, so the lower number counts. `None` is the lowest.
         let membership = self.membership();
         if !membership.is_joint() {
-            return by(membership.voters);
+            return agreed_in(membership.voters);
         }
-        self.bugs.groups(membership).map(by).min().flatten()
+        self.bugs.groups(membership).map(agreed_in).min().flatten()
     }
 
     /// Whether this server may stand for election. "A server that is not part of its own latest configuration should

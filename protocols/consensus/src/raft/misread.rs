@@ -52,6 +52,7 @@ impl<S: Service> Raft<S> {
                 self.misread_candidacy(ask);
             }
             Message::RequestVote(ask) => {
+                // Make the candidate's log look as up to date as the voter's, so that the vote is granted.
                 let is_noted = ask.term > self.term || self.voted_for == Some(from);
                 if bugs.on(Bug::SeenVoteCountsAsGranted) && is_noted {
                     (ask.last_term, ask.last_index) = self.position();

@@ -77,14 +77,16 @@ impl<S: Model> Protocol for Raft<S> {
             .shortest_timer(config.heartbeat.min(config.election_timeout.from))
             // These check the options, and connect them to the planted bugs.
             .validate(|options| {
-                unknown_bug::<S>(&options.service_bugs)
-                    .or_else(|| options.complaint())
-                    .or_else(|| {
-                        let has_both =
-                            options.added.find::<Start>().is_some() && options.voters > 0;
-                        has_both.then(|| "with `start`, all servers vote; remove `voters`".into())
-                    })
-                    .or_else(|| options.added.find::<Lessor>()?.complaint_about(options.config))
+                if let Some(why) = unknown_bug::<S>(&options.service_bugs) {
+                    return Some(why);
+                }
+                if let Some(why) = options.complaint() {
+                    return Some(why);
+                }
+                if options.added.find::<Start>().is_some() && options.voters > 0 {
+                    return Some("with `start`, all servers vote; remove `voters`".into());
+                }
+                options.added.find::<Lessor>()?.complaint_about(options.config)
             })
             .warnings(|setup| setup.config.warnings(setup.settings.nodes, changes_members(setup)))
             .derive(|config, added| match added.find::<Lessor>() {

@@ -193,8 +193,8 @@ impl<S: Service> Raft<S> {
             // Stop if the follower has been sent everything, or must first answer what is on the way.
             let progress = &mut self.progress[to.index()];
             let next = progress.next_index;
-            if next > last || progress.shipment.is_some() || !progress.has_room(self.config.window)
-            {
+            let gets_snapshot = progress.shipment.is_some();
+            if next > last || gets_snapshot || !progress.has_room(self.config.window) {
                 return;
             }
 
@@ -342,6 +342,7 @@ impl<S: Service> Raft<S> {
 
             // 3. If an existing entry conflicts with a new one (same index but different terms), delete the
             //    existing entry and all that follow it.
+            // `stale_tail` is empty unless a planted bug keeps the old entries.
             let stale_tail = self.bugs.stale_tail(&self.log, index);
             if index <= self.log.last_index() {
                 self.truncate_from(index);
@@ -350,7 +351,9 @@ impl<S: Service> Raft<S> {
 
             // 4. Append any new entries not already in the log.
             self.append(entry.clone(), ctx);
-            stale_tail.into_iter().for_each(|stale| self.append(stale, ctx));
+            for stale in stale_tail {
+                self.append(stale, ctx);
+            }
             wrote = true;
         }
 
@@ -361,10 +364,11 @@ impl<S: Service> Raft<S> {
 
         // 5. If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry).
         let last_new = append.prev_index + append.entries.len() as u64;
-        let known =
+        let commit_limit =
             if self.bugs.on(Bug::CommitMinOwnLast) { self.log.last_index() } else { last_new };
-        if append.commit.min(known) > self.commit_index {
-            self.commit_index = append.commit.min(known);
+        let commit = append.commit.min(commit_limit);
+        if commit > self.commit_index {
+            self.commit_index = commit;
             self.apply_committed(ctx);
         }
 
@@ -390,7 +394,8 @@ impl<S: Service> Raft<S> {
         outcome: AppendResult,
         ctx: &mut Context<Self>,
     ) {
-        // Only answers to this leader in this term count. `OldTerm` refuses a message of one of its earlier terms.
+        // Ignore all but the answers of a peer to this leader in this term. `OldTerm` refuses a message that the leader
+        // sent in an earlier term.
         let is_refusal =
             outcome == AppendResult::OldTerm && !self.bugs.on(Bug::RefusalConfirmsRound);
         let is_peer = self.peers.contains(from);

@@ -239,11 +239,10 @@ impl<S: Service> Raft<S> {
         let is_same = |incoming: &Incoming<S>| {
             (incoming.from, incoming.term, incoming.snapshot) == (from, term, *id)
         };
-        let mut incoming = self
-            .incoming
-            .take()
-            .filter(|incoming| is_same(incoming) || self.bugs.on(Bug::SnapshotChunkMix))
-            .unwrap_or(Incoming { from, term, snapshot: *id, pieces: Vec::new() });
+        let mut incoming = match self.incoming.take() {
+            Some(incoming) if is_same(&incoming) || self.bugs.on(Bug::SnapshotChunkMix) => incoming,
+            _ => Incoming { from, term, snapshot: *id, pieces: Vec::new() },
+        };
 
         // 3. Write data into snapshot file at given offset.
         if offset as usize == incoming.pieces.len() {
@@ -265,23 +264,29 @@ impl<S: Service> Raft<S> {
     fn install(&mut self, snapshot: Snapshot<S>, ctx: &mut Context<Self>) {
         let index = snapshot.index;
         let term = snapshot.term;
+
         // 6. If existing log entry has same index and term as snapshot's last included entry, retain log entries
         //    following it. The entries before it are then here too, and only need to be applied.
-        let matches = self.log.term_at(index) == Some(term);
-        if index > self.commit_index && matches && !self.bugs.on(Bug::InstallDropsMatchingTail) {
+        let has_last_entry = self.log.term_at(index) == Some(term);
+        if index > self.commit_index
+            && has_last_entry
+            && !self.bugs.on(Bug::InstallDropsMatchingTail)
+        {
             self.commit_index = index;
             return self.apply_committed(ctx);
         }
 
         // 7. Discard the entire log.
         // 8. Reset state machine using snapshot contents. `restore` does both; the other lines are for planted bugs.
-        let stale = self.members.clone();
+        let old_members = self.members.clone();
         let tail = self.bugs.conflicting_tail(&self.log, index);
         self.restore(Arc::new(snapshot));
         if self.bugs.on(Bug::InstallKeepsConfig) {
-            self.members = stale;
+            self.members = old_members;
         }
-        tail.into_iter().for_each(|entry| self.push(entry));
+        for entry in tail {
+            self.push(entry);
+        }
         self.bugs.lower_term(&mut self.term, term);
 
         // The leader counts the answer as a durable copy, so the snapshot must reach the disk first.

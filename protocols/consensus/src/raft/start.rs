@@ -50,7 +50,7 @@ fn position(log: &[Term]) -> (Term, usize) {
 }
 
 impl Start {
-    /// The given servers with their defaults filled in, or why they are invalid.
+    /// Returns the given servers with their defaults filled in, or why they are invalid.
     pub(super) fn servers(&self) -> Result<Vec<Server<'_>>, String> {
         let given = in_order(&self.start)?;
         let all = || (0..).map(NodeId).zip(&given);
@@ -66,23 +66,24 @@ impl Start {
                 ));
             }
 
-            // By default, a server has voted for the one with the longest log that has an entry of the term. A named
-            // candidate must have reached the term.
             let candidate = match voted_for {
+                // By default, vote for the server with the longest log that has an entry of the term.
                 None => all()
                     .filter(|(_, server)| server.log.contains(&term))
                     .max_by_key(|(_, server)| server.log.len()),
+
+                // A named candidate must exist, and must have reached the term.
                 Some(name) => {
                     let named = all().find(|(node, server)| {
-                        name.eq_ignore_ascii_case(&node.to_string())
-                            && server.term.unwrap_or(highest) >= term
+                        let has_reached_term = server.term.unwrap_or(highest) >= term;
+                        name.eq_ignore_ascii_case(&node.to_string()) && has_reached_term
                     });
-                    Some(named.ok_or_else(|| {
-                        format!(
-                            "in `start`, {id} has voted for {name:?}; name a node \
-                        that has reached term {term}"
-                        )
-                    })?)
+                    if named.is_none() {
+                        return Err(format!(
+                            "in `start`, {id} has voted for {name:?}; name a node that has reached term {term}"
+                        ));
+                    }
+                    named
                 }
             };
             let voted_for = candidate.map(|(node, _)| node);
@@ -158,13 +159,14 @@ fn second_leader(server: &Server<'_>, place: usize, all: &[Server<'_>]) -> Optio
     Some(refusal(if shares_entry { LOG_MATCHING } else { ELECTION_SAFETY }.name, &why))
 }
 
-/// Why no leader can have been elected in a term of which this server has an entry.
+/// Explains why no leader can have been elected in a term of which this server has an entry, if none can.
 fn impossible_election(server: &Server<'_>, term: Term, all: &[Server<'_>]) -> Option<String> {
     let id = server.id;
+    let is_majority = |count: usize| 2 * count > all.len();
 
     // A majority must have reached the term.
     let voters = || all.iter().filter(|voter| voter.term >= term);
-    if 2 * voters().count() <= all.len() {
+    if !is_majority(voters().count()) {
         let why = format!(
             "{id} has an entry of term {term}, but no majority has reached this term; raise `term` of its voters"
         );
@@ -175,7 +177,7 @@ fn impossible_election(server: &Server<'_>, term: Term, all: &[Server<'_>]) -> O
     let votes = |candidate: &Server<'_>| {
         voters().filter(|voter| voter.term > term || voter.voted_for == Some(candidate.id)).count()
     };
-    if all.iter().all(|candidate| 2 * votes(candidate) <= all.len()) {
+    if !all.iter().any(|candidate| is_majority(votes(candidate))) {
         let why =
             format!("{id} has an entry of term {term}, which no node has won; change `voted-for`");
         return Some(refusal(ELECTION_SAFETY.name, &why));
@@ -189,7 +191,7 @@ fn impossible_election(server: &Server<'_>, term: Term, all: &[Server<'_>]) -> O
             || voter.log.contains(&term)
             || position(voter.log) <= position(&elected_with)
     };
-    if 2 * voters().filter(agrees).count() <= all.len() {
+    if !is_majority(voters().filter(agrees).count()) {
         let why = format!(
             "the leader of term {term} had the log of {id} only up to index {}, \
              so no majority can have voted for it; shorten their logs, or give them a later `term`",

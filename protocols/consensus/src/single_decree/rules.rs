@@ -146,6 +146,25 @@ struct Poll {
     votes: SmallVec<[(Value, NodeSet); 1]>,
 }
 
+impl Poll {
+    /// Counts the votes for a value.
+    fn votes_for(&self, value: Value) -> usize {
+        let votes = self.votes.iter().find(|(voted, _)| *voted == value);
+        votes.map_or(0, |(_, voters)| voters.len())
+    }
+
+    /// Returns the acceptors that have voted for a value. Adds an empty set if the value is new.
+    fn voters_of(&mut self, value: Value) -> &mut NodeSet {
+        let known = self.votes.iter().position(|(voted, _)| *voted == value);
+        let position = known.unwrap_or(self.votes.len());
+        if known.is_none() {
+            self.votes.push((value, NodeSet::default()));
+        }
+        let (_, voters) = &mut self.votes[position];
+        voters
+    }
+}
+
 /// The promise and the last vote of each acceptor.
 pub(crate) type Given<R> = Vec<(R, Option<Vote<R>>)>;
 
@@ -226,9 +245,10 @@ impl<R: Number> Place<R> {
         self.propose(node, ballot, value)
     }
 
-    /// Records a proposal. It may be a repeated one.
+    /// Records a proposal, which may be a repeated one, and checks it against the other ballots. A `value` of `None`
+    /// allows any value.
     fn propose(&mut self, node: NodeId, ballot: R, value: Option<Value>) -> RuleResult {
-        // A ballot has one value, unless it is free.
+        // A ballot has one value, unless it is free: a fast round, in which each client may propose its own.
         let poll = self.ballots.entry(ballot).or_default();
         match poll.proposed {
             Some(known) if known == value => return Ok(()),
@@ -242,12 +262,12 @@ impl<R: Number> Place<R> {
 
         // P2b: a proposal must agree with whatever a lower ballot can still choose. Messages come in any order, so this
         // ballot may be the lower or the higher one of a pair.
-        let others = self.ballots.iter().filter(|(known_ballot, _)| **known_ballot != ballot);
-        for (known_ballot, poll) in others {
-            let Some(proposed) = poll.proposed else { continue };
-            let (low, low_value, high, high_value) = match *known_ballot < ballot {
-                true => (*known_ballot, proposed, ballot, value),
-                false => (ballot, value, *known_ballot, proposed),
+        for (other, poll) in self.ballots.iter().filter(|(other, _)| **other != ballot) {
+            let Some(other_value) = poll.proposed else { continue };
+            let (low, low_value, high, high_value) = if *other < ballot {
+                (*other, other_value, ballot, value)
+            } else {
+                (ballot, value, *other, other_value)
             };
             if let Some(rival) = self.may_choose_another(low, low_value, high_value) {
                 let proposal = high_value.map_or("any value".into(), |value| value.to_string());
@@ -261,7 +281,7 @@ impl<R: Number> Place<R> {
         Ok(())
     }
 
-    /// Another value that can still be chosen in a lower ballot, beside the one proposed in a higher ballot.
+    /// Names a value that can still be chosen in the ballot `low`, and differs from the proposal of a higher ballot.
     fn may_choose_another(
         &self,
         low: R,
@@ -270,28 +290,26 @@ impl<R: Number> Place<R> {
     ) -> Option<String> {
         let poll = self.ballots.get(&low)?;
 
-        // An acceptor can still vote in the lower ballot if it has neither voted there nor promised a higher one.
-        let acceptors = 0..self.sent.len() as u32;
-        let is_open =
+        // Count the acceptors that can still vote in the lower ballot: they have neither voted there nor promised a
+        // higher one.
+        let acceptors = (0..self.sent.len() as u32).map(NodeId);
+        let can_vote =
             |node: &NodeId| self.sent[node.index()].promised <= low && !poll.voters.contains(*node);
-        let open = acceptors.map(NodeId).filter(is_open).count();
-        let votes = |value: Value| {
-            let votes = poll.votes.iter().find(|(voted, _)| *voted == value);
-            votes.map_or(0, |(_, voters)| voters.len())
+        let undecided = acceptors.filter(can_vote).count();
+
+        // A value is a rival if it differs, and its votes make a quorum together with these acceptors.
+        let quorum = low.quorum(self.sent.len());
+        let is_rival = |value: &Value| {
+            Some(*value) != high_value && poll.votes_for(*value) + undecided >= quorum
         };
 
-        // A value can be chosen if its votes and the open acceptors make a quorum. A free ballot allows any value.
-        let quorum = low.quorum(self.sent.len());
-        let is_rival = |value: &Value| Some(*value) != high_value;
-        let may_be = |value: &Value| votes(*value) + open >= quorum;
-        match proposed {
-            Some(value) => (is_rival(&value) && may_be(&value)).then(|| value.to_string()),
-            None if open >= quorum => Some("another value".into()),
-            None => {
-                let mut voted = poll.votes.iter().map(|(value, _)| *value);
-                voted.find(|value| is_rival(value) && may_be(value)).map(|value| value.to_string())
-            }
-        }
+        // Look at the proposed value. If the ballot allows any, look at all values, even those without a vote.
+        let rival = match proposed {
+            Some(_) => proposed.filter(is_rival),
+            None if undecided >= quorum => return Some("another value".into()),
+            None => poll.votes.iter().map(|(value, _)| *value).find(is_rival),
+        };
+        rival.map(|value| value.to_string())
     }
 
     fn on_vote(&mut self, node: NodeId, vote: Vote<R>) -> RuleResult {
@@ -332,18 +350,18 @@ impl<R: Number> Place<R> {
     /// Adds a vote to its ballot. If it completes a quorum, the value is chosen.
     fn tally(&mut self, node: NodeId, vote: Vote<R>) {
         let Vote { ballot, value } = vote;
-        let sent = &mut self.sent[node.index()];
-        sent.vote = sent.vote.filter(|last| last.ballot > ballot).or(Some(vote));
 
+        // Remember the acceptor's highest vote.
+        let sent = &mut self.sent[node.index()];
+        if sent.vote.is_none_or(|last| last.ballot <= ballot) {
+            sent.vote = Some(vote);
+        }
+
+        // Count the vote, and stop unless it is new and its value has a quorum.
         let acceptors = self.sent.len();
         let poll = self.ballots.entry(ballot).or_default();
         poll.voters.insert(node);
-        let place = poll.votes.iter().position(|(voted, _)| *voted == value);
-        let place = place.unwrap_or_else(|| {
-            poll.votes.push((value, NodeSet::default()));
-            poll.votes.len() - 1
-        });
-        let voters = &mut poll.votes[place].1;
+        let voters = poll.voters_of(value);
         let is_news = voters.insert(node);
         if !is_news || voters.len() < ballot.quorum(acceptors) {
             return;
@@ -469,7 +487,9 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
         // An exercise may start with promises and votes that are already given.
         if self.lives.is_empty() {
             self.lives.resize(count, 0);
-            P::given(nodes.added()).map_or(Ok(()), |(key, given)| self.start_from(key, &given))?;
+            if let Some((key, given)) = P::given(nodes.added()) {
+                self.start_from(key, &given)?;
+            }
         }
 
         // Count the restarts, because a proposer must not use a ballot again after one.
@@ -478,7 +498,7 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
         }
         let life = self.lives[step.node.index()];
 
-        // Only values that a client has asked for may be proposed.
+        // Record the value that a client asks for, because only such values may be proposed.
         if let Cause::Request(request) = &step.cause
             && let Some(value) = request.op.value()
             && let Some(place) = self.place(request.op.key(), count)
@@ -487,13 +507,17 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
             place.asked.push(value);
         }
 
-        // Every effect is recorded, even after a violation.
-        let mut first = Ok(());
+        // Check each effect, and whether it has chosen a second value. Go on after a violation, so that every effect is
+        // recorded.
+        let mut verdict = Ok(());
         for effect in step.effects {
-            let found = self.see(effect, step, life, count);
-            first = first.and(found).and_then(|()| self.agreement());
+            let of_effect = self.see(effect, step, life, count);
+            if verdict.is_ok() {
+                verdict = of_effect.and_then(|()| self.agreement());
+            }
         }
-        first.and_then(|()| self.agreement())
+        verdict?;
+        self.agreement()
     }
 
     /// No node need know when a value is chosen. Of many decisions, only those with two values are news.

@@ -144,6 +144,7 @@ impl<S: Service> Zab<S> {
     fn synchronise(&mut self, to: NodeId, ctx: &mut Context<Self>) {
         let learner = self.learners[to.index()].as_deref();
         let Some(last_zxid) = learner.and_then(|learner| learner.last_zxid) else { return };
+
         // Find the last transaction that both have. The learner keeps its history (DIFF), cuts it back to there
         // (TRUNC), or needs the whole state (SNAP).
         let common = self.log.position(last_zxid);
@@ -167,17 +168,23 @@ impl<S: Service> Zab<S> {
 
         // Send the transactions that it lacks. An observer receives open proposals only when they are committed, with
         // INFORM.
-        let is_informed = self.phase == Phase::Broadcast && self.observers().contains(to);
-        let end = if is_informed { self.committed } else { self.log.last_index() };
-        let lacked = self.log.after(start).take_while(|(index, _)| *index <= end);
-        let lacked = lacked.filter(|(_, txn)| !self.left_out.contains(&txn.zxid));
-        let lacked: Vec<Txn<S>> = lacked.map(|(_, txn)| txn.clone()).collect();
+        let only_committed = self.phase == Phase::Broadcast && self.observers().contains(to);
+        let end = if only_committed { self.committed } else { self.log.last_index() };
+        let lacked: Vec<Txn<S>> = self
+            .log
+            .after(start)
+            .take_while(|(index, _)| *index <= end)
+            .filter(|(_, txn)| !self.left_out.contains(&txn.zxid)) // Only a planted bug leaves some out.
+            .map(|(_, txn)| txn.clone())
+            .collect();
         for txn in lacked {
             self.send(to, Packet::Proposal(txn), ctx);
         }
 
-        // NEWLEADER ends the history. The learner's answer to it acknowledges everything that was sent.
-        if let Some(zxid) = self.log.zxid_at(self.committed).filter(|_| self.committed > 0) {
+        // Send the commit point, and end with NEWLEADER. The learner's answer to it acknowledges all that was sent.
+        if self.committed > 0
+            && let Some(zxid) = self.log.zxid_at(self.committed)
+        {
             self.send(to, Packet::Commit { zxid }, ctx);
         }
         self.send(to, Packet::NewLeader { epoch: self.epoch }, ctx);
@@ -268,26 +275,27 @@ impl<S: Service> Zab<S> {
     fn commit(&mut self, ctx: &mut Context<Self>) {
         let before = self.committed;
         loop {
-            // The leader counts itself only if its own disk has the transaction.
             let next = self.committed + 1;
-            let has_it = |acked: Option<Index>| acked.is_some_and(|acked| acked >= next);
-            let mut holders = self.voting(|learner| has_it(learner.acked));
-            if !has_it(self.own_acked) {
-                holders = holders.without(NodeSet::of(self.id));
+            let holders = self.holders_of(next);
+            let Some(txn) = self.log.get(next) else { break };
+            if !self.is_quorum(holders) {
+                break;
             }
-            let Some(txn) = self.log.get(next).filter(|_| self.is_quorum(holders)) else { break };
 
-            // Followers have the transaction and need only its zxid. Observers get all of it.
+            // Commit it, and send the followers only its zxid, because they have the transaction.
             let observers = self.observers();
-            let observes = |to| observers.contains(to);
             let zxid = txn.zxid;
-            let inform = (!observers.is_empty()).then(|| txn.clone());
+            let for_observers = if observers.is_empty() { None } else { Some(txn.clone()) };
             self.committed = next;
-            let follows = |to, learner: &Learner<S>| learner.is_synchronised() && !observes(to);
-            self.send_all(follows, &Packet::Commit { zxid }, ctx);
-            if let Some(txn) = inform {
-                let informed = |to, learner: &Learner<S>| learner.is_synchronised() && observes(to);
-                self.send_all(informed, &Packet::Inform(txn), ctx);
+            let is_follower =
+                |to, learner: &Learner<S>| learner.is_synchronised() && !observers.contains(to);
+            self.send_all(is_follower, &Packet::Commit { zxid }, ctx);
+
+            // Send the observers the whole transaction.
+            if let Some(txn) = for_observers {
+                let is_observer =
+                    |to, learner: &Learner<S>| learner.is_synchronised() && observers.contains(to);
+                self.send_all(is_observer, &Packet::Inform(txn), ctx);
             }
         }
 
@@ -295,6 +303,13 @@ impl<S: Service> Zab<S> {
             self.deliver(ctx);
             self.serve_synced_reads(ctx);
         }
+    }
+
+    /// Returns the servers that have a transaction on disk. The leader too counts only after its own sync.
+    fn holders_of(&self, index: Index) -> NodeSet {
+        let covers = |acked: Option<Index>| acked.is_some_and(|acked| acked >= index);
+        let holders = self.voting(|learner| covers(learner.acked));
+        if covers(self.own_acked) { holders } else { holders.without(NodeSet::of(self.id)) }
     }
 
     /// REQUEST: a learner passes on a client's write. The learner answers the client when it has executed it.
@@ -319,7 +334,8 @@ impl<S: Service> Zab<S> {
             }
         }
 
-        // An established leader needs a quorum of followers. Before that, it has a limited time to get one.
+        // Give up without a quorum of followers. A new leader has a limited time to get one. With socket timeouts, an
+        // established leader counts only at every second round of pings, as ZooKeeper does.
         self.skips_tick = self.timing.socket_timeouts && !self.skips_tick;
         let has_quorum = match self.phase {
             Phase::Broadcast if self.skips_tick => true,
@@ -333,7 +349,9 @@ impl<S: Service> Zab<S> {
         // Repeat packets that seem lost, and ping each learner.
         for (to, learner) in (0..).map(NodeId).zip(&mut self.learners) {
             let Some(learner) = learner else { continue };
-            learner.channel.overdue().into_iter().for_each(|again| ctx.send(to, again));
+            for packet in learner.channel.overdue() {
+                ctx.send(to, packet);
+            }
             ctx.send(to, learner.channel.ping());
         }
         ctx.set_timer(Timer::Tick, self.config.ping());

@@ -212,49 +212,37 @@ impl<S: Service> Process for Zab<S> {
         }
     }
 
-    /// Writes become transactions of the leader. Reads are served as the option `reads` says.
+    /// Handles a client's request. Reads are served as the option `reads` says, and writes become transactions.
     fn on_request(&mut self, request: &Request<S>, ctx: &mut Context<Self>) {
-        // Any server says which leader it believes in. A leader counts only once it broadcasts.
-        let leader = self.leader.filter(|_| self.phase == Phase::Broadcast);
+        // Answer the question who leads, at any server. A leader counts only once it broadcasts.
+        let leader = if self.phase == Phase::Broadcast { self.leader } else { None };
         let believed = leader.map(|leader| (leader, self.current_epoch));
         if let Some(belief) = S::belief(&request.op, believed) {
             return ctx.reply(request.id, belief);
         }
 
-        // Watches, pings and reads can bypass the log. As in ZooKeeper, a server without a leader serves no watches.
+        // Serve watches and pings without the log. As in ZooKeeper, a server without a leader serves no watches.
         if leader.is_some() && self.front.try_open(request, &self.service, ctx) {
             return;
         }
-        if S::session(&request.op).is_some() && request.id.number >= FIRST_RENEWAL {
+        let is_ping = S::session(&request.op).is_some() && request.id.number >= FIRST_RENEWAL;
+        if is_ping {
             return self.on_client_ping(request, leader, ctx);
         }
-        match self.config.reads {
-            _ if S::is_watch(&request.op) => return ctx.refuse(request.id, None),
-            config::Reads::Local if S::is_read(&request.op) => {
-                return self.serve(request, sim_core::ReadPath::Local, ctx);
-            }
-            config::Reads::Sync | config::Reads::LeaderSync if S::is_read(&request.op) => {
-                return self.on_read(request, ctx);
-            }
-            _ => {}
-        }
-
-        // A write needs the leader. Another server may forward it, but not if it was executed before.
-        let leads = self.role == Role::Leading;
-        if !leads && (leader.is_none() || !self.config.forward) {
-            return ctx.refuse(request.id, leader);
-        }
-        if session::answer_old(&self.sessions, request.id, ctx) {
-            return;
-        }
-
-        // This server answers the client when it executes the transaction.
-        if !leads {
-            self.send_to_leader(Packet::Request(request.clone()), ctx);
-        } else if !self.on_write(request, ctx) {
+        if S::is_watch(&request.op) {
             return ctx.refuse(request.id, None);
         }
-        self.unanswered.insert(request.id);
+
+        // Serve a read without the log, if the option `reads` allows it. Everything else becomes a transaction.
+        match self.config.reads {
+            config::Reads::Local if S::is_read(&request.op) => {
+                self.serve(request, sim_core::ReadPath::Local, ctx);
+            }
+            config::Reads::Sync | config::Reads::LeaderSync if S::is_read(&request.op) => {
+                self.on_read(request, ctx);
+            }
+            _ => self.submit(request, leader, ctx),
+        }
     }
 
     fn state_summary(&self) -> String {
@@ -380,9 +368,36 @@ impl<S: Service> Zab<S> {
         channel.owns(connection).then_some(channel)
     }
 
+    /// Proposes a client's request as a transaction, or forwards it to the leader.
+    fn submit(&mut self, request: &Request<S>, leader: Option<NodeId>, ctx: &mut Context<Self>) {
+        let leads = self.role == Role::Leading;
+        let can_forward = leader.is_some() && self.config.forward;
+        if !leads && !can_forward {
+            return ctx.refuse(request.id, leader);
+        }
+
+        // Answer a request that was executed before from its session.
+        if session::answer_old(&self.sessions, request.id, ctx) {
+            return;
+        }
+
+        if leads {
+            let is_taken = self.on_write(request, ctx);
+            if !is_taken {
+                return ctx.refuse(request.id, None);
+            }
+        } else {
+            self.send_to_leader(Packet::Request(request.clone()), ctx);
+        }
+
+        // This server answers the client when it executes the transaction.
+        self.unanswered.insert(request.id);
+    }
+
     /// Handles a packet, and those after it that have overtaken it.
     fn on_frame(&mut self, from: NodeId, frame: &Frame<S>, ctx: &mut Context<Self>) {
         let connection = frame.connection;
+
         // FOLLOWERINFO opens a connection, which only a leader accepts.
         if let Packet::FollowerInfo { .. } = frame.packet {
             match self.role {

@@ -52,12 +52,14 @@ impl<S: Model> Protocol for Zab<S> {
         Description::<Self>::new()
             .stores_any_key()
             // A server must remember these after a crash.
-            .durable("its epochs", |a, b| {
-                (a.accepted_epoch, a.current_epoch) == (b.accepted_epoch, b.current_epoch)
+            .durable("its epochs", |live, restarted| {
+                (live.accepted_epoch, live.current_epoch)
+                    == (restarted.accepted_epoch, restarted.current_epoch)
             })
-            .durable("its history", |a, b| {
-                let last = a.log.last_index();
-                last == b.log.last_index() && a.log.chain_at(last) == b.log.chain_at(last)
+            .durable("its history", |live, restarted| {
+                let last = live.log.last_index();
+                last == restarted.log.last_index()
+                    && live.log.chain_at(last) == restarted.log.chain_at(last)
             })
             // Most promises hold with any options. Two depend on the kind of reads.
             .promise(CRASH_RECOVERY, &[SINGLE_LEADER, EPOCH_MONOTONICITY, SYNCHRONISATION])

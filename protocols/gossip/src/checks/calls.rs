@@ -110,15 +110,20 @@ impl Account {
         let rules = &node.rules;
         let keeps = &|marks: &Marks| node.hot_updates().any(|update| update.marks() == *marks);
         let contacts = &mut Contacts { rules, coins, keeps };
-        let had_data = std::mem::replace(&mut self.has_data, node.replica != R::default());
+        let had_data = self.has_data;
+        self.has_data = node.replica != R::default();
 
-        // `news` is an update that the node learns in this step.
+        // `news` is an update that the node learns in this step. A node with a disk shows it by a record. For a node
+        // without one, its first data is the news.
         let mut news = None;
+        let awaits_first_data = !R::DURABLE && !had_data;
         match step.cause {
             // A node mails its own update directly.
             Cause::Boot | Cause::Request(_) => {
-                news = own_update(step)
-                    .or((!R::DURABLE && self.has_data && !had_data).then_some(&node.replica));
+                news = own_update(step);
+                if news.is_none() && awaits_first_data && self.has_data {
+                    news = Some(&node.replica);
+                }
                 self.owe(Kind::Mail, rules.direct_mail && news.is_some(), 1);
             }
 
@@ -142,9 +147,15 @@ impl Account {
                 self.interest.on_needed(&R::marks_of(digest));
             }
             Cause::Message { message: Message::Rumour(update), .. } => {
-                news = learned(step).or((!R::DURABLE && !had_data).then_some(update));
-                let is_needed = news.is_some()
+                news = learned(step);
+                if news.is_none() && awaits_first_data {
+                    news = Some(update);
+                }
+
+                // With `known_at_round_start`, an update that the node learned earlier in this round is still needed.
+                let is_fresh =
                     || rules.known_at_round_start && self.interest.is_fresh(&update.marks());
+                let is_needed = news.is_some() || is_fresh();
                 self.owe(Kind::Feedback, rules.feedback && !is_needed, 1);
                 self.owe(Kind::Thanks, rules.reset_counter && is_needed, 1);
             }
@@ -152,7 +163,9 @@ impl Account {
         }
 
         // News becomes a rumour that the node must pass on.
-        if let Some(news) = news.filter(|_| rules.rumours != Exchange::Off) {
+        if rules.rumours != Exchange::Off
+            && let Some(news) = news
+        {
             self.interest.hear(news.marks(), rules.k);
         }
     }
@@ -228,20 +241,22 @@ impl Calls {
         account.note_cause(node, step, &mut self.coins);
 
         // Count what it sends, and note whether it plans its next round.
+        let ends_round = matches!(step.cause, Cause::Timer(_));
         for effect in step.effects {
             match effect {
                 Effect::Send { to, message } if *to != Target::One(step.node) => {
-                    if let Message::Digest(digest, _) = message
-                        && matches!(step.cause, Cause::Timer(_))
+                    if ends_round
+                        && let Message::Digest(digest, _) = message
                         && R::marks_of(digest) != node.replica.marks()
                     {
                         return Err("sent a digest that does not match its data".into());
                     }
                     account.note_message(message);
                 }
+
+                // Count the next round as planned only if no timer runs yet. Setting it again would move the round.
                 Effect::SetTimer { after, .. } => {
                     let clock = nodes.clock(step.machine, step.at);
-                    let ends_round = matches!(step.cause, Cause::Timer(_));
                     account.has_timer =
                         !account.has_timer && is_on_time(&node.rules, clock, *after, ends_round);
                 }
@@ -254,10 +269,11 @@ impl Calls {
             self.messages += account.balance(&node.rules)?;
         }
 
-        match self.coins.are_fair(node.rules.k) {
-            true => Ok(()),
-            false => Err("and its peers do not lose interest with the probability 1/k".into()),
+        // Check the random choices of all nodes to stop spreading a rumour.
+        if !self.coins.are_fair(node.rules.k) {
+            return Err("and its peers do not lose interest with the probability 1/k".into());
         }
+        Ok(())
     }
 }
 

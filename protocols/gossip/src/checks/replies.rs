@@ -36,21 +36,24 @@ impl<R: Inspect> Invariant<Gossip<R>> for Replies<R> {
         // Each answer must be that reply.
         for effect in step.effects {
             let Effect::Reply { id, answer: Answer::Done(reply) } = effect else { continue };
-            let Some(place) =
-                self.due.iter().position(|open| (open.0, open.1) == (step.machine, *id))
-            else {
+            let position = self
+                .due
+                .iter()
+                .position(|(machine, request, _)| *machine == step.machine && request == id);
+            let Some(position) = position else {
                 return fail(format!("answered {id} without a request"));
             };
             self.count += 1;
-            let (.., due) = self.due.remove(place);
+            let (.., due) = self.due.remove(position);
             if *reply != due {
-                let [reply, due] = [reply, &due].map(R::Service::show_reply);
+                let reply = R::Service::show_reply(reply);
+                let due = R::Service::show_reply(&due);
                 return fail(format!("answered {id} with `{reply}` instead of `{due}`"));
             }
         }
 
         // Only the disk may delay an answer.
-        match self.due.iter().find(|open| open.0 == step.machine) {
+        match self.due.iter().find(|(machine, ..)| *machine == step.machine) {
             Some((_, id, _)) if !nodes.waits_for_disk(step.machine) => {
                 fail(format!("did not answer {id}"))
             }

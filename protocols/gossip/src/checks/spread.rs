@@ -124,55 +124,34 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
 
     /// Describes how far each of the first updates has spread.
     fn highlights(&self) -> Vec<Highlight> {
-        let highlights = self.made_by(self.due.get()).take(MOST_HIGHLIGHTS).map(|update| {
-            let Update { data, arrivals, .. } = update;
-            let nodes = self.nodes;
-            let took = Span(update.longest);
-            let origin = NodeId(update.origin);
-            let at = update.made + took;
-
-            // The arrivals of a superseded update include those of the newer one, which may have taken another way.
-            let mut others = self.made_by(at).filter(|other| !std::ptr::eq(*other, update));
-            if let Some(newer) = others.find(|other| other.data.has(data) && !data.has(&other.data))
-            {
-                let at = newer.made.max(update.made);
-                let by = NodeId(newer.origin);
-                let text = format!("`{data:?}` from {origin} is superseded by an update from {by}");
-                return Highlight { at, text, kind: "updates that were superseded on their way" };
-            }
-
-            let text = format!(
-                "`{data:?}` from {origin} has reached {arrivals} of {nodes} nodes after {}",
-                took.short()
-            );
-            let kind = if *arrivals < nodes {
-                "updates that missed nodes"
-            } else {
-                "updates that reached all nodes"
-            };
-            Highlight { at, text, kind }
-        });
-        highlights.collect()
+        let updates = self.made_by(self.due.get()).take(MOST_HIGHLIGHTS);
+        updates.map(|update| self.describe(update)).collect()
     }
 
     /// Adds the measures of delay, residue and traffic.
     fn add_measures(&self, all: &Nodes<R>, end: Time, outcome: &mut Outcome) {
         // Later updates may still be on their way when the run ends.
         let due: Vec<_> = self.made_by(outcome.rhythm.heal).collect();
-        let Some(rules) = self.rules.filter(|_| !due.is_empty()) else { return };
+        let Some(rules) = self.rules else { return };
+        if due.is_empty() {
+            return;
+        }
 
-        // Sum up the arrivals. In lockstep, a time is rounded up to whole rounds.
+        // Sum up the arrivals. The delay is a mean over those at other nodes than the origin.
         let count = due.len() as u64;
         let nodes = u64::from(outcome.nodes);
         let arrivals: u64 = due.iter().map(|update| update.arrivals).sum();
         let delays: u128 = due.iter().map(|update| update.delays).sum();
+        let remote_arrivals = arrivals.saturating_sub(count).max(1);
         let missed = (count * nodes).saturating_sub(arrivals);
-        let longest: Vec<u64> = due.iter().map(|update| update.longest).collect();
-        let grain = if rules.lockstep { rules.round.0 } else { 1 };
-        let rounds = longest.iter().map(|time| ratio(time.next_multiple_of(grain), rules.round.0));
+
+        // Express the time to the last arrival in rounds. In lockstep, round it up to whole ones.
+        let Span(round) = rules.round;
+        let grain = if rules.lockstep { round } else { 1 };
+        let rounds = due.iter().map(|update| ratio(update.longest.next_multiple_of(grain), round));
 
         let counts = [
-            ("spread-delay", (delays / u128::from(arrivals.saturating_sub(count).max(1))) as u64),
+            ("spread-delay", (delays / u128::from(remote_arrivals)) as u64),
             ("spread-rounds", rounds.sum::<u64>() / count),
             ("residue", ratio(missed, count * nodes)),
             ("missed-updates", missed),
@@ -218,6 +197,36 @@ fn ratio(part: u64, whole: u64) -> u64 {
 }
 
 impl<R: Inspect> Spread<R> {
+    /// Describes how far an update has spread, or which newer one has superseded it on its way.
+    fn describe(&self, update: &Update<R>) -> Highlight {
+        let Update { data, arrivals, .. } = update;
+        let origin = NodeId(update.origin);
+        let took = Span(update.longest);
+        let at = update.made + took;
+
+        // Give no arrivals for a superseded update. They include those of the newer one, which may take another way.
+        let supersedes = |other: &&Update<R>| other.data.has(data) && !data.has(&other.data);
+        let mut others = self.made_by(at).filter(|other| !std::ptr::eq(*other, update));
+        if let Some(newer) = others.find(supersedes) {
+            let at = newer.made.max(update.made);
+            let by = NodeId(newer.origin);
+            let text = format!("`{data:?}` from {origin} is superseded by an update from {by}");
+            return Highlight { at, text, kind: "updates that were superseded on their way" };
+        }
+
+        let nodes = self.nodes;
+        let text = format!(
+            "`{data:?}` from {origin} has reached {arrivals} of {nodes} nodes after {}",
+            took.short()
+        );
+        let kind = if *arrivals < nodes {
+            "updates that missed nodes"
+        } else {
+            "updates that reached all nodes"
+        };
+        Highlight { at, text, kind }
+    }
+
     /// Describes an update from before this time that one live node has and another lacks.
     pub(crate) fn lagging(&self, nodes: &Nodes<R>, before: Time) -> Option<String> {
         self.due.set(before);

@@ -38,22 +38,24 @@ impl Invariant<Node> for NoLostUpdate {
 
     /// Checks that each object which a step touches has the value that its updates give.
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
+        // Forget what had reached a node before its restart.
         if let Cause::Boot = step.cause {
             self.reached.retain(|(machine, _), _| *machine != step.machine);
         }
 
         for (name, arrived, object) in touched(nodes, step) {
-            // Follow the specification: record a client's operation, or deliver the updates that are new here.
+            // Follow the specification: record a client's operation, or deliver the updates that are new here. Each
+            // update is a dot: its origin and its number there. `due` caches the value that the updates give.
             let history = self.histories.entry(name).or_default();
             let (view, due) = self.reached.entry((step.machine, name)).or_default();
             if let Cause::Request(request) = step.cause {
                 history.record(step.node, view, request.op);
                 *due = None;
             } else {
-                let new: Vec<_> =
+                let new_dots: Vec<_> =
                     dots(arrived).filter(|(node, count)| *count > view.seen.get(*node)).collect();
-                if !new.is_empty() {
-                    history.deliver(view, &new);
+                if !new_dots.is_empty() {
+                    history.deliver(view, &new_dots);
                     *due = None;
                     check_stored(step)?;
                 }
@@ -61,12 +63,13 @@ impl Invariant<Node> for NoLostUpdate {
 
             // The object must agree with it, in its value and in the updates that it counts.
             self.compared += 1;
-            let has = object.value();
+            let value = object.value();
             let due = due.get_or_insert_with(|| view.value(name));
-            if has != *due {
+            if value != *due {
                 let node = step.node;
-                let why =
-                    format!("the {name:?} of {node} is `{has:?}`, but its updates give `{due:?}`");
+                let why = format!(
+                    "the {name:?} of {node} is `{value:?}`, but its updates give `{due:?}`"
+                );
                 return Err(NO_LOST_UPDATE.violation(why));
             }
             if !dots(&view.seen).eq(dots(&object.seen)) {
@@ -127,13 +130,14 @@ impl Invariant<Node> for StrongConvergence {
 
     /// Checks that objects which have seen the same updates have the same value.
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
+        // After a restart, forget the values that include updates which the node had not stored. These never left the
+        // node, which uses their numbers again.
         if let (Cause::Boot, Some(node)) = (&step.cause, nodes.process(step.machine)) {
-            // Updates that were not on disk never left the node, which now uses their numbers again.
             let me = step.node;
-            let stored =
+            let stored_updates =
                 |name: &DataType| node.replica.0.get(name).map_or(0, |own| own.seen.get(me));
-            self.first.retain(|(name, seen), (first, _)| {
-                *first != step.node || seen.get(me) <= stored(name)
+            self.first.retain(|(name, seen), (first_node, _)| {
+                *first_node != me || seen.get(me) <= stored_updates(name)
             });
         }
         self.forget_old_values(nodes.len());
@@ -142,14 +146,14 @@ impl Invariant<Node> for StrongConvergence {
         for (name, _, object) in touched(nodes, step) {
             self.counts.insert((name, step.machine), object.seen.sum());
             let node = step.node;
-            let has = object.value();
+            let value = object.value();
             let known = self.first.entry((name, object.seen.clone()));
-            let (first, had) = known.or_insert_with(|| (node, has.clone()));
-            self.compared += u64::from(*first != node);
-            if has != *had {
+            let (first_node, first_value) = known.or_insert_with(|| (node, value.clone()));
+            self.compared += u64::from(*first_node != node);
+            if value != *first_value {
                 let why = format!(
-                    "{first} and {node} have seen the same updates of the {name:?}, but have \
-                     `{had:?}` and `{has:?}`"
+                    "{first_node} and {node} have seen the same updates of the {name:?}, but have \
+                     `{first_value:?}` and `{value:?}`"
                 );
                 return Err(STRONG_CONVERGENCE.violation(why));
             }

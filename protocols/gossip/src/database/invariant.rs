@@ -82,24 +82,34 @@ impl Versions {
         self.deletes += u64::from(arrived.value.is_none());
 
         // Remember the newest entry that has ever arrived at this node.
-        let newest = self.newest.entry(step.machine).or_default().0.entry(key).or_insert(arrived);
+        let Entries(received) = self.newest.entry(step.machine).or_default();
+        let newest = received.entry(key).or_insert(arrived);
         if arrived.stamp() > newest.stamp() {
             *newest = arrived;
         }
 
-        // The node must have that entry or a newer one. Only a certificate may be gone, because it can expire.
-        let property = match has {
-            Some(has) if !self.written.contains(&write((&key, has))) => {
+        // The node's entry must come from a client. It is right if it is that newest entry, or a newer one.
+        if let Some(has) = has {
+            if !self.written.contains(&write((&key, has))) {
                 let why = format!("{} has {key:?} = {has}, which no client wrote", step.node);
                 return Err(VALIDITY.violation(why));
             }
-            Some(has) if has.stamp() >= newest.stamp() => return Ok(()),
-            _ if newest.value.is_some() => MONOTONICITY,
-            Some(has) if has.value.is_some() => {
-                self.resurrected.entry((step.machine, write((&key, has)))).or_insert(step.at);
-                NO_RESURRECTION
+            if has.stamp() >= newest.stamp() {
+                return Ok(());
             }
-            _ => return Ok(()),
+        }
+
+        // The node has lost the newest entry. If that is a death certificate, which marks a deletion, it may have
+        // expired. But the deleted value must not come back.
+        let property = if newest.value.is_some() {
+            MONOTONICITY
+        } else if let Some(has) = has
+            && has.value.is_some()
+        {
+            self.resurrected.entry((step.machine, write((&key, has)))).or_insert(step.at);
+            NO_RESURRECTION
+        } else {
+            return Ok(());
         };
 
         let has = has.map_or("nil".to_owned(), Entry::to_string);

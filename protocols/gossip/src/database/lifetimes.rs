@@ -50,14 +50,15 @@ impl Followed {
     ) -> Result<u64, Violation> {
         let wall =
             self.offset.map(|offset| nodes.clock(step.machine, step.at).0.wrapping_add(offset));
-        let count = nodes.len() as u32;
+        let node_count = nodes.len() as u32;
 
         let mut expired = 0;
         for (key, old) in &self.entries.0 {
             let has = node.replica.0.get(key);
 
-            // A value must stay, and so must a certificate that never expires.
-            let Some(keep) = node.policy.keep.filter(|_| old.value.is_none()) else {
+            // A value must stay, and so must a death certificate (an entry without a value) that never expires.
+            let lifetime = if old.value.is_none() { node.policy.keep } else { None };
+            let Some(lifetime) = lifetime else {
                 if has == Some(old) {
                     continue;
                 }
@@ -65,20 +66,24 @@ impl Followed {
                 return Err(MONOTONICITY.violation(why));
             };
 
-            // A certificate is active until it is old. Then only its keepers hold a dormant copy. Its age is unknown
-            // until a write has shown the node's wall clock.
+            // Find the certificate's age, which is unknown until a write has shown the node's wall clock.
             let Some(wall) = wall else { continue };
-            let is_old = wall.max(old.version.activated) - old.version.activated >= keep.0;
-            let mut keepers =
-                (0..node.policy.dormant.min(count)).map(|nth| (old.version.by.0 + nth) % count);
-            let (due, state) = match is_old {
-                false => (Some(false), "active"),
-                true if keepers.any(|keeper| keeper == step.node.0) => (Some(true), "dormant"),
-                true => (None, "gone"),
-            };
-            expired += u64::from(is_old && !old.is_dormant);
+            let is_old = wall.saturating_sub(old.version.activated) >= lifetime.0;
+            if is_old && !old.is_dormant {
+                expired += 1;
+            }
 
-            if has.map(|entry| entry.is_dormant) != due {
+            // It is active until it is old. Then only its keepers hold a dormant copy: its author and the next nodes.
+            let keeper_count = node.policy.dormant.min(node_count);
+            let mut keepers = (0..keeper_count).map(|nth| (old.version.by.0 + nth) % node_count);
+            let (is_right, state) = if !is_old {
+                (has.is_some_and(|entry| !entry.is_dormant), "active")
+            } else if keepers.any(|keeper| keeper == step.node.0) {
+                (has.is_some_and(|entry| entry.is_dormant), "dormant")
+            } else {
+                (has.is_none(), "gone")
+            };
+            if !is_right {
                 let why = format!(
                     "the certificate of {key:?} at {} should be {state} at its age",
                     step.node
@@ -89,7 +94,7 @@ impl Followed {
         Ok(expired)
     }
 
-    /// A certificate of any age deletes an older value. A dormant one that meets the deleted value becomes active.
+    /// Records what a node `has` after a `new` entry has arrived, and checks how certificates and values have met.
     fn on_arrival(
         &mut self,
         key: Key,
@@ -102,19 +107,21 @@ impl Followed {
             None => self.entries.0.remove(&key),
         };
 
+        // A certificate of any age must delete an older value.
         if new.value.is_none()
-            && let Some(has) = has.filter(|has| has.value.is_some() && has.stamp() < new.stamp())
+            && let Some(has) = has
+            && has.value.is_some()
+            && has.stamp() < new.stamp()
         {
             let why = format!("{me} keeps {key:?} = {has} when its certificate arrives");
             return Err(CERTIFICATES_EXPIRE.violation(why));
         }
 
-        // The deleted value must wake a dormant certificate.
-        let woken =
-            old.filter(|old| old.is_dormant && new.value.is_some() && new.stamp() < old.stamp());
-        let is_active =
-            |old: Entry| has.is_some_and(|has| !has.is_dormant && has.stamp() == old.stamp());
-        if woken.is_some_and(|old| !is_active(old)) {
+        // A dormant certificate must become active when the value that it has deleted arrives.
+        let Some(old) = old else { return Ok(()) };
+        let must_wake = old.is_dormant && new.value.is_some() && new.stamp() < old.stamp();
+        let is_active = has.is_some_and(|has| !has.is_dormant && has.stamp() == old.stamp());
+        if must_wake && !is_active {
             let why = format!(
                 "{me} received the deleted {key:?} = {new}, but did not activate its certificate"
             );
@@ -133,14 +140,20 @@ impl Invariant<Gossip<Entries>> for Lifetimes {
         let me = step.node;
         let own = self.followed.entry(step.machine).or_default();
 
-        // A round may remove only expired certificates. A write must store what its request says, with the node's time.
+        // Go on after a violation, so that the check keeps following the node's entries.
         let mut verdict = Ok(());
         match (&step.cause, own_update(step)) {
             (Cause::Boot, _) => *own = Followed { entries: node.replica.clone(), offset: None },
+            // A round may remove only expired certificates.
             (Cause::Timer(_), _) if node.policy.keep.is_some() || own.entries != node.replica => {
-                verdict = own.check_round(node, nodes, step).map(|expired| self.expired += expired);
+                match own.check_round(node, nodes, step) {
+                    Ok(expired) => self.expired += expired,
+                    Err(violation) => verdict = Err(violation),
+                }
                 own.entries.clone_from(&node.replica);
             }
+
+            // A write must store what its request says, with the node's time.
             (Cause::Request(request), Some(update)) => {
                 let clock = nodes.clock(step.machine, step.at).0;
                 if !own.is_requested(request.op, update, me, clock) {
@@ -150,17 +163,22 @@ impl Invariant<Gossip<Entries>> for Lifetimes {
                     );
                     verdict = Err(VALIDITY.violation(why));
                 }
-                own.offset.take_if(|_| self.jumped == Some(step.at));
+
+                // Discard the clock's offset if the clock has just jumped, because the write may show the old one.
+                if self.jumped == Some(step.at) {
+                    own.offset = None;
+                }
             }
             _ => {}
         }
 
         // An arriving entry that changes the node's data must be stored, and a certificate must take effect.
         for (key, new) in brought(step).iter().flat_map(|entries| &entries.0) {
-            if own.entries.0.get(key) != node.replica.0.get(key) {
+            let has = node.replica.0.get(key);
+            if own.entries.0.get(key) != has {
                 verdict = verdict.and(check_stored(step));
             }
-            verdict = verdict.and(own.on_arrival(*key, new, node.replica.0.get(key), me));
+            verdict = verdict.and(own.on_arrival(*key, new, has, me));
         }
         verdict
     }

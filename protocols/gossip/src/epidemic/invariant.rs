@@ -7,7 +7,7 @@ use crate::node::Gossip;
 use crate::properties::{MONOTONICITY, VALIDITY};
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, Evidence, Invariant, Time, Violation};
+use sim_core::{Cause, Evidence, Invariant, NodeId, Time, Violation};
 
 /// The nodes that the news has reached through a chain of messages from its origin.
 #[derive(Default)]
@@ -38,15 +38,18 @@ impl Inspect for News {
 impl Invariant<Gossip<News>> for Hearsay {
     const PROPERTIES: &'static [&'static str] = &[VALIDITY.name, MONOTONICITY.name];
 
+    /// Checks that a node knows the news exactly if it has received it since its start.
     #[inline]
     fn check(&mut self, nodes: &Nodes<News>, step: &Step<'_, News>) -> Result<(), Violation> {
-        // The first node starts with the news. Any other gets it from a node that has received it.
+        // Find out whether the node receives the news. The first node starts with it. Any other gets it from a node
+        // that has received it.
+        let is_origin = step.node == NodeId(0);
         let receives = match step.cause {
             Cause::Boot => {
                 self.since_start.set(step.machine, false);
-                step.node.0 == 0
+                is_origin
             }
-            // Most steps of a large run. The node is checked as soon as it acts.
+            // Skip a message without news or effect, as most in a large run are. The node is checked when it acts.
             Cause::Message { .. } if step.effects.is_empty() && brought(step).is_none() => {
                 return Ok(());
             }
@@ -55,7 +58,7 @@ impl Invariant<Gossip<News>> for Hearsay {
         };
 
         if receives {
-            self.receipts += u64::from(step.node.0 != 0);
+            self.receipts += u64::from(!is_origin);
             self.since_start.set(step.machine, true);
             self.ever.set(step.node.0, true);
         }

@@ -152,7 +152,7 @@ impl Certificates {
     }
 
     /// Explains why an effect depends on too few messages, if it does.
-    fn wrong<S: Service>(
+    fn check_effect<S: Service>(
         &self,
         nodes: &Nodes<Pbft<S>>,
         step: &Step<'_, Pbft<S>>,
@@ -161,7 +161,8 @@ impl Certificates {
         let me = step.node;
         let quorums = Quorums::of(nodes.len() as u32);
 
-        // Returns the voters if they are no quorum, even with this replica and all Byzantine ones.
+        // Returns the voters if they are no quorum, even with this replica and all Byzantine ones. Below, `?` ends the
+        // check if there is a quorum, or if the senders are forgotten.
         let below_quorum = |voters: NodeSet| {
             let voters = voters.or(NodeSet::of(me)).or(byzantine(nodes));
             (voters.len() < quorums.quorum).then_some(voters)
@@ -182,7 +183,8 @@ impl Certificates {
             Effect::Claim(claim) => {
                 let Fact::Decides { slot, epoch, value, .. } = claim.fact else { return None };
                 let assumed = byzantine(nodes).or(NodeSet::of(me));
-                let voters = below_quorum(self.committers((slot, epoch, value), assumed)?)?;
+                let committers = self.committers((slot, epoch, value), assumed)?;
+                let voters = below_quorum(committers)?;
                 Some(format!(
                     "executed a batch as committed at {slot} in view {epoch}, but only {voters} can \
                      have sent COMMIT for it"
@@ -194,24 +196,24 @@ impl Certificates {
 
             // It enters a view only if the start follows from authentic VIEW-CHANGE messages.
             Effect::Append { record: Record::NewView(new), .. } => {
-                let unproven = || self.changes.unproven(nodes, step, new);
                 let log_size = nodes.process(step.machine)?.config.log_size;
-                let why = unfounded(new, quorums, log_size).or_else(unproven)?;
+                let why = check_new_view(new, quorums, log_size)
+                    .or_else(|| self.changes.check_authors(nodes, step, new))?;
                 Some(format!("entered view {}, {why}", new.view))
             }
 
             // It follows others out of a view only if `f + 1` of them have left.
             Effect::Append { record: Record::ViewChange(change), .. } => {
-                let joins =
+                let follows_others =
                     matches!(step.cause, Cause::Message { message: Message::ViewChange(_), .. });
                 let view = change.content.view;
                 let leavers = self.leavers(view).or(byzantine(nodes)).without(NodeSet::of(me));
-                (joins && leavers.len() < quorums.weak).then(|| {
-                    format!(
-                        "left its view for view {view} too early: only {leavers} can have left it \
-                         before"
-                    )
-                })
+                if !follows_others || leavers.len() >= quorums.weak {
+                    return None;
+                }
+                Some(format!(
+                    "left its view for view {view} too early: only {leavers} can have left it before"
+                ))
             }
 
             _ => None,
@@ -241,35 +243,38 @@ impl Certificates {
 
     /// Explains why a replica's view timeout is too short, if it is. After progress, timeouts start again
     /// from the shortest.
-    fn impatience<S: Service>(
+    fn check_timeout<S: Service>(
         &mut self,
         nodes: &Nodes<Pbft<S>>,
         step: &Step<'_, Pbft<S>>,
     ) -> Option<String> {
         let replica = nodes.process(step.machine)?;
+
+        // Forget the last timeout after progress or a restart.
         let known = self.patience.of(nodes, step.machine);
         if known.executed != replica.executed() || matches!(step.cause, Cause::Boot) {
             *known = Patience { executed: replica.executed(), last: None };
             return None;
         }
 
-        // Compare the timeout that this step sets with the one for the last view.
-        let set = step.effects.iter().find_map(|effect| match effect {
+        // Remember the timeout that this step sets, if it sets one.
+        let timeout = step.effects.iter().find_map(|effect| match effect {
             Effect::SetTimer { timer: Timer::ViewChange, after } => Some(*after),
             _ => None,
-        });
-        let span = set?;
+        })?;
         let view = replica.view();
-        let (before, gave) = known.last.replace((view, span))?;
-        let twice = (gave * 2).min(replica.config.longest_timeout);
-        (view > before && span < twice).then(|| {
-            let span = span.short();
-            let gave = gave.short();
-            format!(
-                "set a timeout of {span} for view {view}, although {gave} was not enough for view \
-                 {before}"
-            )
-        })
+        let (last_view, last_timeout) = known.last.replace((view, timeout))?;
+
+        // A later view must get twice the time, up to the maximum.
+        let required = (last_timeout * 2).min(replica.config.longest_timeout);
+        if view <= last_view || timeout >= required {
+            return None;
+        }
+        Some(format!(
+            "set a timeout of {} for view {view}, although {} was not enough for view {last_view}",
+            timeout.short(),
+            last_timeout.short()
+        ))
     }
 }
 
@@ -283,21 +288,21 @@ pub(super) fn byzantine<S: Service>(nodes: &Nodes<Pbft<S>>) -> NodeSet {
 }
 
 /// Explains which of its requirements a new view does not meet.
-fn unfounded(new: &NewView, quorums: Quorums, log_size: u64) -> Option<String> {
+fn check_new_view(new: &NewView, quorums: Quorums, log_size: u64) -> Option<String> {
     // A quorum must have left for this view.
-    let left = count_authors(new, &|_| true);
-    if left < quorums.quorum {
-        return Some(format!("for which only {left} replicas had left their views"));
+    let leavers = count_authors(new, &|_| true);
+    if leavers < quorums.quorum {
+        return Some(format!("for which only {leavers} replicas had left their views"));
     }
 
     // An honest replica must have the first state, and a quorum must have discarded nothing above it.
-    let start = new.start.0;
-    let have = count_authors(new, &|change| change.checkpoints.contains(&new.start));
-    let able = count_authors(new, &|change| change.stable <= start);
-    if have < quorums.weak || able < quorums.quorum {
+    let (start, _) = new.start;
+    let have_state = count_authors(new, &|change| change.checkpoints.contains(&new.start));
+    let can_continue = count_authors(new, &|change| change.stable <= start);
+    if have_state < quorums.weak || can_continue < quorums.quorum {
         return Some(format!(
-            "which starts from the state after {start}: {have} replicas have it, and {able} can \
-             continue from it"
+            "which starts from the state after {start}: {have_state} replicas have it, and \
+             {can_continue} can continue from it"
         ));
     }
 
@@ -305,11 +310,11 @@ fn unfounded(new: &NewView, quorums: Quorums, log_size: u64) -> Option<String> {
     let entries = || new.changes.iter().flat_map(|change| &change.content.prepared);
     for &(seq, digest) in &new.chosen {
         let mut candidates = entries().filter(|entry| (entry.seq, entry.digest) == (seq, digest));
-        let follows = candidates.any(|entry| is_proven(new, entry, quorums))
-            || digest == Digest::null() && is_unprepared(new, seq, quorums);
-        if !follows {
+        let has_proof = candidates.any(|entry| is_proven(new, entry, quorums));
+        let fills_gap = || digest == Digest::null() && is_unprepared(new, seq, quorums);
+        if !has_proof && !fills_gap() {
             return Some(format!(
-                "which has {digest:?} at {seq}, although this does not follow from its {left} \
+                "which has {digest:?} at {seq}, although this does not follow from its {leavers} \
                  VIEW-CHANGE messages"
             ));
         }
@@ -364,7 +369,7 @@ impl<S: Service> Invariant<Pbft<S>> for Certificates {
         self.hear_checkpoints(nodes, step);
         self.changes.hear(step);
 
-        let mut wrong = self.impatience(nodes, step);
+        let mut wrong = self.check_timeout(nodes, step);
         wrong = wrong.or_else(|| self.unvouched(nodes, step));
         wrong = wrong.or_else(|| Self::unconvinced(nodes, step));
 
@@ -373,7 +378,7 @@ impl<S: Service> Invariant<Pbft<S>> for Certificates {
             if let Effect::Send { message, .. } = effect {
                 self.hear(message, step.node);
             }
-            wrong = wrong.or_else(|| self.wrong(nodes, step, effect));
+            wrong = wrong.or_else(|| self.check_effect(nodes, step, effect));
         }
 
         wrong.map_or(Ok(()), |why| {

@@ -45,7 +45,7 @@ impl Changes {
     /// Explains which message of a new view its author has not sent, or has not sent to enough replicas. A Byzantine
     /// author may sign several messages. Without signatures, the primary may use one only if a quorum has received the
     /// same, and a backup if it has received it itself or `f + 1` others have (TOCS, section 4.4).
-    pub(super) fn unproven<S: Service>(
+    pub(super) fn check_authors<S: Service>(
         &self,
         nodes: &Nodes<Pbft<S>>,
         step: &Step<'_, Pbft<S>>,
@@ -53,40 +53,56 @@ impl Changes {
     ) -> Option<String> {
         let me = step.node;
         let quorums = Quorums::of(nodes.len() as u32);
-        let by_codes = nodes.process(step.machine)?.config.authentication == Authentication::Macs;
+        let is_signed = nodes.process(step.machine)?.config.authentication != Authentication::Macs;
         let is_primary = new.view % u64::from(quorums.replicas) == u64::from(me.0);
 
-        new.changes.iter().filter(|change| change.content.replica != me).find_map(|change| {
+        for change in new.changes.iter().filter(|change| change.content.replica != me) {
+            // Find the replicas that have sent or received the message. Skip it if they are forgotten.
             let author = change.content.replica;
-            let known = self.known.senders(key(change))?;
+            let Some(known) = self.known.senders(key(change)) else { continue };
 
             // Without signatures, a backup that has not received the message needs `f + 1` acknowledgements.
-            if by_codes
-                && !is_primary
-                && !known.contains(me)
-                && let Some(few) = self
-                    .acknowledged
-                    .senders((key(change), me))
-                    .filter(|by| by.len() < quorums.weak)
-            {
-                if few.is_empty() {
-                    return Some(format!("whose VIEW-CHANGE of {author} no node has acknowledged"));
-                }
-                return Some(format!("whose VIEW-CHANGE of {author} only {few} have acknowledged"));
+            let needs_acks = !is_signed && !is_primary && !known.contains(me);
+            if needs_acks && let Some(why) = self.check_acks(change, me, quorums) {
+                return Some(why);
             }
 
             // An honest author must have sent the message. A Byzantine author's message must have reached enough
             // replicas, unless it is signed.
             let witnesses = known.or(byzantine(nodes));
-            let is_proven = match (nodes.is_liar(author.0), is_primary) {
-                (false, _) => known.contains(author),
-                (true, _) if !by_codes => true,
-                (true, true) => witnesses.or(NodeSet::of(me)).len() >= quorums.quorum,
-                (true, false) => known.contains(me) || witnesses.len() >= quorums.weak,
+            let is_proven = if !nodes.is_liar(author.0) {
+                known.contains(author)
+            } else if is_signed {
+                true
+            } else if is_primary {
+                witnesses.or(NodeSet::of(me)).len() >= quorums.quorum
+            } else {
+                known.contains(me) || witnesses.len() >= quorums.weak
             };
-            (!is_proven).then(|| {
-                format!("which shows a VIEW-CHANGE message of {author} that only {known} can know")
-            })
-        })
+            if !is_proven {
+                return Some(format!(
+                    "which shows a VIEW-CHANGE message of {author} that only {known} can know"
+                ));
+            }
+        }
+        None
+    }
+
+    /// Explains that fewer than `f + 1` replicas have acknowledged a VIEW-CHANGE message to `me`, if that is so.
+    fn check_acks(
+        &self,
+        change: &SealedViewChange,
+        me: NodeId,
+        quorums: Quorums,
+    ) -> Option<String> {
+        let author = change.content.replica;
+        let senders = self.acknowledged.senders((key(change), me))?;
+        if senders.len() >= quorums.weak {
+            None
+        } else if senders.is_empty() {
+            Some(format!("whose VIEW-CHANGE of {author} no node has acknowledged"))
+        } else {
+            Some(format!("whose VIEW-CHANGE of {author} only {senders} have acknowledged"))
+        }
     }
 }

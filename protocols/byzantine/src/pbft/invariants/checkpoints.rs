@@ -1,7 +1,7 @@
 //! S4, S5 and S8: checks of execution, checkpoints and water marks.
 
 use super::super::Pbft;
-use super::super::message::{Digest, Record, Seq, StateDigest, View, Vote};
+use super::super::message::{Digest, Record, Seq, StateDigest, View};
 use super::{Ghost, PerMachine};
 use crate::pbft::promises::{EXECUTION_ORDER, STABLE_CHECKPOINTS, WATER_MARKS};
 use sim_core::context::Kinds;
@@ -20,7 +20,8 @@ pub struct ExecutionOrder {
 }
 
 impl ExecutionOrder {
-    fn reach(&mut self, node: NodeId, seq: Seq, state: StateDigest) -> Option<String> {
+    /// Records a replica's state after a sequence number. Explains that it differs from the first one, if it does.
+    fn compare_state(&mut self, node: NodeId, seq: Seq, state: StateDigest) -> Option<String> {
         let (first, other) = self.states.first(seq, (node, state));
         (other != state).then(|| {
             format!("{node} has a different state after {seq} than {first}{}", both(other, state))
@@ -31,6 +32,7 @@ impl ExecutionOrder {
 impl<S: Service> Invariant<Pbft<S>> for ExecutionOrder {
     const PROPERTIES: &'static [&'static str] = &[EXECUTION_ORDER.name];
 
+    /// Checks that a replica executes the sequence numbers in order, and reaches the same states as the others.
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
         // A restarted replica continues from its last checkpoint.
         if let (Cause::Boot, Some(replica)) = (&step.cause, nodes.process(step.machine)) {
@@ -40,22 +42,22 @@ impl<S: Service> Invariant<Pbft<S>> for ExecutionOrder {
         for fact in step.facts() {
             let executed = self.executed.of(nodes, step.machine);
             let wrong = match *fact {
-                // The state is 0 unless a checkpoint is due.
+                // Check that no number is skipped. Compare the state too, which is 0 unless a checkpoint is due.
                 Fact::Decides { slot, state, .. } => {
                     let before = std::mem::replace(executed, slot);
-                    let gap = (slot != before + 1)
-                        .then(|| format!("{} executed {slot} directly after {before}", step.node));
-                    let differs = match state {
-                        0 => None,
-                        state => self.reach(step.node, slot, state),
-                    };
-                    gap.or(differs)
+                    let other_state =
+                        if state == 0 { None } else { self.compare_state(step.node, slot, state) };
+                    if slot == before + 1 {
+                        other_state
+                    } else {
+                        Some(format!("{} executed {slot} directly after {before}", step.node))
+                    }
                 }
 
                 // A fetched or recovered state may skip sequence numbers.
                 Fact::Installs { slot, state } | Fact::Recovers { slot, state } => {
                     *executed = slot;
-                    self.reach(step.node, slot, state)
+                    self.compare_state(step.node, slot, state)
                 }
                 _ => None,
             };
@@ -119,7 +121,7 @@ pub struct WaterMarks(PerMachine<VecMap<Seq, (View, Digest)>>);
 
 impl WaterMarks {
     /// A sequence number above the stable checkpoint whose prepared batch is missing in the journal.
-    fn lost<S: Service>(
+    fn find_lost<S: Service>(
         prepared: &VecMap<Seq, (View, Digest)>,
         stable: Seq,
         records: &[Record<S>],
@@ -145,18 +147,20 @@ impl<S: Service> Invariant<Pbft<S>> for WaterMarks {
     /// Checks the replica's log against its water marks, and each rewritten journal against what it had prepared.
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
         let Some(replica) = nodes.process(step.machine) else { return Ok(()) };
-        let low = replica.stable();
-        let high = replica.high_water_mark();
+        let me = step.node;
 
         // The log must lie between the water marks.
-        let outside = replica.logged().filter(|(first, last)| *first <= low || *last > high);
-        let mut wrong = outside.map(|(first, last)| {
-            format!(
-                "{} has the sequence numbers {first} to {last} in its log, but its water marks are \
-                 {low} and {high}",
-                step.node
-            )
-        });
+        let low = replica.stable();
+        let high = replica.high_water_mark();
+        let mut problem = None;
+        if let Some((first, last)) = replica.logged()
+            && (first <= low || last > high)
+        {
+            problem = Some(format!(
+                "{me} has the sequence numbers {first} to {last} in its log, but its water marks are \
+                 {low} and {high}"
+            ));
+        }
 
         // Follow what the replica has prepared. After a restart, only its disk counts.
         let prepared = self.0.of(nodes, step.machine);
@@ -169,23 +173,25 @@ impl<S: Service> Invariant<Pbft<S>> for WaterMarks {
         for effect in effects {
             match effect {
                 Effect::Append { record: Record::Prepared(vote), .. } => {
-                    let Vote { view, seq, digest } = *vote;
-                    prepared.insert(seq, (view, digest));
+                    prepared.insert(vote.seq, (vote.view, vote.digest));
                 }
 
-                // A new journal may drop only the batches up to its stable checkpoint.
+                // A new journal may drop only the batches up to its stable checkpoint. Forget these too.
                 Effect::Rewrite { records, .. } => {
                     let stable = stable(records);
-                    let lost = Self::lost(prepared, stable, records);
-                    wrong = wrong.or(lost.map(|seq| {
-                        format!("{} discarded the batch that it had prepared at {seq}", step.node)
-                    }));
+                    if problem.is_none()
+                        && let Some(seq) = Self::find_lost(prepared, stable, records)
+                    {
+                        problem =
+                            Some(format!("{me} discarded the batch that it had prepared at {seq}"));
+                    }
                     *prepared = prepared.split_off(&(stable + 1));
                 }
                 _ => {}
             }
         }
 
-        wrong.map_or(Ok(()), |why| Err(WATER_MARKS.violation(why)))
+        let Some(why) = problem else { return Ok(()) };
+        Err(WATER_MARKS.violation(why))
     }
 }

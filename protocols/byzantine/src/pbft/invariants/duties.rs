@@ -55,7 +55,8 @@ impl Duties {
         let replica = turn.node;
         let leader = primary(replica.view, turn);
         let leads = leader == turn.me;
-        let installs = matches!(turn.cause, Cause::Message { message: Message::State(_), .. });
+        let installs_state =
+            matches!(turn.cause, Cause::Message { message: Message::State(_), .. });
 
         // The replica must react to the event that caused the step.
         let has_new_request = replica.waiting.queue.len() > self.waiting;
@@ -72,10 +73,10 @@ impl Duties {
 
         // What it writes must be on disk first, and must then reach the others.
         must("sync before it sent a message", turn.forces(&|_| true))?;
-        announce_records(leads, installs, turn)?;
+        announce_records(leads, installs_state, turn)?;
 
         // A primary whose state has changed may have room for more batches.
-        if leads && replica.active && !installs && self.differs_from(replica) {
+        if leads && replica.active && !installs_state && self.differs_from(replica) {
             propose(turn)?;
         }
 
@@ -106,15 +107,15 @@ impl Duties {
                 pre_prepare(from, proposal, is_in_window(proposal.seq), turn)
             }
 
+            // A vote must be kept, unless the sender has one of a later view. Only a primary's PREPARE may be ignored.
             Message::Prepare(vote) | Message::Commit(vote) if is_in_window(vote.seq) => {
                 let is_commit = matches!(message, Message::Commit(_));
-                let slot = replica.log.get(&vote.seq);
-                let votes = slot.map(|slot| if is_commit { &slot.commits } else { &slot.prepares });
-                let stored = votes.and_then(|votes| votes.get(&from));
-                let is_kept = stored.is_some_and(|(view, _)| *view >= vote.view);
-
-                // Only the PREPARE of a primary may be ignored.
-                must("keep the vote", is_kept || !is_commit && from == primary(vote.view, turn))?;
+                let is_kept = replica.log.get(&vote.seq).is_some_and(|slot| {
+                    let votes = if is_commit { &slot.commits } else { &slot.prepares };
+                    votes.get(&from).is_some_and(|(view, _)| *view >= vote.view)
+                });
+                let may_ignore = || !is_commit && from == primary(vote.view, turn);
+                must("keep the vote", is_kept || may_ignore())?;
                 count_votes(vote, turn)
             }
 
@@ -241,42 +242,43 @@ fn pre_prepare<S: Service>(
     must("accept the proposal", is_kept || !is_in_window || Digest::of(&proposal.batch) != *digest)
 }
 
-/// A replica must prepare and commit a batch exactly when it has enough votes for it.
+/// Checks that a replica prepares and commits a batch exactly when it has enough votes for it.
 fn count_votes<S: Service>(Vote { view, seq, digest }: Vote, turn: &Turn<'_, S>) -> Due {
     let Some(slot) = turn.node.log.get(&seq) else { return Ok(()) };
-    let same = |votes: &Votes| votes.values().filter(|vote| **vote == (view, digest)).count();
-    // A vote of a later view may have replaced one that was counted.
-    let at_most = |votes: &Votes| same(votes) + votes.values().filter(|(of, _)| *of > view).count();
+    let matching = |votes: &Votes| votes.values().filter(|vote| **vote == (view, digest)).count();
 
     // An accepted batch is prepared when the backups form a quorum with the primary.
     if view == turn.node.view && slot.accepted == Some(digest) {
         let needed = quorum(turn) - 1;
-        let has = same(&slot.prepares);
+        let has = matching(&slot.prepares);
         let is_agreed = has >= needed;
         must("prepare a batch to which a quorum has agreed", slot.prepared || !is_agreed)?;
 
-        let prepares = turn
+        let has_just_prepared = turn
             .records()
             .any(|record| matches!(record, Record::Prepared(vote) if vote.seq == seq));
         turn.expects(
             "wait for the PREPARE messages of a quorum",
-            is_agreed || !prepares,
+            is_agreed || !has_just_prepared,
             format_args!("{needed} PREPARE messages for {seq}; it has {has}"),
         )?;
     }
 
-    // A batch is committed with the COMMIT messages of a quorum, or when `f + 1` replicas report it as committed.
+    // A batch is committed with the COMMIT messages of a quorum, or when `f + 1` replicas (`weak`) vouch for it.
     match slot.committed {
-        None => must(
-            "commit the batch",
-            same(&slot.commits) < quorum(turn) && same(&slot.vouched) < weak(turn),
-        ),
+        None => {
+            let has_enough =
+                matching(&slot.commits) >= quorum(turn) || matching(&slot.vouched) >= weak(turn);
+            must("commit the batch", !has_enough)
+        }
         Some(committed) if committed == (view, digest) => {
+            // Count the votes of later views too, because each may have replaced a matching one.
+            let later = |votes: &Votes| votes.values().filter(|(other, _)| *other > view).count();
             let needed = quorum(turn);
-            let has = at_most(&slot.commits);
+            let has = matching(&slot.commits) + later(&slot.commits);
             turn.expects(
                 "wait for enough votes to commit",
-                has >= needed || at_most(&slot.vouched) >= weak(turn),
+                has >= needed || matching(&slot.vouched) + later(&slot.vouched) >= weak(turn),
                 format_args!("{needed} COMMIT messages for {seq}; it has {has}"),
             )?;
             execute(turn)
@@ -307,30 +309,27 @@ fn stabilise<S: Service>(seq: Seq, turn: &Turn<'_, S>) -> Due {
     must("make a checkpoint stable that a quorum has reported", same < quorum(turn))
 }
 
-/// A replica must send another one what it lacks according to its status (TOCS, section 5.2).
+/// Checks that a replica sends another one what that one lacks according to its status (TOCS, section 5.2).
 fn help<S: Service>(to: NodeId, status: Status, turn: &Turn<'_, S>) -> Due {
     let replica = turn.node;
     let sends = |is_wanted: fn(&Message<S>) -> bool| turn.sends(to, &is_wanted);
 
     // The other replica may lack a checkpoint.
-    let has_newer = replica.checkpoints.own.keys().any(|seq| *seq > status.stable);
-    must(
-        "report its checkpoints",
-        !has_newer || sends(|sent| matches!(sent, Message::Checkpoint { .. })),
-    )?;
+    if replica.checkpoints.own.keys().any(|seq| *seq > status.stable) {
+        must("report its checkpoints", sends(|sent| matches!(sent, Message::Checkpoint { .. })))?;
+    }
 
-    // It may not have entered this view yet.
-    if (status.view, status.active) < (replica.view, true) {
-        must(
-            "send VIEW-CHANGE again",
-            replica.change.is_none() || sends(|sent| matches!(sent, Message::ViewChange(_))),
-        )?;
-        let has_begun =
+    // It may be in an earlier view, or still wait for the start of this one.
+    let awaits_this_view = status.view == replica.view && !status.active;
+    if status.view < replica.view || awaits_this_view {
+        if replica.change.is_some() {
+            must("send VIEW-CHANGE again", sends(|sent| matches!(sent, Message::ViewChange(_))))?;
+        }
+        let has_started_view =
             replica.active && replica.began.is_some() && primary(replica.view, turn) == turn.me;
-        must(
-            "send NEW-VIEW again",
-            !has_begun || sends(|sent| matches!(sent, Message::NewView(_))),
-        )?;
+        if has_started_view {
+            must("send NEW-VIEW again", sends(|sent| matches!(sent, Message::NewView(_))))?;
+        }
     }
 
     // It may lack the votes for the first sequence number that it has not finished.
@@ -338,9 +337,7 @@ fn help<S: Service>(to: NodeId, status: Status, turn: &Turn<'_, S>) -> Due {
     let Some(slot) = replica.log.get(&next).filter(|slot| slot.accepted.is_some()) else {
         return Ok(());
     };
-    must(
-        "repeat its vote",
-        sends(|sent| matches!(sent, Message::PrePrepare(_) | Message::Prepare(_))),
-    )?;
+    let repeats_vote = sends(|sent| matches!(sent, Message::PrePrepare(_) | Message::Prepare(_)));
+    must("repeat its vote", repeats_vote)?;
     must("repeat COMMIT", !slot.prepared || sends(|sent| matches!(sent, Message::Commit(_))))
 }

@@ -1,7 +1,7 @@
 //! S9 (one vote), and validity: checks of the messages that honest replicas send.
 
 use super::super::Pbft;
-use super::super::message::{Digest, Message, Record, Seq, View, Vote};
+use super::super::message::{Digest, Message, Record, SealedRequest, Seq, View, Vote};
 use super::{Ghost, PerMachine};
 use crate::pbft::promises::{ONE_VOTE, VALIDITY};
 use sim_core::context::Kinds;
@@ -87,22 +87,26 @@ fn unwritten<S: Service>(
         return None;
     }
 
-    // The journal contains the last view in which each batch was pre-prepared, and the last prepared batch at
-    // each sequence number.
-    let same = |known: &Vote| {
+    // Look for a record of the vote, from this view or a later one. The journal keeps only the last view in which each
+    // batch was pre-prepared, and the last prepared batch at each sequence number.
+    let is_same_batch = |known: &Vote| {
         (known.seq, known.digest) == (vote.seq, vote.digest) && known.view >= vote.view
     };
-    let later = |known: &Vote| known.seq == vote.seq && known.view > vote.view;
-    let knows = |record: &Record<S>| match (record, message) {
-        (Record::Prepared(known), Message::Commit(_)) => same(known) || later(known),
-        (Record::PrePrepared { vote, .. } | Record::Vouched(vote), Message::Prepare(_)) => {
-            same(vote)
+    let is_replacement = |known: &Vote| known.seq == vote.seq && known.view > vote.view;
+    let covers_vote = |record: &Record<S>| match (record, message) {
+        (Record::Prepared(known), Message::Commit(_)) => {
+            is_same_batch(known) || is_replacement(known)
+        }
+        (Record::PrePrepared { vote: known, .. } | Record::Vouched(known), Message::Prepare(_)) => {
+            is_same_batch(known)
         }
         _ => false,
     };
 
-    let is_known = nodes.durable(step.machine).rev().any(knows);
-    (!is_known).then(|| format!("{verb} {vote:?} before this was on its disk"))
+    if nodes.durable(step.machine).rev().any(covers_vote) {
+        return None;
+    }
+    Some(format!("{verb} {vote:?} before this was on its disk"))
 }
 
 /// A reader for which every client's code is valid. Codes can be invalid only for the nodes 0 to 63.
@@ -141,7 +145,7 @@ impl<S: Service> Invariant<Pbft<S>> for Validity {
             }
 
             // Each request must carry the seal of its client.
-            let is_from_client = |sealed: &&super::super::message::SealedRequest<S>| {
+            let is_from_client = |sealed: &SealedRequest<S>| {
                 let client = sealed.request.id.client;
                 sealed.seal.convinces(ANYBODY, Authentication::Macs, client, &sealed.request)
             };

@@ -1,7 +1,7 @@
 //! Acceptors: they keep their promises and votes, and report all of their votes.
 
 use super::super::MultiPaxos;
-use super::super::log::Slot;
+use super::super::log::{Slot, Vote};
 use super::super::message::Message;
 use super::{Nodes, Step};
 use crate::multi_paxos::promises::PROMISE_INTEGRITY;
@@ -27,7 +27,7 @@ const SLOTS: usize = 1 << 12;
 impl Sent {
     /// Records a message of the acceptor. Returns how it contradicts an earlier one, if it does.
     fn record<S: Service>(&mut self, message: &Message<S>) -> Option<String> {
-        // Each of these answers binds the acceptor to a ballot, and it may never go below that again.
+        // Find the ballot to which this answer binds the acceptor. It may never go below that ballot again.
         let (action, ballot) = match message {
             Message::Promise { ballot, .. } => ("promised", *ballot),
             Message::Accepted { ballot, .. } => ("voted in", *ballot),
@@ -55,23 +55,35 @@ impl Sent {
                 None
             }
 
-            // A promise must report each vote in a slot that was asked for and is not compacted.
+            // Check the votes that a promise reports, in the slots that were asked for and are not compacted.
             Message::Promise { first, votes, base, .. } => {
-                let report = |slot: Slot| {
-                    let place = votes.binary_search_by_key(&slot, |(slot, _)| *slot).ok()?;
-                    Some(votes[place].1.ballot)
-                };
-                let from = (*first).max(base + 1);
-                let mut voted = self.votes.from(from).filter(|(_, vote)| !vote.is_none());
-                let (slot, vote) = voted.find(|(slot, vote)| report(*slot) < Some(**vote))?;
-                let reported = report(slot).map_or("none".to_string(), |vote| vote.to_string());
-                Some(format!(
-                    "promised {ballot} and reported {reported} as its highest vote for slot {slot}, \
-                     but had voted in {vote}"
-                ))
+                self.find_unreported_vote(ballot, (*first).max(base + 1), votes)
             }
             _ => None,
         }
+    }
+
+    /// Describes the first vote, from slot `first` on, that the acceptor has cast but leaves out of its promise.
+    fn find_unreported_vote<S: Service>(
+        &self,
+        ballot: Ballot,
+        first: Slot,
+        report: &[(Slot, Vote<S>)],
+    ) -> Option<String> {
+        for (slot, vote) in self.votes.from(first) {
+            let position = report.binary_search_by_key(&slot, |(slot, _)| *slot).ok();
+            let reported = position.map(|position| report[position].1.ballot);
+            if vote.is_none() || reported >= Some(*vote) {
+                continue;
+            }
+
+            let reported = reported.map_or("none".to_string(), |vote| vote.to_string());
+            return Some(format!(
+                "promised {ballot} and reported {reported} as its highest vote for slot {slot}, \
+                 but had voted in {vote}"
+            ));
+        }
+        None
     }
 }
 

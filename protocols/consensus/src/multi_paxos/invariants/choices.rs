@@ -173,24 +173,27 @@ impl Choices {
             return Some(RECONFIGURATION_WINDOW.violation(why));
         }
 
-        self.is_safe(node, (ballot, slot), value.checksum)
+        self.check_proposal_rule(node, (ballot, slot), value.checksum)
     }
 
     /// Checks P2c: a majority has promised the ballot, and the value is that of their highest vote, if they have one.
-    fn is_safe(&self, node: NodeId, (ballot, slot): (Ballot, Slot), value: u64) -> Found {
+    fn check_proposal_rule(
+        &self,
+        node: NodeId,
+        (ballot, slot): (Ballot, Slot),
+        value: u64,
+    ) -> Found {
         let acceptors = self.acceptors_of(slot);
         let quorum = majority(acceptors.len());
-        let promised = self.promised.iter().rev().find(|(known, _)| *known == ballot);
-        if promised.is_none() && ballot <= self.forgotten {
-            return None;
-        }
 
-        // Phase 1 must be complete among the acceptors of this slot.
-        let promised: SmallVec<[NodeId; 8]> = promised
-            .map(|(_, promisers)| {
-                promisers.iter().filter(|acceptor| acceptors.contains(*acceptor)).collect()
-            })
-            .unwrap_or_default();
+        // Find the acceptors of this slot that have promised the ballot. Skip a ballot whose promises are forgotten.
+        let promised = match self.promised.iter().rev().find(|(known, _)| *known == ballot) {
+            Some((_, promisers)) => promisers.and(*acceptors),
+            None if ballot <= self.forgotten => return None,
+            None => NodeSet::default(),
+        };
+
+        // Check that they are a majority, which completes phase 1.
         if promised.len() < quorum {
             let why = format!(
                 "{node} proposed for slot {slot} in ballot {ballot}, which only {} of {} acceptors had promised",
@@ -200,15 +203,17 @@ impl Choices {
             return Some(PROPOSAL_RULE.violation(why));
         }
 
-        // The proposer may have used any majority of the promises, so the highest vote of any such majority is allowed.
+        // Sort the highest votes of these acceptors, the lowest first.
         let place = self.slots.get(slot)?;
         let mut votes: SmallVec<[_; 8]> =
-            promised.iter().map(|acceptor| place.highest(*acceptor, ballot)).collect();
+            promised.iter().map(|acceptor| place.highest(acceptor, ballot)).collect();
         votes.sort_unstable();
-        // The majority with the lowest votes has the lowest highest vote; a larger majority may have a higher one.
-        let is_allowed =
-            |highest: &Option<(Ballot, u64)>| highest.is_none_or(|vote| vote.1 == value);
-        if votes[quorum - 1..].iter().any(is_allowed) {
+
+        // Allow the highest vote of any majority, because the proposer may have used any. The first `quorum - 1` votes
+        // cannot be the highest of a majority. A majority without a vote allows any value.
+        let allows_value =
+            |highest: &Option<(Ballot, u64)>| highest.is_none_or(|(_, voted)| voted == value);
+        if votes[quorum - 1..].iter().any(allows_value) {
             return None;
         }
 
@@ -219,7 +224,7 @@ impl Choices {
         Some(PROPOSAL_RULE.violation(why))
     }
 
-    /// Records a vote that an acceptor has reported.
+    /// Records a vote that an acceptor has reported, and the value that it chooses. Returns any violation.
     fn vote(&mut self, node: NodeId, ballot: Ballot, slot: Slot) -> Found {
         let acceptors = *self.acceptors_of(slot);
         let place = self.slots.at(slot)?;
@@ -239,11 +244,14 @@ impl Choices {
         let value = proposal.value;
         let change = proposal.change;
         if let Some((first, chosen)) = place.chosen {
+            if chosen == value {
+                return None;
+            }
             let why = format!(
                 "{value:016x} was chosen for slot {slot} in ballot {ballot} by the vote of {node}, but \
                  {chosen:016x} had been chosen in ballot {first}"
             );
-            return (chosen != value).then_some(AGREEMENT.violation(why));
+            return Some(AGREEMENT.violation(why));
         }
 
         // This is the first choice. It may extend the chosen prefix, and change the acceptors one window later.
@@ -275,13 +283,14 @@ impl Choices {
         }
     }
 
-    /// Why a leader misjudges what was chosen, after the message that it just received. Such a mistake often has no
-    /// visible effect, because the value is chosen soon afterwards.
-    fn misjudge<S: Service>(
+    /// Checks that a leader draws the right conclusion from the message that it has just received. A mistake often has
+    /// no visible effect, because the value is chosen soon afterwards. `open_before` is the ballot that it led before
+    /// the step, with its first open slot.
+    fn check_conclusion<S: Service>(
         &mut self,
         leader: &MultiPaxos<S>,
         me: NodeId,
-        before: Option<(Ballot, Slot)>,
+        open_before: Option<(Ballot, Slot)>,
         message: &Message<S>,
     ) -> Found {
         let ballot = leader.ballot();
@@ -290,47 +299,61 @@ impl Choices {
         }
 
         match message {
-            // The leader may count only votes of its own ballot.
             Message::Accepted { slot, .. } => {
-                let counted = leader.votes_counted(*slot)?;
-                let voters = self.slots.at(*slot)?.find(ballot)?.voters;
-                let others = counted.without(voters);
-                let why = || {
-                    format!("{me} counted votes of {others} for slot {slot} that do not belong to its ballot {ballot}")
-                };
-                (!others.is_empty()).then(|| LEARNER_CONSISTENCY.violation(why()))
+                self.check_counted_votes(ballot, *slot, leader.votes_counted(*slot)?)
             }
-
-            // If another value than its own was chosen, a higher ballot exists, and the leader must stop.
-            Message::Learn { first, values } => {
-                (*first..).zip(values.iter()).find_map(|(slot, value)| {
-                    let own = self.slots.at(slot)?.find(ballot)?.value;
-                    let why = format!(
-                        "{me} continued to lead ballot {ballot}, in which it had proposed {own:016x} for slot {slot}, \
-                         although it learned that {:016x} was chosen",
-                        value.checksum
-                    );
-                    (own != value.checksum).then_some(LEARNER_CONSISTENCY.violation(why))
-                })
-            }
+            Message::Learn { first, values } => (*first..)
+                .zip(values.iter())
+                .find_map(|(slot, value)| self.check_learned_value(ballot, slot, value.checksum)),
 
             // A snapshot hides which value was chosen, so the leader must stop if it covers an open proposal.
             Message::Install { .. } => {
-                let slot = before.filter(|(led, _)| *led == ballot)?.1;
-                let why = || {
-                    format!(
-                        "{me} continued to lead ballot {ballot}, in which it had proposed a value for slot {slot}, \
-                         although it installed a snapshot that covers this slot"
-                    )
-                };
-                (slot <= leader.executed()).then(|| LEARNER_CONSISTENCY.violation(why()))
+                let (ballot_before, slot) = open_before?;
+                if ballot_before != ballot || slot > leader.executed() {
+                    return None;
+                }
+                let why = format!(
+                    "{me} continued to lead ballot {ballot}, in which it had proposed a value for slot {slot}, \
+                     although it installed a snapshot that covers this slot"
+                );
+                Some(LEARNER_CONSISTENCY.violation(why))
             }
             _ => None,
         }
     }
 
+    /// Checks that the leader of a ballot has counted only votes of this ballot for a slot.
+    fn check_counted_votes(&mut self, ballot: Ballot, slot: Slot, counted: NodeSet) -> Found {
+        let voters = self.slots.at(slot)?.find(ballot)?.voters;
+        let others = counted.without(voters);
+        if others.is_empty() {
+            return None;
+        }
+
+        let me = ballot.proposer;
+        let why = format!(
+            "{me} counted votes of {others} for slot {slot} that do not belong to its ballot {ballot}"
+        );
+        Some(LEARNER_CONSISTENCY.violation(why))
+    }
+
+    /// Checks that a leader which goes on has learned the value that it proposed. Another one shows a higher ballot.
+    fn check_learned_value(&mut self, ballot: Ballot, slot: Slot, chosen: u64) -> Found {
+        let own = self.slots.at(slot)?.find(ballot)?.value;
+        if own == chosen {
+            return None;
+        }
+
+        let me = ballot.proposer;
+        let why = format!(
+            "{me} continued to lead ballot {ballot}, in which it had proposed {own:016x} for slot {slot}, \
+             although it learned that {chosen:016x} was chosen"
+        );
+        Some(LEARNER_CONSISTENCY.violation(why))
+    }
+
     /// Records what a machine leads now. Returns what it led before.
-    fn look<S: Service>(
+    fn update_open_slot<S: Service>(
         &mut self,
         server: &MultiPaxos<S>,
         machine: Machine,
@@ -345,7 +368,7 @@ impl Choices {
     }
 
     /// Checks a message that a server sends, and records its ballot, promise, proposal or vote.
-    fn hear<S: Service>(
+    fn check_sent<S: Service>(
         &mut self,
         nodes: &Nodes<S>,
         step: &Step<'_, S>,
@@ -355,9 +378,9 @@ impl Choices {
         match message {
             // Phase 1a: a ballot must not be used again after a restart.
             Message::Prepare { ballot, .. } => {
-                let (life, begun) = &mut self.begun[node.index()];
-                let begins = begun.begins(node, *ballot, *life);
-                begins.err().map(|why| BALLOT_UNIQUENESS.violation(why))
+                let (starts, ballots) = &mut self.begun[node.index()];
+                let why = ballots.begins(node, *ballot, *starts).err()?;
+                Some(BALLOT_UNIQUENESS.violation(why))
             }
 
             // Phase 1b: the reported votes count, even if their own messages were never sent.
@@ -365,10 +388,11 @@ impl Choices {
                 self.promise(node, *ballot);
                 let mut found = None;
                 for (slot, vote) in votes.iter() {
-                    // The leader may have crashed after its own vote, before its proposal was sent.
+                    // Record the proposal too, because its leader may have crashed after its own vote, before sending.
                     let proposal = (vote.ballot, *slot);
-                    let (noted, _) = self.note(vote.ballot.proposer, proposal, &vote.value);
-                    found = found.or(noted).or(self.vote(node, vote.ballot, *slot));
+                    let (of_proposal, _) = self.note(vote.ballot.proposer, proposal, &vote.value);
+                    let of_vote = self.vote(node, vote.ballot, *slot);
+                    found = found.or(of_proposal).or(of_vote);
                 }
                 found
             }
@@ -378,12 +402,17 @@ impl Choices {
                 self.propose(node, (*ballot, *slot), value)
             }
             Message::Accepted { ballot, slot } => {
-                // A leader that is the only acceptor sends its proposal to no other server.
-                let own = nodes.process(step.machine).and_then(|server| server.log().vote(*slot));
-                let unsent = own.filter(|vote| vote.ballot == *ballot && ballot.proposer == node);
-                let found =
-                    unsent.and_then(|vote| self.propose(node, (*ballot, *slot), &vote.value));
-                found.or(self.vote(node, *ballot, *slot))
+                // Check a leader's own proposal here, because a leader that is the only acceptor never sends it.
+                let mut of_proposal = None;
+                if ballot.proposer == node
+                    && let Some(server) = nodes.process(step.machine)
+                    && let Some(vote) = server.log().vote(*slot)
+                    && vote.ballot == *ballot
+                {
+                    of_proposal = self.propose(node, (*ballot, *slot), &vote.value);
+                }
+                let of_vote = self.vote(node, *ballot, *slot);
+                of_proposal.or(of_vote)
             }
             _ => None,
         }
@@ -407,35 +436,38 @@ impl<S: Service> Invariant<MultiPaxos<S>> for Choices {
         self.begin(nodes, step.machine);
         if matches!(step.cause, Cause::Boot) {
             self.begun.resize(nodes.len(), Default::default());
-            self.begun[step.node.index()].0 += 1;
+            let (starts, _) = &mut self.begun[step.node.index()];
+            *starts += 1;
         }
         if let Cause::Request(request) = &step.cause {
             self.asked.note(request.id, stable_hash(&request.op));
         }
 
-        // Every effect is recorded, even after a violation.
-        let mut first = None;
+        // Check each message and each executed slot. Go on after a violation, so that every effect is recorded.
+        let mut first_found = None;
         for effect in step.effects {
             let found = match effect {
-                Effect::Send { message, .. } => self.hear(nodes, step, message),
+                Effect::Send { message, .. } => self.check_sent(nodes, step, message),
                 Effect::Claim(claim) => match claim.fact {
                     Fact::Decides { slot, value, .. } => self.learn(step.node, slot, value),
                     _ => None,
                 },
                 _ => None,
             };
-            first = first.or(found);
+            first_found = first_found.or(found);
         }
 
         // A leader must also draw the right conclusion from the message that it has received.
         if let Some(server) = nodes.process(step.machine) {
-            let before = self.look(server, step.machine);
-            if let Cause::Message { message, .. } = step.cause {
-                first = first.or_else(|| self.misjudge(server, step.node, before, message));
+            let open_before = self.update_open_slot(server, step.machine);
+            if first_found.is_none()
+                && let Cause::Message { message, .. } = step.cause
+            {
+                first_found = self.check_conclusion(server, step.node, open_before, message);
             }
         }
 
-        let Some(Violation { property, why }) = first else { return Ok(()) };
+        let Some(Violation { property, why }) = first_found else { return Ok(()) };
         Err(Violation { property, why: with_values(&why, nodes) })
     }
 }

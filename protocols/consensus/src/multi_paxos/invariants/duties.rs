@@ -50,7 +50,7 @@ impl Duties {
     /// Checks one step of a server, in all three roles.
     fn follow_rules<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let server = turn.node;
-        let led = self.role == Some(Role::Leader);
+        let was_leader = self.role == Some(Role::Leader);
         let leads = server.role == Role::Leader;
 
         // Check the reaction to the cause of the step.
@@ -72,21 +72,21 @@ impl Duties {
             _ => {}
         }
 
-        if led != leads || turn.touches_timers() {
+        if was_leader != leads || turn.touches_timers() {
             timers(turn)?;
         }
 
         // These duties hold after every step.
         must("sync before it answered", turn.forces(&|_| true))?;
         must("execute a chosen value", server.log.chosen(server.executed + 1).is_none())?;
-        must(
-            "answer the clients",
-            !leads || server.executed == self.executed || turn.replies_to_executed(),
-        )?;
-        must(
-            "drop its proposals",
-            server.role != Role::Follower || server.open.is_empty() && server.queue.is_empty(),
-        )
+        let has_executed = server.executed != self.executed;
+        if leads && has_executed {
+            must("answer the clients", turn.replies_to_executed())?;
+        }
+        if server.role == Role::Follower {
+            must("drop its proposals", server.open.is_empty() && server.queue.is_empty())?;
+        }
+        Ok(())
     }
 
     /// Checks the acceptor's answer to a Prepare, an Accept, a heartbeat or a reader's query.
@@ -97,6 +97,8 @@ impl Duties {
         turn: &Turn<'_, S>,
     ) -> Due {
         let server = turn.node;
+
+        // Find the ballot of the message. A reader's query has none, and always gets an answer.
         let asked = match *message {
             Message::Prepare { ballot, .. }
             | Message::Accept { ballot, .. }
@@ -112,16 +114,15 @@ impl Duties {
         // A ballot below the promise is refused, and must not postpone an election.
         if asked < self.promised {
             let refusal = Message::Nack { ballot: asked, promised: self.promised };
-            return must(
-                "only refuse a lower ballot",
-                turn.sends(from, &|sent| *sent == refusal) && !turn.touches_timers(),
-            );
+            let refuses = turn.sends(from, &|sent| *sent == refusal);
+            return must("only refuse a lower ballot", refuses && !turn.touches_timers());
         }
 
         // An acceptor that may be part of a lease ignores other proposers.
         let is_prepare = matches!(message, Message::Prepare { .. });
         if is_prepare && self.may_hold_lease(from, turn) {
-            return must("wait for the end of a lease", !turn.sends(from, &|_| true));
+            let sends_anything = turn.sends(from, &|_| true);
+            return must("wait for the end of a lease", !sends_anything);
         }
 
         // Otherwise it adopts the ballot and answers.
@@ -142,10 +143,8 @@ impl Duties {
 
         // The server's own proposer gives way, unless the message only repeats a Prepare.
         let yields = server.role == Role::Follower && turn.sets(Timer::Election).is_some();
-        must(
-            "follow, and restart its election timer",
-            yields || is_prepare && asked == self.promised,
-        )
+        let is_repeated = is_prepare && asked == self.promised;
+        must("follow, and restart its election timer", yields || is_repeated)
     }
 
     /// Whether a lease that the acceptor has granted may keep it from answering a proposer ("Paxos Made Live", 5.2).
@@ -181,33 +180,37 @@ impl Duties {
         turn: &Turn<'_, S>,
     ) -> Due {
         let server = turn.node;
-        let is_own = |ballot: Ballot| ballot == self.ballot && self.role != Some(Role::Follower);
+        let is_running =
+            |ballot: Ballot| ballot == self.ballot && self.role != Some(Role::Follower);
         match *message {
             // A refusal ends the current ballot, but no later one.
             Message::Nack { ballot, promised } => {
-                let role = if is_own(ballot) { Some(Role::Follower) } else { self.role };
+                let role = if is_running(ballot) { Some(Role::Follower) } else { self.role };
                 self.rival = self.rival.max(promised);
                 must("end exactly the ballot that was refused", Some(server.role) == role)
             }
 
             // Promises for the current ballot make a candidate the leader, and may let a leader propose in more slots.
             Message::Promise { ballot, .. } => {
-                let counts = is_own(ballot);
-                if counts {
+                let is_current = is_running(ballot);
+                if is_current {
                     self.promises.insert(from);
                 }
-                must(
-                    "count exactly the promises for its ballot",
-                    server.role == Role::Follower || server.promises.from == self.promises,
-                )?;
-                if counts && self.role == Some(Role::Candidate) {
+                if server.role != Role::Follower {
+                    let has_counted = server.promises.from == self.promises;
+                    must("count exactly the promises for its ballot", has_counted)?;
+                }
+                if !is_current {
+                    return Ok(());
+                }
+                if self.role == Some(Role::Candidate) {
                     self.lead(turn)?;
                 }
-                if counts { propose(turn) } else { Ok(()) }
+                propose(turn)
             }
 
             // A proposal stays open only while it lacks a majority. An executed slot makes room in the window.
-            Message::Accepted { ballot, slot } if is_own(ballot) => {
+            Message::Accepted { ballot, slot } if is_running(ballot) => {
                 match server.votes_counted(slot) {
                     Some(votes) => must(
                         "count the vote, and choose at a majority",
@@ -219,7 +222,7 @@ impl Duties {
             }
 
             // A reader may wait for a slot with an old vote, so the leader must decide that slot.
-            Message::Alive { ballot, voted, .. } if is_own(ballot) => {
+            Message::Alive { ballot, voted, .. } if is_running(ballot) => {
                 self.answered.insert(from, turn.now());
                 must(
                     "fill the slots that have old votes",
@@ -253,38 +256,45 @@ impl Duties {
     /// Checks a leader when its heartbeat is due.
     fn heartbeat<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let server = turn.node;
-        let now = turn.now();
 
         // The leader stays only if a majority of the acceptors has answered within an election timeout.
-        let recent =
-            self.answered.iter().filter(|(_, at)| now <= **at + server.config.election_timeout.to);
+        let now = turn.now();
+        let patience = server.config.election_timeout.to;
+        let recent = self.answered.iter().filter(|(_, at)| now <= **at + patience);
         let heard: NodeSet = recent.map(|(peer, _)| *peer).chain([turn.me]).collect();
         let stays = server.memberships.of(server.executed + 1).has_majority_in(heard);
-        must(
-            "step down exactly when no majority has answered in time",
-            stays == (server.role == Role::Leader),
-        )?;
+        let leads = server.role == Role::Leader;
+        must("step down exactly when no majority has answered in time", stays == leads)?;
 
-        let is_heartbeat = |sent: &_| matches!(sent, Message::Heartbeat { chosen, .. } if *chosen == server.executed);
-        must("send heartbeats", !stays || turn.broadcasts(&is_heartbeat))?;
+        // Its heartbeats report what is chosen.
+        if stays {
+            let is_heartbeat = |sent: &_| match sent {
+                Message::Heartbeat { chosen, .. } => *chosen == server.executed,
+                _ => false,
+            };
+            must("send heartbeats", turn.broadcasts(&is_heartbeat))?;
+        }
 
-        // An open proposal must be sent again at one of two heartbeats in a row. The oldest and the newest proposal
-        // stand for all.
+        self.check_repeats(turn)?;
+        propose(turn)
+    }
+
+    /// Checks that a leader sends an open proposal again at one of two heartbeats in a row.
+    fn check_repeats<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let server = turn.node;
         let is_repeated = |open: Slot| {
             let is_accept =
                 |sent: &_| matches!(sent, Message::Accept { slot, .. } if *slot == open);
             server.memberships.of(open).iter().all(|to| to == turn.me || turn.sends(to, &is_accept))
         };
+
+        // Look only at the oldest and the newest proposal, which stand for all.
         let ends = [server.open.keys().next(), server.open.keys().next_back()];
         let unrepeated =
             ends.into_iter().flatten().copied().filter(|slot| !is_repeated(*slot)).collect();
         let before = std::mem::replace(&mut self.unrepeated, unrepeated);
-        must(
-            "send a lost proposal again",
-            !before.iter().any(|slot| self.unrepeated.contains(slot)),
-        )?;
-
-        propose(turn)
+        let is_skipped_twice = before.iter().any(|slot| self.unrepeated.contains(slot));
+        must("send a lost proposal again", !is_skipped_twice)
     }
 
     /// Checks how a server learns chosen values, and helps other servers to learn them.
@@ -305,37 +315,36 @@ impl Duties {
                 let knows_next =
                     server.log.vote(executed + 1).is_some_and(|vote| vote.ballot == ballot);
                 must("learn a chosen value from its own vote", executed >= chosen || !knows_next)?;
-                let is_late = matches!(message, Message::Heartbeat { .. })
-                    && executed < std::mem::replace(&mut self.chosen, chosen);
-                must("ask for the values that it lacks", !is_late || catches_up(from, turn))
+                if !matches!(message, Message::Heartbeat { .. }) {
+                    return Ok(());
+                }
+                let chosen_before = std::mem::replace(&mut self.chosen, chosen);
+                let is_behind = executed < chosen_before;
+                must("ask for the values that it lacks", !is_behind || catches_up(from, turn))
             }
 
             // A server that has the values sends them, or its snapshot if it has compacted them.
             Message::CatchUp { from: first } if first <= executed => {
                 let count = (executed - first + 1).min(server.config.batch) as usize;
-                must(
-                    "send the chosen values",
-                    turn.sends(from, &|sent| match sent {
-                        Message::Learn { values, .. } => values.len() >= count,
-                        Message::Install { .. } => first <= server.log.base(),
-                        _ => false,
-                    }),
-                )
+                let has_values = |sent: &Message<S>| match sent {
+                    Message::Learn { values, .. } => values.len() >= count,
+                    Message::Install { .. } => first <= server.log.base(),
+                    _ => false,
+                };
+                must("send the chosen values", turn.sends(from, &has_values))
             }
 
             // A snapshot travels piece by piece, and the receiver asks for each one.
-            Message::Next { .. } if server.snapshot.is_some() => must(
-                "send the next piece",
-                turn.sends(from, &|sent| matches!(sent, Message::Install { .. })),
-            ),
+            Message::Next { .. } if server.snapshot.is_some() => {
+                let is_piece = |sent: &_| matches!(sent, Message::Install { .. });
+                must("send the next piece", turn.sends(from, &is_piece))
+            }
             Message::Install { slot, .. }
                 if slot > executed
                     && server.incoming.as_ref().is_none_or(|incoming| incoming.slot == slot) =>
             {
-                must(
-                    "ask for the next piece",
-                    turn.sends(from, &|sent| matches!(sent, Message::Next { .. })),
-                )
+                let is_request = |sent: &_| matches!(sent, Message::Next { .. });
+                must("ask for the next piece", turn.sends(from, &is_request))
             }
 
             // Received values are executed at once. A server that is still behind asks for more.
@@ -345,10 +354,8 @@ impl Duties {
                 Err("learn the values")
             }
             Message::Learn { .. } | Message::Install { .. } if executed > self.executed => {
-                must(
-                    "ask for the values that it lacks",
-                    executed >= self.chosen || catches_up(from, turn),
-                )?;
+                let is_behind = executed < self.chosen;
+                must("ask for the values that it lacks", !is_behind || catches_up(from, turn))?;
                 propose(turn)
             }
             _ => Ok(()),

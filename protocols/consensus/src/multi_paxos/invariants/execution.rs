@@ -15,20 +15,22 @@ pub struct PrefixExecution(Vec<Slot>);
 impl<S: Service> Invariant<MultiPaxos<S>> for PrefixExecution {
     const PROPERTIES: &'static [&'static str] = &[PREFIX_EXECUTION.name];
 
+    /// Checks that a server executes its slots in order, without gaps.
     #[inline]
     fn check(&mut self, nodes: &Nodes<S>, step: &Step<'_, S>) -> Result<(), Violation> {
         if self.0.len() < nodes.len() {
             self.0.resize(nodes.len(), 0);
         }
 
+        // Find the last slot that the server has executed. After a restart, start one slot before the end of its
+        // snapshot, because the server reports that slot again at once.
         let last = &mut self.0[step.machine as usize];
         if let (Cause::Boot, Some(server)) = (&step.cause, nodes.process(step.machine)) {
-            // A restarted server reports the last slot of its snapshot at once.
             *last = server.executed().saturating_sub(1);
         }
 
         // Each executed slot follows the previous one, or the end of an installed snapshot.
-        let mut wrong = Ok(());
+        let mut verdict = Ok(());
         for fact in step.facts() {
             match fact {
                 Fact::Decides { slot, .. } => {
@@ -37,7 +39,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PrefixExecution {
                             "{} executed slot {slot} directly after slot {last}",
                             step.node
                         );
-                        wrong = Err(PREFIX_EXECUTION.violation(why));
+                        verdict = Err(PREFIX_EXECUTION.violation(why));
                     }
                     *last = *slot;
                 }
@@ -45,7 +47,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PrefixExecution {
                 _ => {}
             }
         }
-        wrong
+        verdict
     }
 }
 

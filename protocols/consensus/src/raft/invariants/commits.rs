@@ -180,19 +180,20 @@ impl Commits {
         Err(LEADER_COMPLETENESS.violation(why))
     }
 
-    /// Commitment: a quorum has acknowledged what a leader decides in its own term. `newest` is the index of its
+    /// Checks that a quorum has acknowledged what a leader commits in its own term. `newest` is the index of its
     /// newest configuration before this step. Leaders of old terms are not checked, because acknowledgements are
     /// remembered for the newest term only.
-    fn decide<S: Service>(
+    fn check_quorum<S: Service>(
         &self,
         raft: &Raft<S>,
         slot: Index,
         newest: Index,
         me: NodeId,
     ) -> Result<(), Violation> {
-        let Some(term) = raft.log().term_at(slot).filter(|_| raft.role() == Role::Leader) else {
+        if raft.role() != Role::Leader {
             return Ok(());
-        };
+        }
+        let Some(term) = raft.log().term_at(slot) else { return Ok(()) };
 
         // A leader must not count the replicas of an entry from an earlier term (section 5.4.2).
         if term < raft.term() {
@@ -203,15 +204,17 @@ impl Commits {
             return Err(COMMITMENT.violation(why));
         }
 
-        // The acknowledgements of an older term are forgotten.
+        // Skip the leader of an older term, whose acknowledgements are forgotten.
         if raft.term() < self.acknowledged.term {
             return Ok(());
         }
 
-        // A quorum of any configuration that the leader can have counted by is enough.
+        // Accept a quorum of any configuration that the leader can have used: from the one that is active at this
+        // entry to the newest one before the step.
         let holders = self.acknowledged.holders(raft.term(), slot);
-        let mut counted = raft.members().since(slot).filter(|(from, _)| *from <= newest.max(slot));
-        if counted.any(|(_, members)| members.has_quorum(holders)) {
+        let last_usable = newest.max(slot);
+        let mut usable = raft.members().since(slot).filter(|(index, _)| *index <= last_usable);
+        if usable.any(|(_, members)| members.has_quorum(holders)) {
             return Ok(());
         }
 
@@ -232,9 +235,10 @@ impl<S: Service> Invariant<Raft<S>> for Commits {
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
-        let newest = raft.members().newest().0;
-        let newest = std::mem::replace(self.newest.of(nodes, step.machine), newest);
+        let (newest_config, _) = raft.members().newest();
+        let config_before = std::mem::replace(self.newest.of(nodes, step.machine), newest_config);
 
+        // The last index that the server applied in this step.
         let mut decided = None;
         // The first index that the server wrote in this step without asking for a sync.
         let mut unsynced = Index::MAX;
@@ -259,7 +263,7 @@ impl<S: Service> Invariant<Raft<S>> for Commits {
                     self.acknowledge(raft, step.node, (term, index));
                 }
 
-                // A new leader must have every committed entry.
+                // Note what is applied, and check that a new leader has every committed entry.
                 Effect::Claim(claim) => match claim.fact {
                     Fact::Decides { slot, .. } => decided = Some(slot),
                     Fact::Leads { epoch }
@@ -281,7 +285,7 @@ impl<S: Service> Invariant<Raft<S>> for Commits {
         {
             self.commit(raft.term(), slot, chain);
         }
-        self.decide(raft, slot, newest, step.node)
+        self.check_quorum(raft, slot, config_before, step.node)
     }
 }
 

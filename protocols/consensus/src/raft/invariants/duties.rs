@@ -38,11 +38,11 @@ impl Duties {
     /// Checks one step of a server, in any role.
     fn follow_rules<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let raft = turn.node;
-        let led = self.role == Some(Role::Leader);
+        let was_leader = self.role == Some(Role::Leader);
         let leads = raft.role == Role::Leader;
 
         // Check the reaction to the cause of the step, and note whether it must restart the election timer.
-        let mut restarts_timer = led && !leads;
+        let mut restarts_timer = was_leader && !leads;
         match *turn.cause {
             Cause::Boot => {
                 self.started = turn.now();
@@ -52,33 +52,38 @@ impl Duties {
                 restarts_timer |= self.receive(from, message, turn)?
             }
             Cause::Timer(Timer::Election) => restarts_timer = true,
-            Cause::Timer(Timer::Heartbeat) if led => self.leading.check_quorum(turn)?,
+            Cause::Timer(Timer::Heartbeat) if was_leader => self.leading.check_quorum(turn)?,
             Cause::Timer(Timer::TransferLate) => must("end the transfer", raft.transfer.is_none())?,
-            Cause::Request(request)
-                if !led && !S::is_read(&request.op) && !S::is_watch(&request.op) =>
-            {
-                must(
-                    "refuse a write",
-                    turn.replies(request.id) || S::session(&request.op).is_some(),
-                )?;
+            Cause::Request(request) if !was_leader => {
+                let is_write = !S::is_read(&request.op) && !S::is_watch(&request.op);
+                if is_write && !turn.replies(request.id) {
+                    // Only a write that renews a session may go without an answer here.
+                    must("refuse a write", S::session(&request.op).is_some())?;
+                }
             }
             _ => {}
         }
 
         // A server that starts an election or a Pre-Vote counts its own vote and asks for the others.
-        let is_new = matches!(turn.cause, Cause::Timer(Timer::Election)) || raft.term > self.term;
-        if is_new && matches!(raft.role, Role::PreCandidate | Role::Candidate) {
+        let is_new_election =
+            matches!(turn.cause, Cause::Timer(Timer::Election)) || raft.term > self.term;
+        if is_new_election && matches!(raft.role, Role::PreCandidate | Role::Candidate) {
             self.votes = NodeSet::of(turn.me);
             restarts_timer = true;
             ask_for_votes(turn)?;
         }
 
-        if restarts_timer || led != leads || turn.touches_timers() {
+        // Check the timers, the committed entries, and the duties of the server's role.
+        if restarts_timer || was_leader != leads || turn.touches_timers() {
             timers(turn, restarts_timer)?;
         }
         apply_committed(turn)?;
-
-        if leads { self.leading.check(turn, !led) } else { act_as_non_leader(turn, led) }
+        if leads {
+            let is_new_leader = !was_leader;
+            self.leading.check(turn, is_new_leader)
+        } else {
+            act_as_non_leader(turn, was_leader)
+        }
     }
 
     /// Checks the reaction to a message. Returns whether the message must restart the election timer.
@@ -94,8 +99,8 @@ impl Duties {
             // A voter answers by its term, its vote and its log, unless it has a leader.
             Message::PreVote(ref ask) => {
                 let granted = !self.has_leader(ask, turn) && self.supports(from, ask, raft);
-                let answer =
-                    Message::PreVoteReply { term: if granted { term } else { raft.term }, granted };
+                let answer_term = if granted { term } else { raft.term };
+                let answer = Message::PreVoteReply { term: answer_term, granted };
                 turn.must_send("answer as it would vote", from, &answer)?;
                 return Ok(false);
             }
@@ -126,7 +131,8 @@ impl Duties {
                 return Ok(true);
             }
             Message::TimeoutNow { .. } if term >= self.term && raft.role != Role::Leader => {
-                let is_voter = raft.members.newest().1.everybody().contains(turn.me);
+                let (_, members) = raft.members.newest();
+                let is_voter = members.everybody().contains(turn.me);
                 must("start an election", !is_voter || raft.term > term)?;
                 return Ok(false);
             }
@@ -312,25 +318,31 @@ fn append_entries<S: Service>(
 
     // Without the previous entry, the follower refuses. It reports the end of its log, or the start of its term there.
     if prev > commit && log.term_at(prev) != Some(append.prev_term) {
-        let is_start = |first: Index| match log.term_at(prev) {
-            None => first == log.last_index() + 1,
-            term => {
-                log.term_at(first) == term
-                    && (first <= log.base() + 1 || log.term_at(first - 1) != term)
-            }
+        let reports_conflict = |outcome| match outcome {
+            AppendResult::Conflict { first, .. } => starts_conflict(turn.node, prev, first),
+            _ => false,
         };
-        let is_right =
-            |outcome| matches!(outcome, AppendResult::Conflict { first, .. } if is_start(first));
-        return must("report where the conflicting term starts", answers(&is_right));
+        return must("report where the conflicting term starts", answers(&reports_conflict));
     }
 
     // Otherwise it stores the entries, and commits as far as both the leader and these entries reach.
     let last = prev + append.entries.len() as u64;
+    let acknowledges = |outcome| outcome == AppendResult::Matched(last);
     turn.expects(
         "store and acknowledge the entries",
-        last <= log.last_index() && answers(&|outcome| outcome == AppendResult::Matched(last)),
+        last <= log.last_index() && answers(&acknowledges),
         format_args!("a log and an answer that match up to entry {last}"),
     )?;
     let due = append.commit.min(last);
     turn.expects("adopt the commit index", commit >= due, format_args!("commit {due}"))
+}
+
+/// Returns whether `first` is the first known entry of the term at `prev`, or follows a log that ends before `prev`.
+fn starts_conflict<S: Service>(raft: &Raft<S>, prev: Index, first: Index) -> bool {
+    let log = &raft.log;
+    let Some(term) = log.term_at(prev) else { return first == log.last_index() + 1 };
+    if log.term_at(first) != Some(term) {
+        return false;
+    }
+    first <= log.base() + 1 || log.term_at(first - 1) != Some(term)
 }

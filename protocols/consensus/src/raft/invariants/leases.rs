@@ -37,42 +37,40 @@ impl Leases {
         nodes: &Nodes<Raft<S>>,
         step: &Step<'_, Raft<S>>,
     ) -> Option<String> {
+        // Remember the server's vote and role, and keep those from before the step.
         let now = nodes.clock(step.machine, step.at);
         let known = self.voters.of(nodes, step.machine);
         let vote = (raft.term(), raft.voted_for());
-        let before = std::mem::replace(&mut known.vote, vote);
-        let led = std::mem::replace(&mut known.leads, raft.role() == Role::Leader);
-        let heard = known.heard;
+        let vote_before = std::mem::replace(&mut known.vote, vote);
+        let was_leader = std::mem::replace(&mut known.leads, raft.role() == Role::Leader);
 
-        match &step.cause {
-            // A restarted server may have heard from a leader just before its crash.
-            Cause::Boot => known.heard = now,
-            Cause::Message { from, message } => match message {
-                Message::AppendEntries(_) | Message::InstallSnapshot { .. }
-                    if message.term() == raft.term() =>
-                {
-                    known.heard = now;
-                }
-
-                // The server has just voted for the sender. Only a transfer allows that while a lease may be valid.
-                Message::RequestVote(ask)
-                    if !ask.transfer && vote != before && vote == (ask.term, Some(*from)) =>
-                {
-                    let waited = now - heard;
-                    let least = raft.config().election_timeout.from;
-                    return (led || waited < least).then(|| {
-                        format!(
-                            "voted for {from} in term {}, only {} after it heard from a leader that may hold a lease",
-                            ask.term,
-                            waited.short()
-                        )
-                    });
-                }
-                _ => {}
-            },
-            _ => {}
+        // Count a restart as contact with a leader, because the server may have heard from one just before its crash.
+        if matches!(step.cause, Cause::Boot) {
+            known.heard = now;
         }
-        None
+        let Cause::Message { from, message } = step.cause else { return None };
+        let is_from_leader =
+            matches!(message, Message::AppendEntries(_) | Message::InstallSnapshot { .. });
+        if is_from_leader && message.term() == raft.term() {
+            known.heard = now;
+        }
+
+        // Check only a new vote for the sender. A transfer of leadership allows it while a lease may be valid.
+        let Message::RequestVote(ask) = message else { return None };
+        let has_just_voted = vote != vote_before && vote == (ask.term, Some(from));
+        if !has_just_voted || ask.transfer {
+            return None;
+        }
+
+        let waited = now - known.heard;
+        if !was_leader && waited >= raft.config().election_timeout.from {
+            return None;
+        }
+        Some(format!(
+            "voted for {from} in term {}, only {} after it heard from a leader that may hold a lease",
+            ask.term,
+            waited.short()
+        ))
     }
 }
 

@@ -112,38 +112,46 @@ impl<S: Service> Invariant<Raft<S>> for ConfigurationSafety {
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
         let known = self.0.of(nodes, step.machine);
-        let now = raft.members().newest();
-        let before = known.replace(now);
+        let newest = raft.members().newest();
+        let before = known.replace(newest);
         let violation = |why: String| {
             let why = format!("{} {why}", step.node);
             Err(CONFIGURATION_SAFETY.violation(why))
         };
 
+        // The server must use the newest configuration of its log.
         if let Some(why) = Self::unlogged(raft) {
             return violation(why);
         }
 
-        // The other rules need a check only after a new configuration or an election.
-        let leads = || step.facts().any(|fact| matches!(fact, Fact::Leads { .. }));
-        if before.unwrap_or((0, now.1)) == now && !leads() {
+        // Skip the other rules unless the server has a new configuration or was just elected. The initial
+        // configuration has the index 0, and is not new.
+        let (index, _) = newest;
+        let is_new = match before {
+            Some(before) => before != newest,
+            None => index != 0,
+        };
+        if !is_new && !step.facts().any(|fact| matches!(fact, Fact::Leads { .. })) {
             return Ok(());
         }
+
+        // A leader must wait for earlier commits before it appends a configuration.
         if let Some(why) = Self::too_early(raft, before) {
             return violation(why);
         }
 
         // No other server may be able to decide with a quorum that is disjoint from this server's.
-        let Some(could) = Could::decide(raft, nodes) else { return Ok(()) };
+        let Some(own_quorum) = Could::decide(raft, nodes) else { return Ok(()) };
         let others = nodes.live().filter(|(machine, _)| *machine != step.machine);
         for (machine, rival) in others {
-            if let Some(rival_could) = Could::decide(rival, nodes)
-                && could.apart_from(&rival_could)
+            if let Some(rival_quorum) = Could::decide(rival, nodes)
+                && own_quorum.apart_from(&rival_quorum)
             {
                 return violation(format!(
                     "could decide with the voters {}, and {} with the voters {}, without a common server",
-                    could.members,
+                    own_quorum.members,
                     nodes.identity(machine),
-                    rival_could.members
+                    rival_quorum.members
                 ));
             }
         }

@@ -46,7 +46,7 @@ enum Reader {
 
 impl Leading {
     /// Records an answer to a round, or a new read.
-    fn hear<S: Service>(&mut self, cause: &Cause<'_, Raft<S>>) {
+    fn note_cause<S: Service>(&mut self, cause: &Cause<'_, Raft<S>>) {
         let reader = match cause {
             Cause::Request(request) if S::is_read(&request.op) => Reader::Client(request.id),
             Cause::Message { from, message } => match message {
@@ -77,7 +77,7 @@ impl Leading {
     }
 
     /// Why a round that the leader counts as confirmed is not confirmed, by any configuration that it had in this step.
-    fn unconfirmed<S: Service>(&mut self, raft: &Raft<S>, me: NodeId) -> Option<String> {
+    fn check_confirmed_round<S: Service>(&mut self, raft: &Raft<S>, me: NodeId) -> Option<String> {
         let before = std::mem::replace(&mut self.newest, raft.members().newest().0);
         let round = raft.confirmed_round();
         if std::mem::replace(&mut self.confirmed, round) == round {
@@ -96,6 +96,40 @@ impl Leading {
                  the voters are {members}"
             )
         })
+    }
+
+    /// Follows the rounds that a step starts and the reads that it serves. Returns why one was served too early.
+    #[inline]
+    fn check_served_reads<S: Service>(&mut self, step: &Step<'_, Raft<S>>) -> Option<String> {
+        let mut first_problem = None;
+        // Whether the next reply needs a confirmed round. The claim before a reply says how the read was served.
+        let mut needs_round = false;
+
+        for effect in step.effects {
+            match effect {
+                Effect::Send { to: Target::One(_), message: Message::AppendEntries(append) } => {
+                    self.begun = self.begun.max(append.round);
+                }
+                Effect::Send {
+                    to: Target::One(to),
+                    message: Message::ReadIndexReply { ticket, .. },
+                } => {
+                    let problem = self.serve(Reader::Follower(*to, *ticket), step.node);
+                    first_problem = first_problem.or(problem);
+                }
+                Effect::Claim(claim) => {
+                    needs_round = claim.fact == (Fact::Reads { by: ReadPath::ReadIndex });
+                }
+                Effect::Reply { id, answer: Answer::Done(_) } if needs_round => {
+                    needs_round = false;
+                    let problem = self.serve(Reader::Client(*id), step.node);
+                    first_problem = first_problem.or(problem);
+                }
+                Effect::Reply { id, .. } => self.forget(Reader::Client(*id)),
+                _ => {}
+            }
+        }
+        first_problem
     }
 
     /// Removes a read that was refused or answered in another way.
@@ -141,39 +175,12 @@ impl<S: Service> Invariant<Raft<S>> for ReadConfirmation {
         }
 
         // Record the answer or the read that has arrived, and check the round that the leader counts as confirmed.
-        leading.hear(&step.cause);
-        let mut wrong = leading.unconfirmed(raft, step.node);
+        leading.note_cause(&step.cause);
+        let wrong_round = leading.check_confirmed_round(raft, step.node);
 
         // Each read that is served needs a confirmed round that started after its arrival.
-        let mut rests_on_a_round = false;
-        for effect in step.effects {
-            let served = match effect {
-                Effect::Send { to: Target::One(to), message } => match message {
-                    Message::AppendEntries(append) => {
-                        leading.begun = leading.begun.max(append.round);
-                        continue;
-                    }
-                    Message::ReadIndexReply { ticket, .. } => Reader::Follower(*to, *ticket),
-                    _ => continue,
-                },
-                // A claim before a reply says how the read was served. Other replies need no round.
-                Effect::Claim(claim) => {
-                    rests_on_a_round = claim.fact == (Fact::Reads { by: ReadPath::ReadIndex });
-                    continue;
-                }
-                Effect::Reply { id, answer: Answer::Done(_) } if rests_on_a_round => {
-                    rests_on_a_round = false;
-                    Reader::Client(*id)
-                }
-                Effect::Reply { id, .. } => {
-                    leading.forget(Reader::Client(*id));
-                    continue;
-                }
-                _ => continue,
-            };
-            wrong = wrong.or(leading.serve(served, step.node));
-        }
-
-        wrong.map_or(Ok(()), |why| Err(READ_CONFIRMATION.violation(why)))
+        let early_read = leading.check_served_reads(step);
+        let Some(why) = wrong_round.or(early_read) else { return Ok(()) };
+        Err(READ_CONFIRMATION.violation(why))
     }
 }

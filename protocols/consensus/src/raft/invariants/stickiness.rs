@@ -152,36 +152,39 @@ impl LeaderStickiness {
         let term = raft.term();
         let leads = raft.role() == Role::Leader;
 
-        // A restarted server remembers only its term and its vote.
+        // Reset a restarted server to its term and its vote. `begun` is the highest term with an election, which may
+        // have taken place before a given start.
         if matches!(step.cause, Cause::Boot) {
             self.begun = self.begun.max(nodes.added().find().map_or(0, Start::highest_term));
             *known = Known { term, voted_for: raft.voted_for(), ..Known::default() };
             return None;
         }
 
+        // Record a granted pre-vote, and the start of an election.
         if let Cause::Message { from, message: Message::PreVoteReply { term, granted: true } } =
             &step.cause
         {
             known.count_pre_vote(*from, *term);
         }
-        let starts = raft.role() == Role::Candidate && term > known.term;
-        if starts {
+        let starts_election = raft.role() == Role::Candidate && term > known.term;
+        if starts_election {
             self.begun = self.begun.max(term);
         }
 
-        // At most one rule applies, depending on what the server did or received.
-        let is_asked = matches!(
+        // Check the one rule that applies: for a new election, a new term, a leader that steps down, or a voter that
+        // still has a leader.
+        let steps_down = known.leads && !leads && term == known.term;
+        let is_asked_to_vote = matches!(
             step.cause,
             Cause::Message { message: Message::PreVote(_) | Message::RequestVote(_), .. }
         );
-        let why = if starts {
+        let why = if starts_election {
             known.starts_early(raft, step)
         } else if term > self.begun {
             Some(format!("entered term {term}, in which no server has started an election"))
-        } else if known.leads && !leads && term == known.term && !hears_leader_of(term, &step.cause)
-        {
+        } else if steps_down && !hears_leader_of(term, &step.cause) {
             known.gives_up(raft, step.node, now)
-        } else if is_asked && known.has_leader(now, raft.config().election_timeout.from) {
+        } else if is_asked_to_vote && known.has_leader(now, raft.config().election_timeout.from) {
             let leader = if known.leads { "leads" } else { "hears from a leader" };
             known.lets_in(raft, step).map(|why| format!("{why}, although it {leader}"))
         } else {

@@ -149,10 +149,10 @@ impl Known {
         Some((before, now))
     }
 
-    /// What the server wrongly did with a message of an old term. `follower` is the sender's match index before and
-    /// after the step.
+    /// Returns what the server wrongly did with a message of an old term. `follower` is the sender's match index before
+    /// and after the step.
     #[cold]
-    fn of_old_term<S: Service>(
+    fn check_old_message<S: Service>(
         &self,
         nodes: &Nodes<Raft<S>>,
         step: &Step<'_, Raft<S>>,
@@ -163,34 +163,49 @@ impl Known {
             return None;
         }
 
+        // A leader must not change the match index of the sender.
         if follower.is_some_and(|(before, now)| before != now) {
             return Some("counted it");
         }
 
-        // The only allowed effect is an answer to the sender of a request.
-        let to_sender = |effect: &Effect<_>| matches!(effect, Effect::Send { to, .. } if *to == Target::One(*from));
-        let is_forbidden = |effect: &&Effect<_>| is_answer(message) || !to_sender(effect);
-        match step.effects.iter().find(is_forbidden) {
-            Some(Effect::Append { .. } | Effect::Rewrite { .. } | Effect::Sync) => {
-                Some("wrote to disk")
-            }
-            Some(Effect::SetTimer { .. } | Effect::CancelTimer { .. }) => Some("set a timer"),
-            Some(Effect::Send { .. }) => Some("sent more than an answer"),
-            Some(
+        // Find an effect other than the only allowed one: an answer to the sender of a request.
+        let is_allowed = |effect: &Effect<_>| match effect {
+            Effect::Send { to, .. } => !is_answer(message) && *to == Target::One(*from),
+            _ => false,
+        };
+        if let Some(forbidden) = step.effects.iter().find(|effect| !is_allowed(effect)) {
+            return Some(match forbidden {
+                Effect::Append { .. } | Effect::Rewrite { .. } | Effect::Sync => "wrote to disk",
+                Effect::SetTimer { .. } | Effect::CancelTimer { .. } => "set a timer",
+                Effect::Send { .. } => "sent more than an answer",
                 Effect::Claim(_)
                 | Effect::Reply { .. }
                 | Effect::Propose { .. }
-                | Effect::Foreign(_),
-            ) => Some("acted on it"),
+                | Effect::Foreign(_) => "acted on it",
+            });
+        }
 
-            // An answer may wait for the disk.
-            None if step.effects.is_empty()
-                && is_to_be_answered(message)
-                && !nodes.waits_for_disk(step.machine) =>
-            {
-                Some("did not answer")
-            }
-            None => None,
+        // The sender must get its answer, unless that still waits for the disk.
+        let is_silent = step.effects.is_empty() && !nodes.waits_for_disk(step.machine);
+        if is_silent && is_to_be_answered(message) {
+            return Some("did not answer");
+        }
+        None
+    }
+
+    /// Records what all the messages of a step commit the server to.
+    #[inline]
+    fn note_all_sent<S: Service>(&mut self, step: &Step<'_, Raft<S>>) {
+        if !step.kinds.any_of(Kinds::SENDS) {
+            return;
+        }
+        for effect in step.effects {
+            let Effect::Send { to, message } = effect else { continue };
+            let to = match to {
+                Target::One(to) => Some(*to),
+                Target::Peers => None,
+            };
+            self.note_sent(message, to, step.node);
         }
     }
 
@@ -256,23 +271,25 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
         // After a restart, only what the server has sent binds it. Otherwise nothing may decrease, and a message of an
         // old term may change nothing.
         let mut stale = None;
-        let wrong = match &step.cause {
+        let decrease = match &step.cause {
             Cause::Boot => {
                 known.leads_in = None;
                 known.across_restarts(raft)
             }
             Cause::Message { from, message } => {
-                let follower = known.of_follower(raft, *from, nodes.len());
-                if message.term() < known.term {
-                    stale = known
-                        .of_old_term(nodes, step, follower)
-                        .map(|reaction| (message, reaction));
+                let match_indices = known.of_follower(raft, *from, nodes.len());
+                if message.term() < known.term
+                    && let Some(reaction) = known.check_old_message(nodes, step, match_indices)
+                {
+                    stale = Some((message, reaction));
                 }
-                let goes_back = |(before, now)| {
-                    format!("went back from match index {before} to {now} for {from}")
+                let lower_match = match match_indices {
+                    Some((before, now)) if now < before => {
+                        Some(format!("went back from match index {before} to {now} for {from}"))
+                    }
+                    _ => None,
                 };
-                let follower = follower.filter(|(before, now)| now < before).map(goes_back);
-                known.in_one_life(raft).or(follower)
+                known.in_one_life(raft).or(lower_match)
             }
             _ => known.in_one_life(raft),
         };
@@ -280,20 +297,11 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
         // Remember the new state and the sent messages, even if the step is a violation.
         let term = known.term;
         known.remember(raft);
-        let effects = if step.kinds.any_of(Kinds::SENDS) { step.effects } else { &[] };
-        for effect in effects {
-            if let Effect::Send { to, message } = effect {
-                let to = match to {
-                    Target::One(to) => Some(*to),
-                    Target::Peers => None,
-                };
-                known.note_sent(message, to, step.node);
-            }
-        }
+        known.note_all_sent(step);
 
         // Report a decrease first, then a reaction to an old message.
-        if let Some(wrong) = wrong {
-            let why = format!("{} {wrong}", step.node);
+        if let Some(decrease) = decrease {
+            let why = format!("{} {decrease}", step.node);
             return Err(MONOTONICITY.violation(why));
         }
 
@@ -320,35 +328,34 @@ impl<S: Service> Invariant<Raft<S>> for PreVoteFree {
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
-        let now = (raft.term(), raft.voted_for());
-        let before = std::mem::replace(self.0.of(nodes, step.machine), now);
+        let (term, vote) = (raft.term(), raft.voted_for());
+        let (old_term, old_vote) = std::mem::replace(self.0.of(nodes, step.machine), (term, vote));
 
         // Only the two messages of a Pre-Vote are checked.
-        let event = match &step.cause {
-            Cause::Message { message: Message::PreVote(_), .. } => "received a pre-vote request",
-            Cause::Message { message: Message::PreVoteReply { granted: true, .. }, .. } => {
-                "received a granted pre-vote"
-            }
+        let Cause::Message { message, .. } = &step.cause else { return Ok(()) };
+        let event = match message {
+            Message::PreVote(_) => "received a pre-vote request",
+            Message::PreVoteReply { granted: true, .. } => "received a granted pre-vote",
             _ => return Ok(()),
         };
 
-        // The pre-vote that completes a majority starts an election.
-        let campaigns = raft.role() == Role::Candidate
-            && now == (before.0 + 1, Some(step.node))
-            && event == "received a granted pre-vote";
-        if now == before || campaigns {
+        // Allow one change: the pre-vote that completes a majority starts an election in the next term.
+        let is_unchanged = term == old_term && vote == old_vote;
+        let starts_election = matches!(message, Message::PreVoteReply { .. })
+            && raft.role() == Role::Candidate
+            && term == old_term + 1
+            && vote == Some(step.node);
+        if is_unchanged || starts_election {
             return Ok(());
         }
 
         let show =
             |vote: Option<NodeId>| vote.map_or("no server".to_string(), |vote| vote.to_string());
         let why = format!(
-            "{} {event} and changed from term {} with a vote for {} to term {} with a vote for {}",
+            "{} {event} and changed from term {old_term} with a vote for {} to term {term} with a vote for {}",
             step.node,
-            before.0,
-            show(before.1),
-            now.0,
-            show(now.1)
+            show(old_vote),
+            show(vote)
         );
         Err(PRE_VOTE_FREE.violation(why))
     }

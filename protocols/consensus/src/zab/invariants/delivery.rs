@@ -89,16 +89,17 @@ impl<S: Service> Invariant<Zab<S>> for PrimaryIntegrity {
             self.executed.pop_first();
         }
 
-        // Only a leader's first transaction of its epoch is checked.
+        // Check only the step in which a leader logs the first transaction of its epoch.
         let Some(zab) = nodes.process(step.machine) else { return Ok(()) };
-        let is_first = |effect: &Effect<Zab<S>>| {
-            matches!(effect, Effect::Append { record: Record::Txn { txn, .. }, .. }
-                if txn.zxid.counter() == 1)
+        let is_first = |effect: &Effect<Zab<S>>| match effect {
+            Effect::Append { record: Record::Txn { txn, .. }, .. } => txn.zxid.counter() == 1,
+            _ => false,
         };
         if zab.role() != Role::Leading || !step.effects.iter().any(is_first) {
             return Ok(());
         }
 
+        // The leader must have executed as far as any server has in an earlier epoch.
         let epoch = zab.current_epoch();
         let earlier = self.executed.range(..epoch).map(|(_, last)| *last).max().unwrap_or(0);
         if zab.applied() >= earlier {

@@ -105,6 +105,37 @@ impl Durability {
     }
 }
 
+impl Durability {
+    /// Checks that a server executes only what a leader has committed, and that a new leader has all of it.
+    #[inline]
+    fn check_fact<S: Service>(
+        &mut self,
+        zab: &Zab<S>,
+        fact: &Fact,
+        me: NodeId,
+    ) -> Result<(), Violation> {
+        match *fact {
+            Fact::Decides { slot, .. } if slot > self.last => {
+                let why =
+                    format!("{me} executed transaction {slot}, but no leader has committed it");
+                return Err(DURABILITY.violation(why));
+            }
+            Fact::Decides { slot, .. } => {
+                if let Some(chain) = zab.log().chain_at(slot) {
+                    self.commit(zab.current_epoch(), slot, chain);
+                }
+            }
+            Fact::Leads { epoch }
+                if zab.role() == Role::Leading && zab.current_epoch() == epoch =>
+            {
+                self.establish(zab, me)?;
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
 impl<S: Service> Invariant<Zab<S>> for Durability {
     const PROPERTIES: &'static [&'static str] = &[DURABILITY.name];
 
@@ -117,12 +148,14 @@ impl<S: Service> Invariant<Zab<S>> for Durability {
         }
         let Some(zab) = nodes.process(step.machine) else { return Ok(()) };
 
+        // Find the first transaction that the server has written without a sync. A restart leaves none.
         let mut unsynced = *self.unsynced.of(nodes, step.machine);
         if is_restart {
             unsynced = None;
         }
 
-        // A leader may give up its role after it has committed something in the same step.
+        // Record how far a leader has committed. Recognise it by its epoch, because it may have given up its role later
+        // in the same step.
         if zab.proposed_epoch() == zab.current_epoch() {
             self.last = self.last.max(zab.committed());
         }
@@ -139,7 +172,9 @@ impl<S: Service> Invariant<Zab<S>> for Durability {
                 Effect::Send { message, .. } => {
                     let Some(zxid) = acknowledged(message) else { continue };
                     let Some(index) = zab.log().position(zxid) else { continue };
-                    if let Some(first) = unsynced.filter(|first| *first <= index) {
+                    if let Some(first) = unsynced
+                        && first <= index
+                    {
                         let why = format!(
                             "{} acknowledged its history up to transaction {index}, but transaction {first} is not on \
                              its disk yet",
@@ -150,27 +185,8 @@ impl<S: Service> Invariant<Zab<S>> for Durability {
                     self.acknowledge(zab, zxid.epoch(), index, step.node);
                 }
 
-                // A server executes only what a leader has committed, and a new leader must have all of it.
-                Effect::Claim(claim) => match claim.fact {
-                    Fact::Decides { slot, .. } if slot > self.last => {
-                        let why = format!(
-                            "{} executed transaction {slot}, but no leader has committed it",
-                            step.node
-                        );
-                        return Err(DURABILITY.violation(why));
-                    }
-                    Fact::Decides { slot, .. } => {
-                        if let Some(chain) = zab.log().chain_at(slot) {
-                            self.commit(zab.current_epoch(), slot, chain);
-                        }
-                    }
-                    Fact::Leads { epoch }
-                        if zab.role() == Role::Leading && zab.current_epoch() == epoch =>
-                    {
-                        self.establish(zab, step.node)?;
-                    }
-                    _ => {}
-                },
+                // Check what it executes, and what it has when it becomes the leader.
+                Effect::Claim(claim) => self.check_fact(zab, &claim.fact, step.node)?,
                 _ => {}
             }
         }

@@ -5,7 +5,7 @@ use super::super::message::{Message, Packet};
 use super::super::{Role, Zab};
 use super::PerMachine;
 use crate::zab::promises::{EPOCH_MONOTONICITY, SYNCHRONISATION};
-use sim_core::{Cause, Effect, Invariant, Nodes, Service, Step, VecMap, Violation};
+use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Service, Step, VecMap, Violation};
 
 /// The accepted and the current epoch of a server never decrease, and the accepted one is never the lower one. This
 /// also holds across restarts, as far as others have received messages that depend on these epochs. A leader proposes
@@ -21,6 +21,31 @@ type Pair = (Epoch, Epoch);
 struct Known {
     epochs: Pair,
     sent: Pair,
+}
+
+impl Known {
+    /// Records the epochs that the server must remember because of a message that it has sent.
+    fn note_sent(&mut self, (accepted, current): Pair) {
+        let (sent_accepted, sent_current) = self.sent;
+        self.sent = (sent_accepted.max(accepted), sent_current.max(current));
+    }
+}
+
+/// Explains why the epochs of a server are wrong: one has decreased, or the current one exceeds the accepted one.
+fn compare_epochs(me: NodeId, before: Pair, now: Pair, is_restart: bool) -> Option<String> {
+    let (old_accepted, old_current) = before;
+    let (accepted, current) = now;
+    let after = if is_restart { " after a restart" } else { "" };
+
+    if accepted < old_accepted {
+        Some(format!("{me} went back from accepted epoch {old_accepted} to {accepted}{after}"))
+    } else if current < old_current {
+        Some(format!("{me} went back from current epoch {old_current} to {current}{after}"))
+    } else if current > accepted {
+        Some(format!("{me} is in epoch {current}, but has accepted only {accepted}"))
+    } else {
+        None
+    }
 }
 
 /// The epochs that the sender of a message must remember.
@@ -72,38 +97,19 @@ impl<S: Service> Invariant<Zab<S>> for EpochMonotonicity {
         known.epochs = now;
         for effect in step.effects {
             if let Effect::Send { message, .. } = effect {
-                let (accepted, current) = binding_epochs(message);
-                known.sent = (known.sent.0.max(accepted), known.sent.1.max(current));
+                known.note_sent(binding_epochs(message));
             }
         }
 
-        // Neither epoch may decrease, the current one may not exceed the accepted one, and a leader may not propose
-        // less than a learner has accepted.
-        let lower = |name: &str, before: Epoch, now: Epoch| {
-            let after = if is_restart { " after a restart" } else { "" };
-            (now < before).then(|| {
-                format!("{} went back from {name} epoch {before} to {now}{after}", step.node)
-            })
-        };
-        let is_ahead = || {
-            (now.1 > now.0).then(|| {
-                format!("{} is in epoch {}, but has accepted only {}", step.node, now.1, now.0)
-            })
-        };
-        let proposes_less = || {
-            let (epoch, accepted) = too_low(step)?;
-            let me = step.node;
-            Some(format!("{me} proposed epoch {epoch} to a server that had accepted {accepted}"))
-        };
-
-        let wrong = lower("accepted", before.0, now.0)
-            .or_else(|| lower("current", before.1, now.1))
-            .or_else(is_ahead)
-            .or_else(proposes_less);
-        match wrong {
-            Some(why) => Err(EPOCH_MONOTONICITY.violation(why)),
-            None => Ok(()),
+        let me = step.node;
+        if let Some(why) = compare_epochs(me, before, now, is_restart) {
+            return Err(EPOCH_MONOTONICITY.violation(why));
         }
+
+        // A leader may not propose less than a learner has accepted.
+        let Some((epoch, accepted)) = too_low(step) else { return Ok(()) };
+        let why = format!("{me} proposed epoch {epoch} to a server that had accepted {accepted}");
+        Err(EPOCH_MONOTONICITY.violation(why))
     }
 }
 
@@ -132,7 +138,7 @@ impl<S: Service> Invariant<Zab<S>> for Synchronisation {
             return Ok(());
         }
 
-        // The leader's history defines the start of the epoch.
+        // Record the leader's history as the start of the epoch: its last position, and the hash chain up to there.
         let log = zab.log();
         if zab.role() == Role::Leading {
             let last = log.last_index();
@@ -149,14 +155,11 @@ impl<S: Service> Invariant<Zab<S>> for Synchronisation {
             return Ok(());
         }
 
+        let me = step.node;
+        let last = log.last_index();
+        let has = if last < index { format!("only {last}") } else { "other ones".to_owned() };
         let why = format!(
-            "{} entered epoch {epoch} without its history: this goes up to transaction {index}, and {} has {}",
-            step.node,
-            step.node,
-            match log.last_index() {
-                last if last < index => format!("only {last}"),
-                _ => "other ones".to_owned(),
-            }
+            "{me} entered epoch {epoch} without its history: this goes up to transaction {index}, and {me} has {has}"
         );
         Err(SYNCHRONISATION.violation(why))
     }

@@ -36,7 +36,7 @@ impl Histories {
     ) -> Result<(), Violation> {
         let log = zab.log();
 
-        // The server may have dropped it again in the same step.
+        // Skip a transaction that the server has dropped again in the same step.
         if log.zxid_at(index) != Some(zxid) {
             return Ok(());
         }
@@ -48,29 +48,34 @@ impl Histories {
             return Err(PRIMARY_ORDER.violation(why));
         }
 
-        // The leader logs a transaction first, and all others must agree with it. Older ones than `first` are
-        // forgotten.
-        let first = self.broadcast.first_key_value().map_or(zxid, |(first, _)| *first);
-        match self.broadcast.get(&zxid) {
-            Some(known) if *known != (index, chain) => {
-                return integrity(format!(
-                    "{me} has {zxid:?} at position {index}, but its history up to there differs from the one of the \
-                     leader that broadcast it"
-                ));
+        // A known transaction must have the leader's position and hash chain, which covers the whole history before it.
+        if let Some(known) = self.broadcast.get(&zxid) {
+            if *known == (index, chain) {
+                return Ok(());
             }
-            // A leader may give up its role after it has broadcast something in the same step.
-            None if zxid.epoch() == zab.proposed_epoch() => {
-                self.broadcast.insert(zxid, (index, chain));
-                if self.broadcast.len() > TXNS {
-                    self.broadcast.pop_first();
-                }
-            }
-            None if zxid >= first => {
-                return integrity(format!("{me} logged {zxid:?}, which no leader has broadcast"));
-            }
-            _ => {}
+            return integrity(format!(
+                "{me} has {zxid:?} at position {index}, but its history up to there differs from the one of the \
+                 leader that broadcast it"
+            ));
         }
-        Ok(())
+
+        // Record a new transaction of its leader. Recognise the leader by its epoch, because it may have given up its
+        // role later in the same step.
+        if zxid.epoch() == zab.proposed_epoch() {
+            self.broadcast.insert(zxid, (index, chain));
+            if self.broadcast.len() > TXNS {
+                self.broadcast.pop_first();
+            }
+            return Ok(());
+        }
+
+        // Any other transaction is invented, unless it is so old that this check has forgotten it.
+        let is_forgotten =
+            self.broadcast.first_key_value().is_some_and(|(oldest, _)| zxid < *oldest);
+        if is_forgotten {
+            return Ok(());
+        }
+        integrity(format!("{me} logged {zxid:?}, which no leader has broadcast"))
     }
 }
 

@@ -41,7 +41,7 @@ enum Reader {
 
 impl Leading {
     /// Records a new read.
-    fn hear<S: Service>(&mut self, cause: &Cause<'_, Zab<S>>) {
+    fn note_read<S: Service>(&mut self, cause: &Cause<'_, Zab<S>>) {
         let reader = match cause {
             Cause::Request(request) if S::is_read(&request.op) => Reader::Client(request.id),
             Cause::Message { from, message: Message::Packet(frame) } => match frame.packet {
@@ -63,6 +63,50 @@ impl Leading {
         self.answered.get(&learner).is_some_and(|last| ticket <= *last)
     }
 
+    /// Ends the read of a learner, like [`Self::end`]. An answer counts once, although its connection may repeat it.
+    fn answer_learner(&mut self, learner: NodeId, ticket: Ticket) -> Option<Index> {
+        if self.is_answered(learner, ticket) {
+            return None;
+        }
+        self.answered.insert(learner, ticket);
+        self.end(Reader::Learner(learner, ticket))
+    }
+
+    /// Ends the reads that these effects answer. Each needs a commit beyond the end of the history at its arrival.
+    /// Returns that end for the first read that was answered too early.
+    #[inline]
+    fn find_early_answer<'a, S: Service>(
+        &mut self,
+        effects: impl Iterator<Item = &'a Effect<Zab<S>>>,
+        committed: Index,
+    ) -> Option<Index> {
+        let mut first_early = None;
+        // Whether a reply depends on the leader. The claim before it says how the read was served.
+        let mut asks_the_leader = false;
+
+        for effect in effects {
+            let mut last_at_arrival = None;
+            match effect {
+                Effect::Claim(claim) => {
+                    asks_the_leader = claim.fact == (Fact::Reads { by: ReadPath::ReadIndex });
+                }
+                Effect::Send { to: Target::One(to), message: Message::Packet(frame) } => {
+                    let Packet::Synced { ticket } = frame.packet else { continue };
+                    last_at_arrival = self.answer_learner(*to, (frame.connection, ticket));
+                }
+                Effect::Reply { id, answer } => {
+                    let last = self.end(Reader::Client(*id));
+                    if asks_the_leader && matches!(answer, Answer::Done(_)) {
+                        last_at_arrival = last;
+                    }
+                }
+                _ => {}
+            }
+            first_early = first_early.or(last_at_arrival.filter(|last| committed <= *last));
+        }
+        first_early
+    }
+
     /// The last position when this read arrived, for the first time if it is repeated. It no longer waits.
     fn end(&mut self, reader: Reader) -> Option<Index> {
         let place = self.waiting.iter().position(|(waiting, _)| *waiting == reader)?;
@@ -78,10 +122,10 @@ impl<S: Service> Invariant<Zab<S>> for ReadConfirmation {
     fn check(&mut self, nodes: &Nodes<Zab<S>>, step: &Step<'_, Zab<S>>) -> Result<(), Violation> {
         let Some(zab) = nodes.process(step.machine) else { return Ok(()) };
 
-        // An answer counts when the leader gives it. A slow disk can hold it back until another epoch.
-        if zab.config.reads == crate::zab::config::Reads::LeaderSync
-            || matches!(step.cause, Cause::Synced)
-        {
+        // Skip `leader-sync`, which does not promise this. Also skip answers that the disk releases: they were checked
+        // when the leader gave them, and a slow disk can hold them back until another epoch.
+        let is_unconfirmed = zab.config.reads == crate::zab::config::Reads::LeaderSync;
+        if is_unconfirmed || matches!(step.cause, Cause::Synced) {
             return Ok(());
         }
 
@@ -90,42 +134,12 @@ impl<S: Service> Invariant<Zab<S>> for ReadConfirmation {
         if zab.role() != Role::Leading || leading.epoch != zab.current_epoch() {
             *leading = Leading { epoch: zab.current_epoch(), ..Leading::default() };
         }
-        leading.hear(&step.cause);
+        leading.note_read(&step.cause);
 
-        // For each read that is answered, find where the history ended when it arrived. A later transaction must be
-        // committed.
-        let mut asks_the_leader = false;
-        let mut wrong = None;
-        for effect in step.effects.iter().chain(nodes.held_back(step)) {
-            let arrived = match effect {
-                Effect::Claim(claim) => {
-                    asks_the_leader = claim.fact == (Fact::Reads { by: ReadPath::ReadIndex });
-                    continue;
-                }
-
-                // The answer to a learner counts once, although its connection may repeat it.
-                Effect::Send { to: Target::One(to), message: Message::Packet(frame) } => {
-                    let Packet::Synced { ticket } = frame.packet else { continue };
-                    let ticket = (frame.connection, ticket);
-                    if leading.is_answered(*to, ticket) {
-                        continue;
-                    }
-                    leading.answered.insert(*to, ticket);
-                    leading.end(Reader::Learner(*to, ticket))
-                }
-
-                Effect::Reply { id, answer } => {
-                    let arrived = leading.end(Reader::Client(*id));
-                    let is_served = matches!(answer, Answer::Done(_)) && asks_the_leader;
-                    arrived.filter(|_| is_served)
-                }
-                _ => continue,
-            };
-            wrong = wrong.or(arrived.filter(|last| zab.committed() <= *last));
-        }
-
+        let effects = step.effects.iter().chain(nodes.held_back(step));
+        let too_early = leading.find_early_answer(effects, zab.committed());
         leading.last = zab.log().last_index();
-        let Some(last) = wrong else { return Ok(()) };
+        let Some(last) = too_early else { return Ok(()) };
         let why = format!(
             "{} answered a read that arrived when its history ended at transaction {last}, but it has committed \
              only {}",

@@ -11,71 +11,78 @@ pub fn check<S: Service>(before: &Duties, turn: &Turn<'_, S>) -> Due {
 
     // A timeout, a VIEW-CHANGE message and a NEW-VIEW message each require a reaction.
     match *turn.cause {
+        // Only one timer counts: that of a request in an active view, and that of the view change otherwise.
         Cause::Timer(timer @ (Timer::Request | Timer::ViewChange)) => {
-            let is_due = before.active == (timer == Timer::Request);
-            must("move to the next view", !is_due || replica.view == before.view + 1)?;
+            let running = if before.active { Timer::Request } else { Timer::ViewChange };
+            if timer == running {
+                must("move to the next view", replica.view == before.view + 1)?;
+            }
         }
         Cause::Message { from, message: Message::ViewChange(change) } => {
             view_change(from, &change.content, before, turn)?
         }
-        Cause::Message { from, message: Message::NewView(new) }
-            if (new.view, true) > (before.view, before.active) =>
-        {
-            let is_taken = [&replica.began, &replica.proposed].contains(&&Some(new.clone()));
-            must("accept a correct NEW-VIEW", is_taken || turn.nodes.is_liar(from.0))?;
+        Cause::Message { from, message: Message::NewView(new) } => {
+            let is_awaited = new.view == before.view && !before.active;
+            if is_awaited || new.view > before.view {
+                let is_taken =
+                    replica.began.as_ref() == Some(new) || replica.proposed.as_ref() == Some(new);
+                must("accept a correct NEW-VIEW", is_taken || turn.nodes.is_liar(from.0))?;
+            }
         }
         _ => {}
     }
 
     // Entering and leaving a view have duties of their own.
-    let has_moved = (replica.view, replica.active) != (before.view, before.active);
-    match (&replica.began, replica.active) {
-        (Some(new), true) if has_moved => enter(new, turn)?,
-        (_, false) if has_moved => leave(turn)?,
-        _ => {}
+    let has_moved = replica.view != before.view || replica.active != before.active;
+    if has_moved {
+        if !replica.active {
+            leave(turn)?;
+        } else if let Some(new) = &replica.began {
+            enter(new, turn)?;
+        }
     }
 
     // During a view change, only the timer for the start of the new view matters.
     if !replica.active {
         let changes = replica.changes.values();
-        let left = changes.filter(|change| change.content.view >= replica.view).count();
-        let is_right =
-            turn.awaits(Timer::ViewChange) == (left >= quorum(turn)) || turn.nodes.len() == 1;
+        let leavers = changes.filter(|change| change.content.view >= replica.view).count();
+        let has_quorum = leavers >= quorum(turn);
+        let is_right = turn.awaits(Timer::ViewChange) == has_quorum || turn.nodes.len() == 1;
         return must("time the view change exactly when a quorum has joined it", is_right);
     }
     time_requests(before, has_moved, turn)
 }
 
-/// In a view that has started, the timer runs for the request that has waited longest.
+/// Checks that in a view that has started, the timer runs for the request that has waited longest.
 fn time_requests<S: Service>(before: &Duties, has_moved: bool, turn: &Turn<'_, S>) -> Due {
     let replica = turn.node;
     let oldest = replica.waiting.first();
 
     // Within a view, the timer starts again only for another request. Otherwise, a primary could ignore one client.
-    if let Some(after) = turn.sets(Timer::Request).filter(|_| !has_moved) {
-        must(
-            "let the timer of its oldest request run on",
-            oldest.is_none() || oldest != before.oldest,
-        )?;
-        must(
-            "wait for `timeout`",
-            after >= replica.config.timeout.min(replica.config.longest_timeout),
-        )?;
+    if !has_moved && let Some(after) = turn.sets(Timer::Request) {
+        let is_same_request = oldest.is_some() && oldest == before.oldest;
+        must("let the timer of its oldest request run on", !is_same_request)?;
+        let shortest = replica.config.timeout.min(replica.config.longest_timeout);
+        must("wait for `timeout`", after >= shortest)?;
     }
-    must("stop the timer when no request waits", oldest.is_some() || !turn.awaits(Timer::Request))?;
+    if oldest.is_none() {
+        must("stop the timer when no request waits", !turn.awaits(Timer::Request))?;
+    }
 
     // An execution shows that the view works. A fetched state does not.
-    let executes = replica.executed > before.executed;
-    let installs = matches!(turn.cause, Cause::Message { message: Message::State(_), .. });
-    must("return to the shortest timeout", !executes || installs || replica.attempts == 0)?;
+    let installs_state = matches!(turn.cause, Cause::Message { message: Message::State(_), .. });
+    if replica.executed > before.executed && !installs_state {
+        must("return to the shortest timeout", replica.attempts == 0)?;
+    }
 
-    // Another oldest request, or another view, gets the full time.
-    let is_new = oldest != before.oldest && !installs || has_moved;
-    must(
-        "time its oldest request",
-        oldest.is_none()
-            || turn.awaits(Timer::Request) && (!is_new || turn.sets(Timer::Request).is_some()),
-    )
+    // A waiting request needs a running timer. Another oldest request, or another view, gets the full time.
+    if oldest.is_none() {
+        return Ok(());
+    }
+    let is_other_request = oldest != before.oldest && !installs_state;
+    let needs_restart = is_other_request || has_moved;
+    let has_its_time = !needs_restart || turn.sets(Timer::Request).is_some();
+    must("time its oldest request", turn.awaits(Timer::Request) && has_its_time)
 }
 
 fn is_well_formed(change: &ViewChange, log_size: u64) -> bool {
@@ -96,31 +103,34 @@ fn view_change<S: Service>(
     turn: &Turn<'_, S>,
 ) -> Due {
     let replica = turn.node;
-    let stored = replica.changes.get(&from).map(|known| &known.content);
+
+    // It must not store a malformed message, or one in the name of another replica.
     if change.replica != from || !is_well_formed(change, replica.config.log_size) {
-        return must(
-            "ignore a malformed VIEW-CHANGE",
-            replica.changes.values().all(|known| !std::ptr::eq(&known.content, change)),
-        );
+        let is_stored = replica.changes.values().any(|known| std::ptr::eq(&known.content, change));
+        return must("ignore a malformed VIEW-CHANGE", !is_stored);
     }
 
-    let is_due = change.view >= before.view && !turn.nodes.is_liar(from.0);
-    must("keep the VIEW-CHANGE", !is_due || stored.is_some_and(|known| known.view >= change.view))?;
+    // It keeps the newest message of an honest sender, unless that is about an old view.
+    if change.view >= before.view && !turn.nodes.is_liar(from.0) {
+        let stored = replica.changes.get(&from);
+        must(
+            "keep the VIEW-CHANGE",
+            stored.is_some_and(|known| known.content.view >= change.view),
+        )?;
+    }
 
-    // It joins a later view exactly when `f + 1` others have, because one of them is honest.
-    let ahead_of = |view| {
-        replica
-            .changes
-            .iter()
-            .filter(|(of, known)| **of != turn.me && known.content.view > view)
-            .count()
+    // It joins a later view exactly when `f + 1` others (`weak`) have, because one of them is honest.
+    let count_beyond = |view| {
+        let others = replica.changes.iter().filter(|(author, _)| **author != turn.me);
+        others.filter(|(_, known)| known.content.view > view).count()
     };
-    must("join f + 1 replicas in a later view", ahead_of(replica.view) < weak(turn))?;
-    let joins = replica.view > before.view && !replica.active;
-    must(
-        "wait for f + 1 replicas in a later view",
-        !joins || ahead_of(replica.view - 1) >= weak(turn),
-    )
+    must("join f + 1 replicas in a later view", count_beyond(replica.view) < weak(turn))?;
+    let has_joined = replica.view > before.view && !replica.active;
+    if has_joined {
+        let joined_before = count_beyond(replica.view - 1);
+        must("wait for f + 1 replicas in a later view", joined_before >= weak(turn))?;
+    }
+    Ok(())
 }
 
 /// A replica that leaves its view must report its checkpoints and its complete sets P and Q.
@@ -168,20 +178,28 @@ pub fn acknowledge<S: Service>(turn: &Turn<'_, S>) -> Due {
     )
 }
 
+/// Returns whether a NEW-VIEW message has well-formed messages of different replicas, and a batch for each sequence
+/// number.
+fn is_sound(new: &NewView, replicas: usize, log_size: u64) -> bool {
+    let mut authors = NodeSet::default();
+    for change in new.changes.iter().map(|change| &change.content) {
+        if change.view != new.view || change.replica.index() >= replicas {
+            return false;
+        }
+        let is_new_author = authors.insert(change.replica);
+        if !is_new_author || !is_well_formed(change, log_size) {
+            return false;
+        }
+    }
+
+    let (start, _) = new.start;
+    new.chosen.iter().zip(start + 1..).all(|((seq, _), expected)| *seq == expected)
+}
+
 /// Checks what a replica does when it enters a view.
 fn enter<S: Service>(new: &NewView, turn: &Turn<'_, S>) -> Due {
     let replica = turn.node;
-
-    // The NEW-VIEW message needs well-formed messages of different replicas, and a batch for each sequence number.
-    let mut authors = NodeSet::default();
-    let is_sound = new.changes.iter().map(|change| &change.content).all(|change| {
-        change.view == new.view
-            && change.replica.index() < turn.nodes.len()
-            && authors.insert(change.replica)
-            && is_well_formed(change, replica.config.log_size)
-    });
-    let has_no_gaps = new.chosen.iter().zip(new.start.0 + 1..).all(|((seq, _), next)| *seq == next);
-    must("ignore a malformed NEW-VIEW", is_sound && has_no_gaps)?;
+    must("ignore a malformed NEW-VIEW", is_sound(new, turn.nodes.len(), replica.config.log_size))?;
 
     // The replica takes over the chosen batches between its water marks, and the state below them.
     let window = replica.stable() + 1..=replica.high_water_mark();
@@ -192,9 +210,10 @@ fn enter<S: Service>(new: &NewView, turn: &Turn<'_, S>) -> Due {
             is_accepted || turn.broadcasts(&|sent| *sent == Message::FetchBatch(*digest)),
         )?;
     }
+    let (start, _) = new.start;
     must(
         "fetch the state of the new view",
-        new.start.0 <= replica.executed || replica.transfer.is_some(),
+        start <= replica.executed || replica.transfer.is_some(),
     )?;
 
     // The primary announces the view. A backup gives it the requests that still wait.
@@ -202,9 +221,7 @@ fn enter<S: Service>(new: &NewView, turn: &Turn<'_, S>) -> Due {
     if leader == turn.me {
         return must("send NEW-VIEW", turn.broadcasts(&|sent| matches!(sent, Message::NewView(_))));
     }
-    must(
-        "forward the requests that wait",
-        replica.waiting.first().is_none()
-            || turn.sends(leader, &|sent| matches!(sent, Message::Request(_))),
-    )
+    let is_request = |sent: &_| matches!(sent, Message::Request(_));
+    let has_none = replica.waiting.first().is_none();
+    must("forward the requests that wait", has_none || turn.sends(leader, &is_request))
 }

@@ -40,7 +40,8 @@ impl Leading {
         if is_new {
             let followers = vec![Follower::default(); turn.nodes.len()];
             *self = Leading { first: raft.log.last_index(), followers, ..Leading::default() };
-            self.voters = raft.members.newest().1.everybody();
+            let (_, members) = raft.members.newest();
+            self.voters = members.everybody();
             self.leases_after = (raft.config.reads == Reads::Lease).then_some(raft.reads.round);
             must("append an entry of its term", raft.log.last_term() == raft.term)?;
         }
@@ -58,10 +59,12 @@ impl Leading {
         }
 
         // New entries and new commits bring duties, whatever caused them.
-        if std::mem::replace(&mut self.last, raft.log.last_index()) != self.last {
+        let last_before = std::mem::replace(&mut self.last, raft.log.last_index());
+        if self.last != last_before {
             self.after_append(turn)?;
         }
-        if std::mem::replace(&mut self.commit, raft.commit_index) != self.commit && !is_new {
+        let commit_before = std::mem::replace(&mut self.commit, raft.commit_index);
+        if self.commit != commit_before && !is_new {
             self.after_commit(turn)?;
         }
 
@@ -137,7 +140,8 @@ impl Leading {
     ) -> Due {
         let raft = turn.node;
 
-        // Find the round that the message answers, and the index up to which its sender has stored the log.
+        // Find the round that the message answers, and the index up to which its sender has stored the log. 0 means
+        // that the message does not say.
         let (round, stored) = match *message {
             Message::OwnSync { index, .. } => (0, index),
             _ if !self.peers.contains(from) => return Ok(()),
@@ -159,40 +163,36 @@ impl Leading {
             )?;
         }
 
-        // Record the answer. A follower still counts as neglected if it only repeats itself and is sent nothing.
+        // Record the answer. Keep the count of neglect if the follower only repeats itself and is sent nothing.
         let follower = &mut self.followers[from.index()];
+        let before = *follower;
         let matched = raft.match_index(from);
-        let is_repeated = stored <= follower.matched
+        let is_repeated = stored <= before.matched
             && matches!(message, Message::Appended { outcome: AppendResult::Matched(_), .. });
-        let neglected = if is_repeated && !sends_data(from, turn) { follower.neglected } else { 0 };
-        let before = std::mem::replace(
-            follower,
-            Follower { answered: turn.now(), round: round.max(follower.round), matched, neglected },
-        );
+        let neglected = if is_repeated && !sends_data(from, turn) { before.neglected } else { 0 };
+        *follower =
+            Follower { answered: turn.now(), round: round.max(before.round), matched, neglected };
+
+        // The leader must count the stored entries, and act if they complete a majority.
         turn.expects(
             "raise the match index",
             matched >= stored,
             format_args!("matched {stored} for {from}"),
         )?;
-
         self.act_on_majority(before, matched, round, turn)?;
 
         // A transfer goes on as soon as its target has the whole log (thesis, section 3.10).
-        if raft.successor() == Some(from)
-            && before.matched < stored
-            && stored == raft.log.last_index()
-        {
-            must(
-                "ask its successor to start an election",
-                raft.transfer.is_some_and(|transfer| transfer.told),
-            )?;
+        let has_caught_up = before.matched < stored && stored == raft.log.last_index();
+        if has_caught_up && raft.successor() == Some(from) {
+            let has_asked = raft.transfer.is_some_and(|transfer| transfer.told);
+            must("ask its successor to start an election", has_asked)?;
         }
 
         if from == turn.me { Ok(()) } else { self.replicate(from, turn) }
     }
 
-    /// An answer may complete a majority for an entry or for a round of heartbeats. `before` is its sender before the
-    /// answer, which has raised its match index to `matched`.
+    /// Checks that the leader acts when an answer completes a majority for an entry or for a round of heartbeats.
+    /// `before` is the state of the sender before the answer, which has raised its match index to `matched`.
     #[inline]
     fn act_on_majority<S: Service>(
         &self,
@@ -201,23 +201,25 @@ impl Leading {
         round: u64,
         turn: &Turn<'_, S>,
     ) -> Due {
-        // A new configuration counts from the next answer on.
+        // Skip a step that has appended a configuration, because it counts only from the next answer on.
         let raft = turn.node;
-        if raft.members.newest().0 > self.last {
+        let (newest_config, _) = raft.members.newest();
+        if newest_config > self.last {
             return Ok(());
         }
 
         // No entry of the leader's term may be left uncommitted once a majority has it.
         let next = self.first.max(raft.commit_index + 1);
         if matched > before.matched && matched >= next {
+            let holders = self.those(&|server| server.matched >= next);
             turn.expects(
                 "commit an entry that a majority has stored",
-                !is_quorum(raft, self.those(&|server| server.matched >= next)),
+                !is_quorum(raft, holders),
                 format_args!("commit {next}"),
             )?;
         }
 
-        // The same holds for an unconfirmed round.
+        // No round of heartbeats may be left unconfirmed once a majority has answered it.
         if round > before.round.max(raft.reads.confirmed) {
             let answered = self.those(&|server| server.round >= round).or(NodeSet::of(turn.me));
             must("confirm a round that a majority has answered", !is_quorum(raft, answered))?;
