@@ -27,7 +27,7 @@ impl fmt::Debug for Json {
     }
 }
 
-/// The value of a text, or null if it is no JSON.
+/// Parses a text, and keeps its large whole numbers exact. Returns null if the text is no JSON.
 pub fn parse(text: &str) -> Value {
     let mut exact = String::new();
     let mut copied = 0;
@@ -39,17 +39,11 @@ pub fn parse(text: &str) -> Value {
         let start = at;
         at += 1;
         if bytes[start] == b'"' {
-            while at < bytes.len() && bytes[at] != b'"' {
-                at += if bytes[at] == b'\\' { 2 } else { 1 };
-            }
-            at += 1;
+            at = skip_string(bytes, at);
         } else if matches!(bytes[start], b'-' | b'0'..=b'9') {
             at += bytes[at..].iter().take_while(|byte| b"0123456789+-.eE".contains(byte)).count();
             let number = &text[start..at];
-            if number.len() > 18
-                && !number.contains(['.', 'e', 'E'])
-                && number.parse::<i64>().is_err()
-            {
+            if is_too_large(number) {
                 exact += &format!("{}{LARGE}{number}\"", &text[copied..start]);
                 copied = at;
             }
@@ -57,6 +51,19 @@ pub fn parse(text: &str) -> Value {
     }
 
     serde_json::from_str(&(exact + &text[copied..])).unwrap_or_default()
+}
+
+/// Returns the position after the closing quote of the string whose content starts at `at`.
+fn skip_string(bytes: &[u8], mut at: usize) -> usize {
+    while at < bytes.len() && bytes[at] != b'"' {
+        at += if bytes[at] == b'\\' { 2 } else { 1 };
+    }
+    at + 1
+}
+
+/// Whether this is a whole number that does not fit into an `i64`.
+fn is_too_large(number: &str) -> bool {
+    number.len() > 18 && !number.contains(['.', 'e', 'E']) && number.parse::<i64>().is_err()
 }
 
 /// The text of a value that [`parse`] has returned.

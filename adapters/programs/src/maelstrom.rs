@@ -33,6 +33,22 @@ const USUAL_CAUSES: &str = "In an executable, the usual causes are the instructi
     addresses in memory, such as in the order of a set of objects, and native libraries with their own threads or \
     clocks; `--engine native` removes most of them. `--real-time` tests a program without repeating its runs";
 
+/// Lists the requests and the final reads that the clients still wait for.
+fn list_unfinished(nodes: &sim_core::Nodes<Node>) -> Vec<(&'static str, String)> {
+    run::with(|run| {
+        let mut debts = run.clients.unfinished(&|node| nodes.process(node.0).is_some());
+        debts.append(&mut run.recovery.unfinished(Default::default()));
+        Debt::for_engine(debts)
+    })
+}
+
+/// Whether enough nodes are up for the cluster to make progress.
+fn are_enough_up(nodes: &sim_core::Nodes<Node>) -> bool {
+    let mut down = Vec::from_iter((0..nodes.len() as u32).map(sim_core::NodeId));
+    down.retain(|node| nodes.process(node.0).is_none());
+    run::with(|run| run.facts.are_enough(&down, nodes.len()))
+}
+
 impl Protocol for Node {
     type Safety = (Dump, Stated);
 
@@ -48,18 +64,8 @@ impl Protocol for Node {
         with_workloads::<Self>(&kinds)
             .without(&[checkers::properties::CATCH_UP])
             // The run goes on until the clients have ended their requests and their final reads.
-            .deadlines(&[READS_AT_THE_END], |_, nodes, _| {
-                run::with(|run| {
-                    let mut all = run.clients.unfinished(&|node| nodes.process(node.0).is_some());
-                    all.append(&mut run.recovery.unfinished(Default::default()));
-                    Debt::for_engine(all)
-                })
-            })
-            .can_make_progress(|nodes| {
-                let mut down = Vec::from_iter((0..nodes.len() as u32).map(sim_core::NodeId));
-                down.retain(|node| nodes.process(node.0).is_none());
-                run::with(|run| run.facts.are_enough(&down, nodes.len()))
-            })
+            .deadlines(&[READS_AT_THE_END], |_, nodes, _| list_unfinished(nodes))
+            .can_make_progress(are_enough_up)
             .roles(&common::protocol::election_roles())
             .validate(|options| complaint(&options))
             .program(|| {
@@ -67,7 +73,8 @@ impl Protocol for Node {
             })
             .adapter(|adapter| {
                 // Maelstrom numbers its nodes from n0.
-                (adapter.first_node, adapter.usual_causes) = (0, USUAL_CAUSES);
+                adapter.first_node = 0;
+                adapter.usual_causes = USUAL_CAUSES;
                 adapter.runs_twice = runs_twice;
                 adapter.takes_only_named_faults = true;
                 adapter.has_unknown_messages = true;

@@ -48,6 +48,22 @@ pub struct Cache {
     spent: Mutex<runtime::real_time_cost::Spent>,
 }
 
+/// Lists the kinds of faults that servers must tolerate. With a model of their algorithm, these are only its faults.
+fn list_tolerated_faults(textbook: Option<&Textbook>) -> Vec<FaultKind> {
+    // Leave out the faults of synced data: no server can keep what its disk has lost after a sync.
+    let counts = |kind: &FaultKind| {
+        *kind != FaultKind::Timeout && !kind.is_lie() && kind.disturbs() != Disturbs::SyncedData
+    };
+    let mut kinds = Vec::from_iter(FaultKind::every().filter(counts));
+
+    // Keep the faults that only servers have, such as an upgrade, because a model cannot exclude them.
+    if let Some(model) = textbook.map(|textbook| textbook.0) {
+        let covered = model.survives(&model.default_options());
+        kinds.retain(|kind| covered.contains(&kind.general()) || kind.general().is_for_servers());
+    }
+    kinds
+}
+
 impl Protocol for Server {
     type Safety = (Dump, facts::Stated, facts::OfServers);
 
@@ -57,18 +73,7 @@ impl Protocol for Server {
 
     /// States what splitbrain demands of servers under which faults, and how it runs them.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
-        // No server can keep what its disk has lost after a sync.
-        let counts = |kind: &FaultKind| !kind.is_lie() && kind.disturbs() != Disturbs::SyncedData;
-        let mut kinds = Vec::from_iter(
-            FaultKind::every().filter(|kind| *kind != FaultKind::Timeout).filter(counts),
-        );
-        if let Some(model) = options.added.find::<Textbook>().map(|textbook| textbook.0) {
-            // A model has no form of an upgrade or a command, so it cannot exclude them.
-            let covered = model.survives(&model.default_options());
-            kinds.retain(|kind| {
-                covered.contains(&kind.general()) || kind.general().is_for_servers()
-            });
-        }
+        let kinds = list_tolerated_faults(options.added.find::<Textbook>());
 
         facts::promised_by_servers(workload::with_workloads::<Self>(&kinds), &kinds)
             // The promises of progress and of recovery have a deadline after the faults.

@@ -58,37 +58,45 @@ pub struct Log {
 }
 
 impl Log {
-    /// The lines that these bytes add to the trace. `see` gets each line in full.
+    /// Reads more output, and returns the lines that it adds to the trace. `see` gets each line in full.
     pub fn add(&mut self, bytes: &[u8], has_ended: bool, see: &mut dyn FnMut(&str)) -> Vec<String> {
         let mut lines = self.lines.add(bytes).unwrap_or_default();
-        lines.extend(has_ended.then(|| self.lines.take()).flatten());
-        lines.iter().for_each(|line| see(line));
+        if has_ended {
+            lines.extend(self.lines.take());
+        }
+        for line in &lines {
+            see(line);
+            self.follow_panic(line);
+        }
 
-        // Python prints the reason of a crash last. Go, Java and Node.js print it first, and then their stacks.
-        let reason = lines.iter().rposition(|line| has_ended && is_reason(line));
+        // Keep the line that best explains a crash. Python prints the reason last. Go, Java and Node.js print it
+        // first, and then their stacks.
+        let reason = if has_ended { lines.iter().rposition(|line| is_reason(line)) } else { None };
         if let Some(line) = reason.map_or(lines.last(), |place| lines.get(place)) {
             self.telling = Some(quoted(line));
         }
 
-        // A panic of Rust has its message in the next line. It may end the program some turns later, through others.
-        for line in &lines {
-            match &mut self.panic {
-                Some((text, has_message @ false)) => {
-                    (*text, *has_message) = (format!("{text} {line}"), true)
-                }
-                None => {
-                    self.panic = line.find("panicked at ").map(|at| (line[at..].to_owned(), false))
-                }
-                Some(_) => {}
-            }
+        // Shorten the stacks after the reason, and leave out the middle of a long output.
+        if let Some(place) = reason {
+            lines.truncate(place + STACK_LINES);
         }
-
-        lines.truncate(reason.map_or(usize::MAX, |place| place + STACK_LINES));
         if lines.len() > LOGGED {
             let left_out = format!("… {} more lines", lines.len() - LOGGED);
             lines.splice(LOGGED / 2..lines.len() - LOGGED / 2, [left_out]);
         }
         lines.iter().map(|line| shown(line)).collect()
+    }
+
+    /// Keeps the first panic of Rust, whose message is in the next line. It may end the program only some turns later.
+    fn follow_panic(&mut self, line: &str) {
+        let Some((text, has_message)) = &mut self.panic else {
+            self.panic = line.find("panicked at ").map(|at| (line[at..].to_owned(), false));
+            return;
+        };
+        if !*has_message {
+            *text = format!("{text} {line}");
+            *has_message = true;
+        }
     }
 
     /// The end of a sentence about a broken program.

@@ -136,14 +136,26 @@ pub fn as_recorded(
     base.on(machine)
 }
 
-/// The engine for a program, or none for real time. The second result says why it is not the native one.
+/// Chooses the engine for a program, or none for real time. The second result says why it is not the native one.
 fn choose(
     kind: &Kind,
     options: &Options,
     wanted: Engine,
 ) -> Result<(Option<Engine>, Option<String>), String> {
     let bin = &options.bin;
-    // Each kind of program has a usual engine, and may have another one that is not the native one.
+    if options.real_time {
+        if *kind == Kind::Wasi {
+            return Err(format!(
+                "{bin} runs only in virtual time; for real time, name an executable"
+            ));
+        }
+        if wanted != Engine::Auto {
+            return Err("an engine is for virtual time; remove it or `real-time`".into());
+        }
+        return Ok((None, None));
+    }
+
+    // Look up the usual engine for this kind of program, and the one that it can use without the native engine.
     let (usual, other) = match kind {
         Kind::Wasi => (Some(Engine::Wasi), Some(Engine::Wasi)),
         Kind::Go => (Some(Engine::Native), Some(Engine::Wasi)),
@@ -155,15 +167,6 @@ fn choose(
     // Check that the program can run as the user wants.
     let can_be_native = !matches!(kind, Kind::Wasi | Kind::Foreign);
     let engine = match wanted {
-        _ if options.real_time && *kind == Kind::Wasi => {
-            return Err(format!(
-                "{bin} runs only in virtual time; for real time, name an executable"
-            ));
-        }
-        Engine::Auto if options.real_time => None,
-        _ if options.real_time => {
-            return Err("an engine is for virtual time; remove it or `real-time`".into());
-        }
         Engine::Auto => usual,
         Engine::Native if can_be_native => Some(wanted),
         _ if other == Some(wanted) => other,
@@ -175,17 +178,29 @@ fn choose(
         }
     };
 
-    // If this host has no native engine, fall back to the other one, and say why.
-    let Some(Err(why)) = (engine == Some(Engine::Native)).then(native::availability) else {
-        return Ok((engine, None));
+    // If this host has no native engine, fall back to the other one.
+    if engine == Some(Engine::Native)
+        && let Err(why) = native::availability()
+    {
+        return Ok((other, explain_fallback(other, wanted, why)));
+    }
+    Ok((engine, None))
+}
+
+/// Says why a program ran with the `used` engine, and not the native one. Without a reason that the user can change,
+/// this is said only if the user has asked for the native engine.
+fn explain_fallback(used: Option<Engine>, wanted: Engine, why: Option<&str>) -> Option<String> {
+    let why = match why {
+        Some(why) => why,
+        None if wanted == Engine::Native => NEEDS_LINUX,
+        None => return None,
     };
-    let instead = match other {
+    let instead = match used {
         None => "in real time",
         Some(Engine::Wasi) => "as WebAssembly",
         Some(_) => "in lock step, with real files",
     };
-    let why = why.or((wanted == Engine::Native).then_some(NEEDS_LINUX));
-    Ok((other, why.map(|why| format!("the program ran {instead}, because {why}"))))
+    Some(format!("the program ran {instead}, because {why}"))
 }
 
 /// Fails if the program cannot run on this operating system, or is not allowed to. `needs_unix` says that its engine
@@ -210,15 +225,14 @@ impl Program {
     fn new(options: &Options, wanted: Engine) -> Result<Program, String> {
         let bin = &options.bin;
         let kind = Kind::of(Path::new(bin))?;
+
+        // Choose the engine, but report a missing permission before a wrong choice.
         let chosen = choose(&kind, options, wanted);
-        check_may_run(
-            options,
-            &kind,
-            chosen.as_ref().is_ok_and(|(engine, _)| *engine != Some(Engine::Wasi)),
-        )?;
+        let needs_unix = chosen.as_ref().is_ok_and(|(engine, _)| *engine != Some(Engine::Wasi));
+        check_may_run(options, &kind, needs_unix)?;
         let (engine, fallback) = chosen?;
 
-        // A package is built into an executable first.
+        // Build a package into an executable.
         let path = std::path::absolute(bin).map_err(|why| format!("cannot find {bin}: {why}"))?;
         let unbuilt = |why| format!("cannot build {bin}: {why}");
         let path = match kind {
@@ -227,13 +241,15 @@ impl Program {
             _ => path,
         };
 
-        // The hash identifies this version of the program. A module gets its hash below, when its bytes are known.
-        let (mut hash, script) = match &kind {
-            Kind::Script(language, name) => {
-                (hash::of_sources(&path, *language), Some((*language, name)))
-            }
-            _ if engine == Some(Engine::Wasi) => (String::new(), None),
-            _ => (hash::of_file(&path), None),
+        // Hash the program to identify its version. A module gets its hash below, when its bytes are known.
+        let script = match &kind {
+            Kind::Script(language, interpreter) => Some((*language, interpreter)),
+            _ => None,
+        };
+        let mut hash = match script {
+            Some((language, _)) => hash::of_sources(&path, language),
+            None if engine == Some(Engine::Wasi) => String::new(),
+            None => hash::of_file(&path),
         };
 
         // Prepare the form in which the engine runs it.
@@ -253,8 +269,8 @@ impl Program {
             }
             (Some(Engine::LockStep), Some((language, name))) => {
                 let interpreter = Interpreter::check(language, name)?;
-                let name = if language == Language::Python { "Python" } else { "Node.js" };
-                versions.push((name.to_owned(), interpreter.version.clone()));
+                let title = if language == Language::Python { "Python" } else { "Node.js" };
+                versions.push((title.to_owned(), interpreter.version.clone()));
                 Form::LockStep(interpreter)
             }
             _ => Form::Native(executable(&path, &kind, &options.args, &mut versions)?),

@@ -87,10 +87,10 @@ impl Stage {
             Form::RealTime { interpreter, .. } => {
                 let (directory, home) = self.directories(node)?;
                 let mut command = Command::new(interpreter.as_ref().unwrap_or(&program.path));
-                command
-                    .args(interpreter.as_ref().map(|_| &program.path))
-                    .args(args)
-                    .current_dir(home);
+                if interpreter.is_some() {
+                    command.arg(&program.path);
+                }
+                command.args(args).current_dir(home);
                 let pace = self.pace.clone().expect("set for this form");
                 Box::new(RealTime::start(|| Child::start(command, &directory), pace)?)
             }

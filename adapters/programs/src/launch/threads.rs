@@ -27,26 +27,13 @@ pub fn line(text: &str) -> String {
 
 /// Describes where the threads wait, in one line for each group of similar threads. With `node`, each line names it.
 pub fn describe(machine: &Machine, node: Option<NodeId>) -> Vec<String> {
-    let mut threads = machine.busy_thread().map_or_else(|| machine.threads(), |busy| vec![busy]);
-    // Of a deadlock, the threads that have waited longest are the cause.
+    let mut threads = match machine.busy_thread() {
+        Some(busy) => vec![busy],
+        None => machine.threads(),
+    };
+    // List the threads that have waited longest first, because they are the cause of a deadlock.
     threads.compact_sort_by_key(|thread| thread.waits_since);
-
-    let mut groups = Vec::<Group<'_>>::new();
-    for (place, thread) in threads.iter().enumerate() {
-        // Where a busy thread has reached its limit depends on the host.
-        let has_stack = place < STACKS && machine.busy_thread().is_none();
-        let stack = if has_stack { machine.stack(thread.id) } else { String::new() };
-
-        // The threads of a pool differ only in their numbers.
-        let call = thread.activity.split("0x").next().unwrap_or_default();
-        let shape = (thread.name.clone() + call)
-            .replace(|letter: char| letter.is_ascii_digit(), "")
-            + &stack;
-        match groups.iter_mut().find(|group| group.shape == shape) {
-            Some(group) => group.others += 1,
-            None => groups.push(Group { shape, first: thread, stack, others: 0 }),
-        }
-    }
+    let groups = group_similar(&threads, machine);
 
     // Describe each group by its first thread.
     let mut lines = Vec::new();
@@ -65,4 +52,23 @@ pub fn describe(machine: &Machine, node: Option<NodeId>) -> Vec<String> {
         lines.push("thread \"…\": the core files of replay --dump DIR have the others".into());
     }
     lines
+}
+
+/// Groups the threads that have the same name, call and stack. Numbers do not count, so a pool is one group.
+fn group_similar<'a>(threads: &'a [ThreadReport], machine: &Machine) -> Vec<Group<'a>> {
+    let mut groups = Vec::<Group<'_>>::new();
+    for (place, thread) in threads.iter().enumerate() {
+        // Leave out the stack of a busy thread: where it has reached its limit depends on the host.
+        let has_stack = place < STACKS && machine.busy_thread().is_none();
+        let stack = if has_stack { machine.stack(thread.id) } else { String::new() };
+
+        let call = thread.activity.split("0x").next().unwrap_or_default();
+        let title = thread.name.clone() + call;
+        let shape = title.replace(|letter: char| letter.is_ascii_digit(), "") + &stack;
+        match groups.iter_mut().find(|group| group.shape == shape) {
+            Some(group) => group.others += 1,
+            None => groups.push(Group { shape, first: thread, stack, others: 0 }),
+        }
+    }
+    groups
 }

@@ -47,37 +47,47 @@ impl Message {
     pub fn read(line: &str, nodes: u32) -> Result<Message, String> {
         const LOGS: &str =
             "Standard output is only for messages, one in each line; write logs to standard error";
-        let is_object = line.starts_with('{');
-        let Some(Envelope { src, dest, body }) =
-            serde_json::from_str(line).ok().filter(|_| is_object)
-        else {
+        let envelope = if line.starts_with('{') { serde_json::from_str(line).ok() } else { None };
+        let Some(Envelope { src, dest, body }) = envelope else {
             return Err(format!("a line that is not a JSON object: {}. {LOGS}", quoted(line)));
         };
+        let src = Message::read_address("src", src, line, nodes)?;
+        let dest = Message::read_address("dest", dest, line, nodes)?;
 
-        // The sender and the receiver must both exist.
-        let wrong = |flaw: &str, help: &str| format!("a message {flaw}: {}. {help}", quoted(line));
-        let address = |key: &str, name: Option<Value>| {
-            let name = name.ok_or_else(|| {
-                wrong(&format!("without \"{key}\""), "A message has \"src\", \"dest\" and \"body\"")
-            })?;
-            name.as_str().and_then(|name| Address::named(name, nodes)).ok_or_else(|| {
-                let known = format!(
-                    "The nodes are n0 to n{}, and the services {}",
-                    nodes - 1,
-                    Service::names()
-                );
-                wrong(&format!("whose \"{key}\" does not exist"), &known)
-            })
+        // Keep the body as it is written. Read only its type, for reports.
+        let Some(body) = body.map(RawValue::get).filter(|body| body.starts_with('{')) else {
+            return Err(Message::describe_flaw(
+                line,
+                "without a body",
+                "\"body\" must be an object",
+            ));
         };
-        let src = address("src", src)?;
-        let dest = address("dest", dest)?;
-
-        // The body stays as it is written. Only its type is read, for reports.
-        let body = body.map(RawValue::get).filter(|body| body.starts_with('{'));
-        let body = body.ok_or_else(|| wrong("without a body", "\"body\" must be an object"))?;
         let kind = serde_json::from_str(body).ok().and_then(|head: Head| head.kind);
         let kind = kind.as_ref().and_then(Value::as_str).unwrap_or("message");
         Ok(Message { src, dest, kind: printable(kind, KIND), body: body.into(), newest: None })
+    }
+
+    /// Reads the sender or the receiver that a line names under `key`. It must exist.
+    fn read_address(
+        key: &str,
+        name: Option<Value>,
+        line: &str,
+        nodes: u32,
+    ) -> Result<Address, String> {
+        let Some(name) = name else {
+            let help = "A message has \"src\", \"dest\" and \"body\"";
+            return Err(Message::describe_flaw(line, &format!("without \"{key}\""), help));
+        };
+        name.as_str().and_then(|name| Address::named(name, nodes)).ok_or_else(|| {
+            let services = Service::names();
+            let help = format!("The nodes are n0 to n{}, and the services {services}", nodes - 1);
+            Message::describe_flaw(line, &format!("whose \"{key}\" does not exist"), &help)
+        })
+    }
+
+    /// Says what is wrong with the message in a line, and what to write instead.
+    fn describe_flaw(line: &str, flaw: &str, help: &str) -> String {
+        format!("a message {flaw}: {}. {help}", quoted(line))
     }
 
     /// The line that a program reads.

@@ -93,6 +93,12 @@ impl Node {
     }
 }
 
+/// Whether the files of a disk contain any bytes.
+fn has_data(files: &sim_core::files::FileSystem) -> bool {
+    let (_, bytes) = files.usage();
+    bytes > 0
+}
+
 impl Running {
     fn read_inbox(&mut self, ctx: &mut Ctx<'_>) -> Step {
         while let Some(message) = self.inbox.pop_front() {
@@ -111,7 +117,7 @@ impl Running {
         let turn = guest.turn(clocks, input, ctx.files());
         let soonest = ctx.now() + if guest.is_polled() { Span::ZERO } else { SHORTEST_SLEEP };
 
-        // Report the calls that were refused, and the rules of the disk when the program first uses it.
+        // Report the system calls that were refused.
         for refusal in guest.take_refusals() {
             ctx.run.notes.add(&refusal, [ctx.id().to_string()]);
             ctx.run.notes.add(
@@ -120,33 +126,30 @@ impl Running {
             );
             ctx.world.log(format!("({} {refusal})", ctx.id()));
         }
-        if !self.has_written && ctx.files().usage().1 > 0 {
+
+        // Report the rules of the disk when the program first writes to it.
+        if !self.has_written && has_data(ctx.files()) {
             self.has_written = true;
             ctx.run.notes.add(rule_for_names(ctx.added().get()), None);
         }
 
-        // Set the next wake-up. Standard error is the log, and may state facts.
         self.set_alarm(turn.wake.map(Time), soonest, ctx);
+
+        // Log the lines of standard error, and pass on the facts that they state.
         let lines = self.log.add(&turn.stderr, turn.end.is_some(), &mut |line| {
             facts::claim(line, ctx.world, ctx.run)
         });
-        lines.into_iter().for_each(|line| ctx.log(line));
-
-        // A node must never end. Say what it was doing when it did.
-        if let Some(end) = &turn.end {
-            let after = match input {
-                Input::Line(line) => format!(" after it read {}", quoted(line)),
-                // If its thread was held back, `init` is already waiting.
-                _ if self.delivered == 0 || self.delivered == 1 && !self.greetings.is_empty() => {
-                    " at its start".to_owned()
-                }
-                _ => String::new(),
-            };
-            self.hangs = *end == native::End::NeverWaits;
-            return Err(guest::describe(end, &after));
+        for line in lines {
+            ctx.log(line);
         }
 
-        // Each line of standard output is a message.
+        // Fail if the program has ended, because a node must run forever.
+        if let Some(end) = &turn.end {
+            self.hangs = *end == native::End::NeverWaits;
+            return Err(guest::describe(end, &self.describe_moment(input)));
+        }
+
+        // Send each line of standard output as a message.
         for line in self.stdout.add(&turn.stdout).ok_or_else(Lines::too_long)? {
             let message = Message::read(line.trim_start(), ctx.nodes());
             let message = message.map_err(|why| format!("wrote {why}"))?;
@@ -154,6 +157,20 @@ impl Running {
             self.send(message, ctx)?;
         }
         Ok(())
+    }
+
+    /// Says what the program was doing when it ended in a turn with this input.
+    fn describe_moment(&self, input: Input<'_>) -> String {
+        if let Input::Line(line) = input {
+            return format!(" after it read {}", quoted(line));
+        }
+        // If its thread was held back, `init` is already waiting.
+        let has_only_init = self.delivered == 1 && !self.greetings.is_empty();
+        if self.delivered == 0 || has_only_init {
+            " at its start".to_owned()
+        } else {
+            String::new()
+        }
     }
 
     fn set_alarm(&mut self, wake: Option<Time>, soonest: Time, ctx: &mut Ctx<'_>) {

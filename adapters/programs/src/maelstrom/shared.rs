@@ -14,7 +14,7 @@ use sim_core::drive::replay::text_hash;
 use sim_core::fault::FaultKind;
 use sim_core::history::Operation;
 use sim_core::judge::{Claim, Source};
-use sim_core::outcome::Verdict;
+use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{NodeId, RequestId};
 use std::cell::RefCell;
 
@@ -42,13 +42,39 @@ pub fn options<'a>(job: &Job<'a>) -> (&'a Options, Machine) {
 /// Calls `simulate` with all that the nodes and clients of this job share.
 pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutput) -> RunOutput {
     sim_core::id::name_nodes_from(0);
+    SHARED.set(Shared {
+        services: Services::default(),
+        local: Local::new(job.seed, &job.settings.network, run::load(job).delay),
+        journal: Journal::new(is_traced),
+        stage: Stage::new(options(job), hash_inputs(job)),
+    });
 
-    // All inputs of the job together name its run.
-    let backoff = job
-        .clients
-        .as_ref()
-        .and_then(|clients| added_options(&clients.load).find::<Backoff>().copied());
-    // In the job, the options and the load print only as "Any".
+    // Simulate, and then complete the result with what only the programs have shown.
+    let mut output = run::around(job, &Nodes, simulate);
+    let Shared { journal, stage, .. } = SHARED.take();
+    let outcome = &mut output.outcome;
+    if let Some(trace) = &mut output.trace {
+        journal.complete(trace);
+    }
+    outcome.files = crate::launch::opened::take();
+    outcome.is_real_time = stage.is_real_time();
+    if let Some(note) = stage.fallback() {
+        outcome.notes.add(&note, None);
+    }
+    if stage.has_real_files() && outcome.fired.of(FaultKind::Crash) > 0 {
+        note_real_files(job, outcome);
+    }
+
+    stage.close(outcome.verdict() == Verdict::Broken);
+    output
+}
+
+/// Hashes all inputs of a job, which together name its run.
+fn hash_inputs(job: &Job<'_>) -> u64 {
+    let clients = job.clients.as_ref();
+    let backoff =
+        clients.and_then(|clients| added_options(&clients.load).find::<Backoff>().copied());
+    // List the options and the load separately, because in the job they print only as "Any".
     let inputs = (
         job.seed,
         &job.settings,
@@ -58,39 +84,18 @@ pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutp
         options(job),
         run::load(job),
     );
-    SHARED.set(Shared {
-        services: Services::default(),
-        local: Local::new(job.seed, &job.settings.network, run::load(job).delay),
-        journal: Journal::new(is_traced),
-        stage: Stage::new(options(job), text_hash(&format!("{inputs:?}{backoff:?}"))),
-    });
+    text_hash(&format!("{inputs:?}{backoff:?}"))
+}
 
-    // Simulate, and then complete the result with what only the programs have shown.
-    let mut output = run::around(job, &Nodes, simulate);
-    let Shared { journal, stage, .. } = SHARED.take();
-    let outcome = &mut output.outcome;
-    output.trace.iter_mut().for_each(|trace| journal.complete(trace));
-    outcome.files = crate::launch::opened::take();
-    outcome.is_real_time = stage.is_real_time();
-    stage.fallback().into_iter().for_each(|note| outcome.notes.add(&note, None));
-
-    // Real files lose nothing in a crash. Unless the user has chosen them, the claim about crashes stays open.
-    if stage.has_real_files() && outcome.fired.of(FaultKind::Crash) > 0 {
-        outcome.notes.add(REAL_FILES, None);
-        let (options, machine) = options(job);
-        if !options.real_time && machine.engine != Engine::LockStep {
-            let why = crate::launch::program::why_not_native()
-                .unwrap_or("no engine can simulate this program's disk");
-            outcome.open_claims.push(Claim::open(
-                Source::Runs,
-                "a crash loses unsynced writes",
-                why,
-            ));
-        }
+/// Notes that real files lose nothing in a crash. Unless the user has chosen them, the claim about crashes stays open.
+fn note_real_files(job: &Job<'_>, outcome: &mut Outcome) {
+    outcome.notes.add(REAL_FILES, None);
+    let (options, machine) = options(job);
+    if !options.real_time && machine.engine != Engine::LockStep {
+        let why = crate::launch::program::why_not_native()
+            .unwrap_or("no engine can simulate this program's disk");
+        outcome.open_claims.push(Claim::open(Source::Runs, "a crash loses unsynced writes", why));
     }
-
-    stage.close(outcome.verdict() == Verdict::Broken);
-    output
 }
 
 struct Nodes;

@@ -124,21 +124,12 @@ impl Caller {
 
     /// Sets the timer for the next operation before the final ones.
     fn plan(&mut self, ctx: &mut Ctx<'_>) {
-        let ClientSettings { operations, interval, think, .. } = self.settings;
-        self.reads = ctx.rng().below(2) == 0 || ctx.run.reads_mostly && ctx.rng().below(4) > 0;
-
-        // Find the pause before the next operation. None means that no operation is left.
-        let pause = match (&self.agenda, interval) {
-            (Some(agenda), _) => agenda.wait(ctx.now()),
-            _ if operations > 0 && self.called >= operations => None,
-            (None, Some(interval)) => Some(self.next_start(interval, ctx).since(ctx.now())),
-            (None, None) => Some(think.draw(ctx.rng())),
-        };
-
-        // The client repeats no request, so `backoff` delays the next one.
-        let backoff = ctx.added().get::<Backoff>();
-        let least = if self.failures > 0 { backoff.pause(self.failures, ctx.rng()) } else { None };
-        let pause = pause.map(|pause| pause.max(least.unwrap_or_default()));
+        // Draw whether the next operation reads: one in two does, or seven in eight if the run mostly reads.
+        self.reads = ctx.rng().below(2) == 0;
+        if !self.reads && ctx.run.reads_mostly {
+            self.reads = ctx.rng().below(4) > 0;
+        }
+        let pause = self.draw_pause(ctx);
 
         // The tasks of the recovery may be due first.
         if let Some(pause) = self.until_recovery(pause, ctx) {
@@ -147,16 +138,18 @@ impl Caller {
             return ctx.set_timer(TIMER, pause);
         }
 
-        // Final reads need a quiet time, so the load ends when the faults heal. Those of sets and counters may be tasks
-        // of the recovery instead.
+        // End the load when the faults heal if final reads follow, because they need a quiet time. Those of sets and
+        // counters may be tasks of the recovery instead.
         let workload = self.settings.load.workload;
-        let has_final_reads = workload == Workload::Kafka
-            || workload.has_final_reads() && !ctx.run.cluster().must_recover();
-        let is_late = pause.is_some_and(|pause| {
-            has_final_reads && self.agenda.is_none() && ctx.now() + pause > self.healed()
-        });
+        let reads_outside_recovery =
+            workload.has_final_reads() && !ctx.run.cluster().must_recover();
+        let has_final_reads = workload == Workload::Kafka || reads_outside_recovery;
+        let ends_at_healing = has_final_reads && self.agenda.is_none();
+        let is_late =
+            ends_at_healing && pause.is_some_and(|pause| ctx.now() + pause > self.healed());
         let pause = if is_late { self.until_late_read(ctx) } else { pause };
 
+        // Set the timer for the next operation, or else for the final reads.
         self.set_left(has_final_reads.then_some(Left::Work), ctx);
         match pause {
             Some(pause) => ctx.set_timer(TIMER, pause),
@@ -167,6 +160,22 @@ impl Caller {
             }
             None => ctx.cancel_timer(TIMER),
         }
+    }
+
+    /// Draws the pause before the next operation. None means that no operation is left.
+    fn draw_pause(&mut self, ctx: &mut Ctx<'_>) -> Option<Span> {
+        let ClientSettings { operations, interval, think, .. } = self.settings;
+        let pause = match (&self.agenda, interval) {
+            (Some(agenda), _) => agenda.wait(ctx.now()),
+            _ if operations > 0 && self.called >= operations => None,
+            (None, Some(interval)) => Some(self.next_start(interval, ctx).since(ctx.now())),
+            (None, None) => Some(think.draw(ctx.rng())),
+        };
+
+        // The client repeats no request, so `backoff` delays the next one.
+        let backoff = ctx.added().get::<Backoff>();
+        let least = if self.failures > 0 { backoff.pause(self.failures, ctx.rng()) } else { None };
+        pause.map(|pause| pause.max(least.unwrap_or_default()))
     }
 
     /// The pause before a read after the faults, if this client sends one. Such a read shows how soon the cluster
@@ -200,28 +209,15 @@ impl Caller {
         is_next.then(|| start.since(ctx.now()) + Span::millis(1))
     }
 
-    /// The operation for the next task of the recovery. If none is due, the client waits or leaves the recovery.
+    /// Returns the operation for the next task of the recovery. If none is due, the client waits or leaves it.
     fn next_task(&mut self, ctx: &mut Ctx<'_>) -> Option<Op> {
         let asked = ctx.run.cluster().asked(ctx.nodes());
         self.set_left(None, ctx);
 
-        // On its first call, the client joins the recovery with its share of the nodes. It also takes the nodes of the
-        // clients that stay down.
         if self.tasks == Tasks::Ahead {
-            self.tasks = Tasks::Started(None);
-            let down = ctx.run.clients.down.clone();
-            let owners = (0..self.count).map(NodeId::client).cycle().zip(&asked);
-            let id = ctx.id();
-            let own = owners
-                .filter(|(owner, _)| *owner == id || down.contains(owner))
-                .map(|(_, node)| *node);
-            ctx.run.recovery.join(ctx.id(), own, self.last_update + ctx.run.quiet);
-            if self.agenda.is_none() {
-                ctx.run.recovery.demand_write();
-            }
+            self.join_recovery(&asked, ctx);
         }
 
-        let workload = self.settings.load.workload;
         match ctx.run.recovery.next(ctx.id(), ctx.now(), &asked) {
             Next::Ask(node, op) => {
                 self.tasks = Tasks::Started(Some(node));
@@ -230,19 +226,33 @@ impl Caller {
             Next::Wait(pause) => ctx.set_timer(TIMER, pause),
 
             // If the tasks have included the final reads, the client is done. Otherwise it goes on with its load.
-            Next::Nothing
-                if workload.has_final_reads()
-                    && workload != Workload::Kafka
-                    && self.agenda.is_none() =>
-            {
-                self.phase = Phase::Done
-            }
             Next::Nothing => {
-                (self.tasks, self.phase) = (Tasks::Done, Phase::Main);
-                self.plan(ctx);
+                let workload = self.settings.load.workload;
+                let had_final_reads = workload.has_final_reads() && workload != Workload::Kafka;
+                if had_final_reads && self.agenda.is_none() {
+                    self.phase = Phase::Done;
+                } else {
+                    self.tasks = Tasks::Done;
+                    self.phase = Phase::Main;
+                    self.plan(ctx);
+                }
             }
         }
         None
+    }
+
+    /// Joins the recovery with this client's share of the nodes, and with that of each client that stays down.
+    fn join_recovery(&mut self, asked: &[NodeId], ctx: &mut Ctx<'_>) {
+        self.tasks = Tasks::Started(None);
+        let id = ctx.id();
+        let down = ctx.run.clients.down.clone();
+        let owners = (0..self.count).map(NodeId::client).cycle().zip(asked);
+        let own =
+            owners.filter(|(owner, _)| *owner == id || down.contains(owner)).map(|(_, node)| *node);
+        ctx.run.recovery.join(id, own, self.last_update + ctx.run.quiet);
+        if self.agenda.is_none() {
+            ctx.run.recovery.demand_write();
+        }
     }
 
     fn next_op(&mut self, ctx: &mut Ctx<'_>) -> Option<Op> {
@@ -327,6 +337,8 @@ impl Caller {
     fn on_ending(&mut self, ending: Ending<Json>, ctx: &mut Ctx<'_>) {
         let Some(Open { id, op, polled }) = self.open.take() else { return };
         ctx.run.clients.asked.remove(&ctx.id());
+
+        // Some operations need two requests. `polled` is the result of the first one, while the second is open.
         let ending = match (ending, polled) {
             // The second request of an operation has succeeded. The result is that of the first.
             (Ending::Ok(_), Some(polled)) => Ending::Ok(polled),
@@ -353,15 +365,12 @@ impl Caller {
                 Ending::Ok(result)
             }
 
+            // Let the queue judge a failed dequeue. Only a later failure proves that nothing was sent: at the
+            // first one, a job can have been on its way over the old connection.
             (ending, job) if op.is_dequeue() => {
-                // At the first failure, a job can have been on its way over the old connection.
-                let is_unsent = self.failures > 0
-                    && ctx
-                        .run
-                        .clients
-                        .exchanges
-                        .get(&ctx.id())
-                        .is_some_and(|exchange| exchange.is_unsent());
+                let exchange = ctx.run.clients.exchanges.get(&ctx.id());
+                let is_unsent =
+                    self.failures > 0 && exchange.is_some_and(|exchange| exchange.is_unsent());
                 queue::after_failure(&self.settings.load, ending, job, is_unsent)
             }
             (ending, _) => ending,
@@ -427,13 +436,10 @@ impl Caller {
 
             // After the final assignment, the client polls its logs until a deadline.
             (Op::FinalAssign(_), Ending::Ok(_)) => {
-                let quiet = ctx.run.quiet;
-                let last_try = ctx.run.last_try;
-                self.phase = Phase::FinalPolls(if ctx.run.cluster().must_recover() {
-                    last_try
-                } else {
-                    ctx.now() + quiet
-                });
+                let must_recover = ctx.run.cluster().must_recover();
+                let deadline =
+                    if must_recover { ctx.run.last_try } else { ctx.now() + ctx.run.quiet };
+                self.phase = Phase::FinalPolls(deadline);
                 ctx.set_timer(TIMER, Span::micros(1));
             }
             (_, Ending::Ok(_)) => {}
@@ -477,10 +483,11 @@ impl Caller {
 
             // Only `assign` keeps the client's own offset of a log. Otherwise it starts at the committed one, or at 0.
             Op::Assign(keys) | Op::Resume(keys) | Op::FinalAssign(keys) => {
-                let own = std::mem::take(&mut self.offsets);
+                let old_offsets = std::mem::take(&mut self.offsets);
+                let keeps_own = matches!(op, Op::Assign(_));
                 let committed = result.value();
                 for key in keys.iter().map(i64::to_string) {
-                    let own = own.get(&key).copied().filter(|_| matches!(op, Op::Assign(_)));
+                    let own = if keeps_own { old_offsets.get(&key).copied() } else { None };
                     let offset = own.or(committed[&key].as_i64()).unwrap_or(0);
                     self.offsets.insert(key, offset);
                 }

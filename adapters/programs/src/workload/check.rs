@@ -127,19 +127,22 @@ impl Check {
             Blame::Excused
         };
         let (failure, blame) = match reply {
-            _ if is_ok => (None, blame),
-            Some(reply) => {
-                let (failure, own) = self.see_bad_reply((id, node), &request, reply, act, run);
-                (Some(failure), own.unwrap_or(blame))
-            }
+            None if is_ok => (None, blame),
             None => (Some(format!("{id} got no answer in {took}")), blame),
+            Some(reply) => {
+                let (failure, fixed_blame) =
+                    self.see_bad_reply((id, node), &request, reply, act, run);
+                (Some(failure), fixed_blame.unwrap_or(blame))
+            }
         };
 
-        // Count the request for its kind and its node, unless the client does not offer this kind.
+        // Count the request for its kind and its node. Leave out a `cas` that the client does not support, and a poll
+        // of no log, which asks for nothing.
         let end = End { failure, is_answered, blame, took, at: act.at, step: act.number };
-        let is_offered = request["type"] != "cas" || !run.clients.drawn.lacks_cas;
-        // A poll of no log asks for nothing.
-        if is_offered && request["offsets"].as_object().is_none_or(|offsets| !offsets.is_empty()) {
+        let is_unsupported = request["type"] == "cas" && run.clients.drawn.lacks_cas;
+        let is_empty_poll =
+            request["offsets"].as_object().is_some_and(|offsets| offsets.is_empty());
+        if !is_unsupported && !is_empty_poll {
             self.served.add(request["type"].as_str().unwrap_or_default(), node, &end);
         }
         Some(end)
@@ -174,11 +177,12 @@ impl Check {
 
         // Keep the last error after the faults, which helps to explain a cluster that does not recover.
         if act.at > self.healed {
-            let text = body["text"]
-                .as_str()
-                .filter(|_| run.cluster().has_libraries() && body["type"] == "error");
-            let error =
-                text.map_or_else(|| failure.clone(), |text| format!("{id} got {}", quoted(text)));
+            // Quote only the text of an error that comes from a client library.
+            let is_of_library = run.cluster().has_libraries() && body["type"] == "error";
+            let error = match body["text"].as_str() {
+                Some(text) if is_of_library => format!("{id} got {}", quoted(text)),
+                _ => failure.clone(),
+            };
             if request["type"] != "read" {
                 run.clients.last_error_of_write = Some(error.clone());
             }
@@ -190,11 +194,13 @@ impl Check {
     /// Counts the end of an operation and of its last request, and checks the offsets that it shows.
     fn see_end(&mut self, ending: &Ending<Json>, act: &ClientAct<'_, Requests>, run: &mut Run) {
         let is_ok = matches!(ending, Ending::Ok(_));
-        // A dequeue can succeed although its `ack` has failed.
+
+        // Find out whether the last request was served. A dequeue can succeed although its `ack` has failed.
         let request = self.open.get(&act.client).and_then(|open| open.request.as_ref());
-        let is_served = match (request.filter(|(_, body, _)| body["type"] == "ack"), &act.cause) {
+        let ack = request.map(|(_, body, _)| body).filter(|body| body["type"] == "ack");
+        let is_served = match (ack, &act.cause) {
             (None, _) => is_ok,
-            (Some((_, ack, _)), ClientCause::Answer(Answer::Done(reply))) => {
+            (Some(ack), ClientCause::Answer(Answer::Done(reply))) => {
                 matches!(wire::ending(ack, &reply.value(), run.workload), Ending::Ok(_))
             }
             _ => false,
@@ -204,8 +210,9 @@ impl Check {
         let end = self.see_request_end(is_served, act, run);
         let Some(Open { id, op, called, .. }) = self.open.remove(&act.client) else { return };
         self.hardness.end();
-        self.served.mismatches +=
-            u64::from(matches!(ending, Ending::Ok(result) if result.0 == wire::FOUND_OTHER));
+        if matches!(ending, Ending::Ok(result) if result.0 == wire::FOUND_OTHER) {
+            self.served.mismatches += 1;
+        }
         if let Some(end) = &end {
             self.all.add(end, is_ok);
             if called <= self.healed {
@@ -213,6 +220,7 @@ impl Check {
             }
         }
 
+        // Check the committed offsets that the result shows.
         if let Ending::Ok(result) = ending
             && let Some(why) = self.commits.see_result(&op, result)
         {

@@ -199,24 +199,27 @@ impl Facts {
         let epoch = stated["epoch"].as_u64().unwrap_or(0);
         let transaction = name(&stated["transaction"]);
 
-        let (claim, violation) = match kind {
+        let (fact, violation) = match kind {
             // These three are about leaders.
             "campaigns" => {
                 self.leaders.campaigns(node, &shard, Source::Fact);
                 (Some(Fact::Campaigns { epoch }), None)
             }
-            "leads" => (
-                Some(Fact::Leads { epoch }),
-                self.leaders.leads(node, &shard, &name(&stated["epoch"]), Source::Fact),
-            ),
+            "leads" => {
+                let violation =
+                    self.leaders.leads(node, &shard, &name(&stated["epoch"]), Source::Fact);
+                (Some(Fact::Leads { epoch }), violation)
+            }
             "follows" => {
-                let leader = Some(&stated["leader"]).filter(|name| !name.is_null());
-                let leader = leader.map(|name| node_named(name, nodes)).transpose()?;
+                let leader = match &stated["leader"] {
+                    Value::Null => None,
+                    name => Some(node_named(name, nodes)?),
+                };
                 self.leaders.follows(node, &shard, leader, Source::Fact);
                 (Some(Fact::Follows { epoch }), None)
             }
 
-            // A claim would demand that each node learns each decision.
+            // Keep a decision out of the trace, where it would demand that each node learns it.
             "decides" => {
                 let decided = Decided { value: &json::text(&stated["value"]), rest: "" };
                 self.decides(node, &shard, &name(&stated["slot"]), decided);
@@ -235,7 +238,7 @@ impl Facts {
         };
 
         self.report(violation);
-        Ok(claim)
+        Ok(fact)
     }
 
     pub fn concludes(

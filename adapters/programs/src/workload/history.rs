@@ -33,20 +33,28 @@ pub fn judge(
         return (verdict, Vec::new());
     }
 
-    // The checkers ask after every few thousand steps, so this limit does not depend on the machine.
+    // Limit the search by how often the checkers ask whether to stop. They ask after every few thousand steps, so the
+    // limit does not depend on the machine.
     let asked = Cell::new(0);
     let most = budget / 100 + verdict.operations;
-    let watch = |_| match asked.replace(asked.get() + 1) {
-        _ if !go_on() => Some("the run was stopped".to_owned()),
-        asked => (asked > most).then(|| "the search for an order reached its limit".to_owned()),
+    let reason_to_stop = |_| {
+        let earlier = asked.replace(asked.get() + 1);
+        if !go_on() {
+            Some("the run was stopped".to_owned())
+        } else if earlier > most {
+            Some("the search for an order reached its limit".to_owned())
+        } else {
+            None
+        }
     };
 
     // Run the checkers. A history that they cannot read leaves the run undecided.
     let mut options = options_of(load);
-    (options.model, options.level) = (Some(model), level);
-    let history = history(operations, run);
-    let mut checked = match history.and_then(|history| histories::judge(&history, &options, &watch))
-    {
+    options.model = Some(model);
+    options.level = level;
+    let judged = history(operations, run)
+        .and_then(|history| histories::judge(&history, &options, &reason_to_stop));
+    let mut checked = match judged {
         Ok(checked) => checked,
         Err(error) => {
             verdict.why = misfit(load, operations.get(error.line.wrapping_sub(1)));
@@ -55,12 +63,10 @@ pub fn judge(
     };
 
     // Take over their verdict, with the ids of our requests in its text.
-    (verdict.verdict, verdict.keys) = (checked.verdict, checked.keys);
-    verdict.why = stored_text::with_requests(
-        &checked.why,
-        load.workload.has_transactions(),
-        &Vec::from_iter(operations.iter().map(|operation| operation.id)),
-    );
+    let ids = Vec::from_iter(operations.iter().map(|operation| operation.id));
+    verdict.verdict = checked.verdict;
+    verdict.keys = checked.keys;
+    verdict.why = stored_text::with_requests(&checked.why, load.workload.has_transactions(), &ids);
 
     // Refine the verdict with what only the clients know.
     if load.workload == Workload::Queue {
@@ -193,6 +199,7 @@ fn history(operations: &[Operation<Requests>], run: &Run) -> Result<History, Err
             Some((_, Ending::Unknown)) | None => (Status::Unknown, None, None),
         };
 
+        // Describe the call. The history counts its clients from 1.
         let mut call = Call::default();
         call.client = Value::Int(operation.id.client.index() as i64 + 1);
         call.value = value(&operation.op, result)
@@ -204,12 +211,14 @@ fn history(operations: &[Operation<Requests>], run: &Run) -> Result<History, Err
         {
             call.key = key.into();
         }
-        (call.start, call.is_final) = (operation.invoked.0 as i64, is_final(operation, run));
+        call.start = operation.invoked.0 as i64;
+        call.is_final = is_final(operation, run);
 
         // A last dequeue that has found the queue empty counts as a drain.
         let mut name = operation.op.name();
         if run.clients.jobs.is_drain(operation.id) {
-            (name, call.value) = ("drain", Value::List([].into()));
+            name = "drain";
+            call.value = Value::List([].into());
         }
         builder.push(name, call, (status, end.map(|at| at.0 as i64)));
     }

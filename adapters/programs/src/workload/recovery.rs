@@ -53,6 +53,13 @@ struct Task {
     due: Time,
 }
 
+impl Task {
+    /// Whether this client may do it.
+    fn is_for(&self, client: NodeId) -> bool {
+        self.owner.is_none_or(|owner| owner == client)
+    }
+}
+
 /// What a client does next.
 pub enum Next {
     Ask(NodeId, Op),
@@ -221,36 +228,23 @@ impl Recovery {
 
     /// Gives a client the first task that is due and that it may take, or says how long it must wait.
     pub fn next(&mut self, client: NodeId, now: Time, asked: &[NodeId]) -> Next {
-        let is_own = |task: &Task| {
-            task.owner.is_none_or(|owner| owner == client) && self.is_wanted(task, now)
-        };
-        let all = || self.taken.values().chain(self.open.iter().filter(|task| is_own(task)));
-        let is_due = |task: &Task| {
-            // A read is final only if no write follows.
-            let must_wait = || {
-                matches!(task.goal, Goal::FinalRead(_))
-                    && all().any(|other| other.goal == Goal::Write)
+        // If no task is due, let the client wait for the next one. Without any task left, it is done.
+        let Some(place) = self.open.iter().position(|task| self.is_due(task, client, now)) else {
+            let own = self.remaining_tasks(client, now).filter(|task| task.is_for(client));
+            return match own.map(|task| task.due).min() {
+                Some(due) => Next::Wait(due.since(now).max(Span::millis(20))),
+                None => Next::Nothing,
             };
-            is_own(task) && task.due <= now && !must_wait()
-        };
-
-        // If none is due, the client waits for the next one. Without any task left, it is done.
-        let Some(place) = self.open.iter().position(is_due) else {
-            let due = all()
-                .filter(|task| task.owner.is_none_or(|owner| owner == client))
-                .map(|task| task.due)
-                .min();
-            return due
-                .map_or(Next::Nothing, |due| Next::Wait(due.since(now).max(Span::millis(20))));
         };
         let task = self.open.remove(place).expect("it was found");
 
-        // Only the leader, or only the owner of a key, may serve.
-        let first = asked
-            .iter()
-            .position(|node| Some(*node) == self.working)
-            .filter(|_| task.failures == 0);
-        let any = asked[first.unwrap_or(task.failures as usize) % asked.len()];
+        // Ask the node that has served last, and after each failure another one. Only the leader, or only the owner of
+        // a key, may serve.
+        let turn = match task.failures {
+            0 => asked.iter().position(|node| Some(*node) == self.working).unwrap_or(0),
+            failures => failures as usize,
+        };
+        let any = asked[turn % asked.len()];
         let next = match task.goal {
             Goal::Write => Next::Ask(any, self.write()),
             Goal::Key(key) => Next::Ask(any, self.read(key)),
@@ -263,6 +257,22 @@ impl Recovery {
         self.calls.insert((client, now));
         self.taken.insert(client, task);
         next
+    }
+
+    /// Whether this client may take the task now. A final read waits for all writes, because none may follow it.
+    fn is_due(&self, task: &Task, client: NodeId, now: Time) -> bool {
+        if !task.is_for(client) || !self.is_wanted(task, now) || task.due > now {
+            return false;
+        }
+        let is_final_read = matches!(task.goal, Goal::FinalRead(_));
+        !is_final_read || self.remaining_tasks(client, now).all(|other| other.goal != Goal::Write)
+    }
+
+    /// Lists the tasks that any client has taken, and the open ones that this client may take.
+    fn remaining_tasks(&self, client: NodeId, now: Time) -> impl Iterator<Item = &Task> {
+        let open =
+            self.open.iter().filter(move |task| task.is_for(client) && self.is_wanted(task, now));
+        self.taken.values().chain(open)
     }
 
     /// A write that cannot hide the loss of another one.
@@ -300,7 +310,7 @@ impl Recovery {
 
     /// Records the end of an operation. A client calls this for each one until it has no task left.
     pub fn see_end(&mut self, ended: &Ended<'_>) {
-        let Ended { id, node, op, ending, exchange, at, again } = *ended;
+        let Ended { id, node, op, ending, exchange, at, .. } = *ended;
         let is_ok = matches!(ending, Ending::Ok(_));
         let is_refusal = !is_ok && exchange.is_refusal(node, at);
         let is_complete = self.acknowledged.see_end(self.workload, op, ending);
@@ -313,25 +323,41 @@ impl Recovery {
         };
 
         // Count the attempt, and record what it shows about the node.
+        let [ok, failed, unknown] = &mut self.endings;
         match ending {
-            Ending::Ok(_) => self.endings[0] += 1,
-            Ending::Fail => self.endings[1] += 1,
-            _ => self.endings[2] += 1,
+            Ending::Ok(_) => *ok += 1,
+            Ending::Fail => *failed += 1,
+            _ => *unknown += 1,
         }
-        self.recovered.extend((is_ok && exchange.received.contains_key(&node)).then_some(node));
-        self.working = is_ok.then_some(node).or(self.working);
+        if is_ok {
+            self.working = Some(node);
+            if exchange.received.contains_key(&node) {
+                self.recovered.insert(node);
+            }
+        }
+
+        // Record whether the node refuses. Only a success, or a task with an owner, shows that.
         if task.owner.is_some() || is_ok {
             self.refusing.remove(&node);
-            self.refusing.extend((is_refusal && self.answered[&node]).then_some(node));
             self.doubtful.remove(&node);
-            self.doubtful.extend((!is_refusal && exchange.may_be_refusal(node)).then_some(node));
+            if is_refusal && self.answered[&node] {
+                self.refusing.insert(node);
+            } else if !is_refusal && exchange.may_be_refusal(node) {
+                self.doubtful.insert(node);
+            }
         }
 
-        if self.completes(&task, ended, is_refusal, is_complete) {
-            return;
+        if !self.completes(&task, ended, is_refusal, is_complete) {
+            self.retry(task, ended, is_refusal);
         }
+    }
 
-        // Try the task again after a pause. A `cas` that has only found another value needs just a short one.
+    /// Opens a task again after an attempt that has not completed it.
+    fn retry(&mut self, task: Task, ended: &Ended<'_>, is_refusal: bool) {
+        let Ended { ending, at, again, .. } = *ended;
+        let is_ok = matches!(ending, Ending::Ok(_));
+
+        // Choose the pause. A `cas` that has only found another value needs just a short one.
         let is_declined = task.goal == Goal::Write && has_found_other(ending);
         if is_declined {
             self.declined += 1;
@@ -347,7 +373,7 @@ impl Recovery {
             ..task
         };
 
-        // The timeouts of programs are long, so only a few tasks can get enough attempts.
+        // Put a task of keys first. The timeouts of programs are long, so only a few tasks can get enough attempts.
         let place = if self.scope == Scope::Keys { 0 } else { self.open.len() };
         self.open.insert(place, task);
     }
@@ -412,10 +438,14 @@ impl Recovery {
         wanted.map(|task| self.debt_of(task)).collect()
     }
 
-    /// What an open task violates if the recovery time ends now. The default debt only keeps the run going.
+    /// Returns what an open task violates if the recovery time ends now. The default debt only keeps the run going.
     fn debt_of(&self, task: &Task) -> Debt {
+        if !self.is_tried(task) {
+            return Debt::default();
+        }
+        let is_excused_refusal = task.was_refused && !self.final_reads.is_empty();
+
         match task.goal {
-            _ if !self.is_tried(task) => Debt::default(),
             Goal::Write => Debt::new(WRITES_AGAIN.name, "no node took a write".into()),
 
             // Some node must be able to read each key.
@@ -445,10 +475,7 @@ impl Recovery {
             ),
 
             // Each node must answer a final read. It may refuse if another one has served.
-            Goal::FinalRead(node)
-                if self.final_reads.contains_key(&node)
-                    || task.was_refused && !self.final_reads.is_empty() =>
-            {
+            Goal::FinalRead(node) if self.final_reads.contains_key(&node) || is_excused_refusal => {
                 Debt::default()
             }
             Goal::FinalRead(_) if task.was_refused => {

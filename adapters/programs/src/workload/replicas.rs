@@ -31,8 +31,8 @@ fn elements_of(operation: &Operation<Requests>) -> VecSet<i64> {
     }
 }
 
-/// The checker calls an element lost if any final read lacks it. This corrects its figure. If nothing is really lost,
-/// it returns the sentence for the node that is behind.
+/// Corrects the figures of the checker, which calls an element lost if any final read lacks it. If some node has each
+/// element, nothing is lost, and this returns a sentence about the node that is behind.
 pub fn correct(
     checked: &mut Checked,
     operations: &[Operation<Requests>],
@@ -44,7 +44,8 @@ pub fn correct(
         replicas.push(Replica { node: *node, read: *read, elements: elements_of(operation) });
     }
 
-    // The checker cites the operation that made an element known, and a final read without it.
+    // Find the node that is behind. The checker cites the operation that made an element known, and a final read
+    // without it.
     let cited = |place: usize| operations.get(checked.conflict.get(place)?.line as usize - 1);
     let (proof, read) = cited(0).zip(cited(1))?;
     let behind = replicas.iter().find(|replica| replica.read == read.id)?;
@@ -54,13 +55,14 @@ pub fn correct(
         |element: &i64| replicas.iter().all(|replica| !replica.elements.contains(element));
     let mut has_loss = false;
     let mut lost_writes = 0;
-    for operation in
-        operations.iter().filter(|operation| elements_of(operation).iter().any(is_lost))
-    {
-        has_loss = true;
-        lost_writes += u64::from(!operation.op.is_read());
+    for operation in operations {
+        if elements_of(operation).iter().any(is_lost) {
+            has_loss = true;
+            lost_writes += u64::from(!operation.op.is_read());
+        }
     }
 
+    // Replace the figures of the checker with this count.
     for figure in &mut checked.figures {
         match &*figure.name {
             "lost" => figure.value = lost_writes,

@@ -15,7 +15,7 @@ use sim_core::fault::{Disturbs, Fault, Lasts};
 use sim_core::judge::{Claim, Source};
 use sim_core::outcome::{Finding, Notes, Outcome, Verdict};
 use sim_core::reason::Reason;
-use sim_core::trace::Recorded;
+use sim_core::trace::{Recorded, Trace};
 use sim_core::{NodeId, RequestId, Span, Time};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -102,21 +102,22 @@ pub fn around(
 
     // Complete the outcome with what the clients and the checks of facts have seen.
     note_refusals(&mut run, cluster);
-    let is_fixed = job
-        .clients
-        .as_ref()
-        .is_some_and(|clients| clients.operations > 0 || clients.written.is_some());
+    // A fixed number or list of operations must not count the reads that the recovery has added.
+    let clients = job.clients.as_ref();
+    let is_fixed =
+        clients.is_some_and(|clients| clients.operations > 0 || clients.written.is_some());
     if is_fixed && run.recovery.scope == Scope::Keys {
         run.recovery.uncount(&mut output.outcome.counts);
     }
     judge_forgotten_votes(&mut output, &run);
     explain(&mut output.outcome, &run);
 
-    // Clients add the final reads and their other tasks by themselves, wherever a shorter run ends.
+    // Drop the final reads and the other tasks from the written operations. Clients add them by themselves, wherever
+    // a shorter run ends.
     if let Some(written) = &mut output.written {
         written.operations.retain(|call| {
-            Op::read(&call.op).is_some()
-                && !run.recovery.calls.contains(&(NodeId::client(call.client), call.at))
+            let is_task = run.recovery.calls.contains(&(NodeId::client(call.client), call.at));
+            Op::read(&call.op).is_some() && !is_task
         });
     }
 
@@ -129,7 +130,7 @@ pub fn around(
     output
 }
 
-/// The state with which the clients of this job start.
+/// Builds the state with which the clients of this job start.
 fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
     let Load { workload, topology, accounts, balance, .. } = load(job);
 
@@ -139,22 +140,26 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
         job.clients.as_ref().map_or(0, |clients| (clients.timeout * 2).0).min(settle.0 / 4);
     let last_try = job.plan.heal + Span(settle.0 - margin);
 
+    // Let half of the runs that hold messages mostly read, which shows whether a node answers from an old state.
+    let has_holds =
+        job.plan.strikes.iter().any(|planned| matches!(planned.fault, Fault::Hold { .. }));
+    let reads_mostly = has_holds && job.seed % 2 == 1;
+
+    // Flip the lowest bit in each second block of 32 seeds. The disks of servers differ between even and odd seeds, and
+    // each form of the load must meet both.
+    let flip = if cluster.has_libraries() { job.seed / 32 % 2 } else { 0 };
+
     let mut run = Run {
         last_try,
         recovery: Recovery::new(scope(job, workload, cluster), workload, accounts, last_try),
         bank: Bank::new(balance),
-        // Many reads at a node whose messages wait show whether it answers from an old state.
-        reads_mostly: job.seed % 2 == 1
-            && job.plan.strikes.iter().any(|planned| matches!(planned.fault, Fault::Hold { .. })),
+        reads_mostly,
         recorded: job.show.then(BTreeMap::new),
         seed: job.seed,
         workload,
         topology,
         quiet: Span(settle.0 / 3),
-        // The disks of servers differ between even and odd seeds. Each form of the load must meet both.
-        clients: Clients::new(
-            job.seed ^ if cluster.has_libraries() { job.seed / 32 % 2 } else { 0 },
-        ),
+        clients: Clients::new(job.seed ^ flip),
         cluster: Some(cluster),
         ..Run::default()
     };
@@ -205,16 +210,19 @@ fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
     }
 }
 
-/// A program can crash after it has stored an outcome, and before it states it.
+/// Corrects the outcome for votes that a restart has hidden. A program can crash after it has stored the outcome of a
+/// transaction, and before it states it.
 fn judge_forgotten_votes(RunOutput { outcome, trace, .. }: &mut RunOutput, run: &Run) {
-    let transactions = &run.facts.transactions;
-    let Some(all_end) = outcome.finding(ALL_END.name).filter(|_| run.is_whole) else { return };
-    let is_unstated = transactions.has_unstated_commit() && transactions.in_doubt().is_none();
-    let may_all_know =
-        all_end.verdict == Verdict::Holds || is_unstated && !transactions.has_lost_vote();
+    if !run.is_whole {
+        return;
+    }
+    let Some(all_end) = outcome.finding(ALL_END.name) else { return };
+    let have_all_ended = all_end.verdict == Verdict::Holds;
     let is_open = all_end.promised && all_end.verdict != Verdict::Broken;
+    let transactions = &run.facts.transactions;
 
-    if let Some(missed) = transactions.missed_commit().filter(|_| is_open) {
+    // Leave a claim open if a node has missed a commit, because it may have lost its vote.
+    if is_open && let Some(missed) = transactions.missed_commit() {
         let why = format!(
             "in seed {}, {missed}. Store each vote; after a restart, print it or its outcome again",
             run.seed
@@ -222,29 +230,38 @@ fn judge_forgotten_votes(RunOutput { outcome, trace, .. }: &mut RunOutput, run: 
         outcome.open_claims.push(Claim::open(Source::Runs, "votes survive a restart", &why));
     }
 
-    if may_all_know
-        && let Some(open) = outcome.open_waits.remove("in-doubt")
-        && let Some(all) = outcome.samples.get_mut("in-doubt")
-    {
-        all.0.retain(|wait| !open.0.contains(wait));
-        if let Some(trace) = trace {
-            trace.highlights.retain(|highlight| highlight.kind != "transactions in doubt");
-        }
+    // If all nodes may know each outcome, drop the waits in doubt that only lack their last line.
+    let is_only_unstated = transactions.has_unstated_commit()
+        && transactions.in_doubt().is_none()
+        && !transactions.has_lost_vote();
+    if have_all_ended || is_only_unstated {
+        drop_open_waits(outcome, trace);
     }
 
-    // Such a wait can have any length, so it is no sample, and no limit is known to hold.
+    // Record such a wait as abandoned. It can have any length, so it is no sample, and no limit is known to hold.
     if transactions.has_unstated_commit() && !outcome.open_waits.contains_key("in-doubt") {
         outcome.abandoned.push(("in-doubt", vec![0]));
     }
 }
 
-/// Adds what only the nodes and clients of a program know.
+/// Removes the waits in doubt that have not ended from the samples and from the trace.
+fn drop_open_waits(outcome: &mut Outcome, trace: &mut Option<Trace>) {
+    let Some(open) = outcome.open_waits.remove("in-doubt") else { return };
+    let Some(samples) = outcome.samples.get_mut("in-doubt") else { return };
+    samples.0.retain(|wait| !open.0.contains(wait));
+    if let Some(trace) = trace {
+        trace.highlights.retain(|highlight| highlight.kind != "transactions in doubt");
+    }
+}
+
+/// Adds to the outcome what only the nodes and clients of a program know.
 fn explain(outcome: &mut Outcome, run: &Run) {
-    for finding in outcome.findings.iter_mut().filter(|finding| finding.verdict == Verdict::Broken)
-    {
-        // A server may lead again after a restart without the line that `leads` matches.
-        finding.promised &=
-            finding.property != LEADER_AGAIN.name || run.facts.leaders.is_promised();
+    // Take back the promise of a leader if the lines cannot show it. A server may lead again after a restart without
+    // the line that `leads` matches.
+    for finding in &mut outcome.findings {
+        if finding.verdict == Verdict::Broken && finding.property == LEADER_AGAIN.name {
+            finding.promised &= run.facts.leaders.is_promised();
+        }
     }
 
     // Add the details of a crash, or the last error of a client, to the violations that they explain.

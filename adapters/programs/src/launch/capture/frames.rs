@@ -54,18 +54,10 @@ impl Frames {
         written.map(|()| Some(frame)).map_err(io::Error::other)
     }
 
-    /// The TCP header of a segment. None for a late segment of a connection whose ports a newer one has: Wireshark
-    /// would mix the two.
+    /// Builds the TCP header of a segment. Returns None for a late segment of a connection whose ports a newer one
+    /// has: Wireshark would mix the two.
     fn header(&mut self, from: Socket, to: Socket, segment: &Segment) -> Option<TcpHeader> {
-        // Only the first segment of a connection has the port of its client, so remember that port.
-        let (client, server) = if segment.is_reply { (to, from) } else { (from, to) };
-        let ends = |port| [(client.0, port), (server.0, segment.port)];
-        if let Body::Connect { from_port, .. } = segment.body
-            && self.ports.insert(client, from_port).is_none()
-        {
-            self.newest.insert(ends(from_port), client);
-        }
-        let port = *self.ports.get(&client).filter(|port| self.newest[&ends(**port)] == client)?;
+        let port = self.find_client_port(from, to, segment)?;
 
         // Fill in the ports, the sequence number and the flags.
         let (source, target) =
@@ -83,14 +75,34 @@ impl Frames {
             Body::Ack | Body::Window(_) => {}
         }
 
-        // The refusal of a connection comes from no socket, and acknowledges the SYN.
-        let received = if segment.from == 0 { 1 } else { segment.ack as usize };
+        // Acknowledge what the sender has received. The refusal of a connection comes from no socket, and
+        // acknowledges only the SYN.
+        let is_refusal = segment.from == 0;
+        let received = if is_refusal { 1 } else { segment.ack as usize };
         if received > 0
             && let Some(next) = self.numbers.get(&to).and_then(|all| all.get(received))
         {
-            (header.ack, header.acknowledgment_number) = (true, *next);
+            header.ack = true;
+            header.acknowledgment_number = *next;
         }
         Some(header)
+    }
+
+    /// Returns the port of the client of a segment's connection, unless a newer connection has the same ports.
+    fn find_client_port(&mut self, from: Socket, to: Socket, segment: &Segment) -> Option<u16> {
+        let (client, server) = if segment.is_reply { (to, from) } else { (from, to) };
+        let ends = |port| [(client.0, port), (server.0, segment.port)];
+
+        // Remember the port, because only the first segment of a connection has it.
+        if let Body::Connect { from_port, .. } = segment.body {
+            let is_new = self.ports.insert(client, from_port).is_none();
+            if is_new {
+                self.newest.insert(ends(from_port), client);
+            }
+        }
+
+        let port = *self.ports.get(&client)?;
+        if self.newest[&ends(port)] == client { Some(port) } else { None }
     }
 
     fn sequence_number(&mut self, from: Socket, segment: &Segment) -> u32 {

@@ -64,21 +64,21 @@ pub struct Interpreter {
 impl Interpreter {
     /// Asks the launcher whether it supports the interpreter with this name or path.
     pub fn check(language: Language, name: &Path) -> Result<Interpreter, String> {
-        let variable = language.interpreter().0;
+        let (variable, _) = language.interpreter();
         let shown = name.display();
         let help = format!("Set {variable} to the path of another interpreter");
 
+        // Write the launcher to a temporary directory, and let the interpreter run its check.
         let directory = tempfile::tempdir()
             .map_err(|why| format!("cannot create a temporary directory: {why}"))?;
         let launcher = language.launcher(directory.path())?;
         let output = Command::new(name).arg(launcher).arg("--check").stdin(Stdio::null()).output();
         let output = output.map_err(|why| format!("cannot start {shown}: {why}. {help}"))?;
 
-        // On success, the launcher prints the version and then the real path of the interpreter.
+        // Read the answer. On success, the launcher prints the version and then the real path of the interpreter.
         let text = String::from_utf8_lossy(&output.stdout);
-        let Some((version, path)) =
-            text.trim().split_once('\n').filter(|_| output.status.success())
-        else {
+        let answer = if output.status.success() { text.trim().split_once('\n') } else { None };
+        let Some((version, path)) = answer else {
             let why = String::from_utf8_lossy(&output.stderr);
             let why = why.lines().last().unwrap_or("it printed no version").trim_end_matches('.');
             return Err(format!(
@@ -86,7 +86,7 @@ impl Interpreter {
             ));
         };
 
-        // If `setarch -R` works here, it gives each run the same addresses.
+        // Test whether `setarch -R` works here. It gives each run the same memory addresses.
         let setarch = Command::new("setarch").args(["-R", "true"]).stdin(Stdio::null()).output();
         Ok(Interpreter {
             language,

@@ -62,6 +62,19 @@ impl Pace {
         }
     }
 
+    /// Returns the next turn on the tape. After its end, the program counts as crashed.
+    fn play_turn(&self) -> Turn {
+        let played = self.played.get();
+        self.played.set(played + 1);
+        match self.playing.as_ref().and_then(|tape| tape.get(played)) {
+            Some(turn) => turn.clone(),
+            None => {
+                let end = End::Crashed("the recorded run was interrupted here".into());
+                Turn { end: Some(end), ..Turn::default() }
+            }
+        }
+    }
+
     fn wait_until(&self, now: Duration) {
         let zero = self.zero.get().unwrap_or_else(Instant::now);
         let lag = zero.elapsed().saturating_sub(now + MOST_LAG);
@@ -100,25 +113,23 @@ impl RealTime {
 impl Guest for RealTime {
     /// Waits for the real clock, gives the program its input, and collects its output. It also records the turn.
     fn turn(&mut self, Clocks { now, .. }: Clocks, input: Input<'_>, _: &mut FileSystem) -> Turn {
-        // Without a process, the turn comes from the tape.
-        let Some(child) = &mut self.child else {
-            let played = self.pace.played.replace(self.pace.played.get() + 1);
-            let turn = self.pace.playing.as_ref().and_then(|tape| tape.get(played));
-            let ended = || Some(End::Crashed("the recorded run was interrupted here".into()));
-            return turn.cloned().unwrap_or_else(|| Turn { end: ended(), ..Turn::default() });
-        };
+        // Without a process, play the turn from the tape of an earlier run.
+        let Some(child) = &mut self.child else { return self.pace.play_turn() };
 
+        // Let the real clock catch up, and wake the process if it was paused.
         if now > 0 {
             self.pace.wait_until(Duration::from_nanos(now));
         }
-        if std::mem::take(&mut self.is_paused) {
+        if self.is_paused {
+            self.is_paused = false;
             child.set_paused(false);
         }
 
+        // Write the input. At the time 0, also wait for the first output, so that the clients do not see the slow start
+        // of a runtime such as the JVM.
         let mut turn = Turn::default();
         if let Input::Line(line) = input {
             child.write(&format!("{line}\n"));
-            // Clients must not wait for the start of a virtual machine.
             let started = Instant::now();
             while now == 0
                 && !self.has_spoken
@@ -140,8 +151,9 @@ impl Guest for RealTime {
         }
 
         // Poll often while the program is busy, and less and less often while it is idle.
+        let [shortest, longest] = POLLS;
         let is_busy = matches!(input, Input::Line(_)) || !turn.stdout.is_empty();
-        self.poll = if is_busy { POLLS[0] } else { POLLS[1].min(2 * self.poll) };
+        self.poll = if is_busy { shortest } else { longest.min(2 * self.poll) };
         turn.wake = Some(now + self.poll);
         self.pace.recorded.borrow_mut().push(turn.clone());
         turn

@@ -21,7 +21,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The kind of the program at this path. An error says why it cannot run, and what to do.
+    /// Finds the kind of the program at this path. An error says why it cannot run, and what to do.
     pub fn of(path: &Path) -> Result<Kind, String> {
         let name = crate::json::shown(&path.to_string_lossy());
         let unreadable = |why| format!("cannot read the program {name}: {why}");
@@ -44,30 +44,28 @@ impl Kind {
             });
         }
 
-        // Reading a pipe or a device could take forever.
+        // Refuse a pipe or a device, because reading it could take forever.
         if !data.is_file() {
             return Err(format!("{name} is not a regular file"));
         }
 
-        // The first bytes show a module, the line `#!` of a script, or the processor of an executable.
+        // Read the first bytes. They show a module, the line `#!` of a script, or the processor of an executable.
         let mut start = Vec::new();
         std::fs::File::open(path)
             .and_then(|file| file.take(256).read_to_end(&mut start))
             .map_err(unreadable)?;
+        if start.starts_with(b"\0asm") {
+            return Ok(Kind::Wasi);
+        }
         let named = named_interpreter(&String::from_utf8_lossy(&start));
         let script = |language| Ok(Kind::script(language, named.clone()));
 
-        // The ending of the name decides, and without a known ending the content does.
+        // Decide by the ending of the name, and without a known ending by the content.
         match ending(path).as_str() {
-            _ if start.starts_with(b"\0asm") => Ok(Kind::Wasi),
             "wasm" => Err(format!("{name} is not a WebAssembly module")),
             "go" => Ok(Kind::Go),
-            "rs" | "toml"
-                if !is_executable(&data)
-                    && (ending(path) == "rs" || path.ends_with("Cargo.toml")) =>
-            {
-                Ok(Kind::Cargo)
-            }
+            "rs" if !is_executable(&data) => Ok(Kind::Cargo),
+            "toml" if !is_executable(&data) && path.ends_with("Cargo.toml") => Ok(Kind::Cargo),
             "py" | "pyz" => script(Language::Python),
             "js" | "mjs" | "cjs" => script(Language::JavaScript),
             _ => match &named {

@@ -120,6 +120,7 @@ impl Taped {
         files: &mut FileSystem,
         volumes: &mut Volumes,
     ) -> Turn {
+        // Ask the tape first. The closure runs the real machine, and is called only if the tape has no answer.
         let mut is_played = true;
         let answer = self.ask(("turn", clocks.now, clocks.wall), |machine| {
             is_played = false;
@@ -128,16 +129,16 @@ impl Taped {
             machine.swap_volumes(volumes);
             dump::write_calls(&id, machine);
 
-            // A turn without any effect needs only its next time on the tape.
-            let is_idle =
-                edits.bytes() == 0 && turn == (Turn { wake: turn.wake, ..Turn::default() });
+            // Record only the next wake-up of a turn without any effect, which keeps the tape small.
+            let only_wakes = Turn { wake: turn.wake, ..Turn::default() };
+            let is_idle = edits.bytes() == 0 && turn == only_wakes;
             Some(if is_idle { Answer::Wake(turn.wake) } else { Answer::Turn((turn, edits).into()) })
         });
 
-        // A machine that really ran has already changed the files.
+        // Apply the edits of a played turn. A machine that really ran has already changed the files.
         match answer.as_deref() {
-            Some(Answer::Turn(both)) => {
-                let (turn, edits) = &**both;
+            Some(Answer::Turn(recorded)) => {
+                let (turn, edits) = &**recorded;
                 if is_played {
                     edits.apply_with(files, volumes);
                 }

@@ -8,37 +8,25 @@ use sim_core::trace::{Highlight, Trace, TraceCause};
 use sim_core::{Ending, NodeId, Time};
 use std::collections::BTreeSet;
 
-/// The highlights that show where a lost value has gone. None if no value is lost.
+/// Returns the highlights that show where a lost value has gone. None if no value is lost.
 pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
     let (value, read) = lost(journal)?;
     let node = *journal.asked.get(&read.id)?;
-    let end = read.returned.as_ref()?.0;
+    let (end, _) = *read.returned.as_ref()?;
 
     // Find the messages that have carried the value until the end of the read.
-    let has_value = carries(journal, value);
-    let has_value = |entry: &&Entry| entry.at <= end && has_value(entry);
-    let received = Vec::from_iter(journal.read.iter().filter(has_value));
-    let sent = Vec::from_iter(journal.sent.iter().filter(has_value));
+    let carries_value = carries(journal, value);
+    let is_relevant = |entry: &&Entry| entry.at <= end && carries_value(entry);
+    let received = Vec::from_iter(journal.read.iter().filter(is_relevant));
+    let sent = Vec::from_iter(journal.sent.iter().filter(is_relevant));
     let to_node = sent.iter().filter(|entry| entry.message.dest == Address::Id(node));
 
-    // These two describe a message that arrives, and one that is sent together with what has dropped it.
-    let receives = |Entry { at, node, message }: &Entry| {
-        (*at, format!("{node} receives {value} from {}, in `{}`", message.src, message.kind))
-    };
-    let sends = |entry: &Entry, last: &str| {
-        let from = entry.sender();
-        let to = entry.message.dest;
-        let kind = &entry.message.kind;
-        let sends = (entry.at, format!("{from} sends {value} to {to}, in `{kind}`. {last}"));
-        [sends].into_iter().chain(dropped(entry, trace))
-    };
-
-    // The story starts where a node first received the value.
-    let mut clues = Vec::from_iter(received.first().map(|entry| receives(entry)));
+    // Start the story where a node first received the value.
+    let mut clues = Vec::from_iter(received.first().map(|entry| describe_receipt(entry, value)));
     let mut ending = String::new();
     if let Some(last) = received.iter().rfind(|entry| entry.node == node) {
         // The node has had the value, so a crash may have taken it.
-        clues.push(receives(last));
+        clues.push(describe_receipt(last, value));
         let crash = first_crash(last, end, trace);
         if crash.is_none() {
             ending = ", although it has received it".into();
@@ -50,22 +38,37 @@ pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
             1 => format!("No other message to {node} has it"),
             tries => format!("It is the last of {tries} messages to {node} that have it"),
         };
-        clues.extend(sends(last, &how_often));
+        clues.push(describe_send(last, value, &how_often));
+        clues.extend(dropped(last, trace));
     } else {
         // No message to the node has the value, so show where it was seen last.
         if let Some(last) = sent.last() {
-            clues.extend(sends(last, "It is the last message with this value"));
+            clues.push(describe_send(last, value, "It is the last message with this value"));
+            clues.extend(dropped(last, trace));
+        } else if let Some(holder) = received.first() {
+            clues.extend(first_crash(holder, end, trace));
         }
-        // A program may encode its values.
+        // Say "shows" and not "has", because a program may encode its values.
         ending = format!("; no message to {node} shows this value");
-        let holder = received.first().filter(|_| sent.is_empty());
-        clues.extend(holder.and_then(|holder| first_crash(holder, end, trace)));
     }
 
     clues.push((end, format!("{node} answers {} without {value}{ending}", read.id)));
     clues.dedup();
     let clue = |(at, text)| Highlight { at, text, kind: "Where the value was lost" };
     Some(clues.into_iter().map(clue).collect())
+}
+
+/// Describes the arrival of a message with the value.
+fn describe_receipt(Entry { at, node, message }: &Entry, value: i64) -> (Time, String) {
+    (*at, format!("{node} receives {value} from {}, in `{}`", message.src, message.kind))
+}
+
+/// Describes the sending of a message with the value, followed by a remark.
+fn describe_send(entry: &Entry, value: i64, remark: &str) -> (Time, String) {
+    let from = entry.sender();
+    let to = entry.message.dest;
+    let kind = &entry.message.kind;
+    (entry.at, format!("{from} sends {value} to {to}, in `{kind}`. {remark}"))
 }
 
 /// The value, and the read that lacks it. The other operation of the violation has added it, or read it.

@@ -39,63 +39,64 @@ impl Client {
         ctx.shared.first_call.get_or_insert(ctx.now());
         request["node"] = node.to_string().into();
 
-        // The client of `put` and `get` needs the number and the first TCP port of the node.
         if ctx.shared.settings.has_http_client {
-            let port = ctx
-                .shared
-                .ports
-                .of(node)
-                .find(|port| !port.is_udp)
-                .map_or(0, |port| port.address.port());
-            let other = ctx
-                .shared
-                .ports
-                .of(node)
-                .find(|second| !second.is_udp && second.address.port() != port);
-            if let Some(other) = other.filter(|_| ctx.shared.settings.needs_port) {
-                computer.obstacle = Some(format!(
-                    "{{port}} is ambiguous, because {node} has opened TCP port {port} and {other}; write the port \
-                     of `put` and `get` like 800{{number}} or 800{{index}}"
-                ));
-            }
-
-            request["place"] = vec![node.0 + 1, port.into()].into();
-            request["has_faults"] = ctx.shared.has_faults.into();
-
-            // Send only the lessons about answers that this client does not have yet.
-            let lessons = &ctx.run.store_answers.lessons;
-            request["lessons"] = Value::Array(lessons[computer.lessons..].to_vec());
-            computer.lessons = lessons.len();
+            Client::add_http_details(node, &mut request, computer, ctx);
         }
-
         computer.machine.feed(format!("{request}\n").as_bytes());
+    }
+
+    /// Adds to a request what the built-in client of `put` and `get` needs to know.
+    fn add_http_details(node: NodeId, request: &mut Value, computer: &mut Computer, ctx: &Ctx<'_>) {
+        // Find the first TCP port of the node. A second one makes `{port}` ambiguous.
+        let tcp_ports = || ctx.shared.ports.of(node).filter(|port| !port.is_udp);
+        let port = tcp_ports().next().map_or(0, |port| port.address.port());
+        if ctx.shared.settings.needs_port
+            && let Some(other) = tcp_ports().find(|other| other.address.port() != port)
+        {
+            computer.obstacle = Some(format!(
+                "{{port}} is ambiguous, because {node} has opened TCP port {port} and {other}; write the port \
+                 of `put` and `get` like 800{{number}} or 800{{index}}"
+            ));
+        }
+        request["place"] = vec![node.0 + 1, port.into()].into();
+        request["has_faults"] = ctx.shared.has_faults.into();
+
+        // Pass on what other clients have learnt about the answers of the store, unless this client has it already.
+        let lessons = &ctx.run.store_answers.lessons;
+        request["lessons"] = Value::Array(lessons[computer.lessons..].to_vec());
+        computer.lessons = lessons.len();
     }
 
     /// Gives the client a turn, and passes its replies on to the world.
     pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
-        // Many starts share one setup, but not the random numbers of their clients.
+        // Wait until the setup is over. Many runs share one setup, but not the random numbers of their clients.
         if ctx.shared.start.phase == Phase::Setup {
             computer.wake_at(ctx.now() + REST, ctx);
             return Ok(());
-        } else if !std::mem::replace(&mut self.has_started, true) {
+        }
+        if !self.has_started {
+            self.has_started = true;
             self.start(computer, ctx)?;
         }
 
-        // The world has no disk for a client, so lend it ours for the turn.
+        // Run the program. The world has no disk for a client, so lend it ours for the turn.
         std::mem::swap(&mut self.disk, ctx.files());
         let turn = computer.turn(ctx);
-        if turn.wake.is_none_or(|at| at > (ctx.now() + REST).0) {
-            ctx.shared.start.busy_clients.remove(&ctx.id());
-        }
         std::mem::swap(&mut self.disk, ctx.files());
 
-        // The syncs of this disk take no time.
+        // Stop counting the client as busy with its start, once it sleeps for long.
+        let is_resting = turn.wake.is_none_or(|at| at > (ctx.now() + REST).0);
+        if is_resting {
+            ctx.shared.start.busy_clients.remove(&ctx.id());
+        }
+
+        // Finish its syncs at once, because those of this disk take no time.
         for sync in self.disk.finish_syncs() {
             computer.machine.synced(sync);
             computer.wake_at(ctx.now(), ctx);
         }
 
-        // A client must not end. If it does, the run cannot follow its scenario.
+        // Stop the run if the client has ended, because it can then no longer follow its scenario.
         self.log.add(&turn.stderr, ctx);
         let client = ctx.id();
         if let Some(end) = &turn.end {
@@ -105,6 +106,7 @@ impl Client {
             );
         }
 
+        // Read each line of standard output as a reply.
         let lines = self
             .replies
             .add(&turn.stdout)
@@ -133,15 +135,15 @@ impl Client {
         })?;
 
         // Ignore a reply to any request but the one that the client is working on.
-        if !ctx.run.clients.asked(client).is_some_and(|asked| asked["msg_id"] == number) {
+        let Some(asked) = ctx.run.clients.asked(client) else { return Ok(()) };
+        if asked["msg_id"] != number {
             return Ok(());
         }
+        let is_cas = asked["type"] == "cas";
         ctx.run.clients.exchanges.entry(client).or_default().see_reply(&reply);
 
-        // If the client does not support `cas`, the load goes on without it.
-        if reply["code"] == UNSUPPORTED
-            && ctx.run.clients.asked(client).is_some_and(|asked| asked["type"] == "cas")
-        {
+        // If the client does not support `cas`, go on without it.
+        if is_cas && reply["code"] == UNSUPPORTED {
             ctx.run.clients.drawn.lacks_cas = true;
             ctx.run
                 .notes

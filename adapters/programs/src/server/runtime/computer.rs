@@ -176,7 +176,8 @@ impl Computer {
         let phase = shared.start.phase;
         let awaits_lines = !shared.settings.awaited.is_empty();
 
-        // Each life of a machine has its own numbers.
+        // Draw the seed of this life of the machine, and how far its clock is ahead. While several runs share their
+        // start, both come from the seed of that start.
         let key = if phase == Phase::Own { world.rng().bits() } else { shared.start.seed(phase) };
         let (seed, ahead) = draw(key, id);
 
@@ -192,17 +193,19 @@ impl Computer {
             let mut machine = empty_machine(host, seed, shared)?;
             machine.log_calls(dump::wants_calls());
             machine.end_turns_at_lines(awaits_lines);
-            watch::watcher().iter().for_each(|watcher| watcher.see_machine(id, &mut machine));
+            if let Some(watcher) = watch::watcher() {
+                watcher.see_machine(id, &mut machine);
+            }
             Ok(machine)
         })?;
 
-        // Apply the choices of Linux, unless the start is still shared.
+        // Apply the choices of the kernel, which are behaviours that Linux allows, unless the start is still shared.
         let choices = choices_of(id, shared);
         if phase == Phase::Own {
             machine.choose(&choices);
         }
 
-        // Give the machine its uptime. A short one is also a choice.
+        // Give the machine its uptime. It is short only if that is one of the choices.
         shared.choices.lives.begin(id, &machine, world.now(), || {
             if !choices.contains(&Choice::ShortUptime) {
                 return UPTIME;
@@ -433,9 +436,11 @@ impl Computer {
         ctx.shared.ports.see(self.id, &turn);
         self.note_problems(&turn, ctx);
         if turn.end.is_some() {
-            // How far the machine came before a limit depends on the host, so nothing of it may reach the digest.
+            // Drop the files and the packets. How far the machine came before a limit depends on the host, so nothing
+            // of it may reach the digest.
             ctx.files().wipe();
-            (turn.packets, turn.wake) = Default::default();
+            turn.packets = Default::default();
+            turn.wake = None;
         }
         self.collect_evidence(&mut turn, ctx);
 

@@ -121,26 +121,28 @@ impl Connections {
         let Packet::Tcp(segment) = packet else { return Fate::Arrives };
         let connection = caller(segment);
 
-        // A packet must not overtake a held one of its connection.
+        // Queue the packet behind the held ones of its connection, which it must not overtake.
         if let Some(hold) = self.hold_at(to, segment) {
             hold.watch(segment, at);
             hold.packets.push(packet.clone());
             return Fate::Waits;
         }
 
-        // A message sets off the first fault that still waits for it.
-        let fits = |trap: &Trap| match trap.awaited {
-            _ if at >= trap.until => false,
+        // Find the first trap, which is a fault that waits for a message, that this packet sets off.
+        if packet.message().is_none() {
+            return Fate::Arrives;
+        }
+        let is_awaited = |trap: &Trap| match trap.awaited {
             Awaited::Sent => trap.node == from,
             Awaited::SentOn(own) => trap.node == from && own == connection,
             Awaited::IncomingRequest => trap.node == to && !segment.is_reply,
         };
-        let Some(place) = packet.message().and(self.traps.iter().position(fits)) else {
-            return Fate::Arrives;
-        };
+        let place = self.traps.iter().position(|trap| at < trap.until && is_awaited(trap));
+        let Some(place) = place else { return Fate::Arrives };
+
+        // Use up the trap, and record that its fault has had an effect.
         let Trap { fault, until, .. } = self.traps.remove(place);
         self.unfelt.retain(|(id, _)| *id != fault.id);
-
         if fault.kind == FaultKind::Reset {
             return Fate::Reset(fault.id, Packet::Tcp(Segment { body: Body::Reset, ..*segment }));
         }

@@ -37,35 +37,58 @@ pub fn around(
     let options: &Options = base_options(job.options);
     let proofs = Proofs::of(options);
     let key = format!("{options:?}{:?}", job.settings);
-    let answers = || lock(&SESSION.servers.answers);
 
-    // Start from the answers that earlier runs have found, unless they may be out of date.
-    // A page stays open while its user edits the programs.
+    // Start from the answers that the rehearsals of earlier runs have found. A web page ignores them, because it stays
+    // open while its user edits the programs.
     let is_page = permission::check_unsealed().is_err();
-    let is_cold = job.record || is_page || dump::wants_calls() || proofs.is_unsteady();
-    let known = answers().get(&key).filter(|_| !is_page).cloned().unwrap_or_default();
-    let all = Executions { job, trace, go_on, simulate, is_cold, known: known.into() };
+    let known = if is_page { Answers::default() } else { load_answers(&key) };
 
-    let subject = rehearsal::is_only_start(job).then_some(Question::Starts);
-    if job.record && Proofs::is_due() && worker().repetition.last_seed.get() == Some(job.seed) {
+    // A cold run executes the programs from their start, and plays nothing from a tape.
+    let is_cold = job.record || is_page || dump::wants_calls() || proofs.is_unsteady();
+    let executions = Executions { job, trace, go_on, simulate, is_cold, known: known.into() };
+
+    // If this run repeats the last one, it need not find the same busy loops again.
+    let is_repetition =
+        job.record && Proofs::is_due() && worker().repetition.last_seed.get() == Some(job.seed);
+    if is_repetition {
         loops::keep_for_next_run();
     }
 
-    let output = all.run_as_recorded(subject, Recorded::of(job.options));
+    let subject = rehearsal::is_only_start(job).then_some(Question::Starts);
+    let output = executions.run_as_recorded(subject, Recorded::of(job.options));
     worker().repetition.last_seed.set(Some(job.seed));
     if job.record {
         proofs.see_cold_run(&output.outcome);
     }
 
-    // A rehearsal that was interrupted has shown nothing.
+    // Keep the answers only if the run was not interrupted, because an interrupted rehearsal has shown nothing.
     if go_on(Time::ZERO) {
-        let mut answers = answers();
-        let mut new = all.known.take();
-        let known = answers.entry(key).or_default();
-        new.retain(|answer| !known.contains(answer));
-        known.append(&mut new);
+        store_answers(key, executions.known.take());
     }
     output
+}
+
+/// Returns the answers of rehearsals that the session has for the scenario with this key.
+fn load_answers(key: &String) -> Answers {
+    lock(&SESSION.servers.answers).get(key).cloned().unwrap_or_default()
+}
+
+/// Adds the answers that are new to those that the session has for the scenario with this key.
+fn store_answers(key: String, mut found: Answers) {
+    let mut answers = lock(&SESSION.servers.answers);
+    let known = answers.entry(key).or_default();
+    found.retain(|answer| !known.contains(answer));
+    known.append(&mut found);
+}
+
+/// Changes a plan so that no node comes back after a crash.
+fn remove_restarts(job: &mut Job<'_>) {
+    job.plan.strikes.retain(|planned| planned.fault.kind() != FaultKind::Restart);
+    for planned in &mut job.plan.strikes {
+        if planned.fault.kind().is_crash() {
+            planned.lasts = Lasts::Forever;
+        }
+    }
 }
 
 impl Executions<'_> {
@@ -128,38 +151,21 @@ impl Executions<'_> {
         capture::start_run();
         worker().repetition.last_seed.set(None);
 
-        let mut job =
-            subject.as_ref().map_or_else(|| self.job.clone(), |question| question.job(self.job));
-        // Control runs and shrinking change the plan too, and must not bring a node back without its state.
+        let mut job = match subject {
+            Some(question) => question.job(self.job),
+            None => self.job.clone(),
+        };
+        // Never bring back a node without a disk. This is done here, because control runs and shrinking change plans.
         if base_options::<Options>(job.options).disk == Some(false) {
-            job.plan.strikes.retain(|planned| planned.fault.kind() != FaultKind::Restart);
-            for planned in
-                job.plan.strikes.iter_mut().filter(|planned| planned.fault.kind().is_crash())
-            {
-                planned.lasts = Lasts::Forever;
-            }
+            remove_restarts(&mut job);
         }
-
-        // Set up the state that the machines share. A rehearsal gets a smaller scenario.
-        let mut shared = RunState::new(&job, machines);
-        if *subject == Some(Question::Starts) {
-            shared.only_start(self.job);
-        } else if subject.is_some() {
-            shared.start.warm_up = Span::ZERO;
-        }
-        if let (Some(question), Some(tests)) = (subject, &mut shared.settings.roles.test) {
-            question.reduce(tests);
-        }
-        if self.trace.is_some() {
-            shared.evidence.connections.keep_requests();
-        }
-        shared.rehearsal = Rehearsal::new(subject.clone(), self.known.borrow().clone());
+        let shared = self.prepare_state(&job, subject, machines);
 
         // Simulate. The tests run on one more node.
         job.settings.nodes += u32::from(shared.settings.tester.is_some());
         let (mut output, mut shared) = run_state::around(shared, &job, &|| match subject {
             None | Some(Question::Starts) => (self.simulate)(&job, self.trace.clone(), self.go_on),
-            // A limit of virtual time is meant for the run itself.
+            // Hide the virtual time of a rehearsal, because a limit on it is meant for the run itself.
             Some(_) => (self.simulate)(&job, None, &|_| (self.go_on)(Time::ZERO)),
         });
 
@@ -168,5 +174,30 @@ impl Executions<'_> {
         shared.conclude(&mut output);
         output.outcome.files = opened::take();
         (output, end)
+    }
+
+    /// Sets up the state that the machines of one execution share. A rehearsal gets a smaller scenario.
+    fn prepare_state(
+        &self,
+        job: &Job<'_>,
+        subject: &Option<Question>,
+        machines: Machines,
+    ) -> RunState {
+        let mut shared = RunState::new(job, machines);
+        if let Some(question) = subject {
+            if *question == Question::Starts {
+                shared.only_start(self.job);
+            } else {
+                shared.start.warm_up = Span::ZERO;
+            }
+            if let Some(tests) = &mut shared.settings.roles.test {
+                question.reduce(tests);
+            }
+        }
+        if self.trace.is_some() {
+            shared.evidence.connections.keep_requests();
+        }
+        shared.rehearsal = Rehearsal::new(subject.clone(), self.known.borrow().clone());
+        shared
     }
 }

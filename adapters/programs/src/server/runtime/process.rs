@@ -100,6 +100,52 @@ impl Stop {
     }
 }
 
+/// What the machines still wait for after the faults.
+struct Pending {
+    /// The nodes that are not up, or have left their cluster.
+    down: VecSet<NodeId>,
+    debts: Vec<Debt>,
+    suspects: Vec<Suspect>,
+    /// The first demand of the scenario that is not met yet.
+    owed: Option<Complaint>,
+}
+
+impl Pending {
+    /// Adds what one running machine waits for.
+    fn add_machine(&mut self, software: &Software, shared: &RunState, run: &Run) {
+        match software {
+            // Wait until a node that has left its cluster is down.
+            Software::Node(supervisor) if !shared.nodes[supervisor.id.index()].is_member() => {
+                if supervisor.is_up(shared) {
+                    self.debts.push(Debt::default());
+                }
+            }
+
+            // Wait until each member is ready, and has shown that it stays up.
+            Software::Node(supervisor) => {
+                if supervisor.is_up(shared) {
+                    self.down.remove(&supervisor.id);
+                }
+                if let Some((why, suspect)) = supervisor.unready(shared, run) {
+                    self.debts.push(Debt::new(NODES_RECOVER.name, why));
+                    self.suspects.push(suspect);
+                }
+                if supervisor.may_fail_again(shared) {
+                    self.debts.push(Debt::default());
+                }
+                if self.owed.is_none() {
+                    self.owed = supervisor.owed(shared);
+                }
+            }
+
+            Software::Tests(tester) if self.owed.is_none() => {
+                self.owed = tester.owed().map(Complaint::from)
+            }
+            Software::Tests(_) | Software::Client(_) => {}
+        }
+    }
+}
+
 impl Server {
     fn start(ctx: &mut Ctx<'_>) -> Result<(Computer, Software), Stop> {
         if let Some(complaint) = &ctx.shared.evidence.given_up {
@@ -162,28 +208,14 @@ impl Server {
         })
     }
 
-    /// The promises of progress that are not met yet.
+    /// Lists the promises of progress that are not met yet, each with the reason.
     pub fn lack_of_progress(nodes: &Nodes<Server>) -> Vec<(&'static str, String)> {
         enter(|shared, run| {
             if !shared.set_up.has_terms || shared.rehearsal.subject.is_some() {
                 return Vec::new();
             }
 
-            // Sort the nodes into those that have crashed, those that have ended or left, and those that are up.
-            let mut survivors = Survivors::default();
-            for (node, past) in (0..).map(NodeId).zip(&shared.nodes) {
-                if nodes.process(node.0).is_none() {
-                    survivors.crashed.push(node);
-                } else if past.has_ended()
-                    || !past.is_member()
-                    || shared.operator.stop(node).is_some()
-                {
-                    survivors.ended.push(node);
-                } else {
-                    survivors.up.push(node);
-                }
-            }
-            run.facts.look_at_progress(&survivors);
+            run.facts.look_at_progress(&Server::find_survivors(nodes, shared));
 
             // An entry without a name keeps the run going, but is no violation.
             let mut all = Vec::new();
@@ -198,39 +230,39 @@ impl Server {
         })
     }
 
-    /// What keeps a run going after the faults. The details stay in the evidence, for the verdict.
+    /// Sorts the nodes into those that have crashed, those that have ended or left, and those that are up.
+    fn find_survivors(nodes: &Nodes<Server>, shared: &RunState) -> Survivors {
+        let mut survivors = Survivors::default();
+        for (node, past) in (0..).map(NodeId).zip(&shared.nodes) {
+            if nodes.process(node.0).is_none() {
+                survivors.crashed.push(node);
+            } else if past.has_ended() || !past.is_member() || shared.operator.stop(node).is_some()
+            {
+                survivors.ended.push(node);
+            } else {
+                survivors.up.push(node);
+            }
+        }
+        survivors
+    }
+
+    /// Lists what keeps a run going after the faults. The details stay in the evidence, for the verdict.
+    ///
+    /// Each entry is a *debt*: something that must still happen. If the recovery time ends first, the debt violates its
+    /// property. The default debt has no property, and only keeps the run going.
     pub fn unfinished(nodes: &Nodes<Server>) -> Vec<(&'static str, String)> {
         enter(|shared, run| {
-            let mut down = VecSet::from_iter((0..nodes.len() as u32).map(NodeId));
-            let mut debts = Vec::new();
-            let mut suspects = Vec::new();
-            let mut owed = None;
-
-            // Ask each machine that runs. A debt without a name only keeps the run going.
+            let mut pending = Pending {
+                down: VecSet::from_iter((0..nodes.len() as u32).map(NodeId)),
+                debts: Vec::new(),
+                suspects: Vec::new(),
+                owed: None,
+            };
             for running in nodes.live().filter_map(|(_, node)| node.0.as_ref()) {
-                match &running.get().1 {
-                    Software::Node(node) if !shared.nodes[node.id.index()].is_member() => {
-                        debts.extend(node.is_up(shared).then(Debt::default));
-                    }
-
-                    Software::Node(supervisor) => {
-                        if supervisor.is_up(shared) {
-                            down.remove(&supervisor.id);
-                        }
-                        if let Some((why, suspect)) = supervisor.unready(shared, run) {
-                            debts.push(Debt::new(NODES_RECOVER.name, why));
-                            suspects.push(suspect);
-                        }
-                        debts.extend(supervisor.may_fail_again(shared).then(Debt::default));
-                        owed = owed.or_else(|| supervisor.owed(shared));
-                    }
-
-                    Software::Tests(tester) => {
-                        owed = owed.or_else(|| tester.owed().map(Complaint::from))
-                    }
-                    Software::Client(_) => {}
-                }
+                let (_, software) = &*running.get();
+                pending.add_machine(software, shared, run);
             }
+            let Pending { down, mut debts, mut suspects, owed } = pending;
             debts.extend(shared.early_exit().map(|why| Debt::new(NODES_RECOVER.name, why)));
 
             // Add what the clients and the checks of recovery still wait for.
@@ -244,15 +276,16 @@ impl Server {
                 debts.push(debt);
             }
 
-            // The scenario itself may need more time.
-            if owed.is_some()
+            // Keep the run going if the scenario itself needs more time.
+            let needs_time = owed.is_some()
                 || shared.settings.runs_to_the_end
-                || shared.missing_work(&run.facts).is_some()
-            {
+                || shared.missing_work(&run.facts).is_some();
+            if needs_time {
                 debts.push(Debt::default());
             }
 
-            (shared.evidence.owed, shared.evidence.suspects) = (owed, suspects);
+            shared.evidence.owed = owed;
+            shared.evidence.suspects = suspects;
             Debt::for_engine(debts)
         })
     }

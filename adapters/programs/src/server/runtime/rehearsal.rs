@@ -166,9 +166,11 @@ impl Question {
         };
     }
 
-    /// The job of its rehearsal. It has nothing of the seed and the plan, which a shrunk failure may change.
+    /// Builds the job that rehearses this question. It uses neither the seed nor the faults of the usual job, because
+    /// shrinking a failure may change them.
     pub fn job<'a>(&self, usual: &Job<'a>) -> Job<'a> {
         let mut job = usual.clone();
+
         // Each question needs its own length of run.
         let heal = match self {
             Question::OpensPort(_) | Question::Completes(_) => Time::ZERO + FOR_SERVICE,
@@ -194,12 +196,14 @@ impl Question {
         job.digest = true;
         job.brief = false;
 
-        // A question about one service needs no clients.
-        match (self, &mut job.clients) {
-            (Question::OpensPort(_) | Question::Completes(_), _) | (_, None) => {
-                (job.clients, job.settings.clients) = (None, 0)
-            }
-            (_, Some(clients)) => clients.persists_from = heal,
+        // Remove the clients if the question is about one service.
+        let is_about_one_service = matches!(self, Question::OpensPort(_) | Question::Completes(_));
+        if is_about_one_service {
+            job.clients = None;
+        }
+        match &mut job.clients {
+            Some(clients) => clients.persists_from = heal,
+            None => job.settings.clients = 0,
         }
         job
     }

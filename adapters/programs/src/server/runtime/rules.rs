@@ -58,6 +58,40 @@ struct Assertion {
     details: Value,
 }
 
+impl Assertion {
+    /// Whether the program has executed it. Otherwise it only declares its rule.
+    fn is_hit(&self) -> bool {
+        self.hit != Some(false)
+    }
+
+    fn must_be_hit(&self) -> bool {
+        self.must_hit != Some(false)
+    }
+
+    /// Its message, or else its id.
+    fn title(&self) -> Option<&String> {
+        self.message.as_ref().filter(|text| !text.is_empty()).or(self.id.as_ref())
+    }
+
+    /// Returns the kind of its rule, and whether its condition is true. None if it was hit, but lacks a condition.
+    fn read_result(&self) -> Option<(RuleKind, bool)> {
+        let condition = if self.is_hit() { self.condition } else { self.condition.or(Some(false)) };
+        Some(match self.assert_type {
+            Type::Always => (RuleKind::Always, condition?),
+            Type::Sometimes => (RuleKind::Sometimes, condition?),
+            Type::Reachability if self.must_be_hit() => (RuleKind::Reachable, true),
+            Type::Reachability => (RuleKind::Unreachable, false),
+        })
+    }
+
+    /// Builds a rule with the file and the line of this assertion.
+    fn to_rule(&self, kind: RuleKind) -> Rule {
+        let file = from_here(self.location["file"].as_str().unwrap_or_default());
+        let line = self.location["begin_line"].as_u64().filter(|line| *line > 0);
+        Rule::new(kind, printable(&file, LONGEST_NAME), line)
+    }
+}
+
 #[derive(Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum Type {
@@ -170,8 +204,10 @@ impl Rules {
 
         // Our own scripts write these two lines, which are no JSON.
         if let Some(seconds) = text.strip_prefix(STOP_FAULTS) {
-            let span = format!("{}s", seconds.trim()).parse().map(Line::StopFaults);
-            return span.or(Err("called $ANTITHESIS_STOP_FAULTS without a number of seconds"));
+            let Ok(span) = format!("{}s", seconds.trim()).parse() else {
+                return Err("called $ANTITHESIS_STOP_FAULTS without a number of seconds");
+            };
+            return Ok(Line::StopFaults(span));
         }
         if text == REPAIRED {
             return Ok(Line::Repaired);
@@ -186,75 +222,57 @@ impl Rules {
             return Ok(Line::SetUp);
         }
 
-        match line.remove("antithesis_assert") {
-            Some(assertion) => {
-                self.see(serde_json::from_value(assertion).map_err(|_| MALFORMED)?, node, at)
-            }
-            None if line.contains_key("assert_type") => Err(MALFORMED),
-            None if line.contains_key("antithesis_sdk")
-                || line.contains_key("antithesis_guidance") =>
-            {
-                Ok(Line::Silent)
-            }
-            None => Ok(Line::Event(printable(text, LONGEST_DETAILS))),
+        if let Some(assertion) = line.remove("antithesis_assert") {
+            let assertion = serde_json::from_value(assertion).map_err(|_| MALFORMED)?;
+            return self.see(assertion, node, at);
         }
+        // Reject an assertion that lacks its wrapper.
+        if line.contains_key("assert_type") {
+            return Err(MALFORMED);
+        }
+        if line.contains_key("antithesis_sdk") || line.contains_key("antithesis_guidance") {
+            return Ok(Line::Silent);
+        }
+        Ok(Line::Event(printable(text, LONGEST_DETAILS)))
     }
 
     /// Applies an assertion to its rule. Only the first violation of a rule is kept.
     fn see(&mut self, assertion: Assertion, node: NodeId, at: Time) -> Result<Line, &'static str> {
-        // An assertion that was not hit only declares its rule, so it needs no condition.
-        let is_hit = assertion.hit != Some(false);
-        let must_hit = assertion.must_hit != Some(false);
-        let condition = assertion.condition.or((!is_hit).then_some(false)).ok_or(MALFORMED);
-        let (kind, is_true) = match assertion.assert_type {
-            Type::Always => (RuleKind::Always, condition?),
-            Type::Sometimes => (RuleKind::Sometimes, condition?),
-            Type::Reachability if must_hit => (RuleKind::Reachable, true),
-            Type::Reachability => (RuleKind::Unreachable, false),
-        };
-        let name = name_for(
-            &assertion.message.filter(|text| !text.is_empty()).or(assertion.id).ok_or(MALFORMED)?,
-        );
+        let (kind, is_true) = assertion.read_result().ok_or(MALFORMED)?;
+        let name = name_for(assertion.title().ok_or(MALFORMED)?);
+        let is_hit = assertion.is_hit();
         let is_violation = is_hit && !is_true && kind != RuleKind::Sometimes;
 
-        // Leave out the rules that the scenario ignores. Beyond the limit of rules, only violations get some more room.
+        // Leave out the rules that the scenario ignores.
         if self.ignored.contains(&name) {
-            return Ok(if is_violation {
-                Line::Ignored("violated a rule of `ignore-rules`")
-            } else {
-                Line::Silent
-            });
+            let notice = Line::Ignored("violated a rule of `ignore-rules`");
+            return Ok(if is_violation { notice } else { Line::Silent });
         }
-        if self.by_name.len() >= MOST_RULES * (1 + usize::from(is_violation))
-            && !self.by_name.contains_key(&name)
-        {
+
+        // Refuse a new rule beyond the limit. Violations get twice the room, so that they are not lost.
+        let limit = if is_violation { 2 * MOST_RULES } else { MOST_RULES };
+        if self.by_name.len() >= limit && !self.by_name.contains_key(&name) {
             return Err(
                 "stated more than 1000 rules. The others were ignored; put values into the details",
             );
         }
 
-        // Declare the rule, and record whether this assertion meets it.
-        let file = printable(
-            &from_here(assertion.location["file"].as_str().unwrap_or_default()),
-            LONGEST_NAME,
-        );
-        let rule = Rule::new(
-            kind,
-            file,
-            assertion.location["begin_line"].as_u64().filter(|line| *line > 0),
-        );
+        // Declare the rule, and record whether this assertion meets it. A rule that need not be hit is met at once.
+        let rule = assertion.to_rule(kind);
         self.declare(&name, rule.clone());
         let state = self.by_name.get_mut(&name).expect("it was declared");
         if is_hit {
             state.doubt = "its condition was never true";
         }
-        state.is_met |= is_hit && is_true || !must_hit && kind != RuleKind::Sometimes;
+        let has_passed = is_hit && is_true;
+        let is_optional = !assertion.must_be_hit() && kind != RuleKind::Sometimes;
+        state.is_met |= has_passed || is_optional;
+
         if !is_violation || state.violation.is_some() {
             return Ok(Line::Silent);
         }
-
-        let reason = reason_for(&rule, node, &assertion.details);
-        (state.rule, state.violation) = (rule, Some((at, reason)));
+        state.violation = Some((at, reason_for(&rule, node, &assertion.details)));
+        state.rule = rule;
         Ok(Line::Violation(format!("{node} finds a violation of \"{name}\"")))
     }
 

@@ -426,11 +426,12 @@ impl RunState {
         // A fault ends the shared start.
         if step.phase != FaultPhase::Idle {
             self.start.enter(Phase::Own);
-            // The tape must know these faults. The others reach a machine only through its inputs.
-            if matches!(
+            // Put the faults of processes and disks on the tape. The others reach a machine only through its inputs.
+            let bypasses_inputs = matches!(
                 step.kind.disturbs(),
                 Disturbs::Process | Disturbs::Disk | Disturbs::SyncedData
-            ) {
+            );
+            if bypasses_inputs {
                 let disk = (self.settings.disk_rules, self.settings.has_safe_start);
                 tape::mark(&(step.id, step.at, step.words, disk));
             }
@@ -450,13 +451,15 @@ impl RunState {
             self.see_strike(step);
         }
 
-        self.evidence
-            .coverage
-            .see_faults(step.at.min(self.settings.deadlines.healed), !self.active.is_empty());
+        let at = step.at.min(self.settings.deadlines.healed);
+        self.evidence.coverage.see_faults(at, !self.active.is_empty());
 
-        // After any other fault, the cluster may need the damaged data for the first time.
-        for past in self.nodes.iter_mut().filter(|_| step.phase != FaultPhase::Idle) {
-            past.is_disturbed = past.damage.is_some();
+        // Mark each node with a damaged disk as disturbed: after this fault, the cluster may need the damaged data for
+        // the first time.
+        if step.phase != FaultPhase::Idle {
+            for past in &mut self.nodes {
+                past.is_disturbed = past.damage.is_some();
+            }
         }
     }
 
@@ -488,10 +491,15 @@ impl RunState {
             }
         }
 
-        self.active.extend(step.kind.lasts().then_some(step.id));
+        // Record that the run has met a fault. A drifting clock does not count as its first one.
+        if step.kind.lasts() {
+            self.active.push(step.id);
+        }
         self.evidence.is_tested |= self.has_served;
         self.has_faults |= step.kind != FaultKind::ClockDrift;
-        self.first_fault = self.first_fault.or(self.has_faults.then_some(step.at));
+        if self.has_faults {
+            self.first_fault.get_or_insert(step.at);
+        }
 
         // Remember which disks may have lost synced data, because that can excuse an exit.
         if step.kind.disturbs() == Disturbs::SyncedData {

@@ -54,30 +54,31 @@ fn family(seed: u64, most: u64, grows: bool) -> Range<u64> {
 impl SharedStart {
     /// Chooses the seed of each phase, so that neighbouring seeds have the same setup and the same start.
     pub fn new(job: &Job<'_>, options: &Options, roles: &Roles) -> SharedStart {
-        // No two of these runs would have the same start anyway.
-        let differs = options.faults_at_start || job.settings.clocks != Default::default();
-        let most =
-            u64::from(if differs { 1 } else { options.seeds_per_start.unwrap_or(SEEDS_PER_START) });
+        // Find how many seeds may share a start. With early faults or drawn clocks, no two starts are the same anyway.
+        let starts_differ = options.faults_at_start || job.settings.clocks != Default::default();
+        let seeds_per_start = options.seeds_per_start.unwrap_or(SEEDS_PER_START);
+        let most = if starts_differ { 1 } else { u64::from(seeds_per_start) };
 
-        // The setup is a phase of its own only if each node that starts first has one.
-        let mut first = roles
-            .nodes
-            .iter()
-            .filter(|role| role.at == Time::ZERO && role.after.is_empty())
-            .peekable();
-        let has_setup =
-            most > 1 && first.peek().is_some() && first.all(|role| role.setup.is_some());
+        // Make the setup a phase of its own only if each node that starts first has one.
+        let first_nodes =
+            || roles.nodes.iter().filter(|role| role.at == Time::ZERO && role.after.is_empty());
+        let has_setup = most > 1
+            && first_nodes().next().is_some()
+            && first_nodes().all(|role| role.setup.is_some());
 
-        // The start of an application costs the most, and decides little. Others choose a leader or a first command.
+        // Find the family: the seeds that share this start. Families begin small if the start decides something, such
+        // as a leader or a first command. That of an application costs the most, and decides little.
         let services = groups::services(options);
-        let grows = !services.is_application()
+        let start_matters = !services.is_application()
             || services.has_terminals
             || options.has_leaders()
             || roles.test.as_ref().is_some_and(|test| test.template.is_some());
-        let family = family(job.seed, most, grows);
+        let family = family(job.seed, most, start_matters);
 
         let phase = if has_setup { Phase::Setup } else { Phase::Start };
         let warm_up = WarmUp::of(job.options).max(options.warm_up).unwrap_or_default();
+
+        // List the seeds of the three phases: the setup, the start, and the run's own.
         let seeds = [
             stable_hash(&("setup", job.seed / (most * STARTS_PER_SETUP))),
             stable_hash(&family.start),

@@ -120,7 +120,7 @@ impl Supervisor {
             computer.machine.end_turns_at_crash_points();
         }
 
-        // A server can open its port before it has joined its cluster.
+        // Count the disk as new until the whole cluster has started: a server can open its port before it has joined.
         if self.past(ctx.shared).is_ready() && ctx.shared.has_started() {
             self.past_mut(ctx.shared).has_new_disk = false;
         }
@@ -144,14 +144,20 @@ impl Supervisor {
         // Handle each program that has exited. An action may take the node out of its cluster.
         let mut then = None;
         for (job, end) in &turn.exits {
-            let status =
-                if turn.segfaults.contains(job) { Status::Segfault } else { Status::of(end) };
-            match Some(*job) == self.service.job {
-                true if runs => self.server_ended(end, status, ctx)?,
-                true => self.setup_ended(end, computer, ctx)?,
-                false if Some(*job) == self.command.job => self.command_ended(end, ctx),
-                false if Some(*job) == self.health.check.job => self.check_ended(end, ctx)?,
-                false => then = then.or(self.action_ended(*job, end, computer, ctx)?),
+            let is_service = Some(*job) == self.service.job;
+            if is_service && runs {
+                let status =
+                    if turn.segfaults.contains(job) { Status::Segfault } else { Status::of(end) };
+                self.server_ended(end, status, ctx)?;
+            } else if is_service {
+                self.setup_ended(end, computer, ctx)?;
+            } else if Some(*job) == self.command.job {
+                self.command_ended(end, ctx);
+            } else if Some(*job) == self.health.check.job {
+                self.check_ended(end, ctx)?;
+            } else {
+                let after_action = self.action_ended(*job, end, computer, ctx)?;
+                then = then.or(after_action);
             }
         }
         if let Some(then) = then {
@@ -161,18 +167,26 @@ impl Supervisor {
         // Check the health of the server, and report the crash point at which its turn has ended.
         let next_check = self.watch_health(computer, ctx)?;
         self.note_readiness(ctx);
-        self.reach(turn.point.filter(|_| runs), ctx);
+        self.reach(if runs { turn.point } else { None }, ctx);
 
-        // Start what is due. Each of these returns when it needs the next step.
-        let next = self
+        let next_start = self.start_what_is_due(computer, ctx)?;
+        computer.wake_at(next_start.min(next_check), ctx);
+        Ok(())
+    }
+
+    /// Starts the programs and types the lines that are due. Returns when any of this needs the next step.
+    fn start_what_is_due(
+        &mut self,
+        computer: &mut Computer,
+        ctx: &mut Ctx<'_>,
+    ) -> Result<Time, Stop> {
+        Ok(self
             .start_service(computer, ctx)?
             .min(self.start_command(computer, ctx)?)
             .min(self.watch_start(ctx)?)
             .min(ctx.shared.start.end_of_warm_up(ctx.now()))
             .min(log_facts::next_look(ctx))
-            .min(self.type_lines(computer, ctx));
-        computer.wake_at(next.min(next_check), ctx);
-        Ok(())
+            .min(self.type_lines(computer, ctx)))
     }
 
     /// Passes the signs of readiness on to the life cycle. `has_opened_port` is about the last turn of the server.
@@ -294,7 +308,8 @@ impl Supervisor {
 
         let Role { server, setup, .. } = &*self.role;
         let is_new = !self.past(ctx.shared).is_set_up;
-        // A setup that was interrupted starts again from nothing, as an operator would do it.
+
+        // Start from an empty disk if no setup has completed, as an operator would after an interrupted one.
         if is_new {
             let files = ctx.world.files();
             files.wipe();
@@ -304,10 +319,12 @@ impl Supervisor {
             self.past_mut(ctx.shared).has_new_disk = true;
         }
 
+        // Ask the life cycle whether the setup or the server comes next.
         let due = Event::Due { needs_setup: is_new && setup.is_some() };
         match (ctx.shared.apply(self.id, due), setup) {
             (Action::RunSetup, Some(setup)) => {
-                self.service.begin(computer.spawn(&server.shell(setup), false, ctx)?, ctx.now())
+                let job = computer.spawn(&server.shell(setup), false, ctx)?;
+                self.service.begin(job, ctx.now());
             }
             _ => self.run_server(computer, ctx)?,
         }

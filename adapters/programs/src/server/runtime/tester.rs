@@ -96,16 +96,7 @@ impl Tester {
             run.notes.add(&note, None);
         }
 
-        // Each stage that has commands becomes a finding of its own.
-        for stage in [Stage::Drivers, Stage::Eventually, Stage::Finally] {
-            let commands = steps.commands.iter().filter(|command| command.stage == stage);
-            let texts = Vec::from_iter(commands.map(|command| &*command.text));
-            if !texts.is_empty() {
-                let source = printable(steps.template.as_ref().unwrap_or(&texts.join("; ")), 120);
-                let rule = Rule::new(RuleKind::Test, source, None);
-                ctx.shared.evidence.rules.declare(stage.name(), rule);
-            }
-        }
+        Tester::declare_stages(&steps, ctx);
 
         let mut tester = Tester {
             steps,
@@ -128,6 +119,19 @@ impl Tester {
         };
         tester.enter(Some(Stage::First));
         tester
+    }
+
+    /// Declares a rule for each stage that has commands, so that it becomes a finding of its own.
+    fn declare_stages(steps: &Steps, ctx: &mut Ctx<'_>) {
+        for stage in [Stage::Drivers, Stage::Eventually, Stage::Finally] {
+            let commands = steps.commands.iter().filter(|command| command.stage == stage);
+            let texts = Vec::from_iter(commands.map(|command| &*command.text));
+            if !texts.is_empty() {
+                let source = printable(steps.template.as_ref().unwrap_or(&texts.join("; ")), 120);
+                let rule = Rule::new(RuleKind::Test, source, None);
+                ctx.shared.evidence.rules.declare(stage.name(), rule);
+            }
+        }
     }
 
     fn commands(&self) -> impl Iterator<Item = usize> {
@@ -186,8 +190,11 @@ impl Tester {
 
     /// Starts a command or the next stage, if one is due. Returns whether it has done so.
     fn advance(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Result<bool, Stop> {
-        let (Some(stage), now) = (self.stage, ctx.true_now()) else { return Ok(false) };
-        let Some(place) = self.free.iter().position(|at| *at <= now) else { return Ok(false) };
+        let Some(stage) = self.stage else { return Ok(false) };
+
+        // Find a free slot. Each slot runs one command at a time, and may pause between two.
+        let now = ctx.true_now();
+        let Some(slot) = self.free.iter().position(|at| *at <= now) else { return Ok(false) };
 
         // Ask the state machine of the tests what comes next.
         let period = if !ctx.shared.is_open() {
@@ -208,8 +215,11 @@ impl Tester {
                 self.plan_round(computer, ctx);
                 return Ok(true);
             }
-            Action::Enter(_) if stage == Stage::Drivers && self.prolongs_work(ctx) => None,
             Action::Enter(next) => {
+                // Stay with the drivers if the run needs more of their work.
+                if stage == Stage::Drivers && self.prolongs_work(ctx) {
+                    return Ok(false);
+                }
                 computer.machine.prefer_hosts(&[]);
                 self.judge_stage(stage, ctx);
                 self.enter(next);
@@ -218,17 +228,28 @@ impl Tester {
             }
         };
 
-        // Start the command in the free slot.
         let Some(command) = next else { return Ok(false) };
-        self.free.swap_remove(place);
+        self.free.swap_remove(slot);
+        self.start_command(command, computer, ctx)?;
+        Ok(true)
+    }
+
+    /// Starts the command with this index.
+    fn start_command(
+        &mut self,
+        command: usize,
+        computer: &mut Computer,
+        ctx: &mut Ctx<'_>,
+    ) -> Step {
+        let start = ctx.true_now();
         ctx.shared.evidence.rules.meet(&self.steps.commands[command].rule());
         ctx.log(format!("({} starts)", self.name(command)));
-        let job = computer
-            .spawn_test(&self.steps.surroundings.shell(&self.steps.commands[command].text), ctx)?;
+        let shell = self.steps.surroundings.shell(&self.steps.commands[command].text);
+        let job = computer.spawn_test(&shell, ctx)?;
         self.running
-            .insert(job, Running { command, start: now, log: Log::default(), is_allowed: false });
+            .insert(job, Running { command, start, log: Log::default(), is_allowed: false });
         computer.wake_at(ctx.now(), ctx);
-        Ok(true)
+        Ok(())
     }
 
     /// The work goes on until the nodes have shown their progress. It must end before the last tests read their state.

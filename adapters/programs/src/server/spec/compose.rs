@@ -43,11 +43,12 @@ pub fn services(project: &Project) -> impl Iterator<Item = (String, &Service)> {
 /// Returns the options with a group for each service, and a client for `put`. What the scenario says stays.
 pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
     if options.put.is_some() || options.get.is_some() {
-        return Ok(Cow::Owned(expand(&super::http_store::with_client(options)?)?.into_owned()));
+        let with_client = super::http_store::with_client(options)?;
+        return Ok(Cow::Owned(expand(&with_client)?.into_owned()));
     }
     let Some(project) = project(options)? else { return Ok(Cow::Borrowed(options)) };
 
-    let mut all = options.clone();
+    let mut expanded = options.clone();
     let machines = services(&project).count();
     if machines > MOST_NODES as usize {
         return Err(format!(
@@ -66,7 +67,7 @@ pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
         }
         names.push(name.clone());
 
-        let group = all.groups.entry(name).or_default();
+        let group = expanded.groups.entry(name).or_default();
         if group.root.is_none() {
             group.image.get_or_insert_with(|| service.image.clone());
         }
@@ -75,54 +76,40 @@ pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
         }
 
         // A service is a job if another one waits for its completion.
-        let is_job =
-            project.services.iter().flat_map(|dependent| &dependent.depends_on).any(
-                |(other, condition)| *other == service.name && *condition == Condition::Completed,
-            );
-        let restarts = (service.restart != Restart::No).then_some(OnExit::Restart);
-        group.on_exit = group.on_exit.or(is_job.then_some(OnExit::Done)).or(restarts);
+        if group.on_exit.is_none() {
+            if is_awaited(service, &project) {
+                group.on_exit = Some(OnExit::Done);
+            } else if service.restart != Restart::No {
+                group.on_exit = Some(OnExit::Restart);
+            }
+        }
     }
 
-    // A group without a program is probably a mistyped name of a service.
+    // Reject a group without a program, which is probably a mistyped name of a service.
     let names = names.join(", ");
-    match all
-        .groups
-        .iter()
-        .find(|(_, group)| group.image.is_none() && group.root.is_none() && group.bin.is_none())
-    {
-        Some((name, _)) => {
-            Err(format!("the group {name:?} has no `bin`, and is none of the services {names}"))
+    for (name, group) in &expanded.groups {
+        if group.image.is_none() && group.root.is_none() && group.bin.is_none() {
+            return Err(format!(
+                "the group {name:?} has no `bin`, and is none of the services {names}"
+            ));
         }
-        None => Ok(Cow::Owned(all)),
     }
+    Ok(Cow::Owned(expanded))
 }
 
-/// The commands that write the archive of all images.
+/// Whether another service waits until this one has completed.
+fn is_awaited(service: &Service, project: &Project) -> bool {
+    let mut needs = project.services.iter().flat_map(|dependent| &dependent.depends_on);
+    needs.any(|(name, condition)| *name == service.name && *condition == Condition::Completed)
+}
+
+/// Returns the shell commands that write the archive of all images.
 pub fn save_command(options: &Options) -> String {
     let flags = |flag: &str, all: &mut dyn Iterator<Item = &str>| {
         String::from_iter(all.map(|value| format!(" {flag} {}", permission::as_word(value))))
     };
 
-    // Collect the tag of each image. An image that needs another tag for the archive gets it first.
-    let mut tags = Vec::new();
-    let mut tagging = String::new();
-    for image in options.groups.values().flat_map(|group| &group.image) {
-        let tag = containers::image::tag_for(image);
-        let [image, name] =
-            [image, tag.as_ref().unwrap_or(image)].map(|word| permission::as_word(word));
-        if !tags.contains(&name) {
-            tagging.extend(tag.map(|_| format!("docker tag {image} {name} && ")));
-            tags.push(name);
-        }
-    }
-
-    let archive = permission::as_word(
-        paths(&options.images)
-            .iter()
-            .find(|path| path.ends_with(".tar"))
-            .map_or("images.tar", |path| path),
-    );
-    let save = format!("{tagging}docker save -o {archive} {}", tags.join(" "));
+    let save = write_docker_save(options);
 
     // With a compose file, Docker must pull and build the images before it can save them.
     let files = match paths(&options.compose) {
@@ -138,4 +125,25 @@ pub fn save_command(options: &Options) -> String {
     format!(
         "docker compose{files}{profiles} pull --ignore-buildable && docker compose{files}{profiles} build && {save}"
     )
+}
+
+/// Writes the command `docker save` for all images, after a `docker tag` for each that needs another tag.
+fn write_docker_save(options: &Options) -> String {
+    let mut tags = Vec::new();
+    let mut tagging = String::new();
+    for image in options.groups.values().flat_map(|group| &group.image) {
+        let new_tag = containers::image::tag_for(image);
+        let tag = permission::as_word(new_tag.as_ref().unwrap_or(image));
+        if tags.contains(&tag) {
+            continue;
+        }
+        if new_tag.is_some() {
+            tagging += &format!("docker tag {} {tag} && ", permission::as_word(image));
+        }
+        tags.push(tag);
+    }
+
+    let named = paths(&options.images).iter().find(|path| path.ends_with(".tar"));
+    let archive = permission::as_word(named.map_or("images.tar", |path| path));
+    format!("{tagging}docker save -o {archive} {}", tags.join(" "))
 }

@@ -71,40 +71,45 @@ fn span(time: std::time::Duration) -> Span {
 /// Checks the keys of a scenario that are about containers.
 pub fn check(options: &Options) -> Result<(), String> {
     for (name, group) in &options.groups {
-        let why = match () {
-            () if group.image.is_some() && group.root.is_some() => {
-                "has both `image` and `root`; keep one"
-            }
-            () if !options.is_contained(group)
-                && (group.user.is_some() || !group.mounts.is_empty()) =>
-            {
-                "needs `image` or `root` for its `user` and its `mounts`"
-            }
-            () if group.mounts.keys().any(|path| !path.starts_with('/') || path == "/") => {
-                "has a wrong path in `mounts`; write the path in the container first, such as { \"/app\" = \"src\" }"
-            }
-            () => continue,
-        };
-        return Err(format!("the group {name:?} {why}"));
+        if let Some(why) = find_mistake(group, options) {
+            return Err(format!("the group {name:?} {why}"));
+        }
     }
 
     // The tests can only take the files of a group that has its own.
-    let groups = options.groups.iter();
-    let contained = Vec::from_iter(
-        groups.filter(|(_, group)| options.is_contained(group)).map(|(name, _)| name),
-    );
-    match options.test.as_ref().and_then(|test| test.from.as_deref()) {
-        Some(name) if !contained.contains(&&groups::name_for(name)) => Err(format!(
+    let with_files = options.groups.iter().filter(|(_, group)| options.is_contained(group));
+    let contained = Vec::from_iter(with_files.map(|(name, _)| name));
+    if let Some(name) = options.test.as_ref().and_then(|test| test.from.as_deref())
+        && !contained.contains(&&groups::name_for(name))
+    {
+        return Err(format!(
             "in `test.from`, {name:?} is none of the services with an image or a root: {contained:?}"
-        )),
-        _ if options.compose.is_none()
-            && (options.without.is_some() || options.profiles.is_some()) =>
-        {
-            Err("`without` and `profiles` are only for `compose`; add that key, or remove them"
-                .into())
-        }
-        _ => Ok(()),
+        ));
     }
+
+    let selects_services = options.without.is_some() || options.profiles.is_some();
+    if selects_services && options.compose.is_none() {
+        let why = "`without` and `profiles` are only for `compose`; add that key, or remove them";
+        return Err(why.into());
+    }
+    Ok(())
+}
+
+/// Says what is wrong with the keys of a group that are about its container.
+fn find_mistake(group: &Group, options: &Options) -> Option<&'static str> {
+    if group.image.is_some() && group.root.is_some() {
+        return Some("has both `image` and `root`; keep one");
+    }
+    let needs_container = group.user.is_some() || !group.mounts.is_empty();
+    if needs_container && !options.is_contained(group) {
+        return Some("needs `image` or `root` for its `user` and its `mounts`");
+    }
+    if group.mounts.keys().any(|path| !path.starts_with('/') || path == "/") {
+        return Some(
+            "has a wrong path in `mounts`; write the path in the container first, such as { \"/app\" = \"src\" }",
+        );
+    }
+    None
 }
 
 /// The files and folders that stand for their programs after `--allow`.
@@ -157,35 +162,43 @@ impl Containers {
             all.describe_project(project);
         }
 
-        // Prepare each group. The nodes without a group count as one with an empty name.
-        let rest = (&String::new(), &Group::default());
         let services =
             VecMap::from_iter(project.iter().flat_map(|project| compose::services(project)));
         let mut mounts = mounts::of_services(&services, options, &mut all.notes)?;
         all.notes.extend(mounts::additions(&services, options));
-        for (name, group) in
-            options.groups.iter().chain([rest]).filter(|(_, group)| options.is_contained(group))
-        {
+
+        // Prepare each group. The nodes without a group count as one with an empty name.
+        let ungrouped = (&String::new(), &Group::default());
+        for (name, group) in options.groups.iter().chain([ungrouped]) {
+            if !options.is_contained(group) {
+                continue;
+            }
             let mut contained = all.prepare(group, services.get(name).copied(), options)?;
-            // Of two mounts at one path, the later one counts.
+
+            // Add the mounts of the scenario last, because of two mounts at one path the later one counts.
             contained.mounts.extend(mounts.remove(name).unwrap_or_default());
             for (target, path) in &group.mounts {
                 contained.mounts.push(Mount::new(target, on_host(path.as_ref())?, false));
             }
             all.groups.insert(name.clone(), contained);
         }
-        all.check_dependencies(options);
 
-        // A run also depends on the files of the host that are mounted.
-        let mounts = all.groups.values().flat_map(|contained| &contained.mounts);
+        all.check_dependencies(options);
+        all.hash_mounts();
+        Ok(all)
+    }
+
+    /// Records a hash of the mounted files of the host, because a run also depends on them.
+    fn hash_mounts(&mut self) {
+        let mounts = self.groups.values().flat_map(|contained| &contained.mounts);
         let hashes = String::from_iter(mounts.map(|mount| match &mount.content {
             Content::Host(path) if mount.target != "/" => hash::of_mount(path.as_ref()),
             _ => String::new(),
         }));
         if !hashes.is_empty() {
-            all.versions.push(("the hash of the mounts".into(), hash::of_bytes(hashes.as_bytes())));
+            let hash = hash::of_bytes(hashes.as_bytes());
+            self.versions.push(("the hash of the mounts".into(), hash));
         }
-        Ok(all)
     }
 
     /// Takes the notes of a compose file, and its hash.
@@ -272,8 +285,9 @@ impl Containers {
             on_host(folder)?
         };
 
-        let mut mounts =
-            vec![Mount::new("/", root, service.is_some_and(|service| service.is_read_only))];
+        // Mount the root, and an empty volume at each path that needs one.
+        let is_read_only = service.is_some_and(|service| service.is_read_only);
+        let mut mounts = vec![Mount::new("/", root, is_read_only)];
         mounts.extend(config.volumes.iter().map(|path| Mount::new(path, Content::Volume, false)));
 
         // The compose file overrides the image, and the scenario overrides both.

@@ -1,7 +1,7 @@
 //! Which nodes a service has, and what they are called.
 
 use super::compose;
-use super::options::{FirstStart, Options};
+use super::options::{FirstStart, Group, Options};
 use crate::workload::MOST_NODES;
 use crate::workload::facts::Algorithm;
 use common::Services;
@@ -105,132 +105,154 @@ pub fn nodes_named(names: &str, options: &Options, count: u32) -> Result<Vec<Nod
 /// Checks the names and the sizes of the groups.
 pub fn check(options: &Options) -> Result<(), String> {
     for (name, group) in &options.groups {
-        // A group without `nodes` names its own nodes, so its name must be a host name.
-        let is_letter = |letter: char| {
-            letter.is_ascii_lowercase() || letter.is_ascii_digit() || "-_".contains(letter)
-        };
-        let why = match (&group.nodes, group.count) {
-            _ if name == Services::TESTER && options.test.is_some() => {
-                "has the name of the tests; choose another"
-            }
-            (Some(_), None) => continue,
-            (Some(_), Some(_)) => "has both `nodes` and `count`; keep one",
-            (_, Some(count)) if !(1..=MOST_NODES).contains(&count) => {
-                "needs a `count` from 1 to 100"
-            }
-            _ if !name.starts_with(char::is_lowercase)
-                || !name.chars().all(is_letter)
-                || name.len() > 40 =>
-            {
-                "is no host name; start with a letter, and use at most 40 small letters, digits and hyphens"
-            }
-            _ if has_other_meaning(name) => "has a name with another meaning; rename it",
-            _ => continue,
-        };
-        return Err(format!("the group {name:?} {why}"));
+        if let Some(why) = find_mistake(name, group, options) {
+            return Err(format!("the group {name:?} {why}"));
+        }
     }
 
     // The name that a node gets from its group must not be that of another group.
-    match counted(options)
-        .iter()
-        .find(|(_, group, own)| own != group && options.groups.contains_key(own))
-    {
-        Some((_, group, own)) => {
-            Err(format!("{own:?} is a group, and also a node of {group:?}; rename one"))
+    for (_, group, own) in counted(options) {
+        if own != group && options.groups.contains_key(&own) {
+            return Err(format!("{own:?} is a group, and also a node of {group:?}; rename one"));
         }
-        None => Ok(()),
+    }
+    Ok(())
+}
+
+/// Says what is wrong with the name or the size of a group.
+fn find_mistake(name: &str, group: &Group, options: &Options) -> Option<&'static str> {
+    if name == Services::TESTER && options.test.is_some() {
+        return Some("has the name of the tests; choose another");
+    }
+    if group.nodes.is_some() {
+        return group.count.is_some().then_some("has both `nodes` and `count`; keep one");
+    }
+    if group.count.is_some_and(|count| !(1..=MOST_NODES).contains(&count)) {
+        return Some("needs a `count` from 1 to 100");
+    }
+
+    // A group without `nodes` names its own nodes, so its name must be a host name.
+    let is_letter = |letter: char| matches!(letter, 'a'..='z' | '0'..='9' | '-' | '_');
+    let is_host_name =
+        name.starts_with(char::is_lowercase) && name.chars().all(is_letter) && name.len() <= 40;
+    if !is_host_name {
+        return Some(
+            "is no host name; start with a letter, and use at most 40 small letters, digits and hyphens",
+        );
+    }
+    has_other_meaning(name).then_some("has a name with another meaning; rename it")
+}
+
+/// Describes the servers of a scenario for its other parts, such as the faults and the reports.
+pub fn services(options: &Options) -> Services {
+    let mut services = Services::default();
+    let options = &*compose::expand(options).unwrap_or_default();
+    add_groups(&mut services, options);
+    add_actions(&mut services, options);
+
+    // Describe what runs.
+    services.nodes = services.nodes.max(options.terminals.len() as u32);
+    services.labels = counted(options).into_iter().map(|(node, _, name)| (node, name)).collect();
+    services.versions = options.versions.keys().cloned().chain([ORIGINAL.into()]).collect();
+    services.has_terminals = !options.terminals.is_empty();
+    services.has_no_disk = options.disk == Some(false);
+    let has_only_containers = !options.groups.is_empty()
+        && options.groups.values().all(|group| options.is_contained(group));
+    services.has_safe_start = options.first_start == Some(FirstStart::Safe)
+        || services.has_no_disk
+        || has_only_containers;
+
+    // Describe what checks it.
+    services.algorithm = options.algorithm().map(Algorithm::name);
+    services.facts = super::patterns::events(options);
+    services.has_tests = options.test.is_some();
+    services.has_client = options.client.is_some();
+    let has_checks = super::patterns::has_any(options) || services.has_tests || services.has_client;
+    services.is_unchecked = services.has_terminals && !has_checks;
+
+    // Transactions and tests need all nodes. With an algorithm, drivers only give work, so they do not count.
+    let has_transactions = options.commits.is_some() || options.aborts.is_some();
+    let has_real_tests = options.test.as_ref().is_some_and(|test| {
+        services.algorithm.is_none() || test.finally.is_some() || test.eventually.is_some()
+    });
+    services.needs_all_nodes = has_transactions || has_real_tests;
+    services
+}
+
+/// Adds each group with its nodes. A group of all nodes is left out, because its size is not known here.
+fn add_groups(services: &mut Services, options: &Options) {
+    for (name, group) in &options.groups {
+        if group.nodes.as_deref() == Some("all") {
+            continue;
+        }
+        let nodes = nodes_named(name, options, MOST_NODES).unwrap_or_default();
+        services.nodes = nodes.last().map_or(0, |last| last.0 + 1).max(services.nodes);
+        if group.leads.as_ref().or(options.leads.as_ref()).is_none_or(String::is_empty) {
+            services.never_lead.extend(&nodes);
+        }
+        services.groups.push((name.clone(), nodes));
     }
 }
 
-/// What the rest of a scenario needs to know.
-pub fn services(options: &Options) -> Services {
-    let mut all = Services::default();
-    let options = &*compose::expand(options).unwrap_or_default();
-
-    // The size of a group of all nodes is not known here.
-    for (name, group) in
-        options.groups.iter().filter(|(_, group)| group.nodes.as_deref() != Some("all"))
-    {
-        let nodes = nodes_named(name, options, MOST_NODES).unwrap_or_default();
-        all.nodes = nodes.last().map_or(0, |last| last.0 + 1).max(all.nodes);
-        if group.leads.as_ref().or(options.leads.as_ref()).is_none_or(String::is_empty) {
-            all.never_lead.extend(&nodes);
-        }
-        all.groups.push((name.clone(), nodes));
-    }
-
-    // Describe what runs, and what checks it.
-    all.nodes = all.nodes.max(options.terminals.len() as u32);
-    all.has_terminals = !options.terminals.is_empty();
-    all.is_unchecked = all.has_terminals
-        && !super::patterns::has_any(options)
-        && options.test.is_none()
-        && options.client.is_none();
-    all.algorithm = options.algorithm().map(Algorithm::name);
-    all.has_no_disk = options.disk == Some(false);
-
-    // With an algorithm, drivers only give work.
-    all.needs_all_nodes = options.commits.is_some()
-        || options.aborts.is_some()
-        || options.test.as_ref().is_some_and(|test| {
-            all.algorithm.is_none() || test.finally.is_some() || test.eventually.is_some()
-        });
-
-    all.facts = super::patterns::events(options);
-    all.labels = counted(options).into_iter().map(|(node, _, name)| (node, name)).collect();
-    (all.has_tests, all.has_client) = (options.test.is_some(), options.client.is_some());
-    all.versions = options.versions.keys().cloned().chain([ORIGINAL.into()]).collect();
-    all.has_safe_start = options.first_start == Some(FirstStart::Safe)
-        || all.has_no_disk
-        || !options.groups.is_empty()
-            && options.groups.values().all(|group| options.is_contained(group));
-
-    // List the actions that the fault `command` can run.
+/// Adds the actions that the fault `command` can run.
+fn add_actions(services: &mut Services, options: &Options) {
     for (name, written) in &options.actions {
         let action = written.action();
-        all.actions.push(name.clone());
-        all.removals.extend(action.then.map(|_| name.clone()));
+        services.actions.push(name.clone());
+        if action.then.is_some() {
+            services.removals.push(name.clone());
+        }
         if let Some(nodes) = &action.random {
             let nodes = nodes_named(nodes, options, MOST_NODES).unwrap_or_default();
-            all.random_actions.push((name.clone(), nodes));
+            services.random_actions.push((name.clone(), nodes));
         }
     }
-    all
 }
 
-/// The further names of the machines, each with a node that it resolves to.
+/// Lists the host names of the machines besides `n1`, `n2` and so on, each with a node that it resolves to.
 pub fn hosts(services: &Services, options: &Options, count: u32) -> Vec<(String, NodeId)> {
-    let mut all = Vec::from_iter(services.labels.iter().map(|(node, name)| (name.clone(), *node)));
+    let mut hosts =
+        Vec::from_iter(services.labels.iter().map(|(node, name)| (name.clone(), *node)));
 
-    // The name of a group resolves to all of its nodes, unless the name is taken.
+    // Resolve the name of a group to all of its nodes, unless the name is taken.
     for (name, nodes) in &services.groups {
-        let is_free = numbered(name, count).is_err() && !name.contains(char::is_whitespace);
-        if is_free && all.iter().all(|(other, _)| other != name) {
-            all.extend(nodes.iter().map(|node| (name.clone(), *node)));
+        let is_host_name = numbered(name, count).is_err() && !name.contains(char::is_whitespace);
+        if is_host_name && hosts.iter().all(|(other, _)| other != name) {
+            hosts.extend(nodes.iter().map(|node| (name.clone(), *node)));
         }
     }
 
-    // A service also has its aliases, and the names that Docker gives to its containers.
     if let Ok(Some(project)) = compose::project(options) {
         for (group, service) in compose::services(&project) {
-            for (number, node) in (1..).zip(nodes_named(&group, options, count).unwrap_or_default())
-            {
-                let container = format!("{}-{}-{number}", project.name, service.name);
-                for name in service.aliases.iter().chain([&service.name, &container]) {
-                    let entry = (name.clone(), node);
-                    if !all.contains(&entry) {
-                        all.push(entry);
-                    }
-                }
+            let nodes = nodes_named(&group, options, count).unwrap_or_default();
+            add_docker_names(&mut hosts, &project.name, service, nodes);
+        }
+    }
+
+    if let Some(tester) = services.tester(count)
+        && hosts.iter().all(|(name, _)| name != Services::TESTER)
+    {
+        hosts.push((Services::TESTER.into(), tester));
+    }
+    hosts
+}
+
+/// Adds the names that Docker gives to the nodes of a service: its aliases, its name, and that of each container.
+fn add_docker_names(
+    hosts: &mut Vec<(String, NodeId)>,
+    project: &str,
+    service: &Service,
+    nodes: Vec<NodeId>,
+) {
+    for (number, node) in (1..).zip(nodes) {
+        let container = format!("{project}-{}-{number}", service.name);
+        for name in service.aliases.iter().chain([&service.name, &container]) {
+            let entry = (name.clone(), node);
+            if !hosts.contains(&entry) {
+                hosts.push(entry);
             }
         }
     }
-
-    let is_free = all.iter().all(|(name, _)| name != Services::TESTER);
-    all.extend(
-        services.tester(count).filter(|_| is_free).map(|node| (Services::TESTER.into(), node)),
-    );
-    all
 }
 
 /// Whether the containers of `caller` find those of `other` under this name in Docker.

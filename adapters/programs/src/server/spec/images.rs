@@ -69,13 +69,16 @@ pub fn find(tag: &str, options: &Options) -> Result<Arc<Unpacked>, String> {
     }
 
     let progress = |what: &str, done, all| {
-        SESSION.servers.unpacking.get().into_iter().for_each(|show| show(what, done, all))
+        if let Some(show) = SESSION.servers.unpacking.get() {
+            show(what, done, all);
+        }
     };
 
     // Search the archives. For the error, collect why each of them does not have the image.
-    let mut causes = Vec::from_iter(
-        options.images.is_none().then(|| "[server] has no images = \"images.tar\"".to_owned()),
-    );
+    let mut causes = Vec::new();
+    if options.images.is_none() {
+        causes.push("[server] has no images = \"images.tar\"".to_owned());
+    }
     for path in paths(&options.images) {
         if !PathBuf::from(path).exists() {
             causes.push(format!("{path} does not exist"));

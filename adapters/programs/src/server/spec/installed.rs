@@ -134,7 +134,7 @@ impl Installed {
         installed.versions = std::mem::take(&mut installed.containers.versions);
         installed.find_folders()?;
 
-        // A template of tests lies on the host, or in the image of a service.
+        // Read the template of the tests, which lies on the host or in the image of a service.
         if let Some(Test { template: Some(folder), from, .. }) = &options.test {
             let from = from
                 .as_deref()
@@ -143,30 +143,32 @@ impl Installed {
             (installed.template, installed.unused) = steps::read_template(folder, from)?;
         }
 
-        // Tests and terminals must find the same programs as in the user's shell.
-        let mut path = String::new();
-        let tests = options.test.iter().filter(|test| test.from.is_none());
-        if tests.clone().next().is_some() || !options.terminals.is_empty() {
-            let commands = tests.flat_map(Test::commands).map(|(_, command)| &command[..]);
-            path = super::search_path::of(
-                Arc::make_mut(&mut installed.project),
-                &installed.here,
-                &Vec::from_iter(commands.chain(options.terminals.iter().map(String::as_str))),
-            );
-            installed
-                .versions
-                .push(("the PATH of its tests".into(), path.trim_end_matches(':').into()));
-        }
-
+        let path = installed.find_search_path(options);
         let path = installed.add_programs(options, path)?;
         installed.env = environment(&path);
 
-        // A run also depends on the libraries that the programs load.
-        let env = Vec::from_iter(
-            installed.env.values().filter(|_| !installed.programs.is_empty()).map(Into::into),
-        );
+        // Record the versions of the libraries that the programs load, because a run also depends on them.
+        let mut env = Vec::new();
+        if !installed.programs.is_empty() {
+            env.extend(installed.env.values().map(Into::into));
+        }
         installed.versions.extend(surroundings::versions(&installed.libraries(options)?, &env));
         Ok(installed)
+    }
+
+    /// Returns the start of `PATH`, with which tests and terminals find the same programs as in the user's shell.
+    fn find_search_path(&mut self, options: &Options) -> String {
+        let test_on_host = options.test.as_ref().filter(|test| test.from.is_none());
+        if test_on_host.is_none() && options.terminals.is_empty() {
+            return String::new();
+        }
+
+        let tests =
+            test_on_host.into_iter().flat_map(Test::commands).map(|(_, command)| &command[..]);
+        let commands = Vec::from_iter(tests.chain(options.terminals.iter().map(String::as_str)));
+        let path = super::search_path::of(Arc::make_mut(&mut self.project), &self.here, &commands);
+        self.versions.push(("the PATH of its tests".into(), path.trim_end_matches(':').into()));
+        path
     }
 
     /// Prepares each program of the scenario. Returns the whole `PATH`, which starts with `path`.
@@ -208,26 +210,19 @@ impl Installed {
         Ok(())
     }
 
-    /// The files of the host that the programs load at their start.
+    /// Lists the files of the host that the programs load at their start.
     fn libraries(&self, options: &Options) -> Result<Vec<PathBuf>, String> {
-        let roles = Roles::new(
-            &Options { bin: Some(options.bin.clone().unwrap_or_default()), ..options.clone() },
-            MOST_NODES,
-            1,
-        )?;
-        let host = Host { id: NodeId(0), nodes: MOST_NODES, clients: 0, processors: None };
+        // Resolve the largest cluster with one client, so that each program has a command line.
+        let bin = Some(options.bin.clone().unwrap_or_default());
+        let roles = Roles::new(&Options { bin, ..options.clone() }, MOST_NODES, 1)?;
+        let starts = roles.nodes.iter().map(|role| &role.server).chain(&roles.clients);
+        let on_host = starts.filter(|start| start.container.is_none());
 
         // Start each program once on a machine of its own, and see which files it loads.
+        let host = Host { id: NodeId(0), nodes: MOST_NODES, clients: 0, processors: None };
         let mut all = Vec::new();
-        let starts = roles
-            .nodes
-            .iter()
-            .map(|role| &role.server)
-            .chain(&roles.clients)
-            .filter(|start| start.container.is_none());
-        for start in
-            self.programs.keys().filter_map(|name| starts.clone().find(|start| start.bin == *name))
-        {
+        for name in self.programs.keys() {
+            let Some(start) = on_host.clone().find(|start| start.bin == *name) else { continue };
             let mut machine = Machine::on_network(host, 0)?;
             let mut disk = FileSystem::default();
             machine.show(self.project.clone());
@@ -236,7 +231,7 @@ impl Installed {
             all.extend(files_at_start(machine, disk));
         }
 
-        // The programs themselves have their own hashes.
+        // Leave out the programs themselves, which have their own hashes.
         let own = Vec::from_iter(
             self.programs.keys().flat_map(|name| permission::locate(name.as_ref()).canonicalize()),
         );

@@ -29,13 +29,14 @@ pub fn on_host(path: &Path) -> Result<Content, String> {
     }
 }
 
-/// The mounts of each service, as the tests get them: for those, a private volume is only a substitute.
+/// Returns the mounts of each service. For the tests, a private volume is marked as only a substitute.
 pub fn of_services(
     services: &Services<'_>,
     options: &Options,
     notes: &mut Vec<String>,
 ) -> Result<VecMap<String, Vec<Mount>>, String> {
-    // Which volumes are shared, and what they start with, depends on the replicas and the image of each service.
+    // Collect the image and the number of replicas of each service. They decide which volumes are shared, and what
+    // these start with.
     let names = Vec::from_iter(services.keys());
     let mut images = Vec::new();
     for name in &names {
@@ -52,10 +53,11 @@ pub fn of_services(
 
     let mut all = VecMap::<String, Vec<Mount>>::new();
     for Placed { user, mount, shared, content, .. } in placed {
-        // Choose what the mount starts with. `first` is the directory of an image that fills it.
-        let first = content.and_then(|(user, path)| Some(Directory(images[user].clone()?, path)));
+        // Choose what the mount starts with. A directory of an image may fill it.
+        let directory =
+            content.and_then(|(owner, path)| Some(Directory(images[owner].clone()?, path)));
         let is_filled = volumes::is_filled(&mount);
-        let content = match (mount.source, first) {
+        let content = match (mount.source, directory) {
             (Source::Host(path), _) if !path.exists() => {
                 let target = &mount.target;
                 notes.push(format!(
@@ -71,9 +73,10 @@ pub fn of_services(
             _ => Content::Empty,
         };
 
+        // Add it to the mounts of its service.
+        let is_placeholder = mount.volume.is_some() || matches!(content, Content::Empty);
         let mut own = Mount::new(&mount.target, content, mount.is_read_only);
-        own.is_substitute =
-            shared.is_none() && (mount.volume.is_some() || matches!(own.content, Content::Empty));
+        own.is_substitute = shared.is_none() && is_placeholder;
         own.shared = shared;
         all.entry(names[user].clone()).or_default().push(own);
     }

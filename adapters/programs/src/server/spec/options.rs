@@ -365,7 +365,9 @@ impl Options {
     fn check_expanded(&self) -> Result<(), String> {
         super::containers::check(self)?;
         super::terminals::check(self)?;
-        self.algorithm.as_deref().map(Algorithm::named).transpose()?;
+        if let Some(name) = &self.algorithm {
+            Algorithm::named(name)?;
+        }
         super::patterns::check(self)?;
 
         // Check the keys that no module of their own checks.
@@ -373,11 +375,9 @@ impl Options {
         {
             return Err("`cpu-limit` must be from 1s to 1h".into());
         }
-        if self.bin.is_none()
-            && self.terminals.is_empty()
-            && (self.groups.is_empty()
-                || self.groups.values().any(|group| group.bin.is_none() && group.image.is_none()))
-        {
+        let has_program = |group: &Group| group.bin.is_some() || group.image.is_some();
+        let groups_have_programs = !self.groups.is_empty() && self.groups.values().all(has_program);
+        if self.bin.is_none() && self.terminals.is_empty() && !groups_have_programs {
             return Err("`bin` is missing; name the server, such as bin = \"etcd\"".into());
         }
         if self.processors.is_some_and(|count| !(1..=32).contains(&count)) {
@@ -466,39 +466,43 @@ impl Options {
         group.image.is_some() || group.root.is_some() || self.root.is_some()
     }
 
-    /// The programs of the host that the scenario starts, each once.
+    /// Lists the programs of the host that the scenario starts, each once.
     pub fn programs(&self) -> Vec<&str> {
-        // A group with an image or a root brings its own programs.
-        let groups = || self.groups.values().filter(|group| !self.is_contained(group));
-        let has_own = !self.terminals.is_empty()
-            || self.root.is_none() && self.bin.is_some()
-            || groups().next().is_some();
+        // Leave out the groups with an image or a root, which bring their own programs.
+        let host_groups = || self.groups.values().filter(|group| !self.is_contained(group));
+        let has_host_bin = self.root.is_none() && self.bin.is_some();
+        let has_host_servers =
+            !self.terminals.is_empty() || has_host_bin || host_groups().next().is_some();
 
-        // Commands and tests on the host need the shell.
-        let mut commands = groups()
+        // Collect the terminals, the servers with their other versions, and the client.
+        let mut named =
+            Vec::from_iter(self.terminals.iter().map(|command| super::terminals::split(command).0));
+        if has_host_servers {
+            let of_groups = host_groups().flat_map(|group| &group.bin);
+            let of_versions = self.versions.values().flat_map(|version| &version.bin);
+            named.extend(self.bin.iter().chain(of_groups).chain(of_versions).map(String::as_str));
+        }
+        named.extend(self.client.as_deref());
+
+        // Add the shell if commands or tests run on the host.
+        let mut commands = host_groups()
             .flat_map(|group| [&group.setup, &group.repair, &group.health])
             .chain([&self.setup, &self.repair, &self.health]);
         let has_commands =
             !self.commands.is_empty() || !self.actions.is_empty() || commands.any(Option::is_some);
-        let has_tests = self.test.as_ref().is_some_and(|test| test.from.is_none());
-        let shell = (has_own && has_commands || has_tests).then_some(SHELL);
+        let has_host_commands = has_host_servers && has_commands;
+        let has_host_tests = self.test.as_ref().is_some_and(|test| test.from.is_none());
+        if has_host_commands || has_host_tests {
+            named.push(SHELL);
+        }
 
-        let named = self
-            .bin
-            .iter()
-            .chain(groups().flat_map(|group| &group.bin))
-            .chain(self.versions.values().flat_map(|version| &version.bin))
-            .filter(|_| has_own)
-            .chain(&self.client);
-        let of_terminals = self.terminals.iter().map(|command| super::terminals::split(command).0);
-
-        let mut all = Vec::new();
-        for program in of_terminals.chain(named.map(String::as_str)).chain(shell) {
-            if !all.contains(&program) {
-                all.push(program);
+        let mut unique = Vec::new();
+        for program in named {
+            if !unique.contains(&program) {
+                unique.push(program);
             }
         }
-        all
+        unique
     }
 }
 

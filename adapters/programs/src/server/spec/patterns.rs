@@ -100,22 +100,11 @@ pub fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>, String
             return Err(format!("`{key}` has the unknown placeholder {{term}}; write {{epoch}}"));
         }
 
-        // Each placeholder becomes a named group, unless `values` defines it. A number keeps the names apart.
-        let mut filled = text.clone();
-        let mut groups = Vec::new();
-        let free =
-            CAPTURES.into_iter().filter(|(name, _)| !names.options.values.contains_key(*name));
-        for (name, form) in free.chain([("epoch", r"\d+")]) {
-            let placeholder = format!("{{{name}}}");
-            for number in 0..text.matches(&placeholder).count() {
-                groups.push(format!("{name}{number}"));
-                filled = filled.replacen(&placeholder, &format!("(?P<{name}{number}>{form})"), 1);
-            }
-        }
+        let (filled, groups) = insert_groups(text, names.options);
         let regex = in_key(key, pattern(&filled, names))?;
 
-        // A placeholder inside a character class is no group.
-        // Released scenarios have no terminals, and must still open.
+        // Reject a placeholder inside a character class, where it is no group. Check this only with terminals, because
+        // released scenarios have none, and must still open.
         let is_lost = |group: &String| regex.capture_names().flatten().all(|own| own != group);
         if !names.options.terminals.is_empty() && groups.iter().any(is_lost) {
             return Err(format!(
@@ -125,6 +114,22 @@ pub fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>, String
         all.push(Pattern { statement, text: text.clone(), regex });
     }
     Ok(all)
+}
+
+/// Turns each placeholder into a named group, unless `values` defines it. Returns the new text and the names of the
+/// groups, which end with a number to keep them apart.
+fn insert_groups(text: &str, options: &Options) -> (String, Vec<String>) {
+    let mut filled = text.to_owned();
+    let mut groups = Vec::new();
+    let free = CAPTURES.into_iter().filter(|(name, _)| !options.values.contains_key(*name));
+    for (name, form) in free.chain([("epoch", r"\d+")]) {
+        let placeholder = format!("{{{name}}}");
+        for number in 0..text.matches(&placeholder).count() {
+            groups.push(format!("{name}{number}"));
+            filled = filled.replacen(&placeholder, &format!("(?P<{name}{number}>{form})"), 1);
+        }
+    }
+    (filled, groups)
 }
 
 /// The events for which the faults of a swarm can wait. Other servers with only an election have the target `leader`.
@@ -165,13 +170,16 @@ pub fn need_baseline(options: &Options) -> bool {
 pub fn check(options: &Options) -> Result<(), String> {
     let Options { decides, applies, begins, votes, refuses, commits, aborts, does, undoes, .. } =
         options;
-    let has = |text: &String, name| {
+    let captures = |text: &String, name| {
         text.contains(&format!("{{{name}}}")) || text.contains(&format!("<{name}>"))
     };
-    let lacks_value = |text: &Option<String>| text.as_ref().is_some_and(|text| !has(text, "value"));
+    let lacks_value =
+        |text: &Option<String>| text.as_ref().is_some_and(|text| !captures(text, "value"));
     let has_transactions = [begins, votes, refuses, does].iter().any(|text| text.is_some());
-    let has_one_step =
-        does.iter().zip(undoes).any(|(does, undoes)| has(does, "step") != has(undoes, "step"));
+    let has_one_step = does
+        .iter()
+        .zip(undoes)
+        .any(|(does, undoes)| captures(does, "step") != captures(undoes, "step"));
     let is_no_ending = |ending: &String| ending.is_empty() || ending.contains(['*', '{']);
 
     // Report the first mistake: in the patterns of decisions, in those of transactions and sagas, or in `log`.

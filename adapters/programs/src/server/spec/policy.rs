@@ -56,7 +56,7 @@ pub enum Then {
 }
 
 impl Policy {
-    /// `restart` is None if the scenario decides.
+    /// Builds the policy of a service. `restart` is Docker's restart policy, or None if the scenario decides.
     pub fn new(readiness: Readiness, on_exit: OnExit, restart: Option<Restart>) -> Policy {
         // A service that Docker would not restart after a success may be a job, unless it has a health check.
         let kind = match (on_exit, restart) {
@@ -67,6 +67,7 @@ impl Policy {
             _ => Kind::Server,
         };
 
+        // Decide what follows an exit. With `on-failure`, Docker does not restart a service that has succeeded.
         let after_failure = match (on_exit, restart) {
             (OnExit::Fail, _) | (OnExit::Done, None | Some(Restart::No)) => Then::Fail,
             (OnExit::Restart | OnExit::Done, _) => Then::Restart,

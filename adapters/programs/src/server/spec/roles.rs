@@ -129,12 +129,14 @@ impl Role {
     /// Resolves what one node runs. A key of its group wins over the same key of `[server]`.
     fn new(name: &str, group: &Group, names: Placeholders<'_>) -> Result<Role, String> {
         let Placeholders { options, own, count, .. } = names;
-        let pattern = |key, own, common| {
-            let text = either(own, common).filter(|text| !text.is_empty());
+
+        // These two read a key as a regular expression or as a command, and fill in its placeholders.
+        let pattern = |key, of_group, of_server| {
+            let text = either(of_group, of_server).filter(|text| !text.is_empty());
             in_key(key, text.map(|text| pattern(&text, names)).transpose())
         };
-        let command = |key, own, common| {
-            in_key(key, either(own, common).map(|text| names.fill(&text)).transpose())
+        let command = |key, of_group, of_server| {
+            in_key(key, either(of_group, of_server).map(|text| names.fill(&text)).transpose())
         };
 
         let server = Role::server_of(name, group, names)?;
@@ -160,7 +162,7 @@ impl Role {
         if own.index() < options.terminals.len() {
             policy.is_terminal = true;
             policy.kind = if policy.is_job() { Kind::Job } else { Kind::ServerOrJob };
-            // A user opens one terminal after the other. A later one may be needed for a line of `ready`.
+            // Start it after the previous terminal, as a user would. With a line of `ready`, that one may need it.
             if group.at.is_none() && readiness == Readiness::Port {
                 previous.extend(own.0.checked_sub(1).map(NodeId));
             }
@@ -191,17 +193,18 @@ impl Role {
         })
     }
 
-    /// How the server of a node starts.
+    /// Resolves how the server of a node starts: its program, arguments, variables and files.
     fn server_of(name: &str, group: &Group, names: Placeholders<'_>) -> Result<Start, String> {
         let Placeholders { options, own, .. } = names;
 
         // Find the default for the program and its arguments. An image or a compose file brings its own.
+        let is_root_of_service = options.compose.is_some() && group.root.is_some();
         let terminal = options.terminals.get(own.index()).map(|command| terminals::split(command));
         let (bin, args) = match &terminal {
             Some((program, args)) => {
                 (&Some(program.to_string()), &args.iter().map(ToString::to_string).collect())
             }
-            None if group.image.is_some() || options.compose.is_some() && group.root.is_some() => {
+            None if group.image.is_some() || is_root_of_service => {
                 (&Some(String::new()), &Vec::new())
             }
             None => (&options.bin, &options.args),
@@ -217,9 +220,9 @@ impl Role {
             files: in_key("files", table(&[&options.files, &group.files], names))?,
         };
 
-        if let Some(path) =
-            server.files.keys().find(|path| path.split('/').any(|part| ["", ".."].contains(&part)))
-        {
+        // Reject a file that would lie outside of the home directory.
+        let is_outside = |path: &&String| path.split('/').any(|part| ["", ".."].contains(&part));
+        if let Some(path) = server.files.keys().find(is_outside) {
             return Err(format!(
                 "in `files`, {path:?} is no file below {HOME}; write a path such as \"server.conf\""
             ));
@@ -288,49 +291,53 @@ impl Roles {
         let count = self.nodes.len() as u32;
         for role in self.nodes.iter_mut().filter_map(Rc::get_mut) {
             let Some(name) = &role.server.container else { continue };
-            let Some(contained) =
-                containers.groups.get(name).filter(|contained| contained.is_like_docker)
-            else {
+            let Some(contained) = containers.groups.get(name) else { continue };
+            if !contained.is_like_docker {
                 continue;
-            };
+            }
 
-            // Docker's health check counts unless the scenario has its own. The dependencies always count.
+            // Take Docker's health check, unless the scenario has its own. A job needs none.
             let group = written.groups.get(name).cloned().unwrap_or_default();
             if group.health.is_none() && options.health.is_none() {
-                role.health =
-                    contained.health_check(&role.server).filter(|_| !role.policy.is_job());
+                let is_job = role.policy.is_job();
+                role.health = if is_job { None } else { contained.health_check(&role.server) };
             }
+
+            // Wait for the services that it depends on.
             for (other, needs_more) in contained.dependencies() {
                 let list = if needs_more { &mut role.after } else { &mut role.after_start };
                 list.extend(nodes_named(&other, options, count).unwrap_or_default());
             }
 
-            // Docker's restart policy counts unless the scenario says what follows an exit.
-            let restart = contained.restart().filter(|_| group.on_exit.is_none());
+            // Take Docker's restart policy, unless the scenario says what follows an exit.
+            let restart = if group.on_exit.is_none() { contained.restart() } else { None };
             let readiness =
                 if role.health.is_some() { Readiness::HealthCheck } else { role.policy.readiness };
             let on_exit = options.groups[name].on_exit.unwrap_or(options.on_exit);
-            let service = contained.service.as_ref().filter(|_| restart.is_some());
-            // Only another service that waits for it has made it a job.
-            let is_awaited = options.groups[name].on_exit == Some(OnExit::Done);
-            role.policy = Policy {
-                attempts: service.and_then(|service| service.attempts),
-                is_optional: is_awaited && service.is_some_and(|service| !service.must_complete),
-                is_container: true,
-                has_ports: contained.has_ports(),
-                publishes: contained
-                    .service
-                    .as_ref()
-                    .is_some_and(|service| !service.published.is_empty()),
-                grace: contained.grace(),
-                ..Policy::new(readiness, on_exit, restart)
-            };
+            let mut policy = Policy::new(readiness, on_exit, restart);
+            policy.is_container = true;
+            policy.has_ports = contained.has_ports();
+            policy.grace = contained.grace();
+            if let Some(service) = &contained.service {
+                policy.publishes = !service.published.is_empty();
+                if restart.is_some() {
+                    // Here, it can be a job only because another service waits for it.
+                    let is_awaited = options.groups[name].on_exit == Some(OnExit::Done);
+                    policy.attempts = service.attempts;
+                    policy.is_optional = is_awaited && !service.must_complete;
+                }
+            }
+            role.policy = policy;
         }
+        self.share_variables_with_tests();
+    }
 
-        // Tests that run in the image of a service also get its variables. Their own ones win.
-        if let Some(Start { container: group @ Some(_), env, .. }) =
-            self.test.as_mut().map(|steps| &mut steps.surroundings)
-            && let Some(role) = self.nodes.iter().find(|role| role.server.container == *group)
+    /// Gives tests that run in the image of a service the variables of that service. Their own ones win.
+    fn share_variables_with_tests(&mut self) {
+        let Some(steps) = &mut self.test else { return };
+        let Start { container, env, .. } = &mut steps.surroundings;
+        if container.is_some()
+            && let Some(role) = self.nodes.iter().find(|role| role.server.container == *container)
         {
             let own = std::mem::replace(env, role.server.env.clone());
             env.extend(own);
@@ -339,35 +346,21 @@ impl Roles {
 
     /// Resolves what each node, each client and the machine of the tests start.
     pub fn new(options: &Options, count: u32, clients: u32) -> Result<Roles, String> {
-        // Find the group of each node. A node can be in at most one.
-        let mut groups = vec![None; count as usize];
-        for name in options.groups.keys() {
-            for node in in_key(&format!("groups.{name}.nodes"), nodes_named(name, options, count))?
-            {
-                if let Some(other) = groups[node.index()].replace(name) {
-                    return Err(format!(
-                        "{} is in the groups {other:?} and {name:?}; keep one",
-                        name_of(node, options)
-                    ));
-                }
-            }
-        }
-
+        let groups = Roles::assign_groups(options, count)?;
         let asked = nodes_named(options.client_nodes.as_deref().unwrap_or("all"), options, count);
         let mut roles = Roles { asked: in_key("client-nodes", asked)?, ..Roles::default() };
 
-        // In the texts of a node, a list without names has the nodes of its group.
+        // Resolve the nodes. In their texts, a list such as `{each:…}` has the nodes of their group.
         let all = (0..count).map(NodeId);
         let no_group = Group::default();
         for (own, group) in all.clone().zip(&groups) {
             let listed = &Vec::from_iter(all.clone().filter(|node| groups[node.index()] == *group));
             let (name, group) = group.map_or(("", &no_group), |name| (name, &options.groups[name]));
-            roles
-                .nodes
-                .push(Role::new(name, group, Placeholders { options, count, own, listed })?.into());
+            let role = Role::new(name, group, Placeholders { options, count, own, listed })?;
+            roles.nodes.push(role.into());
         }
 
-        // For the clients and the tests, it has the nodes that clients ask.
+        // Resolve the clients and the tests. In their texts, such a list has the nodes that clients ask.
         for own in (0..clients).map(NodeId::client) {
             let Some(bin) = options.client.clone() else { break };
             let names = Placeholders { options, count, own, listed: &roles.asked };
@@ -383,5 +376,22 @@ impl Roles {
         let names = Placeholders { options, count, own: NodeId(count), listed: &roles.asked };
         roles.test = options.test.as_ref().map(|test| Steps::new(test, names)).transpose()?;
         Ok(roles)
+    }
+
+    /// Returns the name of the group of each node. A node can be in at most one.
+    fn assign_groups(options: &Options, count: u32) -> Result<Vec<Option<&String>>, String> {
+        let mut groups = vec![None; count as usize];
+        for name in options.groups.keys() {
+            let nodes = in_key(&format!("groups.{name}.nodes"), nodes_named(name, options, count))?;
+            for node in nodes {
+                if let Some(other) = groups[node.index()].replace(name) {
+                    let node = name_of(node, options);
+                    return Err(format!(
+                        "{node} is in the groups {other:?} and {name:?}; keep one"
+                    ));
+                }
+            }
+        }
+        Ok(groups)
     }
 }

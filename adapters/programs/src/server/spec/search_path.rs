@@ -14,14 +14,17 @@ const RUNTIMES: [&str; 3] = ["python3", "node", "java"];
 /// Returns the start of `PATH`, with the folders of the programs that the commands name. The other runtimes become
 /// links of the project.
 pub fn of(project: &mut Project, here: &str, commands: &[&str]) -> String {
-    let all = Vec::from_iter(std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()));
-    let folder_of = |name: &str| all.iter().find(|folder| folder.join(name).is_file());
+    let user_path =
+        Vec::from_iter(std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()));
+    let folder_of = |name: &str| user_path.iter().find(|folder| folder.join(name).is_file());
+
+    // Find the folder of each word of the commands that names a program.
     let words = commands.iter().flat_map(|command| command.split([' ', '\n', ';', '(']));
     let named = Vec::from_iter(words.filter(|word| !word.contains('/')).filter_map(folder_of));
 
     // Keep the order of the user's `PATH`, and leave out the folders that nothing needs.
     let mut listed = Vec::<PathBuf>::new();
-    for folder in &all {
+    for folder in &user_path {
         let runtimes =
             Vec::from_iter(RUNTIMES.into_iter().filter(|name| folder_of(name) == Some(folder)));
         if runtimes.is_empty() && !named.contains(&folder) {
@@ -29,26 +32,29 @@ pub fn of(project: &mut Project, here: &str, commands: &[&str]) -> String {
         }
 
         for real in real_folders(&Path::new(here).join(folder)) {
-            // Behind a link, Python would not find its virtual environment.
-            if named.contains(&folder) || real.with_file_name("pyvenv.cfg").exists() {
-                if !listed.contains(&real) {
-                    listed.push(real);
-                }
-                continue;
-            }
-
-            // A link must not hide a program in an earlier folder.
-            for name in programs_in(&real, &runtimes) {
-                if !listed.iter().any(|earlier| earlier.join(&name).is_file()) {
-                    let target = project.fixed(&real.join(&name).to_string_lossy());
-                    project.links.entry(name).or_insert(target);
-                }
+            // List the folder of a virtual environment too, because behind a link Python would not find it.
+            let must_be_listed =
+                named.contains(&folder) || real.with_file_name("pyvenv.cfg").exists();
+            if !must_be_listed {
+                link_runtimes(project, &real, &runtimes, &listed);
+            } else if !listed.contains(&real) {
+                listed.push(real);
             }
         }
     }
 
     let folders = listed.iter().map(|folder| project.fixed(&folder.to_string_lossy()) + ":");
     format!("{}:{}", Project::LINKS, String::from_iter(folders))
+}
+
+/// Adds a link to each program of these runtimes in a folder, unless it would hide one in an `earlier` folder.
+fn link_runtimes(project: &mut Project, folder: &Path, runtimes: &[&str], earlier: &[PathBuf]) {
+    for name in programs_in(folder, runtimes) {
+        if !earlier.iter().any(|other| other.join(&name).is_file()) {
+            let target = project.fixed(&folder.join(&name).to_string_lossy());
+            project.links.entry(name).or_insert(target);
+        }
+    }
 }
 
 fn real_folders(folder: &Path) -> Vec<PathBuf> {

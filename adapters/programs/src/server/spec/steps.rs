@@ -145,7 +145,8 @@ impl Steps {
         }
 
         // Reject the settings with which the tests could not run, or could not fail.
-        let count = test.count.unwrap_or(1 + u32::from(test.template.is_some()));
+        let default_count = if test.template.is_some() { 2 } else { 1 };
+        let count = test.count.unwrap_or(default_count);
         let allowed_output = test.allowed_output.as_ref().map(|text| pattern(text, names));
         let allowed_output = in_key("test.allowed-output", allowed_output.transpose())?;
         if commands.is_empty() && test.template.is_none() {
@@ -193,14 +194,19 @@ impl Steps {
             command.stage == Stage::Drivers && command.concurrency != Concurrency::Anytime
         });
         let singleton = driver.filter(|command| command.concurrency == Concurrency::Singleton);
+
+        // Add all other commands. A singleton excludes the parallel and the serial drivers.
         let others = template.iter().filter(|command| match (command.stage, command.concurrency) {
             (Stage::First, _) | (_, Concurrency::Singleton) => false,
             (Stage::Drivers, Concurrency::Parallel | Concurrency::Serial) => singleton.is_none(),
             _ => true,
         });
         self.commands.extend(first.into_iter().chain(singleton).chain(others).cloned());
+        self.apply_selection(template);
+    }
 
-        // A rehearsal may need only some of the commands.
+    /// Keeps only the commands that a rehearsal needs, and adds the driver that it asks about.
+    fn apply_selection(&mut self, template: &[TestCommand]) {
         let named = |text: &String| template.iter().find(|command| command.text == *text).cloned();
         match &self.selection {
             Selection::Nothing => self.commands.clear(),
@@ -222,15 +228,46 @@ impl Steps {
     }
 }
 
-/// The commands in a folder, in the order of their names, and a note on the other entries.
+/// Reads the commands in a folder, in the order of their names. Also returns a note on the other entries.
 pub fn read_template(
     folder: &str,
     from: Option<&Contained>,
 ) -> Result<(Vec<TestCommand>, Option<String>), String> {
-    // Look into the image first, if the path is absolute, and then at the host.
-    let mut names = from
-        .filter(|_| folder.starts_with('/'))
-        .map_or(Vec::new(), |contained| contained.list(folder));
+    let mut commands = Vec::new();
+    let mut unused = Vec::new();
+    for name in list_template(folder, from)? {
+        // The prefix of a name says in which stage its command runs, and beside which others.
+        let known = PREFIXES.iter().find(|(prefix, ..)| name.starts_with(prefix));
+        let is_helper = name.starts_with(['.', '_']) || name.starts_with("helper");
+        if let Some(&(_, stage, concurrency)) = known {
+            let text = as_word(&format!("{}/{name}", folder.trim_end_matches('/')));
+            commands.push(TestCommand { stage, concurrency, text });
+        } else if !is_helper {
+            unused.push(name);
+        }
+    }
+    if commands.is_empty() {
+        let prefixes = PREFIXES.map(|(prefix, ..)| prefix).join(", ");
+        return Err(format!(
+            "the template {folder:?} has no test command; their names start with {prefixes}"
+        ));
+    }
+
+    // Name the unused entries, because they may be mistyped.
+    if unused.is_empty() {
+        return Ok((commands, None));
+    }
+    let unused = crate::json::quoted(&unused.join(" "));
+    let note = format!("in the template, these have no name of a test or helper: {unused}");
+    Ok((commands, Some(note)))
+}
+
+/// Lists the sorted names in a folder. It looks into the image first, if the path is absolute, and then at the host.
+fn list_template(folder: &str, from: Option<&Contained>) -> Result<Vec<String>, String> {
+    let mut names = match from {
+        Some(contained) if folder.starts_with('/') => contained.list(folder),
+        _ => Vec::new(),
+    };
     if names.is_empty() {
         let hint = match from {
             Some(_) => "The service of `test.from` has no such folder either",
@@ -244,33 +281,5 @@ pub fn read_template(
     }
     names.compact_sort_by(Ord::cmp);
     names.dedup();
-
-    // The prefix of a name says in which stage its command runs, and beside which others.
-    let all = Vec::from_iter(names.iter().filter_map(|name| {
-        let (_, stage, concurrency) =
-            *PREFIXES.iter().find(|(prefix, ..)| name.starts_with(prefix))?;
-        Some(TestCommand {
-            stage,
-            concurrency,
-            text: as_word(&format!("{}/{name}", folder.trim_end_matches('/'))),
-        })
-    }));
-
-    // The other entries may be mistyped, unless they are hidden or helpers.
-    names.retain(|name| {
-        !name.starts_with(['.', '_'])
-            && !name.starts_with("helper")
-            && PREFIXES.iter().all(|(prefix, ..)| !name.starts_with(prefix))
-    });
-    let unused = crate::json::quoted(&names.join(" "));
-    let note = (!names.is_empty())
-        .then(|| format!("in the template, these have no name of a test or helper: {unused}"));
-
-    if all.is_empty() {
-        let prefixes = PREFIXES.map(|(prefix, ..)| prefix).join(", ");
-        return Err(format!(
-            "the template {folder:?} has no test command; their names start with {prefixes}"
-        ));
-    }
-    Ok((all, note))
+    Ok(names)
 }

@@ -77,9 +77,11 @@ pub fn check(options: &Options) -> Result<(), String> {
         return Err(format!("`terminals` needs 1 to {MOST_NODES} commands, and none may be empty"));
     }
 
-    // `split` replaces a plain `go run` or `cargo run` with its package. Any other form would run the compiler.
+    // Reject a command that would run a compiler. `split` replaces only a plain `go run` or `cargo run` with its
+    // package.
     for command in terminals {
-        if matches!(split(command).0, "go" | "cargo") || command.contains("&& go run ") {
+        let (program, _) = split(command);
+        if matches!(program, "go" | "cargo") || command.contains("&& go run ") {
             return Err(format!(
                 "{command:?} would compile in each run; build it first, and name the executable"
             ));
@@ -88,7 +90,7 @@ pub fn check(options: &Options) -> Result<(), String> {
     Ok(())
 }
 
-/// The lines for one node.
+/// Returns the lines that are typed into the terminal of one node, each with its time.
 pub fn typed(names: Placeholders<'_>) -> Result<Vec<Typed>, String> {
     let mut all = Vec::new();
     for typing in &names.options.typing {
@@ -108,16 +110,11 @@ pub fn typed(names: Placeholders<'_>) -> Result<Vec<Typed>, String> {
         };
 
         // Keep the line if it is for this node. `{n}` stays, because it is filled in each time that the line is typed.
-        let nodes = nodes_named(
-            typing.on.as_deref().unwrap_or("n1"),
-            names.options,
-            names.options.terminals.len() as u32,
-        );
+        let terminals = names.options.terminals.len() as u32;
+        let nodes = nodes_named(typing.on.as_deref().unwrap_or("n1"), names.options, terminals);
         if in_key("typing.on", nodes)?.contains(&names.own) {
-            all.push(Typed {
-                line: in_key("typing.line", names.fill(&typing.line.replace("{n}", "{{n}}")))?,
-                when,
-            });
+            let line = in_key("typing.line", names.fill(&typing.line.replace("{n}", "{{n}}")))?;
+            all.push(Typed { line, when });
         }
     }
     Ok(all)

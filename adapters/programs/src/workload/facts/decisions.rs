@@ -73,7 +73,8 @@ impl Facts {
         self.decides_at(node, &format!("{shard}\n{slot}"), &place, decided);
     }
 
-    /// Records a value from a line without a slot. The value before it names its place in the order.
+    /// Records a value that a node has applied, from a line without a slot. The value before it names its place in the
+    /// order, so all nodes must apply the same value after the same one.
     pub fn applies(&mut self, node: NodeId, decided: Decided<'_>) {
         let Facts { decisions, lives, terms, .. } = self;
         let stops = lives.stops(node);
@@ -91,10 +92,12 @@ impl Facts {
         let is_repeated_request = times > 1 && is_request && checks_requests(terms, EXACTLY_ONCE);
 
         // Check that all nodes apply the same value at this place.
-        let all = &mut decisions.last_applied;
-        all.resize(all.len().max(node.index() + 1), None);
-        let last = all[node.index()].replace(Applied { value: value.into(), times, stops });
-        match last.filter(|last| last.stops == stops) {
+        let last_applied = &mut decisions.last_applied;
+        last_applied.resize(last_applied.len().max(node.index() + 1), None);
+        let last =
+            last_applied[node.index()].replace(Applied { value: value.into(), times, stops });
+        let last_in_this_life = last.filter(|last| last.stops == stops);
+        match last_in_this_life {
             None if stops == 0 => self.decides_at(node, "", "at the start", decided),
             Some(last) if stops == 0 || decisions.is_unique(&last.value, terms) => {
                 let place = format!("after {}", quoted(&last.value));
@@ -154,7 +157,7 @@ impl Facts {
             nodes: Vec::new(),
         });
 
-        // A cluster that decides only no-ops does no work.
+        // Count it as progress only if it was proposed, because a cluster that decides only no-ops does no work.
         let is_proposed = decisions.proposals.origin(value) != Origin::Unknown;
         if is_proposed || !terms.baseline.decides_typed_values {
             decisions.last_progress = lives.now;
@@ -167,8 +170,10 @@ impl Facts {
         // No node was given this value. An algorithm with a log may still have one form of no-op.
         let mut why = format!("{node} decided {} {place}, but no node was given it", quoted(value));
         if terms.algorithm.is_some_and(Algorithm::has_log) {
+            // The first such value defines that form, without its numbers.
             let shape = value.replace(|letter: char| letter.is_ascii_digit(), "");
-            if *decisions.no_op.get_or_insert_with(|| shape.clone()) == shape {
+            let no_op = decisions.no_op.get_or_insert_with(|| shape.clone());
+            if *no_op == shape {
                 return;
             }
         } else {

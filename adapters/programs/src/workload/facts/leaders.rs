@@ -107,24 +107,30 @@ impl Leaders {
         source: Source,
     ) -> Option<Violation> {
         self.epochs += u64::from(!epoch.is_empty());
-        let term = epoch.parse().ok().filter(|_| self.has_terms);
-        // A new epoch of the only shard counts as a change, even if the same node leads.
-        if let [only] = &self.shards[..]
-            && !epoch.is_empty()
-            && !only.epochs.has(epoch)
-        {
-            self.tenure.unseen.push((node, Belief::Leads, true));
+        let term = if self.has_terms { epoch.parse().ok() } else { None };
+
+        // Count a new epoch of the only shard as a change, even if the same node leads.
+        if let [only] = &self.shards[..] {
+            let is_new_epoch = !epoch.is_empty() && !only.epochs.has(epoch);
+            if is_new_epoch {
+                self.tenure.unseen.push((node, Belief::Leads, is_new_epoch));
+            }
         }
 
         let state = self.set(node, shard, Belief::Leads, source);
         state.latest = state.latest.max(term.map(|term| (term, node)));
+        if epoch.is_empty() {
+            return None;
+        }
 
-        // Each epoch has at most one leader.
-        let number = (!epoch.is_empty()).then(|| state.epochs.of(epoch))?;
+        // Check that no other node has led this epoch.
+        let number = state.epochs.of(epoch);
         let name = quoted(epoch) + &of_shard(shard);
-        let mut why = state.checker.lead_named(node, number, &name).err()?;
+        let Err(mut why) = state.checker.lead_named(node, number, &name) else { return None };
+
+        // Log lines may come from shards that the scenario does not name, and these all start with the same epoch.
+        // Excuse that beside clients, to which two leaders of the same data would also show.
         if source == Source::Pattern && shard.is_empty() {
-            // Shards all start with the same epoch. Two leaders of the same data would also show to the clients.
             self.has_unnamed_shards |= number == 1 && self.election == Election::Beside;
             if self.has_unnamed_shards {
                 return None;
@@ -235,7 +241,7 @@ impl Leaders {
 }
 
 impl Shard {
-    /// What keeps the live nodes of this shard from having one leader. `has_others` says that there are more shards.
+    /// Says what keeps the live nodes of this shard from having one leader. `has_others`: there are more shards.
     fn disagreement(
         &self,
         live: &[NodeId],
@@ -244,41 +250,50 @@ impl Shard {
     ) -> Option<String> {
         let beliefs = || self.beliefs_of(live);
 
-        // A small shard can lose its majority while the cluster keeps one.
+        // Excuse a small shard without a live majority, which it can lose while the cluster keeps one.
         if has_others && 2 * beliefs().count() <= self.beliefs.iter().flatten().count() {
             return None;
         }
 
         // If the leader is unknown or states nothing, the followers must at least name the same one.
-        let mut named = beliefs().filter_map(|(node, belief)| match belief {
-            Belief::Follows(leader) => Some((node, leader.to_string())),
-            Belief::FollowsName(name) => Some((node, quoted(self.unknown_leaders.name(name)))),
-            _ => None,
-        });
-        let first = named.next();
         let has_leader = beliefs().any(|(_, belief)| belief == Belief::Leads);
         let has_unknown = beliefs().any(|(_, belief)| matches!(belief, Belief::FollowsName(_)));
-        if let Some((follower, name)) = first
-            && (has_unknown || election == Election::OnlyFollowers && !has_leader)
+        let is_leader_silent = election == Election::OnlyFollowers && !has_leader;
+        let mut followers =
+            beliefs().filter_map(|(node, belief)| Some((node, self.name_leader(belief)?)));
+        if (has_unknown || is_leader_silent)
+            && let Some((follower, name)) = followers.next()
         {
-            if let Some((node, other)) = named.find(|(_, other)| *other != name) {
+            if let Some((node, other)) = followers.find(|(_, other)| *other != name) {
                 return Some(format!("{follower} follows {name}, but {node} follows {other}"));
             }
-            // The leader itself may only name its name, or nothing.
             if !has_leader {
-                return beliefs().find_map(|(node, belief)| match belief {
-                    Belief::Follows(leader) if !live.contains(&leader) => {
-                        Some(format!("{node} follows {leader}, which is down"))
-                    }
-                    Belief::Unknown if node.to_string() != name => {
-                        Some(format!("{node} knows no leader"))
-                    }
-                    _ => None,
-                });
+                return self.disagreement_without_leader(live, &name);
             }
         }
 
         self.disagreement_with_leader(live, election)
+    }
+
+    /// Returns the name of the leader that a node with this belief follows.
+    fn name_leader(&self, belief: Belief) -> Option<String> {
+        match belief {
+            Belief::Follows(leader) => Some(leader.to_string()),
+            Belief::FollowsName(name) => Some(quoted(self.unknown_leaders.name(name))),
+            _ => None,
+        }
+    }
+
+    /// Checks that the leader with this name is up, and that each other live node knows it.
+    fn disagreement_without_leader(&self, live: &[NodeId], name: &str) -> Option<String> {
+        self.beliefs_of(live).find_map(|(node, belief)| match belief {
+            Belief::Follows(leader) if !live.contains(&leader) => {
+                Some(format!("{node} follows {leader}, which is down"))
+            }
+            // The leader itself may name no leader.
+            Belief::Unknown if node.to_string() != name => Some(format!("{node} knows no leader")),
+            _ => None,
+        })
     }
 
     /// The live nodes that have stated a belief about this shard, each with its last one.
@@ -294,20 +309,19 @@ impl Shard {
         };
 
         // Without followers, only the terms show which of the leaders is the current one.
-        if let Some((_, last)) = self.latest.filter(|_| !self.has_followers)
+        if !self.has_followers
+            && let Some((_, last)) = self.latest
             && !beliefs().any(|belief| belief == (last, Belief::Leads))
         {
             return Some(format!("{last} led the last term, and has stopped"));
         }
 
+        // If no node ever says that it follows, a later epoch ends an earlier one, so two nodes may seem to lead.
+        let lacks_epochs = self.epochs.0.is_empty() && election == Election::Complete;
+        let must_step_down =
+            self.has_followers || election == Election::OnlyFollowers || lacks_epochs;
         beliefs().find_map(|(node, belief)| match belief {
-            // If no node ever says that it follows, a later epoch ends an earlier one.
-            Belief::Leads
-                if node != leader
-                    && (self.has_followers
-                        || election == Election::OnlyFollowers
-                        || self.epochs.0.is_empty() && election == Election::Complete) =>
-            {
+            Belief::Leads if node != leader && must_step_down => {
                 Some(format!("{leader} and {node} both lead"))
             }
             Belief::Follows(other) if other != leader => {

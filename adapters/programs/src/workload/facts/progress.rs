@@ -105,7 +105,7 @@ impl Facts {
         self.are_enough(&nodes.crashed, nodes.up.len() + nodes.crashed.len())
     }
 
-    /// Whether the cluster decides again after the faults. None if it need not.
+    /// Judges whether the cluster decides again after the faults. None if it need not.
     fn decides_again(&mut self, nodes: &Survivors) -> Option<Standing> {
         let terms = &self.terms;
         let slots = self.decisions.slots.len().max(terms.baseline.slots);
@@ -122,34 +122,37 @@ impl Facts {
 
         // A decision soon after the faults may only be a backlog, so it does not count.
         let due = (terms.healed + BACKLOG).min(terms.recovery_at(10));
-        if self.decisions.last_progress > due || terms.has_one_decision && self.decisions.count > 0
-        {
+        let has_only_decision = terms.has_one_decision && self.decisions.count > 0;
+        if self.decisions.last_progress > due || has_only_decision {
             return Some(Standing::Met);
         }
 
-        let what = match terms.baseline.decides_typed_values {
-            true => "no further typed value was decided",
-            false => "nothing new was decided",
+        // Judge the standstill. A decision is due if the work cannot have run out.
+        let what = if terms.baseline.decides_typed_values {
+            "no further typed value was decided"
+        } else {
+            "nothing new was decided"
         };
-        let is_due = terms.has_one_decision || terms.work == Work::Fresh && slots > 1;
+        let has_fresh_work = terms.work == Work::Fresh && slots > 1;
+        let is_due = terms.has_one_decision || has_fresh_work;
         let standing = self.standstill(what, is_due, nodes)?;
-
-        // A node that stayed down, and whose role is unknown, may be needed. The standstill is then no violation.
-        let is_unknown = |node: &&NodeId| !self.terms.has_role(node);
-        if let Standing::Late(_) = standing
-            && let Some(node) = nodes.crashed.iter().find(is_unknown)
-            && self.may_be_enough(nodes)
-        {
-            let advice = if self.terms.algorithm.is_some() {
-                ""
-            } else {
-                "; otherwise name the `algorithm`"
-            };
-            return Some(Standing::Unclear(format!(
-                "{what} while {node} stayed down. If it is needed, write nemesis.forever = false{advice}"
-            )));
+        match standing {
+            Standing::Late(_) => self.excuse_unknown_role(what, nodes).or(Some(standing)),
+            _ => Some(standing),
         }
-        Some(standing)
+    }
+
+    /// Excuses a standstill if a node whose role is unknown has stayed down, because that node may be needed.
+    fn excuse_unknown_role(&self, what: &str, nodes: &Survivors) -> Option<Standing> {
+        let node = nodes.crashed.iter().find(|node| !self.terms.has_role(node))?;
+        if !self.may_be_enough(nodes) {
+            return None;
+        }
+        let advice =
+            if self.terms.algorithm.is_some() { "" } else { "; otherwise name the `algorithm`" };
+        Some(Standing::Unclear(format!(
+            "{what} while {node} stayed down. If it is needed, write nemesis.forever = false{advice}"
+        )))
     }
 
     fn commits_again(&mut self, nodes: &Survivors) -> Option<Standing> {
@@ -181,7 +184,6 @@ impl Facts {
 
     /// Judges a cluster that makes no progress. `is_due` says that its work cannot have run out.
     fn standstill(&mut self, what: &str, is_due: bool, nodes: &Survivors) -> Option<Standing> {
-        let may_be_enough = self.may_be_enough(nodes);
         let Facts { terms, lives, progress, .. } = self;
 
         // Unless the work is due, only a run without faults shows whether it would go on.
@@ -202,63 +204,82 @@ impl Facts {
             }
         }
 
-        if nodes.ended.iter().any(|node| terms.baseline.deciders.contains(node)) {
-            return Some(Standing::Untested("a node had ended"));
-        }
-
-        // Find out whether a live node has kept getting work late in the recovery.
-        let gets_work = |node: &&NodeId| lives.last_work(**node) >= Some(terms.recovery_at(50));
-        let worker = nodes.up.iter().find(gets_work).filter(|_| progress.attempts >= ATTEMPTS);
-        let is_whole = nodes.crashed.is_empty() && nodes.ended.is_empty();
-        let leader = self.leaders.tenure.last_leader.filter(|node| nodes.up.contains(node));
-
-        // A lost client takes its work with it. But if only replicas are lost, their failover must be tested.
-        let is_replica = |node: &NodeId| {
-            terms.has_role(node)
-                || terms.work == Work::Nothing && terms.baseline.deciders.contains(node)
-        };
-        let is_failover =
-            may_be_enough && nodes.ended.is_empty() && nodes.crashed.iter().all(is_replica);
-
-        // The standstill is a violation only if a live node has kept getting work, or if all are up and need none.
-        Some(match (worker, leader) {
-            (None, _) if !is_whole && is_failover => Standing::Unclear(format!(
-                "no live node got work while {} stayed down; give it to all nodes, or write nemesis.forever = false",
-                nodes.crashed[0]
-            )),
-            (None, _) if !is_whole => Standing::Untested("no live node got work"),
-            (None, _) if terms.work == Work::Nothing => Standing::Late(what.into()),
-            (None, _) => Standing::Unclear(format!(
-                "{what}, but the nodes got little work; give it more often, or raise `settle`"
-            )),
-            // A follower need not pass a request on.
-            (Some(_), Some(leader)) if !gets_work(&&leader) => Standing::Unclear(format!(
-                "{what}, but the leader {leader} got no work itself; give it to all nodes"
-            )),
-            (Some(worker), _) => Standing::Late(format!("{worker} kept getting work, but {what}")),
-        })
+        Some(self.blame_standstill(what, nodes))
     }
 
-    /// Whether each live node that states decisions has learnt those of the others. None if it need not.
+    /// Judges a standstill that a run without faults would not have. It is a violation only if a live node has kept
+    /// getting work, or if all nodes are up and need none.
+    fn blame_standstill(&self, what: &str, nodes: &Survivors) -> Standing {
+        let Facts { terms, lives, progress, leaders, .. } = self;
+        if nodes.ended.iter().any(|node| terms.baseline.deciders.contains(node)) {
+            return Standing::Untested("a node had ended");
+        }
+
+        // Look for a live node that has kept getting work in the second half of the recovery time.
+        let gets_work = |node: NodeId| lives.last_work(node) >= Some(terms.recovery_at(50));
+        if progress.attempts >= ATTEMPTS
+            && let Some(worker) = nodes.up.iter().find(|node| gets_work(**node))
+        {
+            // The leader must get work too, because a follower need not pass a request on.
+            let leader = leaders.tenure.last_leader.filter(|node| nodes.up.contains(node));
+            return match leader {
+                Some(leader) if !gets_work(leader) => Standing::Unclear(format!(
+                    "{what}, but the leader {leader} got no work itself; give it to all nodes"
+                )),
+                _ => Standing::Late(format!("{worker} kept getting work, but {what}")),
+            };
+        }
+
+        let is_whole = nodes.crashed.is_empty() && nodes.ended.is_empty();
+        if is_whole && terms.work == Work::Nothing {
+            Standing::Late(what.into())
+        } else if is_whole {
+            Standing::Unclear(format!(
+                "{what}, but the nodes got little work; give it more often, or raise `settle`"
+            ))
+        } else if self.is_failover(nodes) {
+            Standing::Unclear(format!(
+                "no live node got work while {} stayed down; give it to all nodes, or write nemesis.forever = false",
+                nodes.crashed[0]
+            ))
+        } else {
+            Standing::Untested("no live node got work")
+        }
+    }
+
+    /// Whether only replicas are lost, so that the others must take over. A lost client takes its work with it.
+    fn is_failover(&self, nodes: &Survivors) -> bool {
+        let terms = &self.terms;
+        let is_replica = |node: &NodeId| {
+            let decides_alone =
+                terms.work == Work::Nothing && terms.baseline.deciders.contains(node);
+            terms.has_role(node) || decides_alone
+        };
+        self.may_be_enough(nodes) && nodes.ended.is_empty() && nodes.crashed.iter().all(is_replica)
+    }
+
+    /// Judges whether each live node that states decisions has learnt those of the others. None if it need not.
     fn catches_up(&self, nodes: &Survivors) -> Option<Standing> {
         let Facts { terms, decisions, lives, .. } = self;
+
+        // Demand it only if decisions go on after the faults, or if the model of the algorithm promises it.
         let gets_work = terms.work != Work::Nothing && !terms.has_one_decision;
-        let goes_on = gets_work || decisions.last_progress > terms.healed && !terms.has_clients;
-        let is_promised = goes_on || terms.model_promises(CATCH_UP);
+        let decides_by_itself = decisions.last_progress > terms.healed && !terms.has_clients;
+        let is_promised = gets_work || decides_by_itself || terms.model_promises(CATCH_UP);
         if !is_promised || terms.baseline.learners.is_empty() || terms.has_endless_fault {
             return None;
         }
 
         let mut standing = Standing::Met;
         for node in terms.baseline.learners.iter().filter(|node| nodes.up.contains(node)) {
-            // Without a log, there are no snapshots that could replace a decision.
+            // Demand each single decision from Paxos: without a log, no snapshot could replace one.
             if terms.algorithm == Some(Algorithm::Paxos)
                 && let Some(gap) = decisions.gap_of(*node, lives, terms.healed)
             {
                 return Some(Standing::Late(gap));
             }
 
-            // A node may notice only at a further decision that it is behind.
+            // Blame a node that is behind only if others have decided late, because it may notice only then.
             let Some(lag) = decisions.lag_of(*node, terms.healed) else { continue };
             standing = if decisions.last_progress >= terms.recovery_at(50) {
                 Standing::Late(lag)

@@ -51,38 +51,39 @@ pub const OF_PROGRESS: [Property; 5] = [
 const LATE_LINE: Span = Span::millis(500);
 
 impl Facts {
-    /// The promises about facts that are not met yet. An entry that names no property only keeps the run going.
+    /// Lists the promises about facts that are not met yet. An entry that names no property only keeps the run going.
     pub(super) fn unfinished(
         &self,
         live: &[NodeId],
         is_whole: bool,
     ) -> Vec<(&'static str, String)> {
         let Facts { leaders, transactions, terms, lives, .. } = self;
-        let mut all = Vec::new();
+        let mut unmet = Vec::new();
 
-        // Lost heartbeats can unseat any leader.
+        // Demand one leader. It must also stay, unless lost heartbeats can unseat any leader.
         let must_stay = !terms.is_lossy && !terms.has_endless_fault;
         if let Some(why) = leaders.disagreement(live) {
-            all.push((LEADER_AGAIN.name, why));
+            unmet.push((LEADER_AGAIN.name, why));
         } else if leaders.is_promised() && leaders.electors() > 0 {
-            all.extend(leaders.lower_leader(live, terms).map(|why| (HIGHEST_LEADS.name, why)));
+            unmet.extend(leaders.lower_leader(live, terms).map(|why| (HIGHEST_LEADS.name, why)));
             if must_stay && !leaders.tenure.is_stable(lives.now, terms) {
-                all.push(("", String::new()));
+                unmet.push(("", String::new()));
             }
         }
+        // If the leader keeps changing, report only that: the state at the end is then a matter of chance.
         if must_stay && leaders.electors() > 0 && leaders.tenure.is_restless() {
-            all = vec![(LEADER_AGAIN.name, "the leader kept changing, and none stayed".into())];
+            unmet = vec![(LEADER_AGAIN.name, "the leader kept changing, and none stayed".into())];
         }
 
         // A transaction may wait for a node that is down, so all must end only if the cluster is whole.
         if is_whole {
             let doubt = transactions.in_doubt().or_else(|| transactions.surely_lost_vote(lives));
-            all.extend(doubt.map(|why| (ALL_END.name, why)));
-            all.extend(transactions.missed_commit().map(|why| ("", why)));
+            unmet.extend(doubt.map(|why| (ALL_END.name, why)));
+            unmet.extend(transactions.missed_commit().map(|why| ("", why)));
             let unknown = transactions.unknown_commit(terms.usual_participants(), terms);
-            all.extend(unknown.map(|why| ("", why)));
+            unmet.extend(unknown.map(|why| ("", why)));
         }
-        all
+        unmet
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

@@ -113,14 +113,16 @@ impl Facts {
         let mut mistake = None;
         if let Some(own) = saga.steps.iter().position(|step| step.name == name) {
             // The step is known. No earlier one may be undone before it, and it must not be undone twice.
-            let earlier =
-                saga.steps[..own].iter().find(|step| step.is_undone && step.done.is_some());
-            mistake = earlier
-                .filter(|_| !saga.steps[own].is_late)
-                .map(|step| (REVERSE_ORDER, format!("only after {}", step.name)));
-            if std::mem::replace(&mut saga.steps[own].is_undone, true) {
+            let has_undone_earlier = |step: &&Step| step.is_undone && step.done.is_some();
+            let earlier = saga.steps[..own].iter().find(has_undone_earlier);
+            if saga.steps[own].is_undone {
                 mistake = Some((STEPS_ONCE, "twice".into()));
+            } else if let Some(earlier) = earlier
+                && !saga.steps[own].is_late
+            {
+                mistake = Some((REVERSE_ORDER, format!("only after {}", earlier.name)));
             }
+            saga.steps[own].is_undone = true;
         } else {
             // No line has shown the step. Each stop of the node excuses one such line.
             saga.steps.push(Step {
@@ -131,7 +133,8 @@ impl Facts {
                 is_undone: true,
             });
             sagas.unfounded.push(node);
-            if sagas.unfounded.iter().filter(|other| **other == node).count() > lives.stops(node) {
+            let missing_lines = sagas.unfounded.iter().filter(|other| **other == node).count();
+            if missing_lines > lives.stops(node) {
                 mistake = Some((UNDO_WHAT_WAS_DONE, "although it was not done".into()));
             }
         }

@@ -140,19 +140,20 @@ impl Transactions {
 
         // This node is no longer in doubt.
         let is_new = !state.concluded.contains(&node);
-        state.concluded.extend(is_new.then_some(node));
-        state.committed_by = state.committed_by.or(commits.then_some(node));
+        if is_new {
+            state.concluded.push(node);
+        }
+        if commits {
+            state.committed_by.get_or_insert(node);
+        }
         self.doubts.retain(|doubt| *doubt != (node, transaction));
         self.forgotten.retain(|forgotten| forgotten.vote != (node, transaction));
 
-        // Check that the outcomes agree, and that a commit has each yes. Diagrams have only the number.
+        // Check that the outcomes agree, and that a commit has each yes. Name the number too, which diagrams show.
         let shown = quoted(&format!("{name} (number {transaction})"));
-        let conflicts =
-            self.checker.violations_named(node, (transaction, &shown), commits).into_iter();
-        (
-            is_new.then_some(Fact::Concludes { transaction, commits }),
-            conflicts.chain(state.lacks_yes(name, participants)).collect(),
-        )
+        let conflicts = self.checker.violations_named(node, (transaction, &shown), commits);
+        let violations = conflicts.into_iter().chain(state.lacks_yes(name, participants)).collect();
+        (is_new.then_some(Fact::Concludes { transaction, commits }), violations)
     }
 
     /// The node may have stored an outcome just before its crash, so its silence is no violation.

@@ -68,14 +68,14 @@ impl Drawn {
         Drawn { seed, values, ..Drawn::default() }
     }
 
-    /// The next operation of a client, which `reads` or not. `is_assigned`: it has logs to poll.
+    /// Draws the next operation of a client. `reads` asks for a read, and `is_assigned` says that it has logs to poll.
     pub fn op(&mut self, load: &Load, reads: bool, is_assigned: bool, rng: &mut Rng) -> Op {
         while self.keys.len() < self.key_count(load) {
             let key = self.new_key(load);
             self.keys.push(key);
         }
 
-        // With large numbers, two mistakes in a sum rarely cancel each other.
+        // Give each third seed large numbers, with which two mistakes in a sum rarely cancel each other.
         let most = if self.seed % 3 == 2 { 100 } else { 5 };
 
         match load.workload {

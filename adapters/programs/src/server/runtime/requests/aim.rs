@@ -111,7 +111,8 @@ impl Aim {
         }
     }
 
-    /// Whether the fault `id` of the series at `place` takes this request. If it returns true, the fault must occur.
+    /// Decides whether the fault `id` occurs at this request. If it returns true, the fault must occur. `place` is that
+    /// of its series: the faults that do the same at the same stage of a request.
     pub fn takes(
         &mut self,
         (id, place): (FaultId, usize),
@@ -122,19 +123,24 @@ impl Aim {
         let node = if request.stage.is_at_sender() { request.sender } else { request.peer };
         let series = &mut self.series[place];
 
-        // If only tests and clients send requests, the services get the faults of senders as they serve them.
+        // Require the stage of the series. If only tests and clients send requests, a service that is about to answer
+        // stands in for the sender.
         let is_stand_in = series.stage.is_at_sender()
             && !series.fault.is_of_connection()
             && request.stage == Stage::BeforeAnswer
             && at.since(self.start) > self.hundredth * NO_SENDERS
             && !kinds.all.values().any(|kind| kind.is_sender_tested);
-        if series.stage != request.stage && !is_stand_in
-            || series.asked.replace((node, at)) == Some((node, at))
-        {
+        if series.stage != request.stage && !is_stand_in {
             return false;
         }
 
-        // Decide. The faults of one lane follow each other, so the state of the lane counts too.
+        // Let only one fault of the series ask at each point, because the others would get the same answer.
+        if series.asked == Some((node, at)) {
+            return false;
+        }
+        series.asked = Some((node, at));
+
+        // Decide. A lane is a set of faults that must follow each other, so its state counts too.
         let kind = &kinds.all[&request.kind];
         let lane = series.lane(kind);
         let state = *self.lanes.entry(lane).or_insert(State::FreeSince(at));
@@ -168,62 +174,74 @@ impl Aim {
         let is_rare = self.is_rare(kind, request.stage, at);
         let tries = series.tries_of(request.kind);
         let rng = &mut Rng::named(self.seed, at.0 + place as u64);
-        let is_worth_waiting_for =
-            |other: &Kind| !series.skips(other) && other.passes[request.stage as usize] > 2;
 
-        match (series.pick, state) {
-            // A job that fails at one connection may go on, and so do other jobs. Each kind fails only once.
-            (Pick::Late { write }, _) if series.fault.is_of_connection() => {
-                tries == 0 && request.in_job >= Some(write)
-            }
+        // A fault needs a free lane, and a sender that still waits.
+        let is_free = !matches!(state, State::Busy(..)) && !request.is_abandoned;
 
-            // All other faults need a free lane, and a sender that still waits.
-            (_, State::Busy(..)) => false,
-            _ if request.is_abandoned => false,
-            (Pick::Late { write }, _) => tries == 0 && request.in_job >= Some(write),
+        // Fail a late write of a periodic job once for each kind. A fault of a connection need not wait, because a job
+        // that fails at one connection may go on, and so do other jobs.
+        if let Pick::Late { write } = series.pick {
+            let may_occur = is_free || series.fault.is_of_connection();
+            return may_occur && tries == 0 && request.in_job >= Some(write);
+        }
+        if !is_free {
+            return false;
+        }
 
-            // The requests of services are reset at their own crash points.
-            _ if (series.fault, series.stage) == (FaultKind::Reset, Stage::AnswerSent) => {
-                !kind.is_sender_tested
-            }
+        // After an answer, reset only tests and clients. The requests of services are reset at their own crash points.
+        if (series.fault, series.stage) == (FaultKind::Reset, Stage::AnswerSent) {
+            return !kind.is_sender_tested;
+        }
 
-            (Pick::InRecovery, _) => {
-                tries == 0 && is_drawn_in_recovery(request, kinds, is_rare, rng)
-            }
-
-            // A series that has begun to fail a kind several times finishes that first.
-            (Pick::InTurn { times, .. }, _) if !tries.is_multiple_of(times) => true,
-            // Many mistakes show only if the retry succeeds.
-            _ if tries > 0 && kind.is_retry(request.stage) => false,
-            _ if series.skips(kind) && kinds.all.values().any(is_worth_waiting_for) => false,
-            // Otherwise all seeds would hit the same round of a loop, and the same one of several rare kinds.
-            _ if rng.below(if kind.is_midway { 2 } else { 6 }) == 0 => false,
-
-            // A rare kind cannot wait for its turn. Its chance is the share of the kinds that this run can try.
-            (Pick::InTurn { times, .. }, _)
-                if is_rare
-                    && tries == 0
-                    && series.credit >= 0
-                    && rng.index(kinds.all.len()) <= (series.planned / times) as usize =>
-            {
-                true
-            }
-
-            // Any other kind waits for its turn. If the kinds before it do not come, it gets the fault after all.
-            (Pick::InTurn { round, times }, State::FreeSince(since)) => {
-                let pause = if series.lane(kind) == Lane::Processes { PAUSE } else { 0 };
-                // A hold takes so long that further ones would keep the run from reaching its rare kinds.
-                let is_costly = tries > 0 && series.fault == FaultKind::HoldConnection;
-                if !is_costly && self.has_turn(series, (round, times), request, kinds, at) {
-                    at.since(since) >= self.hundredth * pause
-                } else {
-                    let passed = self.series[place].passed.entry(request.kind).or_default();
-                    *passed += 1;
-                    *passed > PASSES && at.since(since) >= self.hundredth * (pause + PATIENCE)
+        match series.pick {
+            Pick::InRecovery => tries == 0 && is_drawn_in_recovery(request, kinds, is_rare, rng),
+            Pick::InTurn { round, times } => {
+                // Finish first if the series has begun to fail this kind several times in a row.
+                if !tries.is_multiple_of(times) {
+                    return true;
                 }
+                if series.lets_pass(request, kinds, rng) {
+                    return false;
+                }
+
+                // A rare kind cannot wait for its turn. Its chance is the share of the kinds that this run can try.
+                let may_jump_ahead = is_rare && tries == 0 && series.credit >= 0;
+                if may_jump_ahead && rng.index(kinds.all.len()) <= (series.planned / times) as usize
+                {
+                    return true;
+                }
+                let State::FreeSince(since) = state else { return false };
+                self.wait_for_turn(place, (round, times), request, kinds, since, at)
             }
             _ => false,
         }
+    }
+
+    /// Lets a kind of request wait for its turn, and returns whether the wait is over. If the kinds before it do not
+    /// come, it gets the fault after all. Its lane has been free `since` that time.
+    fn wait_for_turn(
+        &mut self,
+        place: usize,
+        turn: (u32, u32),
+        request: &Request,
+        kinds: &Kinds,
+        since: Time,
+        at: Time,
+    ) -> bool {
+        let series = &self.series[place];
+        let lane = series.lane(&kinds.all[&request.kind]);
+        let pause = if lane == Lane::Processes { PAUSE } else { 0 };
+
+        // A hold takes so long that further ones would keep the run from reaching its rare kinds.
+        let is_costly =
+            series.tries_of(request.kind) > 0 && series.fault == FaultKind::HoldConnection;
+        if !is_costly && self.has_turn(series, turn, request, kinds, at) {
+            return at.since(since) >= self.hundredth * pause;
+        }
+
+        let passed = self.series[place].passed.entry(request.kind).or_default();
+        *passed += 1;
+        *passed > PASSES && at.since(since) >= self.hundredth * (pause + PATIENCE)
     }
 
     /// Like [`Aim::takes`], for a change of a file that is this write of a periodic job. `name` is its hash.
@@ -285,6 +303,24 @@ impl Aim {
 impl Series {
     fn tries_of(&self, kind: u64) -> u32 {
         self.tries.get(&kind).copied().unwrap_or(0)
+    }
+
+    /// Decides whether this request passes without a fault, even if it is the turn of its kind.
+    fn lets_pass(&self, request: &Request, kinds: &Kinds, rng: &mut Rng) -> bool {
+        // Spare a retry, because many mistakes show only if it succeeds.
+        let kind = &kinds.all[&request.kind];
+        if self.tries_of(request.kind) > 0 && kind.is_retry(request.stage) {
+            return true;
+        }
+
+        let is_worth_waiting_for =
+            |other: &Kind| !self.skips(other) && other.passes[request.stage as usize] > 2;
+        if self.skips(kind) && kinds.all.values().any(is_worth_waiting_for) {
+            return true;
+        }
+
+        // Spare some at random. Otherwise all seeds would hit the same round of a loop, and the same rare kind.
+        rng.below(if kind.is_midway { 2 } else { 6 }) == 0
     }
 
     /// A run has time for few stalls and holds. A late read does little harm, and neither does a late answer to a test.

@@ -136,7 +136,8 @@ impl Kinds {
         let link = format!("{} > {}:{port}", sender.service, peer.service);
         let hash = text_hash(&format!("{link} [{}]", name.private));
         let verb = name.private.split(' ').next().unwrap_or_default();
-        // The forms of a name stay next to each other, even if their shapes differ from run to run.
+        // Vary only the low half of the key. The forms of a name then stay next to each other in the table, even if
+        // their shapes differ from run to run.
         let key = hash ^ (self.form(hash, *shape) >> 32) ^ u64::from(*is_midway);
         let kind = self.all.entry(key).or_insert_with(|| Kind {
             title: title(&sender, &peer, port, &name.shown),
@@ -160,9 +161,9 @@ impl Kinds {
             kind.failures = 0;
         }
 
-        // The request may be a part of a periodic job.
+        // Report the request to the search for periodic jobs. Each request but a read counts as a write of its job.
         if stage == Stage::BeforeRequest && sender.is_under_test {
-            let write = (!kind.is_read).then_some(hash);
+            let write = if kind.is_read { None } else { Some(hash) };
             let work = Work { node: sender.node, write, first: kind.first };
             self.late.see_request(work, peer.node, connection, at);
         }

@@ -84,17 +84,17 @@ impl Protocol {
             *self = Protocol::Http2;
         } else if let [0x14..=0x17, 3, 1..=4, ..] = bytes {
             *self = Protocol::Tls;
-            return Name::Guess(if bytes[0] == 0x17 {
+            let is_application_data = bytes[0] == 0x17;
+            let label = if is_application_data {
                 sized("encrypted", bytes).into()
             } else {
                 "TLS control".into()
-            });
+            };
+            return Name::Guess(label);
         } else if let Some(name) = http(bytes) {
             *self = Protocol::Http;
             return Name::Sure(name);
-        } else if let [0, 0, _, _, 0, 3, 0, _, ..] | [0, 0, 0, 8, 4, 210, 22, _] = bytes
-            && (bytes.len() == 8 || bytes.windows(5).any(|word| word == b"user\0"))
-        {
+        } else if is_postgres_login(bytes) {
             *self = Protocol::Postgres(Prepared::new());
             return Name::Sure("login".into());
         }
@@ -106,9 +106,10 @@ impl Protocol {
             Protocol::Postgres(prepared) => {
                 sql::postgres(bytes, prepared).map_or(Name::Continuation, Name::Sure)
             }
-            Protocol::Unknown => redis(bytes)
-                .or_else(|| sql::mysql(bytes))
-                .map_or_else(|| Name::Guess(guess(bytes)), Name::Sure),
+            Protocol::Unknown => match redis(bytes).or_else(|| sql::mysql(bytes)) {
+                Some(label) => Name::Sure(label),
+                None => Name::Guess(guess(bytes)),
+            },
         }
     }
 }
@@ -226,46 +227,59 @@ fn command(line: &[u8]) -> Option<String> {
     (is_word && is_command).then(|| with_table(first, key.unwrap_or_default()))
 }
 
+/// Whether these bytes are PostgreSQL's startup message, or its request for encryption.
+fn is_postgres_login(bytes: &[u8]) -> bool {
+    matches!(bytes, [0, 0, _, _, 0, 3, 0, _, ..] | [0, 0, 0, 8, 4, 210, 22, _])
+        && (bytes.len() == 8 || bytes.windows(5).any(|word| word == b"user\0"))
+}
+
 /// Guesses a name for a request of an unknown protocol.
 fn guess(bytes: &[u8]) -> Label {
-    // In JSON, some keys usually hold the name.
-    let text = String::from_utf8_lossy(bytes);
-    for key in JSON_KEYS {
-        if let Some((_, value)) = text.split_once(key)
-            && let Some(name) =
-                value.split('"').nth(1).and_then(|string| first_two(words(string.as_bytes())))
-        {
-            // The next string can belong to another key.
-            let is_its_value = value.split('"').next().is_some_and(|between| between.trim() == ":");
-            return Label {
-                shown: if is_its_value { name.clone() } else { "text".into() },
-                private: name,
-            };
-        }
+    if let Some(label) = guess_from_json(bytes) {
+        return label;
     }
-
-    // A request in plain text is named by the start of its first line.
     let start = &bytes[..bytes.len().min(START)];
-    let line = start.trim_ascii().split(|byte| *byte == b'\n').next().unwrap_or_default();
     if start.iter().take(12).all(|byte| matches!(byte, b'\t' | b'\n' | b'\r' | b' '..=b'~')) {
-        let mut words = words(line);
-        // A single letter can be a command.
-        if let [letter @ (b'A'..=b'Z' | b'a'..=b'z'), rest @ ..] = line
-            && rest.first().is_none_or(u8::is_ascii_whitespace)
-        {
-            words.insert(0, char::from(*letter).into());
-        }
-        let [private, shown] =
-            [first_two(words), command(line)].map(|name| name.unwrap_or("text".into()));
-        return Label { private, shown };
+        return guess_from_text(start);
     }
 
-    // Compressed bytes have short words by chance. Half of them are not ASCII.
+    // Ignore the words in compressed bytes, which have short ones by chance. Half of these bytes are not ASCII.
     let is_dense = 4 * start.iter().filter(|byte| !byte.is_ascii()).count() > start.len();
     let mut words = words(start);
     words.retain(|word| word.len() >= 3 && !is_dense);
     let shown = sized("binary", bytes);
     Label { private: first_two(words).unwrap_or(shown.clone()), shown }
+}
+
+/// Names a request in JSON by the string after one of the keys that usually hold the name.
+fn guess_from_json(bytes: &[u8]) -> Option<Label> {
+    let text = String::from_utf8_lossy(bytes);
+    for key in JSON_KEYS {
+        let Some((_, after_key)) = text.split_once(key) else { continue };
+        let mut parts = after_key.split('"');
+        let (Some(between), Some(string)) = (parts.next(), parts.next()) else { continue };
+        let Some(name) = first_two(words(string.as_bytes())) else { continue };
+
+        // Show the string only if it is the value of this key. It can belong to another one.
+        let shown = if between.trim() == ":" { name.clone() } else { "text".into() };
+        return Some(Label { shown, private: name });
+    }
+    None
+}
+
+/// Names a request in plain text by the start of its first line.
+fn guess_from_text(start: &[u8]) -> Label {
+    let line = start.trim_ascii().split(|byte| *byte == b'\n').next().unwrap_or_default();
+    let mut words = words(line);
+    // A single letter can be a command.
+    if let [letter @ (b'A'..=b'Z' | b'a'..=b'z'), rest @ ..] = line
+        && rest.first().is_none_or(u8::is_ascii_whitespace)
+    {
+        words.insert(0, char::from(*letter).into());
+    }
+    let [private, shown] =
+        [first_two(words), command(line)].map(|name| name.unwrap_or("text".into()));
+    Label { private, shown }
 }
 
 #[cfg(test)]

@@ -44,29 +44,25 @@ fn after_string(text: &str, dialect: Dialect) -> Option<&str> {
     Some(inside.as_str())
 }
 
-/// The words in capitals, without comments and strings. The name of a function ends with its bracket.
+/// Splits SQL into words in capitals, without comments and strings. The name of a function ends with its bracket.
 fn words(text: &[u8], dialect: Dialect) -> Vec<String> {
     let text = String::from_utf8_lossy(text).to_ascii_uppercase();
     let mut rest = &*text;
     let mut words = Vec::new();
-    let is_letter = |letter: char| {
-        letter.is_ascii_alphanumeric()
-            || "_.`".contains(letter)
-            || letter == '"' && dialect != Dialect::MySql
+    let quotes_names = dialect != Dialect::MySql;
+    let is_letter = |letter: char| match letter {
+        '"' => quotes_names,
+        _ => letter.is_ascii_alphanumeric() || "_.`".contains(letter),
     };
 
     // Each round skips a string, a comment or a sign, or takes one word.
     while let Some(first) = rest.chars().next() {
-        let skipped = [("--", "\n"), ("/*", "*/"), ("'", "'")];
-        if let Some(after) = after_string(rest, dialect) {
+        if let Some(after) = after_string(rest, dialect).or_else(|| skip_delimited(rest)) {
             rest = after;
-        } else if let Some((start, end)) = skipped.iter().find(|(start, _)| rest.starts_with(start))
-        {
-            rest = rest[start.len()..].split_once(end).map_or("", |(_, after)| after);
         } else if is_letter(first) {
-            let (word, after) =
-                rest.split_at(rest.find(|letter| !is_letter(letter)).unwrap_or(rest.len()));
-            // The schema adds little.
+            let length = rest.find(|letter| !is_letter(letter)).unwrap_or(rest.len());
+            let (word, after) = rest.split_at(length);
+            // Drop the quotes and the schema, which adds little.
             let word = word.rsplit('.').next().unwrap_or(word).trim_matches(['"', '`']);
             let is_call = dialect != Dialect::Common
                 && after.starts_with('(')
@@ -80,42 +76,59 @@ fn words(text: &[u8], dialect: Dialect) -> Vec<String> {
     words
 }
 
+/// Returns the text after the comment or the plain string with which it starts. None if it starts with neither.
+fn skip_delimited(text: &str) -> Option<&str> {
+    let delimiters = [("--", "\n"), ("/*", "*/"), ("'", "'")];
+    let (start, end) = delimiters.iter().find(|(start, _)| text.starts_with(start))?;
+    Some(text[start.len()..].split_once(end).map_or("", |(_, after)| after))
+}
+
 /// Names a statement by its verb and its table, such as `UPDATE orders`. Of several statements, the first write counts.
 fn statement(text: &[u8], dialect: Dialect) -> String {
     let words = words(text, dialect);
-    let is_one_of = |place: usize, these: &[&str]| these.contains(&&*words[place]);
-
-    // Find the verb. A clause such as `FOR UPDATE` is no write.
-    let is_write = |place: &usize| {
-        is_one_of(*place, &VERBS[1..])
-            && (*place == 0 || !is_one_of(place - 1, &["FOR", "KEY", "ON", "OR"]))
-    };
-    let read = || (0..words.len()).find(|place| is_one_of(*place, &VERBS[..1]));
-    let Some(verb) = (0..words.len()).find(is_write).or_else(read) else {
+    let Some(verb) = find_verb(&words) else {
         return words.first().map_or("empty query".into(), |word| without_id(word));
     };
 
-    // The table follows one of these words, unless the word belongs to a function, as in `EXTRACT(YEAR FROM …)`.
-    let is_table = |place: &usize| {
-        is_one_of(place - 1, &["FROM", "INTO", "UPDATE"])
-            && !is_one_of(*place, &VERBS)
-            && !is_one_of(
-                place.saturating_sub(3),
-                &["EXTRACT", "SUBSTRING", "EXTRACT(", "SUBSTRING("],
-            )
-    };
-
-    // Without a table, the name of a function says the most.
+    // Without a table, take the name of a function, which says the most.
     let function =
         words.get(verb + 1).filter(|word| dialect == Dialect::Common || word.ends_with('('));
-    let table = (verb + 1..words.len()).find(is_table).map(|place| &words[place]).or(function);
+    let table = find_table(&words, verb).or(function);
     match table.map(|table| without_id(&table.trim_end_matches('(').to_ascii_lowercase())) {
         Some(table) if table != "*" => format!("{} {table}", words[verb]),
         _ => words[verb].clone(),
     }
 }
 
-/// None if these messages of PostgreSQL's frontend protocol only continue a request.
+/// Returns the position of the first verb that writes, or else of the first that reads.
+fn find_verb(words: &[String]) -> Option<usize> {
+    let (reads, writes) = VERBS.split_at(1);
+    for (place, word) in words.iter().enumerate() {
+        // A clause such as `FOR UPDATE` is no write.
+        let is_clause = place > 0 && ["FOR", "KEY", "ON", "OR"].contains(&&*words[place - 1]);
+        if writes.contains(&&**word) && !is_clause {
+            return Some(place);
+        }
+    }
+    words.iter().position(|word| reads.contains(&&**word))
+}
+
+/// Returns the first table after the verb at this position.
+fn find_table(words: &[String], verb: usize) -> Option<&String> {
+    let is_one_of = |place: usize, these: &[&str]| these.contains(&&*words[place]);
+    for (place, word) in words.iter().enumerate().skip(verb + 1) {
+        // The table follows a keyword, unless that belongs to a function, as in `EXTRACT(YEAR FROM …)`.
+        let follows_keyword = is_one_of(place - 1, &["FROM", "INTO", "UPDATE"]);
+        let is_argument =
+            is_one_of(place.saturating_sub(3), &["EXTRACT", "SUBSTRING", "EXTRACT(", "SUBSTRING("]);
+        if follows_keyword && !is_one_of(place, &VERBS) && !is_argument {
+            return Some(word);
+        }
+    }
+    None
+}
+
+/// Names the request in these messages of PostgreSQL's frontend protocol. None if they only continue a request.
 pub fn postgres(mut bytes: &[u8], prepared: &mut Prepared) -> Option<Label> {
     let mut name: Option<Label> = None;
     // Each message has a type byte and a length, which counts its own four bytes.
@@ -142,6 +155,7 @@ pub fn postgres(mut bytes: &[u8], prepared: &mut Prepared) -> Option<Label> {
                 .map_or("EXECUTE".into(), Label::clone),
             b'p' => "login".into(),
             b'X' => "logout".into(),
+            // Close, Describe, Execute, Flush and Sync only continue a request.
             b'C' | b'D' | b'E' | b'H' | b'S' => continue,
             _ => break,
         };

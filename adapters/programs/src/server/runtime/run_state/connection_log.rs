@@ -22,6 +22,10 @@ const SHOWN: usize = 8;
 /// Places in the ends of a connection.
 const CALLER: usize = 0;
 const CALLED: usize = 1;
+/// Places in the periods of a run.
+const BEFORE_FAULTS: usize = 0;
+const DURING_FAULTS: usize = 1;
+const AFTER_FAULTS: usize = 2;
 
 struct Connection {
     ends: [NodeId; 2],
@@ -150,18 +154,23 @@ impl ConnectionLog {
             (connection.awaits, connection.since) = (Awaits::Answer, at);
         }
 
-        // If this data begins a new request, remember its name. A run with a trace also keeps the whole exchange.
-        if let Some((name, began)) =
-            self.traffic.current(id).filter(|(_, began)| *began != connection.began)
+        // If this data begins a new request, remember its name.
+        if let Some((name, began)) = self.traffic.current(id)
+            && began != connection.began
         {
             let ends = connection.ends;
-            connection.previous =
-                self.last_sent.insert((ends[CALLER], name.to_owned()), at).unwrap_or_default();
-            (connection.request, connection.began) = (Some(name.to_owned()), began);
+            let last_sent = self.last_sent.insert((ends[CALLER], name.to_owned()), at);
+            connection.previous = last_sent.unwrap_or_default();
+            connection.request = Some(name.to_owned());
+            connection.began = began;
+
+            // Only a run with a trace also keeps the exchange: the request and its answer.
             self.latest.remove(&id);
-            if let Some(all) = self.exchanges.as_mut().filter(|all| all.len() < MOST) {
-                self.latest.insert(id, all.len());
-                all.push(Exchange {
+            if let Some(exchanges) = &mut self.exchanges
+                && exchanges.len() < MOST
+            {
+                self.latest.insert(id, exchanges.len());
+                exchanges.push(Exchange {
                     at,
                     ends,
                     name: name.to_owned(),
@@ -174,7 +183,11 @@ impl ConnectionLog {
         // Note in which period this kind of request was sent, and whether it gets answers.
         if let Some(name) = connection.request.clone() {
             let kind = self.kinds.entry((connection.ends, connection.port, name)).or_default();
-            let period = self.healed.map_or(0, |healed| if at < healed { 1 } else { 2 });
+            let period = match self.healed {
+                None => BEFORE_FAULTS,
+                Some(healed) if at < healed => DURING_FAULTS,
+                Some(_) => AFTER_FAULTS,
+            };
             kind.periods[period] |= sender == CALLER;
             kind.has_answer |= sender == CALLED;
         }
@@ -227,19 +240,18 @@ impl ConnectionLog {
 
     /// Closes one end of a connection. If that end has waited long and in vain, this records a silence.
     fn close(&mut self, id: SocketId, end: usize, until: Time) {
-        let Some(connection) = self.open.get_mut(&id).filter(|connection| connection.is_open[end])
-        else {
+        let Some(connection) = self.open.get_mut(&id) else { return };
+        if !connection.is_open[end] {
             return;
-        };
+        }
         connection.is_open[end] = false;
 
         // The wait is in vain if the peer has crashed, has not accepted, or has not answered at a port that usually
         // does.
         let Connection { ends, port, since, lost_in, .. } = *connection;
         let awaits = if end == CALLER { connection.awaits } else { Awaits::Anything };
-        let is_in_vain = lost_in.is_some()
-            || awaits == Awaits::Acceptance
-            || awaits == Awaits::Answer && self.answering.contains(&port);
+        let lacks_answer = awaits == Awaits::Answer && self.answering.contains(&port);
+        let is_in_vain = lost_in.is_some() || awaits == Awaits::Acceptance || lacks_answer;
         if is_in_vain && until.since(since) >= LONG && self.silences.len() < MOST {
             let request = connection.request.clone();
             self.silences.push(Silence {
@@ -254,6 +266,7 @@ impl ConnectionLog {
             });
         }
 
+        // Forget the connection when both ends are closed.
         if connection.is_open == [false; 2] {
             self.open.remove(&id);
         }

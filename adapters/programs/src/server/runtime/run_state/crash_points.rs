@@ -214,11 +214,12 @@ impl CrashPoints {
                 None => Wanted::Named(text.to_owned()),
             };
             let by = on.by.clone();
-            let hit = Vec::new();
-            all.faults
-                .insert(place, Waiting { id, kind, wanted, by, hit, after: on.after, found: None });
+            let waiting =
+                Waiting { id, kind, wanted, by, hit: Vec::new(), after: on.after, found: None };
+            all.faults.insert(place, waiting);
         }
 
+        // Note whether each fault whose point the seed chooses is a failed call, and no crash.
         let is_error = |fault: &Waiting| {
             fault.kind == FaultKind::IoError || !matches!(fault.wanted, Wanted::Any)
         };
@@ -241,7 +242,7 @@ impl CrashPoints {
         self.current = None;
     }
 
-    /// After a step that has ended at a point: names the point, and makes this pass the current one.
+    /// Names the crash point at which a step has ended, counts this pass of it, and makes the pass the current one.
     pub fn reach(
         &mut self,
         Place { group: service, state, ends }: Place<'_>,
@@ -256,12 +257,13 @@ impl CrashPoints {
             self.aim.begin(self.seed, at, self.until);
         }
 
-        // The same call is another point in another service, and in the code that starts or stops.
+        // Name the point by its call and its place: the same call is another point in another service, and in the code
+        // that starts or stops.
         let place = describe_place(service.map(|_| ends[0].service), state);
         let mut short_name = format!("{reached}{place}");
         let mut name = short_name.clone();
 
-        // If the call belongs to a request, the name of the request is a part of the name of the point.
+        // If the call belongs to a request, add the name of the request. Reports show only its `shown` form.
         let mut request = None;
         let mut shown = None;
         let mut subject = None;
@@ -275,30 +277,31 @@ impl CrashPoints {
 
         // Beyond the limit, new points share the first two words of their names. Requests have their own limit.
         let mut is_at_start = !matches!(state, State::Stopping | State::Ready);
-        if request.is_none()
-            && self.short_names.len() >= MOST_POINTS
-            && !self.points.contains_key(&name)
-        {
+        let is_beyond_limit =
+            self.short_names.len() >= MOST_POINTS && !self.points.contains_key(&name);
+        if request.is_none() && is_beyond_limit {
             name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
-            (short_name, is_at_start) = (name.clone(), false);
+            short_name = name.clone();
+            is_at_start = false;
         }
 
         // Count this pass of the point.
         let call = (reached.side, reached.call);
         let shown = shown.unwrap_or_else(|| name.clone());
         let previous = self.last_passes.insert(shown.clone(), at).or(self.since).unwrap_or(at);
-        let first = self.count_pass(
-            &name,
-            &short_name,
-            Point::new(shown.clone(), call, is_at_start, service, at),
-        );
+        let point = Point::new(shown.clone(), call, is_at_start, service, at);
+        let first = self.count_pass(&name, &short_name, point);
 
-        // A change of a file may be a write of a periodic job.
-        let is_change = call.0 == Side::After && ![Call::Sync, Call::Transfer].contains(&call.1);
-        let work = Work { node: ends[0].node, write: Some(text_hash(&name)), first };
+        // Report a change of a file to the search for periodic jobs, which returns its number in its job.
+        let node = ends[0].node;
+        let is_change =
+            reached.side == Side::After && ![Call::Sync, Call::Transfer].contains(&reached.call);
+        let work = Work { node, write: Some(text_hash(&name)), first };
+        let in_job = if is_change { self.kinds.late.see_change(work, at) } else { None };
+
         let pass = Pass {
-            in_job: is_change.then(|| self.kinds.late.see_change(work, at)).flatten(),
-            node: ends[0].node,
+            in_job,
+            node,
             at,
             name,
             shown,
@@ -418,12 +421,14 @@ impl CrashPoints {
             || self.crashes > 0 && rare().next().is_none()
     }
 
-    /// If the fault occurs at a point: its id and this point, which reports add to its sentence.
+    /// Follows a step of a fault. If the fault has just occurred at a point, returns a highlight that names the point.
     pub fn see_fault(&mut self, step: &FaultStep<'_>) -> Option<Highlight> {
-        if step.phase != FaultPhase::Strikes || !step.kind.lasts() {
+        // Make way for the next fault as soon as this one is over.
+        let has_occurred = step.phase == FaultPhase::Strikes;
+        if !has_occurred || !step.kind.lasts() {
             self.aim.see_end(step.id, step.at);
         }
-        if step.phase != FaultPhase::Strikes {
+        if !has_occurred {
             return None;
         }
 
@@ -436,7 +441,8 @@ impl CrashPoints {
             self.points.get_mut(&name)?.tried.push(fault.kind);
         }
         if fault.kind.is_crash() {
-            (self.last_crash, self.crashes) = (at, self.crashes + 1);
+            self.last_crash = at;
+            self.crashes += 1;
         }
 
         // Describe the point for the report.
@@ -446,6 +452,7 @@ impl CrashPoints {
         };
         let text = format!("{} {when} the crash point `{shown}`", step.id);
 
+        // Remember a point that the run has chosen itself, and count the try.
         if !matches!(fault.wanted, Wanted::Named(_)) {
             self.chosen.push((step.id, at, node, shown));
         }

@@ -105,38 +105,39 @@ impl RunState {
         let circumstances = self.circumstances();
         let evidence = &mut self.evidence;
 
-        // The signs describe the run at its first violation, or else at its end.
+        // Collect the signs, which are the last errors of the services, at the first violation or else at the end.
         let violations =
             || outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
         let times = || violations().filter_map(|finding| finding.at);
         let end = times().fold(Time::ZERO + outcome.lasted, Time::max);
-        let first = times().fold(end, Time::min);
+        let first_violation = times().fold(end, Time::min);
         let silences = evidence.connections.take_silences(end);
-        let signs = std::mem::take(&mut evidence.signs).finish(&self.settings, &silences, first);
+        let signs =
+            std::mem::take(&mut evidence.signs).finish(&self.settings, &silences, first_violation);
 
         if let Some(trace) = trace {
-            // Each violation gets its circumstances, and the requests that contain its values.
+            // Give each violation its circumstances, and the requests that contain its values.
             for finding in violations() {
                 if !circumstances.is_empty() {
                     trace.details.needs.push((finding.property.clone(), circumstances.clone()));
                 }
-                for (at, text) in evidence
-                    .connections
-                    .requests_with(&outcome.reason(finding).values, finding.at.unwrap_or(end))
-                {
+                let values = outcome.reason(finding).values;
+                let until = finding.at.unwrap_or(end);
+                for (at, text) in evidence.connections.requests_with(&values, until) {
                     trace.details.requests.push((finding.property.clone(), at, text));
                 }
             }
 
-            // The threads are those at the end, so they cannot explain a violation during the faults.
-            for (node, lines) in
-                evidence.threads.iter().filter(|_| first >= self.settings.deadlines.healed)
-            {
-                trace.details.threads.extend(lines.iter().map(|line| (*node, line.clone())));
+            // Add the threads only for a violation after the faults, because they show the end of the run.
+            if first_violation >= self.settings.deadlines.healed {
+                for (node, lines) in evidence.threads.iter() {
+                    trace.details.threads.extend(lines.iter().map(|line| (*node, line.clone())));
+                }
             }
             trace.details.silences = silences;
         }
 
-        (outcome.signs, outcome.hits) = (Some(signs), std::mem::take(&mut evidence.hits));
+        outcome.signs = Some(signs);
+        outcome.hits = std::mem::take(&mut evidence.hits);
     }
 }

@@ -40,7 +40,8 @@ impl RunState {
         // The set-up must be proved, and something must check the algorithm.
         let mut claims = self.unproved_set_up(has_other_checks, outcome.seed);
         let is_algorithm = self.settings.has_terminals || self.settings.model.is_some();
-        if is_algorithm && !has_other_checks && !has_facts && self.patterns().next().is_none() {
+        let is_checked = has_other_checks || has_facts || self.patterns().next().is_some();
+        if is_algorithm && !is_checked {
             let why =
                 "nothing checks it; add a pattern such as `leads` or `decides`, or a final test";
             let seen = [self.open_ports(), self.evidence.statements.list()].concat();
@@ -62,33 +63,32 @@ impl RunState {
         outcome.open_claims.append(&mut claims);
     }
 
-    /// The claims about the set-up that are open: the nodes meet, each pattern matches, and work gets done.
+    /// Lists the open claims about the set-up: that the nodes meet, each pattern matches, and work gets done.
     fn unproved_set_up(&self, has_other_checks: bool, seed: u64) -> Vec<Claim> {
         let mut claims = Vec::from_iter(self.single_machine());
         if let Some(why) = self.isolation(&self.run) {
             claims.push(open("the nodes reach each other", &why, self.open_ports()));
         }
 
-        // A pattern that never matches checks nothing. Similar lines help to correct it.
+        // Report each pattern that never matches, with similar lines that help to correct it.
         for pattern in self.patterns() {
-            let name = format!("the pattern `{}`", pattern.statement.key());
-            // Beside clients or tests, it only keeps the target `leader` current.
+            // Beside clients or tests, `follows` checks nothing, and only keeps the target `leader` current.
             let is_optional = pattern.statement == Statement::Follows
                 && has_other_checks
                 && !self.settings.has_terminals;
-            if !is_optional
-                && self.lacks_lines(&[pattern.statement], &self.run.facts)
-                && claims.iter().all(|known| known.name != name)
-            {
-                let similar = self.evidence.statements.similar(pattern);
-                let why = match pattern.statement {
-                    Statement::Refuses => {
-                        "no log line matched it; remove it if no node ever votes no"
-                    }
-                    _ => "no log line matched it",
-                };
-                claims.push(open(&name, why, similar));
+            if is_optional || !self.lacks_lines(&[pattern.statement], &self.run.facts) {
+                continue;
             }
+            let name = format!("the pattern `{}`", pattern.statement.key());
+            if claims.iter().any(|known| known.name == name) {
+                continue;
+            }
+
+            let why = match pattern.statement {
+                Statement::Refuses => "no log line matched it; remove it if no node ever votes no",
+                _ => "no log line matched it",
+            };
+            claims.push(open(&name, why, self.evidence.statements.similar(pattern)));
         }
 
         if let Some(work) = self.missing_work(&self.run.facts) {
@@ -136,24 +136,25 @@ impl RunState {
         may_be_mistyped.then(|| format!("no line has matched `{}`", unmatched.key()))
     }
 
-    /// What this run has shown that is a bug in some programs, and right in others.
+    /// Lists an open claim for each thing in this run that is a bug in some programs, and right in others.
     fn questions(&self, outcome: &Outcome) -> Vec<Claim> {
         let facts = &self.run.facts;
         let is_promised = |name| outcome.finding(name).is_some_and(|finding| finding.promised);
         let mut claims = Vec::new();
 
-        // A promise of progress may be neither met nor clearly violated.
+        // Ask about a promise of progress that is neither met nor clearly violated. A saga may wait for a node that is
+        // down.
         for (property, standing) in &facts.progress.standings {
-            if let Standing::Unclear(why) = standing
-                && is_promised(property)
-                && (self.run.is_whole || *property != "sagas-end")
-            {
+            let Standing::Unclear(why) = standing else { continue };
+            let is_excused = *property == "sagas-end" && !self.run.is_whole;
+            if is_promised(property) && !is_excused {
                 claims.push(open_in(outcome.seed, property, why));
             }
         }
 
-        // A pattern may capture only the start of values that differ later.
-        if let lines @ [_, ..] = facts.decisions.cut_values() {
+        // Ask about a pattern that captures only the start of values which differ later.
+        let lines = facts.decisions.cut_values();
+        if !lines.is_empty() {
             let why = "two lines differ only after {value}. Capture more with (?P<value>.*), or add the text that \
                        follows it to the pattern";
             let mut claim = open_in(outcome.seed, "whole values agree", why);
@@ -161,19 +162,24 @@ impl RunState {
             claims.push(claim);
         }
 
-        // A transaction may have ended without a line from one of its participants.
-        let Facts { transactions, terms, lives, .. } = facts;
-        let nodes = terms.usual_participants();
-        let unknown = transactions.unknown_commit(nodes, terms).filter(|_| self.run.is_whole);
-        if let Some(mut why) = transactions.absence(nodes, terms, lives).or(unknown)
-            && self.has_any_pattern(&[Statement::Votes, Statement::Does])
-        {
-            if terms.participants.is_empty() {
-                why += ". List the nodes that each transaction needs in `participants`";
-            }
-            claims.push(open_in(outcome.seed, "each participant takes part", &why));
-        }
+        claims.extend(self.find_absent_participant(outcome.seed));
         claims
+    }
+
+    /// Returns an open claim if a transaction has ended without a line from one of its participants.
+    fn find_absent_participant(&self, seed: u64) -> Option<Claim> {
+        if !self.has_any_pattern(&[Statement::Votes, Statement::Does]) {
+            return None;
+        }
+        let Facts { transactions, terms, lives, .. } = &self.run.facts;
+        let nodes = terms.usual_participants();
+        let unknown =
+            if self.run.is_whole { transactions.unknown_commit(nodes, terms) } else { None };
+        let mut why = transactions.absence(nodes, terms, lives).or(unknown)?;
+        if terms.participants.is_empty() {
+            why += ". List the nodes that each transaction needs in `participants`";
+        }
+        Some(open_in(seed, "each participant takes part", &why))
     }
 
     /// Adds notes on what the checks have left out, and on mistakes in the scenario that may explain a violation.
@@ -185,7 +191,7 @@ impl RunState {
             outcome.notes.add(&note, None);
         }
 
-        // Name the nodes that run the same command as the others, but do not print the same lines.
+        // Name the twins, which are nodes with the same command as others, that do not print the same lines.
         let baseline = &facts.terms.baseline;
         let electors = facts.leaders.unsharded_electors();
         for node in self.with_twins(&baseline.electors) {
@@ -285,7 +291,7 @@ impl RunState {
         Some(open("one leader remains", &why, Vec::new()))
     }
 
-    /// An open claim, if the lines of this run could not have shown that the nodes disagree.
+    /// Returns an open claim if the lines of this run could not have shown that the nodes disagree.
     fn weak_agreement(&self) -> Option<Claim> {
         let facts = &self.run.facts;
         let baseline = &facts.terms.baseline;
@@ -294,25 +300,25 @@ impl RunState {
         // Find out what the patterns can show.
         let decides = self.has_any_pattern(&Statement::DECISIONS);
         let has_log = facts.terms.algorithm.is_some_and(Algorithm::has_log);
-        // One node may end all sagas, or all transactions that it has begun.
-        let commits = Statement::OUTCOMES.iter().all(|statement| self.has_pattern(*statement))
-            && facts.terms.algorithm != Some(Algorithm::Saga);
-        let has_starts = self.has_any_pattern(&[Statement::Votes, Statement::Does])
-            || self.has_pattern(Statement::Begins)
-                && facts.terms.algorithm == Some(Algorithm::Saga);
-        let deciders = facts.deciders.len().max(baseline.deciders.len());
+        let is_saga = facts.terms.algorithm == Some(Algorithm::Saga);
+        let has_both_outcomes =
+            Statement::OUTCOMES.iter().all(|statement| self.has_pattern(*statement));
+        // Sagas do not count, because one node may end them all.
+        let commits = has_both_outcomes && !is_saga;
+        let begins_sagas = is_saga && self.has_pattern(Statement::Begins);
+        let has_starts = begins_sagas || self.has_any_pattern(&[Statement::Votes, Statement::Does]);
 
         // Agreement can fail only if two nodes state results, and these could contradict each other.
-        let why = if (decides || commits) && self.nodes.len() > 1 && deciders < 2 {
+        let has_results = decides || commits;
+        let deciders = facts.deciders.len().max(baseline.deciders.len());
+        let is_position = slots.has_number || (!has_log && slots.has_own_name);
+        let why = if has_results && self.nodes.len() > 1 && deciders < 2 {
             "fewer than two nodes stated a result. If more have one, match their lines too"
         } else if self.has_any_pattern(&Statement::OUTCOMES) && !commits && !has_starts {
             "no line can contradict these outcomes; add the other patterns of transactions"
         } else if decides && !facts.decisions.has_rivals(baseline) {
             "only one value was decided; check {value}, propose different values, or run more seeds"
-        } else if self.captures(Statement::Decides, "slot")
-            && !slots.has_number
-            && (has_log || !slots.has_own_name)
-        {
+        } else if self.captures(Statement::Decides, "slot") && !is_position {
             "{slot} is no position, so no two values can meet; use `applies` instead of `decides`"
         } else {
             return None;

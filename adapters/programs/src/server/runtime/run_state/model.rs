@@ -84,16 +84,17 @@ impl RunState {
         Some(format!("the log lines cannot show these promises of {name}: {}", join(&unchecked)))
     }
 
-    /// Whether the patterns and the baseline give the check of this promise anything to judge.
+    /// Whether the check of this promise has anything to judge, given the patterns and the run without faults.
     fn can_show(&self, promise: &str, facts: &Facts) -> bool {
         let terms = &facts.terms;
         let baseline = &terms.baseline;
         let has_facts = facts.leaders.has_facts;
-        let elects =
-            facts.leaders.is_promised() && self.has_any_pattern(&Statement::ROLES) || has_facts;
+        let has_roles = facts.leaders.is_promised() && self.has_any_pattern(&Statement::ROLES);
+        let elects = has_roles || has_facts;
         let is_ranked = elects && !terms.ranking.is_empty();
         let concludes = baseline.commits + baseline.aborts > 0;
         let works = terms.work != Work::Nothing && !baseline.deciders.is_empty();
+        let keeps_working = works && !terms.has_one_transaction;
 
         match promise {
             // These promises are about elections.
@@ -110,7 +111,7 @@ impl RunState {
             "exactly-once" => baseline.decides_typed_values && self.has_pattern(Statement::Applies),
             "prefix-execution" | "execution-order" => self.has_pattern(Statement::Applies),
             "catch-up" => !baseline.learners.is_empty(),
-            "live-again" => terms.has_clients || works && !terms.has_one_transaction,
+            "live-again" => terms.has_clients || keeps_working,
             "linearizable" => terms.has_clients,
 
             // These are about transactions and sagas.

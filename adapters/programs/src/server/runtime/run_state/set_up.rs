@@ -69,17 +69,17 @@ impl RunState {
         }
     }
 
-    /// Before each step: asks for the runs without faults that the checks need, or ends such a run.
+    /// Asks for the rehearsals, which are runs without faults, that the checks need, or ends such a run. It is called
+    /// before each step.
     pub fn watch_set_up(&mut self, run: &mut Run) {
         let facts = &mut run.facts;
-        let now = facts.lives.now;
         let deadlines = self.settings.deadlines;
 
-        // Only a run shows that programs state their facts as JSON.
+        // Get the baseline as soon as a check needs it. Only a run shows that programs state their facts as JSON.
         let has_results = facts.last_result.is_some() && !facts.terms.has_clients;
         let has_algorithm = self.settings.model.is_some() && facts.leaders.has_facts;
-        if !self.set_up.has_terms && (self.settings.needs_baseline || has_results || has_algorithm)
-        {
+        let needs_baseline = self.settings.needs_baseline || has_results || has_algorithm;
+        if needs_baseline && !self.set_up.has_terms {
             let baseline = self.rehearsal.baseline(deadlines.healed).unwrap_or_default();
             self.set_terms(baseline, facts);
             self.set_up.has_terms = true;
@@ -91,20 +91,30 @@ impl RunState {
             facts.progress.endurance = if goes_on { Endurance::GoesOn } else { Endurance::Stops };
         }
 
-        // If this run is itself a rehearsal, it ends as soon as it has its answer.
-        let is_answered = match self.rehearsal.subject {
+        if self.look_for_answer(run) {
+            self.rehearsal.end.get_or_insert(Break::Answers(true));
+        }
+    }
+
+    /// Returns whether this run is a rehearsal that has its answer, and so can end.
+    fn look_for_answer(&mut self, run: &Run) -> bool {
+        let facts = &run.facts;
+        let now = facts.lives.now;
+        match self.rehearsal.subject {
             Some(Question::GoesOn(after)) => {
                 facts.decisions.last_progress.max(facts.transactions.last_commit) > after
             }
             Some(Question::Baseline(_)) if now >= self.set_up.next_look => {
                 self.set_up.next_look = now + POLL;
+                if !self.is_proved(run) {
+                    return false;
+                }
+                // Go on for a while after the proof, to get a sample of the lines.
+                let proved_at = *self.set_up.proved_at.get_or_insert(now);
                 let sample = if self.set_up.has_terms { SAMPLE } else { Span::ZERO };
-                self.is_proved(run) && now >= *self.set_up.proved_at.get_or_insert(now) + sample
+                now >= proved_at + sample
             }
             _ => false,
-        };
-        if is_answered {
-            self.rehearsal.end.get_or_insert(Break::Answers(true));
         }
     }
 
@@ -156,45 +166,49 @@ impl RunState {
         terms.has_one_transaction = self.has_any_pattern(&Statement::OUTCOMES)
             && !self.patterns().any(|pattern| pattern.captures("transaction"));
 
-        // The values of drivers and clients are unknown.
+        // Count the words of each command line as proposed values. Those of drivers and clients are unknown.
         baseline.decides_typed_values &= !self.has_drivers() && !terms.has_clients;
         for node in self.all_nodes() {
             let command = self.command_of(node);
             facts.decisions.proposals.add(&command, &command);
         }
 
-        // With an algorithm, its model supplies the promises, and how many nodes of each role may be down.
+        // With an algorithm, take the promises from its model. Each node with the command of an elector is one too.
         let mut electors =
             Vec::from_iter(self.all_nodes().filter(|node| baseline.electors.contains(node)));
         if let Some(model) = &settings.model {
             electors = self.with_twins(&electors);
-            let mut members = self.with_twins(&[&electors[..], &baseline.deciders].concat());
-            if members.len() < 2 || model.tolerated.iter().all(|down| *down == 0) {
-                members = settings.roles.asked.clone();
-            }
-
             terms.algorithm = Some(model.algorithm);
             terms.promises = model.promises.clone();
-            if terms.model_promises(HIGHEST_LEADS) {
-                terms.ranking = self.ranking(&members);
-            }
-
-            // One or two nodes that state nothing may be clients.
-            terms.roles.push(Role { tolerated: model.tolerated[members.len()], nodes: members });
-            for node in self.all_nodes() {
-                let nodes = self.with_twins(&[node]);
-                if nodes.len() > 2 && !terms.has_role(&node) {
-                    terms.roles.push(Role { tolerated: model.tolerated[nodes.len()], nodes });
-                }
-            }
+            let members = self.with_twins(&[&electors[..], &baseline.deciders].concat());
+            self.set_roles(members, model, terms);
             facts.leaders.has_terms = model.algorithm.has_log();
         }
         terms.baseline = baseline;
 
-        // These nodes must know the leader, even if they say nothing in this run.
+        // Register the electors, which must know the leader even if they say nothing in this run.
         let known = facts.leaders.unsharded_electors();
         for node in electors.into_iter().filter(|node| !known.contains(node)) {
             facts.leaders.campaigns(node, "", Source::Pattern);
+        }
+    }
+
+    /// Sorts the nodes into roles, each with how many of its nodes may be down. `members` run the algorithm.
+    fn set_roles(&self, mut members: Vec<NodeId>, model: &super::model::Model, terms: &mut Terms) {
+        if members.len() < 2 || model.tolerated.iter().all(|down| *down == 0) {
+            members = self.settings.roles.asked.clone();
+        }
+        if terms.model_promises(HIGHEST_LEADS) {
+            terms.ranking = self.ranking(&members);
+        }
+        terms.roles.push(Role { tolerated: model.tolerated[members.len()], nodes: members });
+
+        // Give a role to each further set of nodes with the same command. One or two nodes may be clients.
+        for node in self.all_nodes() {
+            let nodes = self.with_twins(&[node]);
+            if nodes.len() > 2 && !terms.has_role(&node) {
+                terms.roles.push(Role { tolerated: model.tolerated[nodes.len()], nodes });
+            }
         }
     }
 
@@ -260,7 +274,7 @@ impl RunState {
         self.with_linked(vec![NodeId(0)]).len() == self.nodes.len()
     }
 
-    /// Why the nodes do not form one cluster. None if they do, here or without faults.
+    /// Says why the nodes do not form one cluster. None if they do, here or without faults.
     pub(super) fn isolation(&self, run: &Run) -> Option<String> {
         if run.facts.terms.baseline.have_nodes_met {
             return None;
@@ -269,32 +283,32 @@ impl RunState {
         let is_node = |machine: &NodeId| (machine.0 as usize) < self.nodes.len();
         let have_any_met = self.ports.links.iter().any(|link| link.iter().all(is_node));
 
-        // A port that a node has sought at localhost shows the most common mistakes in addresses.
+        // Look at the ports that nodes have tried at localhost, which show the most common mistakes in addresses.
         for (node, port) in &self.ports.sought {
-            match self.ports.owners(port)[..] {
-                _ if !is_node(node) || port.address.port() == NAME_SERVER => {}
-                [] if has_terminals && !have_any_met => {
-                    return Some(format!(
-                        "{node} sent to {port} of localhost, which no node has opened"
-                    ));
-                }
-                [owner]
-                    if !self.settings.has_terminals
-                        && owner != *node
-                        && !self.ports.are_linked(*node, owner) =>
-                {
-                    return Some(format!(
-                        "{node} sent to {port} of localhost, but only {owner} has this port; use the host name \
-                         {owner}, or start the nodes with `terminals`"
-                    ));
-                }
-                _ => {}
+            if !is_node(node) || port.address.port() == NAME_SERVER {
+                continue;
+            }
+            let owners = self.ports.owners(port);
+            if owners.is_empty() && has_terminals && !have_any_met {
+                return Some(format!(
+                    "{node} sent to {port} of localhost, which no node has opened"
+                ));
+            }
+            if let [owner] = owners[..]
+                && !self.settings.has_terminals
+                && owner != *node
+                && !self.ports.are_linked(*node, owner)
+            {
+                return Some(format!(
+                    "{node} sent to {port} of localhost, but only {owner} has this port; use the host name \
+                     {owner}, or start the nodes with `terminals`"
+                ));
             }
         }
 
-        // A client can do all the work of a consensus or a commit, but not that of an election.
-        let is_silent =
-            self.ports.links.is_empty() || self.has_pattern(Statement::Leads) && !have_any_met;
+        // Require messages between the nodes only for an election: a client can do all the work of a consensus.
+        let is_silent_election = self.has_pattern(Statement::Leads) && !have_any_met;
+        let is_silent = self.ports.links.is_empty() || is_silent_election;
         if has_terminals && is_silent {
             return Some("no message passed between them".into());
         }

@@ -103,9 +103,15 @@ impl Settings {
             return Err(format!("`ids` needs one name for each of the {nodes} nodes"));
         }
 
+        // Give the replay of a violation more processor time, so that a slower host still reproduces it.
+        let cpu_factor = if crate::session::worker().replays_violation.get() { 10 } else { 1 };
         let has_safe_start = options.has_safe_start(job.seed);
+        let first_random =
+            if options.faults_at_start { None } else { added_options(job.options).find().copied() };
+        let is_untested_compose = options.compose.is_some() && options.test.is_none();
         let mut http_requests = written.put.iter().chain(&written.get);
         let faults = job.plan.strikes.iter().map(|planned| (planned.id, planned.fault.clone()));
+
         Ok(Settings {
             // These say what is checked, and how clients and logs are read.
             has_terminals: services.has_terminals,
@@ -121,8 +127,7 @@ impl Settings {
             needs_port: http_requests.any(|request| request.contains("{port}")),
 
             // These describe the machines and their programs.
-            cpu_limit: options.cpu_limit.unwrap_or(native::CPU_LIMIT)
-                * if crate::session::worker().replays_violation.get() { 10 } else { 1 },
+            cpu_limit: options.cpu_limit.unwrap_or(native::CPU_LIMIT) * cpu_factor,
             awaited: awaited_lines(&job.plan.strikes, &roles)?,
             installed,
             roles,
@@ -151,12 +156,8 @@ impl Settings {
             // These describe the faults and the end of the run.
             faults: faults.collect(),
             deadlines: Deadlines::new(job.plan.heal, job.settle.unwrap_or(run::RECOVERY)),
-            first_random: added_options(job.options)
-                .find()
-                .copied()
-                .filter(|_| !options.faults_at_start),
-            runs_to_the_end: clients == 0
-                && (job.settle.is_some() || options.compose.is_some() && options.test.is_none()),
+            first_random,
+            runs_to_the_end: clients == 0 && (job.settle.is_some() || is_untested_compose),
         })
     }
 }

@@ -55,9 +55,11 @@ impl Signs {
         }
     }
 
-    /// All signs of a run that has failed at `end`, or has ended then.
+    /// Lists the signs, which are errors that tell failures apart, of a run that has failed or ended at `end`.
     pub fn finish(self, settings: &Settings, silences: &[Silence], end: Time) -> Vec<Sign> {
         let mut all = Vec::<Sign>::new();
+
+        // Add each sign once. Its key decides which signs are the same.
         let mut add = |key: String, text: String| {
             let id = (text_hash(&key) >> 32) as u32;
             if all.iter().all(|known| known.id != id) {
@@ -82,11 +84,10 @@ impl Signs {
         }
 
         // Another sign is a caller that still waits on a connection that its peer has lost.
-        for silence in silences
-            .iter()
-            .filter(|silence| silence.awaits == Awaits::Answer && silence.until >= end)
-        {
-            if silence.lost_in.is_some_and(|(_, at)| at < end) {
+        for silence in silences {
+            let still_waits = silence.awaits == Awaits::Answer && silence.until >= end;
+            let is_lost = silence.lost_in.is_some_and(|(_, at)| at < end);
+            if still_waits && is_lost {
                 let [node, peer] = [silence.node, silence.peer].map(|id| settings.service_of(id));
                 let text = format!("{node} keeps a connection that {peer} has lost");
                 add(text.clone(), text);

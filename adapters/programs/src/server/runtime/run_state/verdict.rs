@@ -54,7 +54,7 @@ impl RunState {
         outcome.has_unfit_test = self.evidence.has_unfit_test;
         self.evidence.coverage.report(self.settings.deadlines.healed, outcome);
 
-        // The properties of a load say nothing about an application without clients.
+        // Drop the properties of a load, which say nothing about an application without clients.
         if self.settings.is_application && self.settings.roles.clients.is_empty() {
             outcome.findings.retain(|finding| {
                 ["no-panic", NODES_RECOVER.name].contains(&&*finding.property)
@@ -89,7 +89,11 @@ impl RunState {
         self.doubt_departures(outcome);
         match self.complaint(outcome) {
             Some(complaint) => self.leave_undecided(complaint, outcome),
-            None => self.notes().into_iter().for_each(|note| outcome.notes.add(note, None)),
+            None => {
+                for note in self.notes() {
+                    outcome.notes.add(note, None);
+                }
+            }
         }
     }
 
@@ -110,23 +114,20 @@ impl RunState {
 
     /// Adds the first start of each node and the highlights of the machines to the trace.
     fn complete_trace(&mut self, trace: &mut Trace, outcome: &Outcome) {
-        (trace.is_of_servers, trace.details.tester) = (true, self.settings.tester);
-        let starts = (0..).map(NodeId).zip(&self.nodes);
-        trace
-            .details
-            .started
-            .extend(starts.filter_map(|(node, past)| Some((node, past.first_start?))));
+        trace.is_of_servers = true;
+        trace.details.tester = self.settings.tester;
+        for (node, past) in (0..).map(NodeId).zip(&self.nodes) {
+            if let Some(at) = past.first_start {
+                trace.details.started.insert(node, at);
+            }
+        }
 
         // If the nodes have not recovered, show when each stuck one was last ready.
-        let is_stuck = outcome
-            .finding(NODES_RECOVER.name)
-            .is_some_and(|finding| finding.verdict == Verdict::Broken);
-        for (node, past) in (0..).map(NodeId).zip(&self.nodes).filter(|_| is_stuck) {
-            if past.was_ready
-                && !past.is_ready()
-                && !past.has_ended()
-                && past.last_ready <= self.settings.deadlines.healed
-            {
+        let recovery = outcome.finding(NODES_RECOVER.name);
+        let has_failed = recovery.is_some_and(|finding| finding.verdict == Verdict::Broken);
+        for (node, past) in (0..).map(NodeId).zip(&self.nodes) {
+            let is_stuck = past.was_ready && !past.is_ready() && !past.has_ended();
+            if has_failed && is_stuck && past.last_ready <= self.settings.deadlines.healed {
                 let text = format!("{node} is ready for the last time");
                 self.evidence.highlights.push(Highlight {
                     at: past.last_ready,
@@ -182,11 +183,11 @@ impl RunState {
 
     /// Makes a run undecided that did not follow its scenario.
     fn leave_undecided(&self, Complaint { why, hung }: Complaint, outcome: &mut Outcome) {
-        let has_started = self.has_served
-            || self.settings.roles.clients.is_empty()
-                && self.nodes.iter().all(|past| past.was_ready || past.starts > 1);
+        let have_all_tried = self.nodes.iter().all(|past| past.was_ready || past.starts > 1);
+        let has_started =
+            self.has_served || (self.settings.roles.clients.is_empty() && have_all_tried);
 
-        // A violation stands, unless it only follows from the complaint. Nothing else is judged.
+        // Keep a violation, unless it only follows from the complaint. Mark everything else as not judged.
         for finding in &mut outcome.findings {
             let is_consequence = if finding.property == "no-panic" {
                 self.evidence.given_up.is_some()
@@ -194,9 +195,10 @@ impl RunState {
                 !has_started && outcome.rules.iter().all(|(name, _)| *name != finding.property)
             };
             if finding.verdict != Verdict::Broken || is_consequence {
-                (finding.verdict, finding.why) =
-                    (Verdict::NotJudged, "the scenario did not run as written".into());
-                (finding.at, finding.step) = (None, None);
+                finding.verdict = Verdict::NotJudged;
+                finding.why = "the scenario did not run as written".into();
+                finding.at = None;
+                finding.step = None;
             }
         }
 
@@ -274,20 +276,18 @@ impl RunState {
         }
     }
 
-    /// Without a health check, a container may have counted as ready although it was still starting.
+    /// Notes each container without a health check, which may have counted as ready although it was still starting.
     fn note_weak_readiness(&self, outcome: &mut Outcome) {
-        for ((node, role), past) in
-            (0..).map(NodeId).zip(&self.settings.roles.nodes).zip(&self.nodes)
-        {
+        let roles = (0..).map(NodeId).zip(&self.settings.roles.nodes);
+        for ((node, role), past) in roles.zip(&self.nodes) {
             let policy = &role.policy;
             if !policy.is_container || policy.readiness != Readiness::Port || past.has_ended() {
                 continue;
             }
 
             let demand = if past.first_port.is_some() { "open a port" } else { "keep running" };
-            outcome
-                .notes
-                .add(&format!("had no health check, and only had to {demand}"), [node.to_string()]);
+            let note = format!("had no health check, and only had to {demand}");
+            outcome.notes.add(&note, [node.to_string()]);
 
             // If its port came late or never, the run has not shown that it recovers.
             let doubt = match past.first_port {
@@ -297,15 +297,20 @@ impl RunState {
                 }
                 _ => continue,
             };
-            for finding in &mut outcome.findings {
-                if finding.property == NODES_RECOVER.name && finding.verdict == Verdict::Holds {
-                    (finding.verdict, finding.why) =
-                        (Verdict::NotJudged, format!("{node} {doubt}"));
-                    let note = format!(
-                        "{doubt}. Add a health check, or write ready = \"at-once\" for a worker"
-                    );
-                    outcome.notes.add(&note, [node.to_string()]);
-                }
+            Self::withdraw_recovery(node, doubt, outcome);
+        }
+    }
+
+    /// Takes back the verdict that the nodes recover, because of this doubt about the port of one node.
+    fn withdraw_recovery(node: NodeId, doubt: &str, outcome: &mut Outcome) {
+        for finding in &mut outcome.findings {
+            if finding.property == NODES_RECOVER.name && finding.verdict == Verdict::Holds {
+                finding.verdict = Verdict::NotJudged;
+                finding.why = format!("{node} {doubt}");
+                let note = format!(
+                    "{doubt}. Add a health check, or write ready = \"at-once\" for a worker"
+                );
+                outcome.notes.add(&note, [node.to_string()]);
             }
         }
     }

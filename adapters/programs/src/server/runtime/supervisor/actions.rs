@@ -76,9 +76,9 @@ impl Supervisor {
         let Some((name, mut log)) = self.actions.running.remove(&job) else { return Ok(None) };
         log.add(b"\n", ctx);
 
-        // After a late change, the cluster would have too little time to recover.
+        // Let the node leave only in time, because after a late change the cluster could not recover.
         let is_in_time = ctx.true_now() <= ctx.shared.settings.deadlines.half_time;
-        let then = self.role.actions[&name].then.filter(|_| is_in_time);
+        let then = if is_in_time { self.role.actions[&name].then } else { None };
 
         let message = format!("the action {name} {}", describe(end));
         match Status::of(end) {
@@ -90,7 +90,7 @@ impl Supervisor {
             _ => ctx.run.notes.add(&message, None),
         }
 
-        // An action that takes the node out of its cluster is tried again.
+        // Report the failure. Try the action again if it takes the node out of its cluster.
         highlight("failed commands", format!("on {}, {message}", self.id), ctx);
         if then.is_some() {
             self.actions.next_attempt = ctx.now() + RETRY;

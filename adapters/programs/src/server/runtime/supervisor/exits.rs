@@ -47,10 +47,13 @@ impl Supervisor {
     /// Collects the circumstances of an exit of the server, from which the life cycle decides what follows.
     fn exit(&self, status: Status, ctx: &mut Ctx<'_>) -> Exit {
         let past = self.past(ctx.shared);
+
+        // Blame the disk only while one of its faults excuses an exit.
+        let is_excused = self.excused_until >= Some(ctx.now());
         let disk = match past.damage {
-            _ if self.excused_until < Some(ctx.now()) => Disk::Sound,
-            Some(_) => Disk::Damaged,
-            None => Disk::Failing,
+            Some(_) if is_excused => Disk::Damaged,
+            None if is_excused => Disk::Failing,
+            _ => Disk::Sound,
         };
 
         // A service that succeeds may be a job. After a fault, only a rehearsal shows whether it ends by itself.
@@ -62,13 +65,12 @@ impl Supervisor {
         let ends_by_itself = may_be_job
             && (!ctx.shared.has_faults || ctx.shared.rehearsal.ask(Question::Completes(self.id)));
 
-        // A buggy election may end only in some runs, and not in the rehearsal.
+        // Accept the exit of a terminal anyway: a buggy election may end only in some runs, and not in the rehearsal.
+        // Remember it only for a node with a port, because a client may give up when it loses its connection.
         let is_unexpected = may_be_job && !ends_by_itself && self.role.policy.is_terminal;
-        // A client may give up when it loses its connection.
         if is_unexpected && self.past(ctx.shared).first_port.is_some() {
             ctx.shared.evidence.statements.unexpected_end = Some(self.id);
         }
-        let ends_by_itself = ends_by_itself || is_unexpected;
 
         let (restarts, last_pause) = self.restarts;
         let life = ctx.now().since(self.service.start);
@@ -77,7 +79,7 @@ impl Supervisor {
             disk,
             is_at_start: self.is_at_start(ctx),
             is_leaving: !self.past(ctx.shared).is_member(),
-            ends_by_itself,
+            ends_by_itself: ends_by_itself || is_unexpected,
             restarts,
             last_pause,
             life,
@@ -86,6 +88,7 @@ impl Supervisor {
 
     /// Handles the exit of the server: it starts again, stays down, or ends the run.
     pub(super) fn server_ended(&mut self, end: &End, status: Status, ctx: &mut Ctx<'_>) -> Step {
+        // Ask the life cycle what follows from this exit, and count the equal exits in a row.
         let id = self.id;
         let exit = self.exit(status, ctx);
         let action = ctx.shared.apply(id, Event::Exited(exit));
@@ -96,7 +99,7 @@ impl Supervisor {
         };
 
         // Carry out the action. It yields the end of the note about this exit, and the pause before the next start.
-        let (then, pause) = match action {
+        let (sequel, pause) = match action {
             Action::Restart(_) if status != Status::Success && self.cannot_start(ctx) => {
                 return Err(self.stop(end, true));
             }
@@ -137,14 +140,15 @@ impl Supervisor {
         };
 
         // Report the exit, and plan the next start.
-        let mut note = describe(end) + then;
+        let mut note = describe(end) + sequel;
         if action == Action::Excuse {
             note += &self.service.last_words();
         }
         ctx.run.notes.add(&note, [id.to_string()]);
         highlight("exits of servers", format!("the server of {id} has {}", describe(end)), ctx);
 
-        (self.service.start, self.excused_until) = (ctx.now() + pause, None);
+        self.service.start = ctx.now() + pause;
+        self.excused_until = None;
         self.see_exit(exit.life, status, ctx);
         self.lose_role(ctx);
         Ok(())
@@ -219,18 +223,17 @@ impl Supervisor {
         }
     }
 
-    /// Why the run ends after this exit. A failure at the start is a mistake of the scenario, and no violation.
+    /// Says why the run ends after this exit. A failure at the start is a mistake of the scenario, and no violation.
     pub(super) fn stop(&self, end: &End, is_at_start: bool) -> Stop {
         let mut reason = self.service.reason(format!("{} {}", self.id, describe(end)));
+
+        // Give up on a program that never waits, without a violation. It may only spin for another of its threads,
+        // which runs at the same time on a real machine.
         if *end == End::NeverWaits {
-            // It may only wait for another of its threads, which runs at the same time on a real machine.
-            let hint = match self.has_one_processor {
-                true => {
-                    "Let that loop sleep or block. `replay --dump DIR --calls` shows its last calls"
-                }
-                false => {
-                    "If a thread spins until another one runs, let it sleep. A runtime may need processors = 1"
-                }
+            let hint = if self.has_one_processor {
+                "Let that loop sleep or block. `replay --dump DIR --calls` shows its last calls"
+            } else {
+                "If a thread spins until another one runs, let it sleep. A runtime may need processors = 1"
             };
             reason.what += &format!(". {hint}");
             return Stop::GivenUp(Complaint { why: reason.to_string(), hung: Some(self.id) });
@@ -238,12 +241,12 @@ impl Supervisor {
 
         if is_at_start {
             reason.what += " at its start";
-            // Some programs complain that they have no terminal.
+            // Add a hint if the program complains that it has no terminal.
             let mut lines = reason.output.iter().flat_map(|output| &output.0);
+            let wants_terminal =
+                lines.any(|(_, line)| NEEDS_TERMINAL.iter().any(|sign| line.contains(sign)));
             let is_plain = self.role.server.container.is_none() && !self.role.policy.is_terminal;
-            if is_plain
-                && lines.any(|(_, line)| NEEDS_TERMINAL.iter().any(|sign| line.contains(sign)))
-            {
+            if is_plain && wants_terminal {
                 let hint = "To give it your folder or an input, start it with `terminals`";
                 reason.remarks.push(hint.into());
             }

@@ -71,24 +71,25 @@ impl Supervisor {
             return Ok(Time::NEVER);
         }
 
-        // A server that has outlived its last life by far is no longer in a crash loop.
+        // Forget the crash loop of a server that has outlived its last life by far.
         let stable = self.service.start + self.health.life * 2 + START;
         if now >= stable {
-            (self.health.failures, self.health.streak) = (0, 0);
+            self.health.failures = 0;
+            self.health.streak = 0;
             self.past_mut(ctx.shared).keeps_failing = false;
         }
         if !role.policy.has_health() {
             return Ok(if self.health.streak > 0 { stable } else { Time::NEVER });
         }
 
+        // Look again after half of the time until the faults heal. A start that several runs share must not depend on
+        // that time, so it polls.
         self.health.seen = ctx.true_now();
-        // A shared start must not depend on the duration.
-        let later = match ctx.shared.start.phase {
-            Phase::Own => {
-                now + Span(ctx.shared.settings.deadlines.healed.since(ctx.true_now()).0 / 2)
-                    .max(POLL)
-            }
-            _ => now + POLL,
+        let later = if ctx.shared.start.phase == Phase::Own {
+            let until_healed = ctx.shared.settings.deadlines.healed.since(ctx.true_now());
+            now + Span(until_healed.0 / 2).max(POLL)
+        } else {
+            now + POLL
         };
         match &role.health {
             Some(check) => self.run_check(check, later, computer, ctx),
@@ -106,12 +107,14 @@ impl Supervisor {
         ctx: &mut Ctx<'_>,
     ) -> Result<Time, Stop> {
         let now = ctx.now();
-        let proof = self.proof_time(ctx.shared);
 
-        // Only one check runs at a time.
+        // Only a check that begins after this time shows that the server has recovered.
+        let mut proof_time = self.proof_time(ctx.shared);
+
+        // Wait for a check that still runs, and kill it at its timeout. One that began too early cannot show a
+        // recovery, so it gets less time, and does not keep the next one waiting.
         if let Some(job) = self.health.check.job {
-            // A check that hangs since the faults cannot show a recovery, and must not keep the next one waiting.
-            let is_outdated = self.health.begun < proof && proof <= ctx.true_now();
+            let is_outdated = self.health.begun < proof_time && proof_time <= ctx.true_now();
             let timeout = if is_outdated { check.timeout.min(OUTDATED) } else { check.timeout };
             let end = self.health.check.start + timeout;
             if end <= now {
@@ -121,28 +124,30 @@ impl Supervisor {
             return Ok(end.clamp(now, later));
         }
 
-        // A ready server needs no further check, except one that proves its recovery.
+        // Check a ready server only to prove its recovery. A run that uses all its time proves it again at its end.
         let last_look = ctx.shared.settings.deadlines.last_look;
-        let proof = if ctx.shared.settings.runs_to_the_end && last_look <= ctx.true_now() {
-            last_look
-        } else {
-            proof
-        };
+        if ctx.shared.settings.runs_to_the_end && last_look <= ctx.true_now() {
+            proof_time = last_look;
+        }
         let is_ready = self.past(ctx.shared).state() == State::Ready;
-        if is_ready && (ctx.true_now() < proof || self.health.passed >= Some(proof)) {
+        let needs_proof = ctx.true_now() >= proof_time && self.health.passed < Some(proof_time);
+        if is_ready && !needs_proof {
             return Ok(later);
         }
 
-        // Entry scripts run a server without a port for a moment, which an early check would take for the real one.
-        let first = if self.past(ctx.shared).listens() {
+        // Delay the check until the server has a port. Entry scripts run a server without one for a moment, which an
+        // early check would take for the real one.
+        let earliest = if self.past(ctx.shared).listens() {
             Time::ZERO
         } else {
             self.service.start + check.interval.min(self.role.policy.port_time())
         };
-        let due = first.max(self.health.check.start);
+        let due = earliest.max(self.health.check.start);
         if due <= now {
-            self.health.check.begin(computer.spawn(&check.command, false, ctx)?, now);
-            (self.health.begun, self.health.killed_after) = (ctx.true_now(), None);
+            let job = computer.spawn(&check.command, false, ctx)?;
+            self.health.check.begin(job, now);
+            self.health.begun = ctx.true_now();
+            self.health.killed_after = None;
         }
         Ok(due.max(now))
     }
@@ -202,44 +207,51 @@ impl Supervisor {
 
     /// Handles the exit of a health check.
     pub(super) fn check_ended(&mut self, end: &End, ctx: &mut Ctx<'_>) -> Step {
-        // A check that began before the last start of the server says nothing about it.
+        // Tell the life cycle. A check that began before the last start of the server says nothing about it.
         let is_current = self.health.check.start >= self.service.start;
-        let has_passed = self.health.check.finish(end, ctx) && is_current;
+        let has_succeeded = self.health.check.finish(end, ctx);
+        let has_passed = has_succeeded && is_current;
         let event =
             if has_passed { Event::Sign(Readiness::HealthCheck) } else { Event::CheckFailed };
         ctx.shared.apply(self.id, event);
 
         // Keep the result for the verdict.
-        let past = self.past(ctx.shared);
-        if past.is_ready() {
-            (self.health.passed, self.health.is_recycling) = (Some(self.health.begun), false);
-        } else if !self.health.is_recycling {
-            self.health.passed = None;
+        if self.past(ctx.shared).is_ready() {
+            self.health.passed = Some(self.health.begun);
+            self.health.is_recycling = false;
+        } else {
+            if !self.health.is_recycling {
+                self.health.passed = None;
+            }
+            if let Some(timeout) = self.health.killed_after {
+                self.health.check.failure = Some(Failure::Timeout(timeout));
+            }
         }
-        if let Some(timeout) = self.health.killed_after.filter(|_| !past.is_ready()) {
-            self.health.check.failure = Some(Failure::Timeout(timeout));
+        self.report_slow_start(end, ctx)
+    }
+
+    /// Reports the last check of a server that is past its start period, and has never been ready.
+    fn report_slow_start(&self, end: &End, ctx: &Ctx<'_>) -> Step {
+        let past = self.past(ctx.shared);
+        let check = self.role.health.as_ref();
+        let is_early =
+            check.is_some_and(|check| ctx.now() < self.service.start + check.start_period);
+        if is_early || past.was_ready {
+            return Ok(());
         }
 
-        // After the start period, a check that cannot even run is a mistake of the scenario.
-        let is_early = self
-            .role
-            .health
-            .as_ref()
-            .is_some_and(|check| ctx.now() < self.service.start + check.start_period);
-        if Status::of(end) == Status::NotExecuted && !past.was_ready && !is_early {
-            return Err(format!(
-                "{} cannot run its health check. {}",
-                self.id,
-                self.last_check(ctx.shared).0
-            )
-            .into());
+        // End the run if the check cannot even be executed, which is a mistake of the scenario.
+        if Status::of(end) == Status::NotExecuted {
+            let (reason, _) = self.last_check(ctx.shared);
+            return Err(format!("{} cannot run its health check. {reason}", self.id).into());
         }
 
         // Show the user why the first start takes so long.
-        let is_slow = !is_early && ctx.now() > self.service.start + SLOW_START;
-        if is_slow && !past.was_ready && !past.is_ready() && !ctx.shared.has_faults {
+        let is_slow = ctx.now() > self.service.start + SLOW_START;
+        if is_slow && !past.is_ready() && !ctx.shared.has_faults {
             first_exits::show(ctx.shared.settings.service_of(self.id), &|| {
-                format!("{} is not healthy yet. {}", self.id, self.last_check(ctx.shared).0)
+                let (reason, _) = self.last_check(ctx.shared);
+                format!("{} is not healthy yet. {reason}", self.id)
             });
         }
         Ok(())

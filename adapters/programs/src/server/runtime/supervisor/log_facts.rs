@@ -3,9 +3,10 @@
 use super::Supervisor;
 use crate::server::runtime::process::Ctx;
 use crate::server::runtime::run_state::RunState;
-use crate::server::spec::patterns::{Statement, is_capture};
+use crate::server::spec::patterns::{Pattern, Statement, is_capture};
 use crate::server::spec::roles::Role;
 use crate::workload::facts::{Algorithm, Decided, Source};
+use regex_lite::{Captures, Match};
 use sim_core::{Fact, NodeId, Span, Time};
 
 /// What programs print if they know no leader.
@@ -78,6 +79,30 @@ fn node_called(name: &str, shared: &RunState) -> Option<NodeId> {
         .or_else(|| only(&|node| !shared.settings.has_terminals && node.to_string() == name))
 }
 
+/// Returns the first group of a match that captures the placeholder with this name.
+fn find_group<'l>(pattern: &Pattern, found: &Captures<'l>, name: &str) -> Option<Match<'l>> {
+    let mut groups =
+        pattern.regex.capture_names().flatten().filter(|group| is_capture(group, name));
+    groups.find_map(|group| found.name(group))
+}
+
+/// Reads the value that a line decides, from the match of a pattern.
+fn read_decision<'l>(
+    line: &'l str,
+    pattern: &Pattern,
+    found: &Captures<'l>,
+    ctx: &Ctx<'_>,
+) -> Option<Decided<'l>> {
+    let value = find_group(pattern, found, "value")?;
+
+    // At the end of a pattern, the one word of {value} may only be the start of the value.
+    let is_last = found.get(0).is_some_and(|all| all.end() == value.end());
+    let is_open = is_last && pattern.text.contains("{value}");
+    let text = if is_open { &line[value.start()..] } else { value.as_str() };
+    let length = ctx.run.facts.decisions.proposals.typed_length(text).max(value.len());
+    Some(Decided { value: &text[..length], rest: text[length..].trim_end() })
+}
+
 impl Supervisor {
     /// Matches a log line against the patterns of the node, and reports what each match states.
     pub(super) fn read_facts(&mut self, line: &str, ctx: &mut Ctx<'_>) {
@@ -90,21 +115,9 @@ impl Supervisor {
         let mut has_matched = false;
         for pattern in &role.patterns {
             let Some(found) = pattern.regex.captures(line) else { continue };
-            let group = |name: &str| {
-                let mut groups =
-                    pattern.regex.capture_names().flatten().filter(|group| is_capture(group, name));
-                groups.find_map(|group| found.name(group))
-            };
-            let captured = &|name: &str| Some(group(name)?.as_str());
-
-            // Record that the pattern has matched, which proves the set-up.
+            let captured = &|name: &str| Some(find_group(pattern, &found, name)?.as_str());
             has_matched = true;
-            ctx.run.facts.lives.see_fact(self.id);
-            let stated = &mut ctx.shared.evidence.statements;
-            stated.has_met_fault |= ctx.shared.has_faults;
-            if !stated.matched.contains(&pattern.statement) {
-                stated.matched.push(pattern.statement);
-            }
+            self.see_match(pattern.statement, ctx);
 
             let shard = captured("shard").unwrap_or(&role.shard);
             match pattern.statement {
@@ -121,26 +134,27 @@ impl Supervisor {
                 Statement::Follows => self.follows(shard, captured, ctx),
 
                 Statement::Decides | Statement::Applies => {
-                    let Some(value) = group("value") else { continue };
-
-                    // At the end of a pattern, the one word of {value} may only be the start of the value.
-                    let is_last = found.get(0).is_some_and(|all| all.end() == value.end());
-                    let is_open = is_last && pattern.text.contains("{value}");
-                    let text = if is_open { &line[value.start()..] } else { value.as_str() };
-                    let length =
-                        ctx.run.facts.decisions.proposals.typed_length(text).max(value.len());
-                    let decided =
-                        Decided { value: &text[..length], rest: text[length..].trim_end() };
+                    let Some(decided) = read_decision(line, pattern, &found, ctx) else { continue };
                     self.see_decision(pattern.statement, shard, decided, captured, ctx);
                 }
                 other => self.see_transaction(other, captured, ctx),
             }
         }
 
-        // A line that matches nothing may show that a pattern is mistyped.
+        // Remember a line that matches nothing, which may show that a pattern is mistyped.
         if !has_matched && !role.patterns.is_empty() {
             let now = ctx.true_now();
             ctx.shared.evidence.statements.other_lines.insert(self.id.index(), now);
+        }
+    }
+
+    /// Records that the pattern of this statement has matched, which proves the set-up.
+    fn see_match(&self, statement: Statement, ctx: &mut Ctx<'_>) {
+        ctx.run.facts.lives.see_fact(self.id);
+        let stated = &mut ctx.shared.evidence.statements;
+        stated.has_met_fault |= ctx.shared.has_faults;
+        if !stated.matched.contains(&statement) {
+            stated.matched.push(statement);
         }
     }
 
@@ -204,9 +218,12 @@ impl Supervisor {
     /// Reports a line about a transaction or a saga to the checks.
     fn see_transaction(&mut self, statement: Statement, captured: Captured<'_>, ctx: &mut Ctx<'_>) {
         // A line that names no transaction belongs to the last one that this node has named.
-        self.transaction = captured("transaction").map(String::from).or(self.transaction.take());
-        let only = ctx.run.facts.terms.has_one_transaction.then_some("1");
-        let Some(name) = self.transaction.as_deref().or(only) else {
+        if let Some(name) = captured("transaction") {
+            self.transaction = Some(name.into());
+        }
+        // If no pattern names transactions, there is only one.
+        let only_one = ctx.run.facts.terms.has_one_transaction.then_some("1");
+        let Some(name) = self.transaction.as_deref().or(only_one) else {
             let note = "printed a vote or an outcome before it had named a transaction, so that line was not checked";
             return ctx.run.notes.add(note, [self.id.to_string()]);
         };
@@ -217,17 +234,19 @@ impl Supervisor {
         let mut fact = None;
         let mut violation = None;
         match statement {
-            Statement::Begins if is_saga => _ = facts.sagas.begins(self.id, name, facts.lives.now),
+            Statement::Begins if is_saga => {
+                facts.sagas.begins(self.id, name, facts.lives.now);
+            }
             Statement::Does => facts.does(self.id, name, captured("step")),
             Statement::Undoes => facts.undoes(self.id, name, captured("step")),
             Statement::Votes | Statement::Refuses => {
                 let yes = statement == Statement::Votes;
                 (fact, violation) = facts.transactions.votes(self.id, name, yes);
             }
-            Statement::Aborts => fact = facts.concludes(self.id, name, false, &[]),
-            Statement::Commits => {
-                fact = facts.concludes(self.id, name, true, &[]);
-                if !is_saga {
+            Statement::Aborts | Statement::Commits => {
+                let commits = statement == Statement::Commits;
+                fact = facts.concludes(self.id, name, commits, &[]);
+                if commits && !is_saga {
                     violation =
                         facts.transactions.check_own_votes(name, &facts.terms, &facts.lives);
                 }

@@ -7,7 +7,7 @@ use crate::server::runtime::life_cycle::{Action, Event, State};
 use crate::server::runtime::operator::{GRACE, Grace};
 use crate::server::runtime::process::{Ctx, Step};
 use native::{Job, Signal};
-use sim_core::Time;
+use sim_core::{Span, Time};
 
 #[derive(Default)]
 pub struct Orders {
@@ -43,33 +43,43 @@ impl Supervisor {
         computer: &mut Computer,
         ctx: &mut Ctx<'_>,
     ) {
-        if let Some(grace) = grace
-            && ctx.shared.apply(self.id, Event::StopOrdered) == Action::Terminate
-        {
-            // A slow exit must leave time for the recovery.
-            let Deadlines { healed, share, .. } = ctx.shared.settings.deadlines;
-            let left = healed.since(ctx.true_now()) + share;
-
-            // The order may set the time to exit. Otherwise the policy of the service does, or else the default.
-            let own = self.role.policy.grace.filter(|_| grace.is_none());
-            let grace = own.unwrap_or_else(|| grace.unwrap_or(GRACE).draw(ctx.rng()));
-            self.orders.kill_at = ctx.now() + grace.min(left);
+        // Report an order to the life cycle, which decides whether it needs a signal.
+        let must_terminate = match grace {
+            Some(_) => ctx.shared.apply(self.id, Event::StopOrdered) == Action::Terminate,
+            None => false,
+        };
+        if must_terminate {
+            self.orders.kill_at = ctx.now() + self.draw_time_to_exit(grace.flatten(), ctx);
             self.has_recovered = false;
             computer.machine.signal(job, Signal::Terminate);
-        } else if self.orders.kill_at <= ctx.now()
-            && ctx.shared.apply(self.id, Event::GraceOver) == Action::Kill
-        {
-            self.orders.kill_at = Time::NEVER;
-            highlight(
-                "exits of servers",
-                format!("{} has not exited in time, and is killed", self.id),
-                ctx,
-            );
-            computer.machine.signal(job, Signal::Kill);
+        } else if self.orders.kill_at <= ctx.now() {
+            self.kill_after_grace(job, computer, ctx);
         }
 
         if self.past(ctx.shared).state() == State::Stopping {
             computer.wake_at(self.orders.kill_at, ctx);
+        }
+    }
+
+    /// Draws the time that a server gets to exit. The order decides, else the policy of the service, else the default.
+    fn draw_time_to_exit(&self, ordered: Grace, ctx: &mut Ctx<'_>) -> Span {
+        let time = match (ordered, self.role.policy.grace) {
+            (None, Some(own)) => own,
+            _ => ordered.unwrap_or(GRACE).draw(ctx.rng()),
+        };
+        // A slow exit must leave time for the recovery.
+        let Deadlines { healed, share, .. } = ctx.shared.settings.deadlines;
+        time.min(healed.since(ctx.true_now()) + share)
+    }
+
+    /// Kills a server whose time to exit is over, unless the life cycle says that it has exited.
+    fn kill_after_grace(&mut self, job: Job, computer: &mut Computer, ctx: &mut Ctx<'_>) {
+        let action = ctx.shared.apply(self.id, Event::GraceOver);
+        if action == Action::Kill {
+            self.orders.kill_at = Time::NEVER;
+            let text = format!("{} has not exited in time, and is killed", self.id);
+            highlight("exits of servers", text, ctx);
+            computer.machine.signal(job, Signal::Kill);
         }
     }
 
@@ -87,11 +97,10 @@ impl Supervisor {
 
         // The nodes are upgraded one by one, and only the first in the list acts. One that has left is skipped.
         let past = &mut ctx.shared.nodes[id.index()];
-        let Some(upgrade) =
-            ctx.shared.operator.upgrade(id).filter(|upgrade| upgrade.nodes[0] == id)
-        else {
+        let Some(upgrade) = ctx.shared.operator.upgrade(id) else { return Ok(None) };
+        if upgrade.nodes[0] != id {
             return Ok(None);
-        };
+        }
         if !past.is_member() {
             upgrade.starts = None;
             upgrade.nodes.pop_front();
@@ -99,9 +108,10 @@ impl Supervisor {
         }
 
         // If its turn has begun, the turn ends when a new server has been up for a while, or has ended.
-        if let Some(before) = upgrade.starts {
+        if let Some(starts_before) = upgrade.starts {
+            let has_restarted = starts_before < past.starts;
             let is_back = past.is_ready() && now >= self.service.start + START;
-            if before < past.starts && (is_back || past.has_ended()) {
+            if has_restarted && (is_back || past.has_ended()) {
                 upgrade.starts = None;
                 upgrade.nodes.pop_front();
             }
@@ -114,7 +124,7 @@ impl Supervisor {
         let grace = upgrade.grace;
         ctx.shared.apply(id, Event::UpgradeBegins);
 
-        // The final reads of a load would come before the restart, and miss what it loses.
+        // Reject a late upgrade: the final reads of a load would come before the restart, and miss what it loses.
         if ctx.true_now() > ctx.shared.settings.deadlines.healed
             && !ctx.shared.settings.roles.clients.is_empty()
         {

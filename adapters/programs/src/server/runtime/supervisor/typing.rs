@@ -32,7 +32,8 @@ impl Supervisor {
 
         // Queue the lines whose time has come. Periodic ones wait until the cluster is open.
         for (place, typed) in self.role.typed.iter().enumerate() {
-            let due = match (&typed.when, self.past(ctx.shared).typed.get(&place)) {
+            let last_typed = self.past(ctx.shared).typed.get(&place);
+            let due = match (&typed.when, last_typed) {
                 (When::Every(..), _) if ctx.shared.has_typing_ended => continue,
                 (When::Every(..), _) if !ctx.shared.is_open() => now + POLL,
                 (When::Once(at) | When::Every(_, at), None) => *at,
@@ -42,6 +43,7 @@ impl Supervisor {
             if due <= now {
                 self.to_type.push(place);
             }
+            // Wake up when it is due. `now` is the true time, but timers use the clock of the node.
             next = next.min(ctx.now() + due.since(now).max(Span::micros(1)));
         }
 

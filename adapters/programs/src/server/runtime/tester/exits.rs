@@ -31,11 +31,12 @@ impl Tester {
         let stage = self.steps.commands[command].stage;
         let now = ctx.true_now();
 
-        // Free its slot. During the faults, drivers pause between their runs.
+        // Free its slot. During the faults, drivers are drawn at random, and pause between their runs.
         let is_drawn = stage == Stage::Drivers && now < self.deadlines.healed;
-        self.free.push(if is_drawn { now + self.steps.pause.draw(ctx.rng()) } else { now });
+        let free_at = if is_drawn { now + self.steps.pause.draw(ctx.rng()) } else { now };
+        self.free.push(free_at);
         self.pending.remove(&command);
-        let since = self.attempts.take().map_or(start, |(since, _)| since);
+        let first_attempt = self.attempts.take().map_or(start, |(since, _)| since);
 
         // Classify the exit, and describe it in case it is a failure.
         let name = self.name(command);
@@ -46,11 +47,13 @@ impl Tester {
         reason.values = running.log.values();
         reason.failed_cases = running.log.failed_cases();
 
-        // A service that is not ready refuses at once, and has let no driver pass.
-        let may_hang = (tolerance == Tolerance::AfterFault || running.seems_unanswered())
-            && (!self.lengths.is_empty() || now - start >= CALM);
+        // Decide whether a hung service may be the cause. One that was never ready is not: it refuses at once, and has
+        // let no driver pass.
+        let lacks_answer = tolerance == Tolerance::AfterFault || running.seems_unanswered();
+        let seems_ready = !self.lengths.is_empty() || now - start >= CALM;
+        let may_hang = lacks_answer && seems_ready;
 
-        // A driver that keeps failing may be one that never passes, even without faults.
+        // If a driver keeps failing, check whether it passes at least without faults.
         if stage == Stage::Drivers && Status::of(end) == Status::Failure {
             let failures = self.failures.entry(command).or_default();
             *failures += 1;
@@ -77,8 +80,8 @@ impl Tester {
                 }
                 self.pending.insert(command);
                 if !is_drawn {
-                    self.pause_before_repetition(now - since, ctx);
-                    self.attempts = Some((since, reason.after("Its last attempt")));
+                    self.pause_before_repetition(now - first_attempt, ctx);
+                    self.attempts = Some((first_attempt, reason.after("Its last attempt")));
                 }
             }
 
@@ -193,26 +196,23 @@ impl Tester {
         ))
     }
 
-    /// The recovery time is over. A command that has had less than a third of it stays undecided.
+    /// Judges the commands that have not passed when the recovery time is over. One that has had less than a third of
+    /// that time stays undecided.
     pub(super) fn judge_open(&mut self, computer: &Computer, ctx: &mut Ctx<'_>) -> Step {
         let Some(stage) = self.stage.filter(|stage| *stage != Stage::First) else { return Ok(()) };
         let now = ctx.true_now();
         let is_late = |since| now.since(since) >= self.deadlines.share;
 
-        // A driver that hangs or fails even without faults is a mistake of the scenario.
-        for Running { command, log, .. } in
-            self.running.values().filter(|running| is_late(running.start))
-        {
-            self.check_fitness(
-                *command,
-                &format!("It did not end{}", log.output_of_test()),
-                true,
-                ctx,
-            )?;
+        // Check whether a driver hangs or fails even without faults, which is a mistake of the scenario.
+        for Running { command, start, log, .. } in self.running.values() {
+            if is_late(*start) {
+                let failure = format!("It did not end{}", log.output_of_test());
+                self.check_fitness(*command, &failure, true, ctx)?;
+            }
         }
         let repeated = self.attempts.as_ref().zip(self.pending.first());
-        if let Some(((_, last), command)) = repeated {
-            self.check_fitness(*command, last, true, ctx)?;
+        if let Some(((_, last_failure), command)) = repeated {
+            self.check_fitness(*command, last_failure, true, ctx)?;
         }
 
         // Otherwise a command that still runs, or still fails, is a violation.
@@ -225,12 +225,13 @@ impl Tester {
                 reason.threads = computer.threads(ctx.shared);
                 reason
             }
-            (None, Some(((since, last), command))) if is_late(*since) => {
-                last.clone().after(&format!("{} did not succeed {within}. ", self.name(*command)))
-            }
+            (None, Some(((since, last_failure), command))) if is_late(*since) => last_failure
+                .clone()
+                .after(&format!("{} did not succeed {within}. ", self.name(*command))),
             _ => return Ok(()),
         };
 
+        // Fail the stage, and end the tests.
         if stage == Stage::Drivers || hung.is_some() {
             suspect_hang(stage.name(), ctx);
         }

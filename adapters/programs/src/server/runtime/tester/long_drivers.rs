@@ -23,27 +23,13 @@ impl Tester {
             return Ok(());
         }
 
-        // A driver that has never been drawn would only start now.
+        // Look at the pending drivers too, because one that has never been drawn would only start now.
         let running = self.running.values().map(|running| running.command);
         for command in Vec::from_iter(running.chain(self.pending.iter().copied())) {
-            let text = &self.steps.commands[command].text;
-            if self.lengths.get(&command).is_some_and(|length| *length <= share)
-                || ctx.shared.settings.installed.template.iter().all(|own| own.text != *text)
-                || !ctx.shared.rehearsal.ask(Question::Outlasts(text.clone(), share))
-            {
+            if !self.is_long_driver(command, ctx) {
                 continue;
             }
-
-            // Kill each of its jobs, and do not run it again.
-            let jobs = self.running.iter().filter(|(_, running)| running.command == command);
-            for job in Vec::from_iter(jobs.map(|(job, _)| *job)) {
-                computer.machine.signal(job, Signal::Kill);
-                self.running.remove(&job);
-                self.free.push(ctx.true_now());
-            }
-            computer.wake_at(ctx.now(), ctx);
-            self.pending.remove(&command);
-            self.has_killed = true;
+            self.kill_driver(command, computer, ctx);
 
             // Report it. If nothing else checks the application, the run is no evidence.
             let mut note = format!(
@@ -59,6 +45,32 @@ impl Tester {
             }
         }
         Ok(())
+    }
+
+    /// Whether this command belongs to a template, and outlasts its share of the recovery time even without faults.
+    fn is_long_driver(&self, command: usize, ctx: &mut Ctx<'_>) -> bool {
+        let share = self.deadlines.share;
+        let text = &self.steps.commands[command].text;
+        let was_short = self.lengths.get(&command).is_some_and(|length| *length <= share);
+        let is_of_template =
+            ctx.shared.settings.installed.template.iter().any(|own| own.text == *text);
+        if was_short || !is_of_template {
+            return false;
+        }
+        ctx.shared.rehearsal.ask(Question::Outlasts(text.clone(), share))
+    }
+
+    /// Kills each job of a driver, and does not run it again.
+    fn kill_driver(&mut self, command: usize, computer: &mut Computer, ctx: &mut Ctx<'_>) {
+        let jobs = self.running.iter().filter(|(_, running)| running.command == command);
+        for job in Vec::from_iter(jobs.map(|(job, _)| *job)) {
+            computer.machine.signal(job, Signal::Kill);
+            self.running.remove(&job);
+            self.free.push(ctx.true_now());
+        }
+        computer.wake_at(ctx.now(), ctx);
+        self.pending.remove(&command);
+        self.has_killed = true;
     }
 
     /// A `finally_` command may assume that each driver has ended by itself.

@@ -16,7 +16,8 @@ impl Transactions {
         include(&mut self.voters, node);
     }
 
-    /// After a line about a commit. A node that votes on other transactions is a participant of each that it commits.
+    /// Checks the votes after a line about a commit. A node that votes on other transactions must have voted yes on
+    /// each that it commits.
     pub fn check_own_votes(
         &mut self,
         name: &str,
@@ -32,19 +33,21 @@ impl Transactions {
         let mut suspects = transaction.concluded.clone();
         suspects.retain(|node| is_voter(node) && !transaction.yes.contains(node));
 
-        // A coordinator need not vote. It may be a voter if the nodes take turns, or if one has replaced it.
+        // Excuse the first suspect if it may be the coordinator, which need not vote. A voter coordinates if the nodes
+        // take turns, or if it has replaced the usual coordinator.
         let take_turns = coordinators.iter().filter(|node| is_voter(node)).count() > 1;
-        let is_missing = !coordinators.is_empty() && transaction.concluded.iter().all(is_voter);
-        for &node in suspects.iter().skip(usize::from(take_turns || is_missing)) {
+        let is_replaced = !coordinators.is_empty() && transaction.concluded.iter().all(is_voter);
+        let excused = if take_turns || is_replaced { 1 } else { 0 };
+        for &node in suspects.iter().skip(excused) {
             if !self.unvoted.contains(&(node, number)) {
                 self.unvoted.push((node, number));
             }
 
             // Each stop of a node excuses one missing line.
-            let lines = self.unvoted.iter().filter(|(other, _)| *other == node).count();
+            let missing_lines = self.unvoted.iter().filter(|(other, _)| *other == node).count();
             let is_another_excused =
                 suspects.iter().any(|other| *other != node && lives.stops(*other) > 0);
-            if lines > lives.stops(node) && !is_another_excused {
+            if missing_lines > lives.stops(node) && !is_another_excused {
                 let why =
                     format!("{node} committed transaction {}, but had not voted yes", quoted(name));
                 return Some(EVERY_YES.violation(why));
