@@ -115,7 +115,7 @@ impl Running {
         let Some(guest) = &mut self.guest else { return Ok(()) };
         let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
         let turn = guest.turn(clocks, input, ctx.files());
-        let soonest = ctx.now() + if guest.is_polled() { Span::ZERO } else { SHORTEST_SLEEP };
+        let shortest_sleep = if guest.is_polled() { Span::ZERO } else { SHORTEST_SLEEP };
 
         // Report the system calls that were refused.
         for refusal in guest.take_refusals() {
@@ -133,7 +133,8 @@ impl Running {
             ctx.run.notes.add(rule_for_names(ctx.added().get()), None);
         }
 
-        self.set_alarm(turn.wake.map(Time), soonest, ctx);
+        // Set the timer for the next turn.
+        self.set_alarm(turn.wake.map(Time), ctx.now() + shortest_sleep, ctx);
 
         // Log the lines of standard error, and pass on the facts that they state.
         let lines = self.log.add(&turn.stderr, turn.end.is_some(), &mut |line| {

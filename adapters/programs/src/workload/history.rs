@@ -57,6 +57,7 @@ pub fn judge(
     let mut checked = match judged {
         Ok(checked) => checked,
         Err(error) => {
+            // Name the operation that does not fit. Lines count from 1, and the line 0 is no operation.
             verdict.why = misfit(load, operations.get(error.line.wrapping_sub(1)));
             return (HistoryVerdict { verdict: Verdict::Unknown, ..verdict }, Vec::new());
         }

@@ -35,6 +35,18 @@ pub struct Place<'a> {
     pub ends: [End<'a>; 2],
 }
 
+/// The names of a point, and the request to which its call belongs.
+struct Naming {
+    /// The whole name, the name without the request, and the name that reports show.
+    name: String,
+    short_name: String,
+    shown: String,
+    /// The name of the request, as reports show it.
+    subject: Option<String>,
+    request: Option<Request>,
+    is_at_start: bool,
+}
+
 /// The point that a fault waits for.
 enum Wanted {
     /// The seed chooses it.
@@ -243,12 +255,7 @@ impl CrashPoints {
     }
 
     /// Names the crash point at which a step has ended, counts this pass of it, and makes the pass the current one.
-    pub fn reach(
-        &mut self,
-        Place { group: service, state, ends }: Place<'_>,
-        at: Time,
-        reached: native::Point,
-    ) {
+    pub fn reach(&mut self, place: Place<'_>, at: Time, reached: native::Point) {
         if at >= self.until {
             return;
         }
@@ -257,49 +264,23 @@ impl CrashPoints {
             self.aim.begin(self.seed, at, self.until);
         }
 
-        // Name the point by its call and its place: the same call is another point in another service, and in the code
-        // that starts or stops.
-        let place = describe_place(service.map(|_| ends[0].service), state);
-        let mut short_name = format!("{reached}{place}");
-        let mut name = short_name.clone();
-
-        // If the call belongs to a request, add the name of the request. Reports show only its `shown` form.
-        let mut request = None;
-        let mut shown = None;
-        let mut subject = None;
-        if let Some(transfer) = &reached.transfer {
-            let own = self.traffic.pass(transfer, at);
-            request = Some(self.kinds.pass(transfer, &own, ends, at));
-            name = with_request(&reached, transfer, &own.name.private) + &place;
-            shown = Some(with_request(&reached, transfer, &own.name.shown) + &place);
-            subject = Some(own.name.shown);
-        }
-
-        // Beyond the limit, new points share the first two words of their names. Requests have their own limit.
-        let mut is_at_start = !matches!(state, State::Stopping | State::Ready);
-        let is_beyond_limit =
-            self.short_names.len() >= MOST_POINTS && !self.points.contains_key(&name);
-        if request.is_none() && is_beyond_limit {
-            name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
-            short_name = name.clone();
-            is_at_start = false;
-        }
-
         // Count this pass of the point.
-        let call = (reached.side, reached.call);
-        let shown = shown.unwrap_or_else(|| name.clone());
+        let node = place.ends[0].node;
+        let service = place.group;
+        let Naming { name, short_name, shown, subject, request, is_at_start } =
+            self.name_point(place, &reached, at);
         let previous = self.last_passes.insert(shown.clone(), at).or(self.since).unwrap_or(at);
-        let point = Point::new(shown.clone(), call, is_at_start, service, at);
+        let point =
+            Point::new(shown.clone(), (reached.side, reached.call), is_at_start, service, at);
         let first = self.count_pass(&name, &short_name, point);
 
         // Report a change of a file to the search for periodic jobs, which returns its number in its job.
-        let node = ends[0].node;
         let is_change =
             reached.side == Side::After && ![Call::Sync, Call::Transfer].contains(&reached.call);
         let work = Work { node, write: Some(text_hash(&name)), first };
         let in_job = if is_change { self.kinds.late.see_change(work, at) } else { None };
 
-        let pass = Pass {
+        let mut pass = Pass {
             in_job,
             node,
             at,
@@ -311,7 +292,37 @@ impl CrashPoints {
             request,
             is_open: false,
         };
-        self.current = Some(Pass { is_open: self.is_open(&pass), ..pass });
+        pass.is_open = self.is_open(&pass);
+        self.current = Some(pass);
+    }
+
+    /// Names a point by its call and its place. If the call belongs to a request, this also counts that request.
+    fn name_point(&mut self, place: Place<'_>, reached: &native::Point, at: Time) -> Naming {
+        let Place { group, state, ends } = place;
+        let suffix = describe_place(group.map(|_| ends[0].service), state);
+        let mut name = format!("{reached}{suffix}");
+        let mut is_at_start = !matches!(state, State::Stopping | State::Ready);
+
+        // Add the name of the request, if there is one.
+        if let Some(transfer) = &reached.transfer {
+            let current = self.traffic.pass(transfer, at);
+            return Naming {
+                request: Some(self.kinds.pass(transfer, &current, ends, at)),
+                short_name: name,
+                name: with_request(reached, transfer, &current.name.private) + &suffix,
+                shown: with_request(reached, transfer, &current.name.shown) + &suffix,
+                subject: Some(current.name.shown),
+                is_at_start,
+            };
+        }
+
+        // Beyond the limit, let new points share the first two words of their names. Requests have their own limit.
+        if self.short_names.len() >= MOST_POINTS && !self.points.contains_key(&name) {
+            name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
+            is_at_start = false;
+        }
+        let short_name = name.clone();
+        Naming { shown: name.clone(), name, short_name, subject: None, request: None, is_at_start }
     }
 
     /// Counts a pass of the point with this name, and returns the time of its first pass. `new` is the point as it is

@@ -24,6 +24,15 @@ fn suspect_hang(property: &'static str, ctx: &mut Ctx<'_>) {
     }
 }
 
+/// Describes how a command has ended, with its output. The text continues a sentence that starts with its name.
+fn describe_failure(running: &Running, end: &End) -> Reason {
+    let mut reason =
+        Reason::with_output(format!(" {}", describe(end)), running.log.output_of_test());
+    reason.values = running.log.values();
+    reason.failed_cases = running.log.failed_cases();
+    reason
+}
+
 impl Tester {
     /// Judges a command that has exited: it has passed, must run again, or fails its stage.
     pub(super) fn ended(&mut self, running: &Running, end: &End, ctx: &mut Ctx<'_>) -> Step {
@@ -42,10 +51,7 @@ impl Tester {
         let name = self.name(command);
         let tolerance = self.tolerance(running, end);
         let ending = transitions::ending(stage, end, tolerance, ctx.shared.has_faults);
-        let mut reason =
-            Reason::with_output(format!(" {}", describe(end)), running.log.output_of_test());
-        reason.values = running.log.values();
-        reason.failed_cases = running.log.failed_cases();
+        let mut reason = describe_failure(running, end);
 
         // Decide whether a hung service may be the cause. One that was never ready is not: it refuses at once, and has
         // let no driver pass.
@@ -85,11 +91,10 @@ impl Tester {
                 }
             }
 
+            // The failure is a violation, so fail the stage. Without a fault that explains it, suspect a hang.
             Ending::Violation => {
-                if stage == Stage::Drivers
-                    && may_hang
-                    && ctx.shared.disturbance_since(start).is_none()
-                {
+                let is_undisturbed = || ctx.shared.disturbance_since(start).is_none();
+                if stage == Stage::Drivers && may_hang && is_undisturbed() {
                     suspect_hang(stage.name(), ctx);
                 }
                 reason.remarks.extend(self.advice(running, end, ctx));
