@@ -40,21 +40,13 @@ pub fn of_scenario(scenario: &Scenario, sides: &[Side<'_>]) -> Vec<Expectation> 
 /// Judges comparisons, once every seed of the scenario has run. If there are several protocols and several variants,
 /// two protocols are compared in each variant, and two variants for each protocol.
 pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<Expectation> {
-    let mut all = Vec::new();
     let has_all_runs = sides.iter().all(|side| side.summary.seeds.run >= seeds);
+
+    let mut all = Vec::new();
     for comparison in comparisons {
-        // Pair the sides that differ only in what the comparison names. `rest` is what they have in common.
-        let named = |name: &str| -> Vec<(String, &Summary)> {
-            let named = sides.iter().filter_map(|side| Some((side.rest(name)?, side.summary)));
-            named.map(|(rest, summary)| (rest.to_owned(), summary)).collect()
-        };
-        let lefts = named(&comparison.left);
-        let rights = named(&comparison.right);
-        let is_only_pair = lefts.len() == 1 && rights.len() == 1;
-        let pairs = Vec::from_iter(lefts.iter().filter_map(|(rest, left)| {
-            let (_, right) = rights.iter().find(|(own, _)| is_only_pair || own == rest)?;
-            Some((rest, *left, *right))
-        }));
+        // Fail a comparison that has nothing to compare.
+        let lefts = sides_named(sides, &comparison.left);
+        let pairs = pair_up(&lefts, &sides_named(sides, &comparison.right));
         if pairs.is_empty() {
             all.push(Expectation {
                 scope: "between".into(),
@@ -65,18 +57,13 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
             });
         }
 
-        for (rest, left, right) in pairs {
+        for (shared_name, left, right) in pairs {
             let mut judged = judge_one(comparison, left, right);
-            if !rest.is_empty() && lefts.len() > 1 {
-                judged.text = format!("{} ({rest})", judged.text);
+            if !shared_name.is_empty() && lefts.len() > 1 {
+                judged.text = format!("{} ({shared_name})", judged.text);
             }
-
-            // With too few runs, the comparison stays open.
             if !has_all_runs {
-                match judged.met.take() {
-                    Some(true) => judged.needs = Some(seeds),
-                    _ => judged.measured += &too_few(left.seeds.run.min(right.seeds.run), seeds),
-                }
+                leave_open(&mut judged, left.seeds.run.min(right.seeds.run), seeds);
             }
             all.push(judged);
         }
@@ -84,60 +71,89 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
     all
 }
 
+/// Returns the summaries of the sides that `name` means, each with the other part of its name.
+fn sides_named<'a>(sides: &'a [Side<'_>], name: &str) -> Vec<(&'a str, &'a Summary)> {
+    sides.iter().filter_map(|side| Some((side.rest(name)?, side.summary))).collect()
+}
+
+/// Pairs the sides that share the other part of their names. Returns that part, the left side and the right side.
+fn pair_up<'a>(
+    lefts: &[(&'a str, &'a Summary)],
+    rights: &[(&'a str, &'a Summary)],
+) -> Vec<(&'a str, &'a Summary, &'a Summary)> {
+    let is_only_pair = lefts.len() == 1 && rights.len() == 1;
+    let mut pairs = Vec::new();
+    for &(rest, left) in lefts {
+        if let Some(&(_, right)) = rights.iter().find(|(own, _)| is_only_pair || *own == rest) {
+            pairs.push((rest, left, right));
+        }
+    }
+    pairs
+}
+
+/// Withdraws the result of a comparison that has had only `runs` of its `seeds` runs.
+fn leave_open(judged: &mut Expectation, runs: u64, seeds: u64) {
+    if judged.met == Some(true) {
+        judged.needs = Some(seeds);
+    } else {
+        judged.measured += &too_few(runs, seeds);
+    }
+    judged.met = None;
+}
+
 /// Judges a comparison between two summaries.
 fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expectation {
-    let unit = unit(&comparison.measure, &left.own_measures);
+    let Comparison { measure, statistic, .. } = comparison;
     let runs = left.seeds.run.min(right.seeds.run);
-    let open = [left, right].map(|side| side.measure(&comparison.measure)?.never_ended);
+    let left_reading = reading(left, comparison, runs);
+    let right_reading = reading(right, comparison, runs);
 
-    // Without values, a comparison is open. It fails if a side lacks the measure, or if it needs their mean.
-    let is_absent = [left, right].iter().any(|side| side.measure(&comparison.measure).is_none())
-        || comparison.statistic == Some(Statistic::Mean);
-    let left = reading(left, comparison, runs);
-    let right = reading(right, comparison, runs);
-
-    // A wait without an end may have any length. The comparison is met only if it is met for all of them.
-    let met = match (left, right) {
-        (Some(left), Some(right)) => {
-            let holds_against = |right: u64| {
-                left.passes(|left| {
-                    comparison.op.holds(left as f64, comparison.factor * right as f64)
-                })
-            };
-            holds_against(right.value)
-                .filter(|met| !met || holds_against(right.at_most) == Some(true))
-        }
-        _ => is_absent.then_some(false),
+    // Without two values, leave the comparison open. But fail it if a side lacks the measure, or if it needs a mean.
+    let lacks_measure = left.measure(measure).is_none() || right.measure(measure).is_none();
+    let met = match (left_reading, right_reading) {
+        (Some(left), Some(right)) => is_met(comparison, left, right),
+        _ if lacks_measure || *statistic == Some(Statistic::Mean) => Some(false),
+        _ => None,
     };
 
-    let doubt = if met.is_none() && left.and(right).is_some() {
-        "; some waits have no known end"
-    } else {
-        ""
+    // Describe both values, and say why they may not decide the comparison.
+    let unit = unit(measure, &left.own_measures);
+    let describe = |side: &Summary, reading: Option<Reading>| {
+        let Some(Reading { value, .. }) = reading else { return "nothing measured".into() };
+        let open_waits = side.measure(measure).and_then(|values| values.never_ended);
+        mark_open(show(unit, *statistic, value), value, *statistic, open_waits)
     };
-    let left = left.map(|reading| reading.value);
-    let right = right.map(|reading| reading.value);
-    let show = |value: Option<u64>, open| match value {
-        Some(value) => {
-            mark_open(show(unit, comparison.statistic, value), value, comparison.statistic, open)
-        }
-        None => "nothing measured".into(),
-    };
+    let left_text = describe(left, left_reading);
+    let right_text = describe(right, right_reading);
+    let has_values = left_reading.is_some() && right_reading.is_some();
+    let doubt = if met.is_none() && has_values { "; some waits have no known end" } else { "" };
+
     Expectation {
         scope: "between".into(),
         text: comparison.to_string(),
-        measured: format!("{} and {}{doubt}", show(left, open[0]), show(right, open[1])),
+        measured: format!("{left_text} and {right_text}{doubt}"),
         met,
         ..Expectation::default()
     }
 }
 
-/// The statistic, the mean of a ratio, or the sum of `runs` runs. A search with a time limit may have run more.
+/// Returns whether two readings meet a comparison, or none if that depends on the lengths of waits without an end.
+fn is_met(comparison: &Comparison, left: Reading, right: Reading) -> Option<bool> {
+    let holds_against = |right: u64| {
+        left.passes(|left| comparison.op.holds(left as f64, comparison.factor * right as f64))
+    };
+    match holds_against(right.value) {
+        Some(true) if holds_against(right.at_most) != Some(true) => None,
+        met => met,
+    }
+}
+
+/// Returns the statistic, the mean of a ratio, or the sum scaled to `runs` runs, because a side may have run more.
 fn reading(summary: &Summary, comparison: &Comparison, runs: u64) -> Option<Reading> {
     let Comparison { measure, statistic, .. } = comparison;
     let values = summary.measure(measure)?;
 
-    // Runs end at different times after `duration`.
+    // Prefer the total within `duration`, because runs end at different times after it.
     let within = summary.within_duration.get(measure.as_str()).copied();
     let total = within.unwrap_or(values.total);
 
@@ -159,11 +175,15 @@ fn reading(summary: &Summary, comparison: &Comparison, runs: u64) -> Option<Read
         }
     };
 
-    // Waits without an end give the value an upper bound, unless it is a count or a sum within `duration`.
-    let name = statistic.unwrap_or(Statistic::Mean).name();
-    let bound = summary.upper_bounds.iter().find(|bound| bound.0 == *measure && bound.1 == name);
+    // Look up how large the value could be if waits without an end went on. They cannot change an exact value.
     let is_exact = within.is_some() || *statistic == Some(Statistic::Count);
-    Some(Reading { value, at_most: bound.filter(|_| !is_exact).map_or(value, |bound| bound.2) })
+    let name = statistic.unwrap_or(Statistic::Mean).name();
+    let bound = summary.upper_bounds.iter().find(|(of, which, _)| of == measure && *which == name);
+    let at_most = match bound {
+        Some((_, _, at_most)) if !is_exact => *at_most,
+        _ => value,
+    };
+    Some(Reading { value, at_most })
 }
 
 #[cfg(test)]

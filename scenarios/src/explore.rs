@@ -54,15 +54,17 @@ pub fn with_witnesses<'a>(
     let draws = model.draws;
     let mut watch = Watching::new(&judge, model.samples > 0, stops);
     let mut search = Search::within(scope, model, handlers);
-    let ended = explorer::stages(bounds).into_iter().find_map(|bounds| {
-        watch.bounds = bounds;
-        let (stage, ended) = search.stage(bounds, &mut watch);
+    for stage_bounds in explorer::stages(bounds) {
+        watch.bounds = stage_bounds;
+        let (stage, ended) = search.stage(stage_bounds, &mut watch);
         watch.earlier += stage.states;
         result.stages.push(stage);
-        ended
-    });
-    if let Some(Ended::Stopped(why)) = ended {
-        result.stopped = Some(why);
+
+        let Some(ended) = ended else { continue };
+        if let Ended::Stopped(why) = ended {
+            result.stopped = Some(why);
+        }
+        break;
     }
 
     // Record what the search has left out, and the bounds that it has never used.
@@ -77,18 +79,31 @@ pub fn with_witnesses<'a>(
         (0..Bounds::NAMES.len()).filter(|at| bounds.all()[*at] > 0 && !search.has_used()[*at]);
     result.idle_bounds = idle.map(|at| Bounds::NAMES[at].to_owned()).collect();
 
+    // Copy the counts of the search, and judge what it has found.
     let found = watch.found;
     result.orders = found.orders;
     result.continued = found.continued;
     result.ran_out = found.ran_out;
     result.fails_beyond = found.fails_beyond.iter().cloned().collect();
+    let runs = add_witnesses(&mut result, &judge, witnesses(&judge, &found, &reach), text);
+    verdict::conclude(&mut result, &judge, &found, &reach);
+    (result, runs)
+}
 
-    // Run each witness again, to get the failure that replays it.
+/// Adds the witnesses to the result. Runs each of them again, and returns its case and the failure that replays it.
+fn add_witnesses<'a>(
+    result: &mut Exploration,
+    judge: &Judge<'a>,
+    witnesses: Vec<(Witness, &Order)>,
+    text: &str,
+) -> Vec<(Case<'a>, Option<Failure>)> {
     let mut runs = Vec::new();
-    for (witness, order) in witnesses(&judge, &found, &reach) {
+    for (witness, order) in witnesses {
         let (case, outcome) = judge.run(order);
-        let finding = outcome.finding(&witness.name).filter(|_| witness.shows != Shows::Reached);
-        let failure = finding.map(|finding| Failure::of(runner, &case, text, &outcome, finding));
+        let finding =
+            if witness.shows == Shows::Reached { None } else { outcome.finding(&witness.name) };
+        let failure =
+            finding.map(|finding| Failure::of(judge.runner, &case, text, &outcome, finding));
         runs.push((case, failure));
         result.witnesses.push(witness);
     }
@@ -96,16 +111,13 @@ pub fn with_witnesses<'a>(
     let violation = result.witnesses.first().filter(|witness| witness.shows == Shows::Violation);
     result.violation = violation.map(|witness| (witness.name.clone(), witness.why.clone()));
     if result.witnesses.iter().any(|witness| witness.is_dead_end) {
-        result
-            .assumptions
-            .push(format!("From a dead end, none of {ATTEMPTS} runs reaches the goal."));
+        let assumption = format!("From a dead end, none of {ATTEMPTS} runs reaches the goal.");
+        result.assumptions.push(assumption);
     }
-
-    verdict::conclude(&mut result, &judge, &found, &reach);
-    (result, runs)
+    runs
 }
 
-/// The orders that show a violation or a fact of `reach`. The most important one is first.
+/// Returns the orders that show a violation or a fact of `reach`. The most important one is first.
 fn witnesses<'f>(
     judge: &Judge<'_>,
     found: &'f Found,
@@ -121,22 +133,25 @@ fn witnesses<'f>(
         witness
     };
 
-    // Violations within an order come before missed goals, and short orders before long ones.
+    // Sort the violations. Missed goals, whose orders continue as a normal run, come last, and short orders first.
     let mut broken = Vec::from_iter(
         found.worst.values().filter(|(finding, ..)| finding.verdict == Verdict::Broken),
     );
     let listed = judge.runner.entry().properties();
     broken.sort_by_key(|(finding, order, _)| {
+        let is_missed_goal = order.continuation().is_some();
         let place = listed.iter().position(|name| *name == finding.property);
-        (order.continuation().is_some(), order.turns.len(), finding.step.unwrap_or(u64::MAX), place)
+        (is_missed_goal, order.turns.len(), finding.step.unwrap_or(u64::MAX), place)
     });
 
     let mut all = Vec::new();
     for (finding, order, bounds) in broken {
-        let shows = match judge.properties.expect.breaks.contains(&finding.property) {
-            true => Shows::Expected,
-            false if judge.counts(finding) => Shows::Violation,
-            false => Shows::Unpromised,
+        let shows = if judge.properties.expect.breaks.contains(&finding.property) {
+            Shows::Expected
+        } else if judge.counts(finding) {
+            Shows::Violation
+        } else {
+            Shows::Unpromised
         };
         let mut shown = witness(shows, &finding.property, order, bounds);
         shown.why.clone_from(&finding.why);

@@ -142,10 +142,12 @@ impl Failure {
         outcome: &Outcome,
         finding: &Finding,
     ) -> Failure {
-        // A search may have changed what the seed draws.
+        // Store the choices and the nodes only if a search has changed what the seed draws.
         let drawn = runner.drawn(case.seed);
-        let choices = (drawn.choices != case.choices).then(|| case.choices.clone());
-        let nodes = (drawn.nodes != case.nodes || choices.is_some()).then_some(case.nodes);
+        let has_other_choices = drawn.choices != case.choices;
+        let choices = if has_other_choices { Some(case.choices.clone()) } else { None };
+        let nodes =
+            if has_other_choices || drawn.nodes != case.nodes { Some(case.nodes) } else { None };
 
         let files =
             outcome.files.iter().map(|(name, hash)| (format!("{FILE}{name}"), hash.clone()));

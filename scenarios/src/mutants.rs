@@ -66,37 +66,35 @@ pub fn hunt(
     for stage in stages {
         let subject = stage.scenario.subjects.iter().find(|s| s.protocol == entry.name());
         let Some(subject) = subject else { continue };
-        let broken = Runner::new(catalogue, stage.name, stage.scenario, subject, &id)?;
-        let sound = Runner::unmasked(catalogue, stage.name, stage.scenario, subject, bug.id)?;
-        runners.push((broken, sound));
+        let with_bug = Runner::new(catalogue, stage.name, stage.scenario, subject, &id)?;
+        let without_bug = Runner::unmasked(catalogue, stage.name, stage.scenario, subject, bug.id)?;
+        runners.push((with_bug, without_bug));
     }
     if runners.is_empty() {
         return Ok(None);
     }
 
-    // The runs share all cores, but the result is the first catch in their order.
-    let runs = seeds.saturating_mul(runners.len() as u64);
-    let found = (0..runs).into_par_iter().find_map_first(|run| {
-        let is_stopped = || stop.load(Ordering::Relaxed);
+    // Number the runs seed by seed. They share all cores, but the result is the first catch in this order.
+    let is_stopped = || stop.load(Ordering::Relaxed);
+    let scenarios = runners.len() as u64;
+    let found = (0..seeds.saturating_mul(scenarios)).into_par_iter().find_map_first(|run| {
         if is_stopped() {
             return None;
         }
 
-        let (broken, sound) = &runners[(run % runners.len() as u64) as usize];
-        let seed = run / runners.len() as u64;
-        let outcome =
-            broken.run_unless(&broken.case(seed), Extras::default(), &is_stopped)?.outcome;
-        let (by, why) = convicts(entry, bug, &outcome)?;
+        // Run with the bug, and look for a violation that points to it.
+        let (with_bug, without_bug) = &runners[(run % scenarios) as usize];
+        let seed = run / scenarios;
+        let output = with_bug.run_unless(&with_bug.case(seed), Extras::default(), &is_stopped)?;
+        let (by, why) = convicts(entry, bug, &output.outcome)?;
 
-        // The violation counts only if the same run passes without the bug.
-        let baseline = sound.run_unless(&sound.case(seed), Extras::default(), &is_stopped)?.outcome;
-        (baseline.verdict() == Verdict::Holds).then(|| Catch {
-            by,
-            why,
-            scenario: broken.name.clone(),
-            seed,
-            runs: run + 1,
-        })
+        // Count the violation only if the same run passes without the bug.
+        let baseline =
+            without_bug.run_unless(&without_bug.case(seed), Extras::default(), &is_stopped)?;
+        if baseline.outcome.verdict() != Verdict::Holds {
+            return None;
+        }
+        Some(Catch { by, why, scenario: with_bug.name.clone(), seed, runs: run + 1 })
     });
     Ok(found)
 }

@@ -9,7 +9,7 @@ use crate::run::{Extras, Runner};
 use common::{Catalogue, Entry};
 use rayon::prelude::*;
 use sim_core::foreign::CRASH_POINT;
-use sim_core::outcome::Verdict;
+use sim_core::outcome::{Outcome, Verdict};
 use sim_core::stored_text;
 use sim_core::{Rng, Span, SpanRange};
 use std::cmp::Reverse;
@@ -185,34 +185,34 @@ impl<'a> Search<'a> {
             return Some(Run::NotJudged);
         };
 
-        // Any violation is a failure, but one of the original property is preferred.
+        // Fail on any violation, but prefer one of the original property.
         let case = runner.case(scenario.own_seeds().start);
         let outcome = runner.run_unless(&case, Extras::default(), self.is_stopped)?.outcome;
-        let failures = runner.failures(&outcome);
-        let broken = failures.iter().filter(|finding| finding.verdict == Verdict::Broken);
-        if let Some(finding) = broken.min_by_key(|finding| finding.property != self.property) {
+        let mut broken = runner.failures(&outcome);
+        broken.retain(|finding| finding.verdict == Verdict::Broken);
+        let original = broken.iter().find(|finding| finding.property == self.property);
+        if let Some(finding) = original.or(broken.first()) {
             return Some(Run::Fails(Failure::of(&runner, &case, &text, &outcome, finding).into()));
         }
-
-        // A run in which a crash never met its crash point says nothing about the fix.
-        let reached =
-            Vec::from_iter(outcome.notes.reached_crash_points().into_iter().flatten().cloned());
-        let mut idle = Vec::from_iter(outcome.no_effect.iter().map(|report| report.id.fault));
-        idle.retain(|id| {
-            scenario
-                .faults
-                .iter()
-                .any(|line| line.id == *id && missed_point(line, &reached).is_some())
-        });
-        if !idle.is_empty() {
-            return Some(Run::MissesPoint(idle, reached));
+        if let Some(missed) = Self::missed_crash_points(&scenario, &outcome) {
+            return Some(missed);
         }
 
-        // A program may state a rule only where it is violated.
-        let verdict = runner
-            .finding(&outcome, &self.property)
-            .map_or(outcome.verdict(), |finding| finding.verdict);
+        // Without a finding for the property, use the run's verdict: a program may state a rule only when it fails.
+        let finding = runner.finding(&outcome, &self.property);
+        let verdict = finding.map_or(outcome.verdict(), |finding| finding.verdict);
         Some(if verdict == Verdict::Holds { Run::Passes } else { Run::NotJudged })
+    }
+
+    /// Returns the result of a run in which a crash never met its crash point. Such a run says nothing about the fix.
+    fn missed_crash_points(scenario: &Scenario, outcome: &Outcome) -> Option<Run> {
+        let reached =
+            Vec::from_iter(outcome.notes.reached_crash_points().into_iter().flatten().cloned());
+        let has_missed = |line: &FaultLine| missed_point(line, &reached).is_some();
+
+        let mut idle = Vec::from_iter(outcome.no_effect.iter().map(|report| report.id.fault));
+        idle.retain(|id| scenario.faults.iter().any(|line| line.id == *id && has_missed(line)));
+        if idle.is_empty() { None } else { Some(Run::MissesPoint(idle, reached)) }
     }
 }
 

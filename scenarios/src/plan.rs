@@ -35,7 +35,7 @@ pub fn draw(
     with_patterns(scenario, ClusterInfo::of(scenario, entry, options, nodes), options, seed, None).0
 }
 
-/// The faults of one seed, with the name and the description of each pattern that its nemesis has drawn.
+/// Returns the faults of one seed, with the name and the description of each pattern that its nemesis has drawn.
 /// `message_types` runs a program to learn the types of its messages.
 pub(crate) fn with_patterns(
     scenario: &Scenario,
@@ -71,16 +71,23 @@ pub(crate) fn with_patterns(
         heal = heal + warm_up;
 
         // Adapt them to what the system tolerates.
-        for planned in random.iter_mut().filter(|_| scenario.keys.forever == Some(false)) {
-            if planned.lasts == Lasts::Forever && planned.fault.kind().is_crash() {
-                planned.lasts = Lasts::UntilHealed;
-            }
+        if scenario.keys.forever == Some(false) {
+            heal_endless_crashes(&mut random);
         }
         nemesis::spare::apply(&mut random, &hosts.spared(scenario), &cluster, seed);
         nemesis::no_disk::apply(&mut random, scenario, &cluster, seed);
         strikes.append(&mut random);
     }
     (Plan { strikes, messages: scenario.messages.clone(), heal }, patterns)
+}
+
+/// Lets the nodes that would stay down for ever restart when all faults heal.
+fn heal_endless_crashes(faults: &mut [PlannedFault]) {
+    for planned in faults {
+        if planned.lasts == Lasts::Forever && planned.fault.kind().is_crash() {
+            planned.lasts = Lasts::UntilHealed;
+        }
+    }
 }
 
 /// Whether this seed only lists the lines of terminals that nothing checks yet. It has no random faults.

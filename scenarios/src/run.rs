@@ -138,12 +138,12 @@ pub struct Unsteady {
 }
 
 impl Case<'_> {
-    /// All inputs of the run, as the catalogue of protocols takes them.
+    /// Returns all inputs of the run, as the catalogue of protocols takes them.
     pub fn job(&self, extras: Extras) -> Job<'_> {
         let Scenario { clients, network, costs, clocks, settle, operations, .. } =
             self.scenario.as_ref();
         // A case without clients has no load.
-        let load = self.load.as_ref().filter(|_| clients.count > 0);
+        let load = if clients.count > 0 { self.load.as_ref() } else { None };
         let client_settings = load.map(|load| ClientSettings {
             think: clients.think,
             interval: clients.interval,
@@ -569,7 +569,7 @@ impl<'a> Runner<'a> {
             return None;
         }
 
-        // A stop during the confirming run cuts nothing short, because the first run has reached its end.
+        // Run the case. If a stop came before the first run ended, mark the outcome as cut short.
         let has_ended = Cell::new(false);
         let mut output = self.entry.run_watched(&case.job(extras), &go_on, &|outcome| {
             has_ended.set(true);
@@ -587,7 +587,7 @@ impl<'a> Runner<'a> {
         assumptions::add_notes(self, case, &mut output.outcome);
         self.add_benchmark(case, &mut output.outcome);
 
-        // Only a run that has turned out to be small is recorded, so that the others pay nothing.
+        // Repeat a small run with a trace, to find the costs of its operations. Other runs do not pay for this.
         if !was_stopped.get() && small::is_small(self, case, &output.outcome) {
             let again = self.entry.run_while(&case.job(Extras { trace: true, ..extras }), &go_on);
             if !was_stopped.get() {
@@ -595,11 +595,14 @@ impl<'a> Runner<'a> {
             }
         }
 
-        // A stopped run is only of use if it has a violation.
+        // Drop a stopped run, unless it has a violation.
         let fails = |finding: &Finding| {
             finding.verdict == Verdict::Broken && counts(finding, &self.scenario.expect)
         };
-        (!was_stopped.get() || output.outcome.findings.iter().any(fails)).then_some(output)
+        if was_stopped.get() && !output.outcome.findings.iter().any(fails) {
+            return None;
+        }
+        Some(output)
     }
 }
 

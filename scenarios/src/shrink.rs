@@ -215,19 +215,16 @@ pub fn shrink_within(
     let is_limit = limits::named(&runner.expect(case.nodes), property).is_some();
 
     // Repeat the failure. Real servers try a brief run first, unless the failure is a limit, which needs the whole run.
-    let mut failure = None;
-    if runs_servers && !is_limit {
-        failure = reproduce(task, true);
+    let is_brief = runs_servers && !is_limit;
+    let mut failure = reproduce(task, is_brief);
+    if failure.is_none() && is_brief {
+        failure = reproduce(task, false);
     }
-    let failure = failure.or_else(|| reproduce(task, false));
 
-    // The violation may have an excuse. If a control run has refuted the excuse, that run shows the bug alone.
-    if failure.as_ref().is_none_or(|failure| !failure.wanted.promised) {
-        let outcome = runner.entry().run(&case.job(Extras::default())).outcome;
-        let refutations = control::refutations(runner, case, &outcome, &|| true);
-        if let Some(refuted) = refutations.iter().find(|run| run.finding.property == property) {
-            return shrink_within(&Task { case: &refuted.case, ..*task }, steps, stop, seen);
-        }
+    // If the violation has an excuse that a control run refutes, shrink that run, because it shows the bug alone.
+    let is_promised = failure.as_ref().is_some_and(|failure| failure.wanted.promised);
+    if !is_promised && let Some(control) = refuting_control(runner, case, property) {
+        return shrink_within(&Task { case: &control, ..*task }, steps, stop, seen);
     }
     let Some(Reproduction { effort, wanted, written }) = failure else {
         return Err(format!("seed {} of {} does not violate {property}", case.seed, runner.name));
@@ -252,6 +249,13 @@ pub fn shrink_within(
         shrunk = shrink_other_seeds(task, shrunk, (&wanted, effort), (stop, seen));
     }
     Ok(Shrunk { before, ..shrunk })
+}
+
+/// Returns the case without the causes of its excuse, if the property fails there too.
+fn refuting_control<'a>(runner: &Runner<'_>, case: &Case<'a>, property: &str) -> Option<Case<'a>> {
+    let outcome = runner.entry().run(&case.job(Extras::default())).outcome;
+    let refutations = control::refutations(runner, case, &outcome, &|| true);
+    refutations.into_iter().find(|run| run.finding.property == property).map(|run| run.case)
 }
 
 /// A repeated run of the failure.
@@ -369,31 +373,14 @@ fn shrink_one(
 
     // The result is a file, so the failure must survive being written as one.
     bench::write_and_read(&first, &catalogue)?;
-    if !bench.begin(effort) {
+    let fails_alike = bench.begin(effort);
+    if !fails_alike {
         return Err(format!(
             "the run violates {property} in another way when it is written as a scenario"
         ));
     }
 
-    let (end, without) = loop {
-        let end = bench.rounds(task.course);
-
-        // Candidates stop early, so the result needs a full run. If that has another fingerprint, start again with
-        // full runs for all candidates.
-        if !bench.breaks_in_full() {
-            if !bench.is_short() {
-                return Err(format!("the small scenario does not violate {property} any more"));
-            }
-            bench.begin_in_full(first.clone());
-            continue;
-        }
-
-        // If a full run shows that one fault is not needed, others may not be needed either.
-        let (without, has_removed_fault) = bench.without_each();
-        if !has_removed_fault || end != End::Minimal {
-            break (end, without);
-        }
-    };
+    let (end, without) = bench.reduce_and_confirm(task.course, &first, property)?;
 
     // The result keeps no expectation about other properties.
     let property = &bench.rig.wanted.property;
@@ -411,6 +398,36 @@ fn shrink_one(
 }
 
 impl Bench<'_> {
+    /// Reduces the failure until full runs confirm the result. Returns why the reduction ended, and what happens
+    /// without each remaining fault.
+    fn reduce_and_confirm(
+        &mut self,
+        runner: &Runner<'_>,
+        first: &Scenario,
+        property: &str,
+    ) -> Result<(End, Vec<(FaultId, Without)>), String> {
+        loop {
+            let end = self.rounds(runner);
+
+            // Candidates stop early, so the result needs a full run. If that has another fingerprint, start again with
+            // full runs for all candidates.
+            let is_confirmed = self.breaks_in_full();
+            if !is_confirmed {
+                if !self.is_short() {
+                    return Err(format!("the small scenario does not violate {property} any more"));
+                }
+                self.begin_in_full(first.clone());
+                continue;
+            }
+
+            // If a full run shows that one fault is not needed, others may not be needed either.
+            let (without, has_removed_fault) = self.run_without_each_fault();
+            if !has_removed_fault || end != End::Minimal {
+                return Ok((end, without));
+            }
+        }
+    }
+
     /// Removes as much as possible, round after round.
     fn rounds(&mut self, runner: &Runner<'_>) -> End {
         // Missed limits and real servers have steps of their own.
@@ -419,7 +436,7 @@ impl Bench<'_> {
         }
         match self.rig.code {
             Code::Model => {}
-            Code::Program => self.fewer_faults_and_less_time(),
+            Code::Program => self.remove_faults_and_time(),
             Code::Servers => return self.rounds_for_servers(),
         }
 
@@ -446,40 +463,45 @@ impl Bench<'_> {
             self.leave_to_chance(&random);
         }
         if self.size() > HUGE {
-            self.hunt_again(&random);
+            self.search_again(&random);
         }
 
         self.reduce_until_minimal(&random, was_huge)
     }
 
-    /// Repeats all kinds of step until a round changes nothing. `random` is the failure with its random network.
+    /// Repeats all kinds of step until a round changes nothing, and returns why it ended. `random` is the failure with
+    /// its network still random. `was_huge` says that the failure has been searched for again already.
     fn reduce_until_minimal(&mut self, random: &Scenario, was_huge: bool) -> End {
-        let mut size_at_other_seeds = None;
+        let mut size_at_last_seed_change = None;
         for round in 0..ROUNDS {
-            let before = self.best_hash;
+            let hash_before = self.best_hash;
 
-            // If delta debugging leaves much, search for the failure again. A huge one has had its second chance.
-            self.fewest();
+            // Remove elements by delta debugging. If the first round leaves many, search for the failure again.
+            self.reduce_lists();
             if round == 0 && !was_huge && self.size() > MANY {
-                self.hunt_again(random);
+                self.search_again(random);
             }
 
-            // Changing the seed needs many runs, so it is repeated only for a smaller scenario.
-            let size = Some(self.size());
-            if size_at_other_seeds != size {
-                size_at_other_seeds = size;
+            // Try the steps that change the seed. They need many runs, so repeat them only after the size has changed.
+            let size = self.size();
+            if size_at_last_seed_change != Some(size) {
+                size_at_last_seed_change = Some(size);
                 self.reduce_on_other_seeds(SEEDS);
-                self.one_transaction();
-                self.fewer_nodes_and_clients();
+                self.try_one_transaction();
+                self.remove_nodes_and_clients();
             }
-            self.simpler();
 
-            // Even if each single element is needed, two of them may be removable together.
+            self.simplify();
             if self.is_spent() {
                 return if self.is_stopped() { End::Stopped } else { End::Spent };
             }
-            if self.best_hash == before && !self.fewer_pairs() {
-                return End::Minimal;
+
+            // After a round without a change, try to remove two elements together, although each alone is needed.
+            if self.best_hash == hash_before {
+                let has_removed_pair = self.remove_pairs();
+                if !has_removed_pair {
+                    return End::Minimal;
+                }
             }
         }
         End::Rounds
@@ -558,7 +580,7 @@ impl Bench<'_> {
 
     /// Runs the result in full without each of its faults. If the violation remains without one of them, that fault is
     /// removed, and the function returns no results and `true`.
-    fn without_each(&mut self) -> (Vec<(FaultId, Without)>, bool) {
+    fn run_without_each_fault(&mut self) -> (Vec<(FaultId, Without)>, bool) {
         let mut results = Vec::new();
         // Without a fault, a value may be too small for that reason alone, so such a run explains nothing.
         if self.best.expect.each.iter().any(|limit| !limits::is_exceeded(&self.outcome, limit)) {

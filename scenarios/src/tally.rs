@@ -150,6 +150,7 @@ impl Collector {
         self.virtual_time += outcome.lasted;
         self.digest = self.digest.wrapping_add(stable_hash(&(seed, outcome.digest)));
         if self.tally.run == 1 {
+            // The summary of a single run shows that run's own digest.
             self.one = outcome.digest;
         }
 
@@ -176,9 +177,13 @@ impl Collector {
         for (property, evidence) in &outcome.evidence {
             self.add_evidence(property, evidence);
         }
-        outcome.rules.iter().for_each(|(property, rule)| self.add_rule(property, rule));
+        for (property, rule) in &outcome.rules {
+            self.add_rule(property, rule);
+        }
         for (name, Samples(waits)) in &outcome.open_waits {
-            OpenWaits::of(waits).into_iter().for_each(|waits| self.add_open_waits(name, waits));
+            if let Some(waits) = OpenWaits::of(waits) {
+                self.add_open_waits(name, waits);
+            }
         }
         no_effect::add(&mut self.no_effect, outcome.no_effect);
 
@@ -189,7 +194,9 @@ impl Collector {
         }
         for (name, Samples(samples)) in &outcome.samples {
             let values = self.measures.entry(name.clone()).or_default();
-            samples.iter().for_each(|sample| values.add(*sample));
+            for sample in samples {
+                values.add(*sample);
+            }
         }
     }
 
@@ -380,7 +387,7 @@ impl Collector {
 
     /// Adds the results of another tally.
     pub fn merge(mut self, mut other: Collector) -> Collector {
-        // These two depend on the numbers of runs before the merge.
+        // Merge the digest of a single run and the idle bugs first, because they depend on the old numbers of runs.
         if self.tally.run == 0 {
             self.one = other.one;
         }
@@ -424,7 +431,9 @@ impl Collector {
         self.broken.extend(other.broken);
         trim(&mut self.broken);
         self.each.resize(self.each.len().max(other.each.len()), ExpectationTally::default());
-        self.each.iter_mut().zip(other.each).for_each(|(mine, theirs)| mine.merge(theirs));
+        for (mine, theirs) in self.each.iter_mut().zip(other.each) {
+            mine.merge(theirs);
+        }
         for (property, theirs) in other.held {
             self.held.entry(property).or_default().merge(theirs);
         }
@@ -582,16 +591,12 @@ impl Collector {
         summary
     }
 
-    /// The results of all properties with their explanations, the promised ones first.
+    /// Returns the results of all properties with their explanations, the promised ones first.
     fn sum_up_properties(&self, runner: &Runner<'_>) -> Vec<PropertyTally> {
         let run = self.tally.run;
-        let is_promised = |property: &str| {
-            runner
-                .entry()
-                .promises(runner.options())
-                .iter()
-                .any(|promise| promise.property == property)
-        };
+        let promises = runner.entry().promises(runner.options());
+        let is_promised =
+            |property: &str| promises.iter().any(|promise| promise.property == property);
 
         let mut properties: Vec<PropertyTally> = self.properties.values().cloned().collect();
         for tally in &mut properties {

@@ -57,7 +57,7 @@ pub(crate) fn fastest(calls: &[Call]) -> Span {
 }
 
 impl Client {
-    /// The clients that have requests in the window, each with its limits for a stall and its usual pace.
+    /// Returns the clients that have requests in the window, each with its limits for a stall and its usual pace.
     pub fn all(case: &Case<'_>, requests: &Requests, window: &Range<Time>) -> Vec<Client> {
         let Scenario { clients, network, operations, .. } = case.scenario.as_ref();
         let mut by_client: BTreeMap<NodeId, Vec<Call>> = BTreeMap::new();
@@ -65,7 +65,7 @@ impl Client {
             by_client.entry(call.client).or_default().push(*call);
         }
 
-        // Reads and writes each have a limit, beyond which a request has stalled.
+        // Give each client a limit for writes and one for reads. A request that takes longer has stalled.
         let delay = network.longest_delay();
         let fastest = fastest(&requests.calls);
         let mut all = Vec::new();
@@ -75,18 +75,19 @@ impl Client {
             all.push(Client::new(id, calls, limits, &Clock::of(id, requests), window));
         }
 
-        // Only a client that waits for each answer before its next request can be blocked, so only it gets a pace.
+        // Find the usual pace, which is the time between two requests. A client that was never served takes it.
+        let paces = Vec::from_iter(all.iter().filter_map(|client| Some(client.pace?.0)));
+        let common_pace = median(paces).unwrap_or(clients.think.to + delay * 2);
+        let least_pace = Span(window.end.0 / MOST_UNSENT * all.len() as u64 + 1);
+
+        // Give a pace only to clients that wait for each answer, because a stall blocks no others.
         let is_closed_loop = clients.interval.is_none() && clients.operations == 0;
         let with_load =
             BTreeSet::from_iter(clients.random(operations.as_deref()).map(NodeId::client));
-        let least_pace = Span(window.end.0 / MOST_UNSENT * all.len() as u64 + 1);
-
-        // A client that was never served takes the pace of the others.
-        let paces = Vec::from_iter(all.iter().filter_map(|client| Some(client.pace?.0)));
-        let common = median(paces).unwrap_or(clients.think.to + delay * 2);
         for client in &mut all {
             let can_block = is_closed_loop && with_load.contains(&client.id);
-            client.pace = can_block.then_some(client.pace.unwrap_or(common).max(least_pace));
+            let pace = client.pace.unwrap_or(common_pace).max(least_pace);
+            client.pace = if can_block { Some(pace) } else { None };
         }
         all
     }

@@ -56,31 +56,36 @@ pub(crate) fn add(case: &Case<'_>, outcome: &mut Outcome) {
 
     // Measure the speed. The measures are collected apart from the outcome until the end.
     let sites = Sites::of(&case.scenario.network);
-    let mut each = weighted_waits(&clients, sites.is_some());
+    let mut waits_by_client = weighted_waits(&clients, sites.is_some());
     let mut measured = Outcome::default();
-    for (client, waits) in clients.iter().zip(&each) {
+    for (client, waits) in clients.iter().zip(&waits_by_client) {
         let site = sites.as_ref().map(|sites| sites.site_of(client.id));
         add_response_times(waits, site, outcome.requests.first_fault, &mut measured);
     }
     measured.counts.insert("goodput".into(), goodput(&outcome.requests.calls, &window));
     overload::add(case, &window, outcome);
 
-    // Speed never includes the start-up, but a long one is a lack of service.
+    // Measure the availability. Include the start-up if it was slow, because clients had no service during it.
     if window::has_slow_start(outcome, &window) {
         window.start = Time::ZERO;
         clients = Client::all(case, &outcome.requests, &window);
-        each = weighted_waits(&clients, sites.is_some());
+        waits_by_client = weighted_waits(&clients, sites.is_some());
     }
     let has_faults = outcome.fired.iter().any(|(kind, _)| kind.lasts());
-    add_shares(&each.concat(), case.scenario.clients.patience, &mut measured);
+    add_shares(&waits_by_client.concat(), case.scenario.clients.patience, &mut measured);
     outage::add(&clients, sites.as_ref(), has_faults, &mut measured);
 
-    // A protocol's own measure replaces one with the same name.
+    move_measures(measured, outcome);
+}
+
+/// Moves the measures into the outcome, except those for which the protocol has its own measure of the same name.
+fn move_measures(mut measured: Outcome, outcome: &mut Outcome) {
     for own in &outcome.own_measures {
         measured.counts.remove(own.measure.name);
         measured.samples.remove(own.measure.name);
         measured.open_waits.remove(own.measure.name);
     }
+
     outcome.counts.append(&mut measured.counts);
     outcome.samples.append(&mut measured.samples);
     outcome.open_waits.append(&mut measured.open_waits);
@@ -112,25 +117,29 @@ fn add_response_times(
 ) {
     let kinds = [(true, "read-response-time", KINDS[0]), (false, "write-response-time", KINDS[1])];
     for (is_read, measure, kind) in kinds {
+        // Collect the lengths of all waits, of those without an answer, and of those before the first fault.
         let mut lengths = Vec::new();
         let mut open = Vec::new();
         let mut before = Vec::new();
-        for wait in waits {
-            // A quick error would make the service seem fast.
-            if wait.is_read == is_read && (wait.has_stalled || wait.fate == Some(Fate::Succeeded)) {
-                lengths.push(wait.length.0);
-                if wait.is_open {
-                    open.push(wait.length.0);
-                } else if Some(wait.due + wait.length) < first_fault {
-                    before.push(wait.length.0);
-                }
+        for wait in waits.iter().filter(|wait| wait.is_read == is_read) {
+            // Skip quick errors, because they would make the service seem fast.
+            let is_quick_error = !wait.has_stalled && wait.fate != Some(Fate::Succeeded);
+            if is_quick_error {
+                continue;
+            }
+
+            lengths.push(wait.length.0);
+            if wait.is_open {
+                open.push(wait.length.0);
+            } else if first_fault.is_some_and(|fault| wait.due + wait.length < fault) {
+                before.push(wait.length.0);
             }
         }
         if lengths.is_empty() {
             continue;
         }
 
-        // Each wait counts for all requests and for its kind, and again for both at its site.
+        // Record them under the name for all requests and the name for this kind, and again for the client's site.
         let mut names = vec!["response-time".to_owned(), measure.to_owned()];
         if let Some(site) = site {
             names.extend([

@@ -6,7 +6,7 @@ use sim_core::outage::{End, Outage};
 use sim_core::outcome::{Outcome, Samples};
 use sim_core::requests::Call;
 use sim_core::sites::Sites;
-use sim_core::{Span, Time};
+use sim_core::{NodeId, Span, Time};
 use std::cmp::Reverse;
 
 const NAME: &str = "client-outage";
@@ -36,10 +36,10 @@ pub(super) fn add(
             limit = limit.max(WITHOUT_FAULTS);
         }
 
-        // A stale read is no service for a client that wants to write.
+        // Measure the writes alone too, because a stale read is no service for a client that wants to write.
         let writes = Vec::from_iter(client.calls.iter().copied().filter(|call| !call.is_read));
-        let [all, writes] = [&client.calls, &writes].map(|calls| longest_gap(client, calls, limit));
-        let gap = all.and(writes);
+        let gap =
+            longest_gap(client, &client.calls, limit).and(longest_gap(client, &writes, limit));
         longest = longest.and(gap);
         if gap.length > limit || gap.never_ended {
             outages.push((gap, client.id));
@@ -52,31 +52,36 @@ pub(super) fn add(
         outcome.samples.insert(NAME.into(), Samples(vec![longest.length.0]));
     }
 
+    // Report one outage for all clients, with the length of the worst.
     outages.sort_by_key(|(gap, _)| Reverse(*gap));
     let Some(worst) = outages.iter().map(|(gap, _)| *gap).reduce(Gap::and) else { return };
-
-    // Only those places are named that fared clearly worse than the best one.
-    let best = outages.get(clients.len() - 1).map_or(Span::ZERO, |(gap, _)| gap.length);
-    let mut places = Vec::new();
-    for (gap, client) in &outages {
-        let place = sites.map_or(client.to_string(), |sites| sites.site_of(*client).to_owned());
-        if gap.length * 2 > best * 3 && !places.contains(&place) {
-            places.push(place);
-        }
-    }
-
     let mut outage = Outage::default();
     outage.measure = NAME;
     outage.length = worst.length;
     outage.end = if worst.never_ended { End::Never } else { End::ByItself };
-    outage.place = match places.len() {
-        count @ 4.. if sites.is_none() => format!("{count} clients"),
-        _ => {
-            places.sort();
-            sim_core::words::join(&places)
-        }
-    };
+    outage.place = name_places(&outages, clients.len(), sites);
     outcome.outages.push(outage);
+}
+
+/// Names the clients or sites that fared clearly worse than the best client. `outages` has the longest gap first.
+fn name_places(outages: &[(Gap, NodeId)], clients: usize, sites: Option<&Sites>) -> String {
+    // The best client is the last one. If it is not in the list, it had no outage.
+    let best = outages.get(clients - 1).map_or(Span::ZERO, |(gap, _)| gap.length);
+
+    let mut places = Vec::new();
+    for (gap, client) in outages {
+        let place = sites.map_or(client.to_string(), |sites| sites.site_of(*client).to_owned());
+        let is_clearly_worse = gap.length * 2 > best * 3;
+        if is_clearly_worse && !places.contains(&place) {
+            places.push(place);
+        }
+    }
+
+    if sites.is_none() && places.len() >= 4 {
+        return format!("{} clients", places.len());
+    }
+    places.sort();
+    sim_core::words::join(&places)
 }
 
 impl Gap {
@@ -89,47 +94,51 @@ impl Gap {
     }
 }
 
-/// The longest time from a request to the next service. A wait at the end of the run counts if it exceeds `limit`.
+/// Returns the longest time from a request to the next served one. A wait at the end of the run counts as endless if it
+/// exceeds `limit`.
 fn longest_gap(client: &Client, calls: &[Call], limit: Span) -> Gap {
     let window = &client.window;
 
-    // Each service ends a gap.
-    let mut ends =
-        Vec::from_iter(calls.iter().filter(|call| is_served(call)).map(|call| call.ended.0));
-    ends.sort_unstable();
-    ends.push(Time::NEVER.0);
-
     let mut longest = Gap::default();
     let mut calls = calls.iter().peekable();
-    let mut previous = window.start;
+    let mut previous_end = window.start;
     let mut busy_until = Time::ZERO;
-    for end in ends.into_iter().map(Time).filter(|end| *end > window.start) {
-        // Take the calls up to this service. The gap starts with the first of them, or at once if an earlier call still
-        // waits.
-        let mut since = (busy_until > previous).then_some(previous);
+    for end in gap_ends(calls.clone(), window.start) {
+        // Start the gap right after the previous one if an earlier call still waits, and otherwise at its first call.
+        let mut start = if busy_until > previous_end { Some(previous_end) } else { None };
         let mut pause = Span::ZERO;
-        let mut count = 0;
+        let mut calls_in_gap = 0;
         let mut has_stalled = false;
         while let Some(call) = calls.next_if(|call| call.called < end) {
-            // After a single quick abort, the client's pause is no time without service.
-            pause =
-                if count == 1 && !has_stalled { call.called.since(busy_until) } else { Span::ZERO };
-            count += 1;
+            // Do not count the client's pause after a single quick abort, because the service was not missing then.
+            let follows_quick_abort = calls_in_gap == 1 && !has_stalled;
+            pause = if follows_quick_abort { call.called.since(busy_until) } else { Span::ZERO };
+            calls_in_gap += 1;
             has_stalled |= client.has_stalled(call);
 
-            since.get_or_insert(call.called.max(previous));
+            start.get_or_insert(call.called.max(previous_end));
             busy_until = busy_until.max(call.ended);
         }
-        previous = end;
+        previous_end = end;
 
-        let Some(since) = since.filter(|since| *since < window.end) else { continue };
-        let length = busy_until.min(end).since(since + pause);
+        // Keep the longest of the gaps that start within the window.
+        let Some(start) = start.filter(|start| *start < window.end) else { continue };
+        let length = busy_until.min(end).since(start + pause);
         if end == Time::NEVER && length > limit {
-            longest =
-                longest.and(Gap { length: length.min(window.end - since), never_ended: true });
+            let endless = Gap { length: length.min(window.end - start), never_ended: true };
+            longest = longest.and(endless);
         } else {
             longest.length = longest.length.max(length);
         }
     }
     longest
+}
+
+/// Returns the times after `start` at which a call was served, in order. `NEVER` follows as the end of the last gap.
+fn gap_ends<'a>(calls: impl Iterator<Item = &'a Call>, start: Time) -> Vec<Time> {
+    let mut ends = Vec::from_iter(calls.filter(|call| is_served(call)).map(|call| call.ended));
+    ends.sort_unstable();
+    ends.push(Time::NEVER);
+    ends.retain(|end| *end > start);
+    ends
 }

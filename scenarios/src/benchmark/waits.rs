@@ -22,20 +22,21 @@ pub(super) struct Wait {
     pub has_stalled: bool,
 }
 
-/// The waits of all requests of a client that were due in the window, whether it has sent them or not.
+/// Returns the waits of all requests of a client that were due in the window, whether it has sent them or not.
 pub(super) fn of(client: &Client) -> Vec<Wait> {
     let window = &client.window;
     let kinds = [false, true].map(|is_read| Kind::of(client, is_read));
     let mut waits = Vec::new();
 
     for (place, call) in client.calls.iter().enumerate() {
-        // A request that is merely young at the end of the run says nothing.
+        // Skip requests after the window, and those that had just started when the run ended.
         let has_stalled = client.has_stalled(call);
-        if call.called >= window.end || call.fate == Fate::Open && !has_stalled {
+        let has_just_started = call.fate == Fate::Open && !has_stalled;
+        if call.called >= window.end || has_just_started {
             continue;
         }
 
-        // A stalled request waits until its kind of request is served again, even if the client gives it up earlier.
+        // Let a stalled request wait until its kind is served again, even if the client gives it up earlier.
         let is_open = !is_answered(call);
         let mut length = call.ended - call.called;
         if has_stalled {
@@ -51,7 +52,7 @@ pub(super) fn of(client: &Client) -> Vec<Wait> {
             has_stalled,
         });
 
-        // The client could not send the requests that were due in the meantime.
+        // Add the requests that the client could not send during the stall.
         if has_stalled {
             add_unsent(client, place, &kinds, window, &mut waits);
         }
@@ -69,36 +70,31 @@ fn add_unsent(
 ) {
     let Some(pace) = client.pace else { return };
     let call = &client.calls[place];
-    let own = &kinds[usize::from(call.is_read)];
-    let other = &kinds[usize::from(!call.is_read)];
+    let same_kind = &kinds[usize::from(call.is_read)];
+    let other_kind = &kinds[usize::from(!call.is_read)];
 
-    // Between two stalls of this kind, the other kind may work: for example local reads in a partition.
-    let next_stall = own.after(call).first().filter(|next| client.has_stalled(next));
-    let working = other.after(call).first().filter(|next| {
-        next.fate == Fate::Succeeded
-            && !client.has_stalled(next)
-            && next_stall.is_some_and(|stall| next.called < stall.called)
+    // Look for a quick request of the other kind before the next stall, such as a local read in a partition.
+    let later_calls = same_kind.after(call);
+    let next_stall = later_calls.first().filter(|next| client.has_stalled(next));
+    let quick_other = other_kind.after(call).first().filter(|next| {
+        let is_quick = next.fate == Fate::Succeeded && !client.has_stalled(next);
+        is_quick && next_stall.is_some_and(|stall| next.called < stall.called)
     });
 
-    // If the next requests are slow too, the service has not stopped but has become slow.
-    let mut least = call.ended - call.called;
-    for next in own.after(call).iter().take(3) {
-        least = least.min(next.ended - next.called);
-    }
-    if own.after(call).is_empty() {
-        least = Span::ZERO;
-    }
+    // Find the least that a request would have waited. If the next three are slow too, the service has become slow.
+    let fastest_later = later_calls.iter().take(3).map(|next| next.ended - next.called).min();
+    let least = fastest_later.unwrap_or(Span::ZERO).min(call.ended - call.called);
 
-    // One request was due at each step of the client's pace, until it could ask again.
+    // Add one request at each step of the client's pace, until it could ask again.
     let next_call = client.calls.get(place + 1).map_or(Time::NEVER, |next| next.called);
     let mut due = call.called.max(window.start) + pace;
     while due < call.ended.min(next_call).min(window.end) {
-        // Reads and writes keep their shares.
+        // Take the kinds from the client's real calls in turn, so that reads and writes keep their shares.
         let is_read = client.calls[waits.len() % client.calls.len()].is_read;
-        let (length, is_open) = match working {
+        let (length, is_open) = match quick_other {
             Some(quick) if is_read != call.is_read => (quick.ended - quick.called, false),
             _ if is_answered(call) => ((call.ended - due).max(least), false),
-            _ => own.wait(call, due, window),
+            _ => same_kind.wait(call, due, window),
         };
         waits.push(Wait { is_read, due, length, fate: None, is_open, has_stalled: true });
         due = due + pace;

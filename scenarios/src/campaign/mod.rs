@@ -207,40 +207,27 @@ pub fn run_divided(
 ) -> Vec<SearchResult> {
     let mut results: Vec<SearchResult> = targets.iter().map(|_| SearchResult::default()).collect();
 
-    // Short first turns, so that a time limit leaves out no target. A guided search needs whole ranges.
-    let first = if division == Division::Seeds && targets.len() > 1 { FIRST_TURN } else { RANGE };
-    let mut left: Vec<_> =
-        targets.iter().map(|target| turns(target.portion.rounds(division), first)).collect();
+    // Keep the first turns short, so that a time limit leaves out no target. A guided search needs whole ranges.
+    let starts_short = division == Division::Seeds && targets.len() > 1;
+    let first_turn = if starts_short { FIRST_TURN } else { RANGE };
+    let mut turns_left: Vec<_> =
+        targets.iter().map(|target| turns(target.portion.rounds(division), first_turn)).collect();
 
-    // The targets take turns, until each has run all its seeds or was stopped.
+    // Let the targets take turns, until each has run all its seeds or was stopped.
     loop {
-        let mut goes_on = false;
+        let mut has_run = false;
         for (place, (target, result)) in targets.iter().zip(&mut results).enumerate() {
-            if result.cut.is_some() {
+            let was_stopped = result.cut.is_some();
+            if was_stopped {
                 continue;
             }
-            let Some(seeds) = left[place].next() else { continue };
-            goes_on = true;
+            let Some(seeds) = turns_left[place].next() else { continue };
 
-            // A guided search changes the faults, so it is only for scenarios whose faults are all random.
-            let corpus = Corpus::new(&target.known);
-            let Scenario { faults, nemesis, .. } = target.course.scenario;
-            let search = match faults.is_empty() && nemesis.is_some() {
-                true => search,
-                false => Search::Uniform,
-            };
-            let mut hunt = Hunt {
-                place,
-                runner: &target.course,
-                search,
-                corpus,
-                watch,
-                last: u64::MAX.into(),
-            };
-            result.cut = hunt.round(&seeds, result);
+            result.cut = Hunt::new(place, target, search, watch).round(&seeds, result);
             report(place, result);
+            has_run = true;
         }
-        if !goes_on {
+        if !has_run {
             return results;
         }
     }
@@ -278,45 +265,68 @@ type Ran = (Input, Outcome, BTreeSet<String>);
 /// The number of inputs that a target keeps for later campaigns.
 const KEPT: usize = 1_000;
 
-impl Hunt<'_> {
-    /// Runs the seeds. Returns the first that did not run completely, if the campaign was stopped.
+impl<'a> Hunt<'a> {
+    /// Prepares one turn of the target at this place.
+    fn new(place: usize, target: &'a Target<'a>, search: Search, watch: &'a dyn Watch) -> Self {
+        // A guided search changes the faults, so it is only for scenarios whose faults are all random.
+        let Scenario { faults, nemesis, .. } = target.course.scenario;
+        let has_only_random_faults = faults.is_empty() && nemesis.is_some();
+        Hunt {
+            place,
+            runner: &target.course,
+            search: if has_only_random_faults { search } else { Search::Uniform },
+            corpus: Corpus::new(&target.known),
+            watch,
+            last: u64::MAX.into(),
+        }
+    }
+
+    /// Runs the seeds in batches. Returns the first that did not run completely, if the campaign was stopped.
     fn round(&mut self, mut seeds: &[u64], result: &mut SearchResult) -> Option<u64> {
-        while let Some(&at) = seeds.first() {
+        while let Some(&next_seed) = seeds.first() {
             if !self.watch.goes_on() {
-                return Some(at);
+                return Some(next_seed);
             }
 
             let size = match self.search {
                 Search::Uniform => self.watch.batch(),
                 Search::Guided => BATCH,
             };
-            let batch;
-            (batch, seeds) = seeds.split_at(size.clamp(1, seeds.len() as u64) as usize);
+            let (batch, later) = seeds.split_at(size.clamp(1, seeds.len() as u64) as usize);
+            seeds = later;
+
             let runs = self.batch(batch);
-
-            // A run that was stopped after its violation counts, but its seed may have further violations.
-            let is_whole = |run: &Option<Ran>| {
-                run.as_ref().is_some_and(|(_, outcome, _)| !outcome.is_cut_short)
-            };
-            let cut = runs.iter().find(|(_, run)| !is_whole(run)).map(|(number, _)| *number);
-
-            // Add the results in the order of the seeds, and keep the inputs that have reached new states.
-            for (number, run) in runs {
-                let Some((input, outcome, idle_bugs)) = run else { continue };
-                result.after_cut += u64::from(cut.is_some_and(|cut| number >= cut));
-                let found = self.corpus.take(input, &outcome);
-                result.kept.extend(found.filter(|found| result.collected.is_new(&found.states)));
-                let expect = self.runner.expect(outcome.nodes);
-                result.collected.add_run(outcome, idle_bugs, &expect);
-            }
-            let surplus = result.kept.len().saturating_sub(KEPT);
-            result.kept.drain(..surplus);
-
-            if cut.is_some() {
-                return cut;
+            if let Some(cut) = self.add_batch(runs, result) {
+                return Some(cut);
             }
         }
         None
+    }
+
+    /// Adds the runs of a batch to the result. Returns the first seed that did not run completely.
+    fn add_batch(
+        &mut self,
+        runs: Vec<(u64, Option<Ran>)>,
+        result: &mut SearchResult,
+    ) -> Option<u64> {
+        // A run that was stopped after its violation counts, but its seed may have further violations.
+        let is_whole =
+            |run: &Option<Ran>| run.as_ref().is_some_and(|(_, outcome, _)| !outcome.is_cut_short);
+        let cut = runs.iter().find(|(_, run)| !is_whole(run)).map(|(seed, _)| *seed);
+
+        // Add the results in the order of the seeds, and keep the inputs that have reached new states.
+        for (seed, run) in runs {
+            let Some((input, outcome, idle_bugs)) = run else { continue };
+            result.after_cut += u64::from(cut.is_some_and(|cut| seed >= cut));
+            let found = self.corpus.take(input, &outcome);
+            result.kept.extend(found.filter(|found| result.collected.is_new(&found.states)));
+            let expect = self.runner.expect(outcome.nodes);
+            result.collected.add_run(outcome, idle_bugs, &expect);
+        }
+
+        let surplus = result.kept.len().saturating_sub(KEPT);
+        result.kept.drain(..surplus);
+        cut
     }
 
     /// Runs a batch and returns the outcome of each seed in order. The seeds also start in this order, for any number

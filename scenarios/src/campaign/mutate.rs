@@ -9,7 +9,7 @@ use sim_core::random::Rng;
 use sim_core::{NodeId, Span, Time};
 use std::collections::BTreeSet;
 
-/// Combines two inputs and makes a change.
+/// Returns a child of two inputs, with a few random changes. `number` is the seed from which it takes new values.
 pub(super) fn mutate<'a>(
     parent: &Input,
     other: &Input,
@@ -21,8 +21,7 @@ pub(super) fn mutate<'a>(
     let fresh = runner.case(number);
     let mut input = parent.clone();
 
-    // Plans and settings are kept. The random choices during the run are usually new, but sometimes they are kept up to
-    // the time from which the inputs differ.
+    // Usually take the new seed. With the parent's seed, the run repeats the parent's up to the first changed input.
     if rng.below(8) > 0 {
         input.seed = number;
     }
@@ -44,17 +43,17 @@ pub(super) fn mutate<'a>(
         change(&mut input.plan, other, rare, &fresh, runner, rng);
     }
 
-    // Plans must not grow without a limit from one generation to the next.
-    let heavy = 3 * fresh.plan.strikes.len().max(16);
-    while input.plan.strikes.len() > heavy {
+    // Drop random faults, so that plans do not grow without a limit from one generation to the next.
+    let most_faults = 3 * fresh.plan.strikes.len().max(16);
+    while input.plan.strikes.len() > most_faults {
         let place = rng.index(input.plan.strikes.len());
         input.plan.strikes.swap_remove(place);
     }
 
     let mut case = runner.case_of(&input);
-    // Real servers get their time of faults after their start.
-    let start = fresh.plan.heal.since(Time(fresh.scenario.duration.0));
-    case.plan.heal = Time(case.scenario.duration.0) + start;
+    // Keep the fresh plan's delay before the healing, because real servers get their faults only after their start.
+    let start_up = fresh.plan.heal.since(Time(fresh.scenario.duration.0));
+    case.plan.heal = Time(case.scenario.duration.0) + start_up;
     case.plan = fitting(input.plan, &case, runner);
     case
 }
@@ -81,9 +80,11 @@ fn change(
 
         // Add about a third of the newly drawn faults.
         1 => {
-            let fresh = &fresh.plan.strikes;
-            let some = (0..fresh.len()).filter(|_| rng.below(3) == 0).collect::<Vec<_>>();
-            strikes.extend(some.into_iter().map(|place| fresh[place].clone()));
+            for strike in &fresh.plan.strikes {
+                if rng.below(3) == 0 {
+                    strikes.push(strike.clone());
+                }
+            }
         }
 
         // Remove about a third of the faults.
@@ -178,14 +179,14 @@ fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
         hit_who_is_there(strike, case.nodes + u32::from(has_tests));
     }
 
-    // Two plans together may have more Byzantine nodes and faulty clients than each alone.
+    // Limit the Byzantine nodes and faulty clients, because two plans together may have more than each alone.
     if let Some(most) = most_liars(runner.entry(), case) {
         bound_liars(&mut plan.strikes, runner.entry(), most as usize);
     }
     let cluster = runner.cluster(case);
     bound_spoilers(&mut plan.strikes, cluster.lying_clients() as usize);
 
-    // A changed fault may hit a node that the scenario spares.
+    // Aim the faults away from the nodes that the scenario spares.
     let hosts =
         crate::services::Hosts::of(&case.scenario, runner.entry(), &case.options, case.nodes);
     crate::nemesis::spare::apply(

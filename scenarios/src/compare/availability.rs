@@ -15,7 +15,7 @@ const SHORTEST: [Span; 2] = [Span::millis(100), Span::secs(1)];
 /// Up to the first size, all sets of crashes are tried. Up to the second, those of the first or the last nodes.
 const SIZES: [u32; 2] = [9, 128];
 
-/// The longest waits of a run with their causes, without the ordinary gaps between two answers.
+/// Returns the longest waits of a run with their causes, without the ordinary gaps between two answers.
 pub(super) fn outages(
     runner: &Runner<'_>,
     case: &Case<'_>,
@@ -25,7 +25,7 @@ pub(super) fn outages(
     let usual = usual_wait(case, outcome, latency);
     let mut all = outcome.outages.clone();
     all.retain_mut(|outage| {
-        // A benchmark has already applied its own limit.
+        // Keep the outages of a benchmark, which has applied its own limit.
         if outage.measure == "client-outage" {
             return true;
         }
@@ -33,31 +33,33 @@ pub(super) fn outages(
             return false;
         }
         correct_cause(outage, runner, case, outcome);
-
-        // With a quorum and a leader, a wait counts only if it is long and the cluster has really stopped.
-        if matches!(outage.cause, Cause::DeadNode | Cause::Unknown)
-            && spares_a_client(outage, outcome, usual)
-        {
-            return false;
-        }
-        matches!(outage.cause, Cause::NoQuorum | Cause::NoLeader)
-            || outage.length >= SHORTEST[usize::from(!outage.has_fault)]
+        is_real_outage(outage, outcome, usual)
     });
 
-    // Writes may have a quorum of their own.
-    for outage in
-        all.iter_mut().filter(|outage| outage.is_behind_reads && outage.cause == Cause::NoQuorum)
-    {
-        outage.cause = Cause::BehindReads;
+    // Name the cause more exactly where only the writes had no quorum.
+    for outage in &mut all {
+        if outage.is_behind_reads && outage.cause == Cause::NoQuorum {
+            outage.cause = Cause::BehindReads;
+        }
     }
 
-    // Each contender ends its runs at another time after `duration`.
+    // Count an endless outage only up to the healing, because each contender ends its runs at another time after it.
     for outage in &mut all {
         if outage.end == End::Never && outage.since < case.plan.heal {
             outage.length = outage.length.min(case.plan.heal - outage.since);
         }
     }
     all
+}
+
+/// Decides whether a wait that is longer than `usual` is an outage. With a quorum and a leader, it is one only if it is
+/// long and the cluster has really stopped.
+fn is_real_outage(outage: &Outage, outcome: &Outcome, usual: Span) -> bool {
+    match outage.cause {
+        Cause::NoQuorum | Cause::NoLeader => true,
+        Cause::DeadNode | Cause::Unknown if spares_a_client(outage, outcome, usual) => false,
+        _ => outage.length >= SHORTEST[usize::from(!outage.has_fault)],
+    }
 }
 
 /// Corrects the cause of an outage by asking the protocol whether any group of connected nodes was a quorum.

@@ -5,40 +5,45 @@ use crate::run::Runner;
 /// Its name, and the value of each contender.
 pub(super) type Axis = (String, Vec<String>);
 
-/// The axes that vary independently. The first one names the alternatives, and the others the conditions.
+/// Returns the axes that vary independently. The first one names the alternatives, and the others the conditions.
 pub(super) fn of(runners: &[(String, Runner<'_>)]) -> Vec<Axis> {
-    let axis = |name: &str, value: &dyn Fn(usize, &Runner<'_>) -> String| -> Axis {
-        let values = runners.iter().enumerate().map(|(place, (_, runner))| value(place, runner));
-        (name.to_owned(), values.collect())
-    };
-    let family = |runner: &Runner<'_>| runner.scenario.variant.clone().unwrap_or_default().family;
-
-    // An option with named values, such as the form of an algorithm, is an alternative.
+    let protocols = runners.iter().map(|(_, runner)| runner.entry().name().to_owned());
+    let variants = runners
+        .iter()
+        .map(|(_, runner)| runner.scenario.variant.clone().unwrap_or_default().family);
+    let files = (0..runners.len()).map(|place| file(runners, place));
     let (options, conditions): (Vec<Axis>, Vec<Axis>) =
-        swept(runners).into_iter().partition(|(key, values)| {
-            runners.iter().any(|(_, runner)| key.starts_with(runner.entry().name()))
-                && values[0].starts_with(char::is_alphabetic)
-        });
+        swept(runners).into_iter().partition(|axis| is_named_option(axis, runners));
 
-    // The first of these that varies gives the columns: protocol, such an option, variant, scenario, other swept key.
-    let mut all = vec![axis("protocol", &|_, runner| runner.entry().name().to_owned())];
+    // List the axes by rank, because the first one that varies gives the columns.
+    let mut all: Vec<Axis> = vec![("protocol".to_owned(), protocols.collect())];
     all.extend(options);
-    all.push(axis("variant", &|_, runner| family(runner)));
-    all.push(axis("scenario", &|place, _| file(runners, place)));
+    all.push(("variant".to_owned(), variants.collect()));
+    all.push(("scenario".to_owned(), files.collect()));
     all.extend(conditions);
     all.retain(|(_, values)| values.iter().any(|value| *value != values[0]));
 
-    // An axis that follows from another adds nothing. But the scenario gives way only to the protocol, because the
-    // variants of two files answer two questions.
     for name in ["protocol", "variant", "scenario"] {
-        let Some((_, own)) = all.iter().find(|(key, _)| key == name) else { continue };
-        let mut others =
-            all.iter().filter(|(key, _)| key != name && (name != "scenario" || key == "protocol"));
-        if others.any(|(_, values)| follows(own, values)) {
+        if is_redundant(name, &all) {
             all.retain(|(key, _)| key != name);
         }
     }
     all
+}
+
+/// Whether a swept key is an option of a protocol with named values, such as the form of an algorithm.
+fn is_named_option((key, values): &Axis, runners: &[(String, Runner<'_>)]) -> bool {
+    runners.iter().any(|(_, runner)| key.starts_with(runner.entry().name()))
+        && values[0].starts_with(char::is_alphabetic)
+}
+
+/// Whether the axis with this name follows from another one, and so adds nothing.
+fn is_redundant(name: &str, all: &[Axis]) -> bool {
+    let Some((_, own)) = all.iter().find(|(key, _)| key == name) else { return false };
+
+    // The scenario gives way only to the protocol, because the variants of two files answer two questions.
+    let may_replace = |key: &str| if name == "scenario" { key == "protocol" } else { key != name };
+    all.iter().any(|(key, values)| may_replace(key) && follows(own, values))
 }
 
 /// An axis for each swept key. A contender that does not sweep the key has an empty value.

@@ -56,7 +56,7 @@ fn families(key: &str, contenders: &[Contender]) -> Vec<Family> {
     families
 }
 
-/// The growth of one measure in one family. None if a member lacks the measure, or if it is always zero.
+/// Returns the growth of one measure in one family. None if a member lacks the measure, or if it is always zero.
 fn line(
     key: &str,
     measure: &str,
@@ -83,20 +83,31 @@ fn line(
     let power = power(measure, family, contenders);
 
     // Put the protocol's formula beside the points if it has one, and otherwise what its runs predict.
-    let form = runners.get(family.members[0].1).and_then(|(_, runner)| {
-        let forms = runner.entry().closed_forms();
-        forms.iter().find(|form| key == "nodes" && form.measure == measure)
-    });
-    let closed = form.map(|form| {
-        let scale = if unit == Unit::Ratio { 1_000 } else { 1 };
-        let values = points.iter().map(|point| (form.of)(point.x as u64) * scale);
-        let formula = form.formula.to_owned();
-        let about = form.about.to_owned();
-        Closed { formula, about, values: values.collect() }
-    });
-    let closed = closed.or_else(|| predicted(measure, unit, &points, contenders));
+    let (_, first_member) = family.members[0];
+    let closed = runners
+        .get(first_member)
+        .and_then(|(_, runner)| closed_form(runner, key, measure, unit, &points))
+        .or_else(|| predicted(measure, unit, &points, contenders));
 
     Some(Line { name: family.name.clone(), points, power, closed })
+}
+
+/// Evaluates the protocol's formula for a measure at each point. Formulas exist only for the number of nodes.
+fn closed_form(
+    runner: &Runner<'_>,
+    key: &str,
+    measure: &str,
+    unit: Unit,
+    points: &[Point],
+) -> Option<Closed> {
+    let forms = runner.entry().closed_forms();
+    let form = forms.iter().find(|form| key == "nodes" && form.measure == measure)?;
+    let scale = if unit == Unit::Ratio { 1_000 } else { 1 };
+    Some(Closed {
+        formula: form.formula.to_owned(),
+        about: form.about.to_owned(),
+        values: points.iter().map(|point| (form.of)(point.x as u64) * scale).collect(),
+    })
 }
 
 /// The predictions for the points of a line, if one formula gives all of them.

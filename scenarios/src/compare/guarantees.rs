@@ -8,6 +8,7 @@ use sim_core::compared::service::has_leading_clients;
 use sim_core::compared::{Compared, Contender, Guarantee, Survival};
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Outcome, Verdict};
+use sim_core::summary::{SeedViolation, Summary};
 use std::collections::BTreeMap;
 
 /// A probe runs this many of the seeds, in clusters up to this size.
@@ -83,11 +84,12 @@ pub fn guarantees(
     runners: &[(String, Runner<'_>)],
     host: &dyn Host,
 ) -> Vec<Guarantee> {
-    // Only the guarantees that apply to the services of all contenders can be compared.
+    // Select the guarantees that apply to the services of all contenders, because only these can be compared.
     let services = Service::all_of(&compared.contenders);
-    let rows = Vec::from_iter(
-        ALL.iter().filter(|row| services.iter().all(|service| row.0.contains(service))),
-    );
+    let rows =
+        Vec::from_iter(ALL.iter().filter(|(applies_to, ..)| {
+            services.iter().all(|service| applies_to.contains(service))
+        }));
     let mut all = vec![Guarantee::default(); rows.len()];
 
     let mut files = Files::new();
@@ -99,12 +101,14 @@ pub fn guarantees(
             guarantee.about = fault.about.into();
             guarantee.label = format!("{words} {}", fault.about).trim_end().to_owned();
 
-            // If the clients are the leaders, one leader means mutual exclusion among them.
-            let (names, fault) = match has_leading_clients(&contender.summary) {
-                true => (&["mutual-exclusion"][..], &SPLIT_CLIENTS),
-                false => (*names, fault),
+            // If the clients are the leaders, test mutual exclusion among them instead.
+            let (names, fault) = if has_leading_clients(&contender.summary) {
+                (&["mutual-exclusion"][..], &SPLIT_CLIENTS)
+            } else {
+                (*names, fault)
             };
 
+            // Judge the property by the runs of the probe, if the contender checks it at all.
             let mut result = Survival::default();
             result.contender = place;
             match checked_property(contender, runner, words, names) {
@@ -187,53 +191,60 @@ fn probe<'a>(
     host: &'a dyn Host,
     files: &mut Files<'a>,
 ) -> Option<Vec<(Outcome, String)>> {
-    let own = runner.scenario;
     let summary = &contender.summary;
-    if runner.external().is_some()
-        || own.nemesis.is_some()
-        || own.operations.is_some()
-        || *summary.nodes.last()? > MOST_NODES
-    {
+    let has_own_plan = runner.scenario.nemesis.is_some() || runner.scenario.operations.is_some();
+    if runner.external().is_some() || has_own_plan || *summary.nodes.last()? > MOST_NODES {
         return None;
     }
 
-    // The fault must outlast the timeouts, and the sessions of a lock. `quarter` is a quarter of the run, in seconds.
-    let least = if Service::of(summary) == Lock || has_leading_clients(summary) { 15 } else { 1 };
-    let quarter = contender
-        .declared
-        .timeout
-        .map_or(0, |time| (3 * time.0).div_ceil(1_000_000_000))
-        .clamp(least, 60);
-
     // Use the first form of the fault that the scenario accepts, and that occurs.
+    let quarter = quarter_in_seconds(contender);
     fault.forms.iter().find_map(|form| {
         let settings = [
             format!("duration={}s", 4 * quarter),
             format!(r#"faults=[{{at="{quarter}s",{form}}}]"#),
         ];
+
+        // Read the file with these settings once, and find the contender in it.
         let file = files.entry((host.text(runner), settings.clone()));
         let file = file.or_insert_with_key(|(text, _)| read_with(text, &settings, runner));
         let (scenario, subject) = file.as_ref()?.members().find(|(scenario, subject)| {
-            scenario.variant.as_ref().map(|variant| &variant.name) == contender.variant.as_ref()
-                && subject.protocol == summary.protocol
+            let variant = scenario.variant.as_ref().map(|variant| &variant.name);
+            variant == contender.variant.as_ref() && subject.protocol == summary.protocol
         })?;
         let probe = Runner::new(runner.catalogue, "", scenario, subject, &runner.planted).ok()?;
         probe.join_comparison();
 
-        // A run in which the fault has not occurred shows nothing.
-        let run = |seed: &u64| {
-            let outcome = probe
-                .run_unless(&probe.case(*seed), Extras::default(), &|| host.is_stopped())?
-                .outcome;
-            (outcome.fired.of(fault.kind) > 0)
-                .then(|| (outcome, host.replay(runner, *seed, &settings)))
-        };
-        let runs: Vec<_> = Vec::from_iter(contender.measured.keys().take(RUNS))
-            .into_par_iter()
-            .filter_map(run)
-            .collect();
-        (!runs.is_empty()).then_some(runs)
+        let mut runs = Vec::new();
+        for outcome in run_with_fault(&probe, contender, fault.kind, host) {
+            let command = host.replay(runner, outcome.seed, &settings);
+            runs.push((outcome, command));
+        }
+        if runs.is_empty() { None } else { Some(runs) }
     })
+}
+
+/// Returns the length of a quarter of a probe's run. The fault must outlast the timeouts, and the sessions of a lock.
+fn quarter_in_seconds(Contender { summary, declared, .. }: &Contender) -> u64 {
+    let least = if Service::of(summary) == Lock || has_leading_clients(summary) { 15 } else { 1 };
+    let three_timeouts = declared.timeout.map_or(0, |time| (3 * time.0).div_ceil(1_000_000_000));
+    three_timeouts.clamp(least, 60)
+}
+
+/// Runs a probe on the first seeds of its contender. Returns only the runs in which the fault has occurred.
+fn run_with_fault(
+    probe: &Runner<'_>,
+    contender: &Contender,
+    kind: FaultKind,
+    host: &dyn Host,
+) -> Vec<Outcome> {
+    let is_stopped = || host.is_stopped();
+    Vec::from_iter(contender.measured.keys().take(RUNS))
+        .into_par_iter()
+        .filter_map(|seed| probe.run_unless(&probe.case(*seed), Extras::default(), &is_stopped))
+        .map(|output| output.outcome)
+        .filter(|outcome| outcome.fired.of(kind) > 0)
+        .collect()
 }
 
 /// Reads the text of a scenario with these settings. None if they do not fit it.
@@ -270,39 +281,53 @@ fn add_run(result: &mut Survival, property: &str, outcome: &Outcome, replay: &st
     result.runs += 1;
 }
 
-/// The runs of the comparison may show a failure that the probes lack, or take their place.
+/// Adds what the comparison's own runs show: a failure that the probes lack, or evidence if there are no probes.
 fn add_own_runs(
     result: &mut Survival,
     property: &str,
     Contender { summary, .. }: &Contender,
     kind: FaultKind,
 ) {
-    // A failure counts if it is promised, or if only this kind of fault can have caused it.
-    let has_no_other = summary.fired.iter().all(|fired| fired.kind == kind);
-    let is_due_to_it = |beyond: &[FaultKind]| {
-        !beyond.is_empty() && beyond.iter().all(|lifting| lifting.verb() == kind)
-    };
-    let failures = summary.broken.iter().filter(|failure| {
-        failure.property == property
-            && (failure.promised || has_no_other || is_due_to_it(&failure.beyond))
-    });
-
-    if let Some(first) = failures.clone().next().filter(|_| result.unsafe_runs == 0) {
+    let failures = failures_under(kind, property, summary);
+    if result.unsafe_runs == 0
+        && let Some(first) = failures.first()
+    {
         result.is_promised &= first.promised;
-        (result.runs, result.unsafe_runs) = (summary.seeds.run, failures.count() as u64);
-        (result.property, result.replay) = (property.to_owned(), first.replay.clone());
+        result.runs = summary.seeds.run;
+        result.unsafe_runs = failures.len() as u64;
+        result.property = property.to_owned();
+        result.replay = first.replay.clone();
     } else if result.runs == 0 && !ONE_LEADER.contains(&property) {
-        // Without probes, the own runs with this fault count, but only if the property has held in all runs.
-        let held = summary
-            .properties
-            .iter()
-            .find(|tally| tally.property == property)
-            .map_or(0, |tally| tally.held);
-        let with_fault =
-            summary.fired.iter().find(|fired| fired.kind == kind).map_or(0, |fired| fired.seeds);
-        result.runs = if held == summary.seeds.run { with_fault } else { 0 };
+        // Count the own runs with this fault, but only if the property has held in all runs.
+        let tally = summary.properties.iter().find(|tally| tally.property == property);
+        let has_always_held = tally.map_or(0, |tally| tally.held) == summary.seeds.run;
+        if has_always_held
+            && let Some(fired) = summary.fired.iter().find(|fired| fired.kind == kind)
+        {
+            result.runs = fired.seeds;
+        }
     }
 
-    // A planted bug voids the promise, even if these few runs do not show it.
-    result.is_promised &= summary.bugs().is_empty() || result.unsafe_runs > 0;
+    // Withdraw the promise if a bug is planted that these few runs do not show.
+    if !summary.bugs().is_empty() && result.unsafe_runs == 0 {
+        result.is_promised = false;
+    }
+}
+
+/// Returns the violations of a property that break a promise, or that only this kind of fault can have caused.
+fn failures_under<'a>(
+    kind: FaultKind,
+    property: &str,
+    summary: &'a Summary,
+) -> Vec<&'a SeedViolation> {
+    let is_only_kind = summary.fired.iter().all(|fired| fired.kind == kind);
+    let is_due_to_kind = |beyond: &[FaultKind]| {
+        !beyond.is_empty() && beyond.iter().all(|lifting| lifting.verb() == kind)
+    };
+    summary
+        .broken
+        .iter()
+        .filter(|failure| failure.property == property)
+        .filter(|failure| failure.promised || is_only_kind || is_due_to_kind(&failure.beyond))
+        .collect()
 }

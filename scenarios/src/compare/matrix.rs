@@ -61,7 +61,7 @@ pub fn matrix(
     for runner in runners {
         let protocol = runner.entry().name();
         let variant = runner.scenario.variant.as_ref().map_or("", |variant| variant.name.as_str());
-        let Some(place) = faults.iter().position(|class| class.name == variant) else { continue };
+        let Some(column) = faults.iter().position(|class| class.name == variant) else { continue };
         let (cell, nodes, claims) = cell(runner, seeds.clone(), stop, seen);
         let row = match rows.iter().position(|row| row.protocol == protocol) {
             Some(row) => row,
@@ -76,59 +76,49 @@ pub fn matrix(
                 rows.len() - 1
             }
         };
-        doubts.push(Doubts { row, place, has_faults: cell.struck > 0, claims });
-        rows[row].cells[place] = cell;
+        doubts.push(Doubts { row, place: column, has_faults: cell.struck > 0, claims });
+        rows[row].cells[column] = cell;
     }
 
     withhold(&mut rows, &doubts);
     Matrix { reproduce: String::new(), seeds: (seeds.start, seeds.end), faults, rows }
 }
 
-/// Runs one cell. Also returns the number of nodes, and the open claims of real servers.
+/// Runs one cell. Also returns the number of nodes, and for real servers the claims that the runs have left open.
 fn cell(
     runner: &Runner<'_>,
     seeds: Range<u64>,
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> (Cell, u32, Vec<Claim>) {
-    // A property counts if the protocol promises it under any faults.
-    let endings = runner.entry().endings();
-    let promises = runner.entry().promises(runner.options());
-    let is_promised = |property: &str| promises.iter().any(|promise| promise.property == property);
-    let has_servers = runner.entry().adapter().services.is_some();
-    let counts = |finding: &Finding| {
-        let property = finding.property.as_str();
-        is_promised(property) || property == "linearizable" || has_servers && finding.promised
-    };
-    let is_ending = |finding: &Finding| endings.contains(&finding.property.as_str());
-
-    // Classify each seed as soon as it has run.
-    let each: Mutex<BTreeMap<u64, Seed>> = Mutex::default();
-    let summary = runner.run_all(seeds.clone(), stop, &|_, outcome| {
+    // Classify each seed as soon as it has run. The map puts the results back into the order of the seeds.
+    let rules = Rules::of(runner);
+    let by_seed: Mutex<BTreeMap<u64, Seed>> = Mutex::default();
+    let summary = runner.run_all(seeds, stop, &|_, outcome| {
         seen(outcome);
-        let mut seed = seed(outcome, &counts, &is_ending);
-        if has_servers {
+        let mut seed = rules.classify(outcome);
+        if rules.has_servers {
             seed.complete_for_servers(outcome);
         }
-        if let Ok(mut each) = each.lock() {
-            each.insert(outcome.seed, seed);
+        if let Ok(mut by_seed) = by_seed.lock() {
+            by_seed.insert(outcome.seed, seed);
         }
     });
 
-    let each = each.into_inner().unwrap_or_default();
-    let each: Vec<Seed> = each.into_values().collect();
+    let results = Vec::from_iter(by_seed.into_inner().unwrap_or_default().into_values());
+    let has_kept_promises = summary.seeds.broken == 0;
+    let cell = together(&results, has_kept_promises);
     let nodes = summary.nodes.first().copied().unwrap_or_default();
-    let cell = together(&each, summary.seeds.broken == 0);
 
-    // For real servers, a cell that nothing has tested must not look live.
-    let mut open = Vec::new();
-    if has_servers {
-        open.extend(summary.judgement().claims.into_iter().filter(Claim::withholds));
+    // Collect what the runs of real servers have not tested, so that such a cell does not look live.
+    let mut open_claims = Vec::new();
+    if rules.has_servers {
+        open_claims.extend(summary.judgement().claims.into_iter().filter(Claim::withholds));
         if runner.scenario.nemesis.is_some() && cell.struck == 0 {
-            open.push(Claim::open(Source::Runs, "faults", "none occurred"));
+            open_claims.push(Claim::open(Source::Runs, "faults", "none occurred"));
         }
     }
-    (cell, nodes, open)
+    (cell, nodes, open_claims)
 }
 
 /// A cell of real servers, with the claims that its runs have left open.
@@ -209,62 +199,93 @@ fn together(each: &[Seed], kept: bool) -> Cell {
     }
 }
 
-/// Classifies one run. `counts` selects the findings that matter, and `is_ending` those that say that something
-/// finishes.
-fn seed(
-    outcome: &Outcome,
-    counts: &dyn Fn(&Finding) -> bool,
-    is_ending: &dyn Fn(&Finding) -> bool,
-) -> Seed {
-    let first = |verdict, ending| {
-        let is_wanted = |finding: &&Finding| {
-            finding.verdict == verdict && counts(finding) && is_ending(finding) == ending
-        };
-        outcome.findings.iter().filter(is_wanted).min_by_key(|finding| finding.step)
-    };
+/// Which findings of a protocol decide the state of a seed.
+struct Rules {
+    /// The properties that the protocol promises under any faults.
+    promised: Vec<&'static str>,
+    /// The properties that say that something finishes. All others are about safety.
+    liveness: Vec<&'static str>,
+    has_servers: bool,
+}
 
-    // The worst kind of failure gives the state.
-    let unserved = outcome.samples.get("unavailable").and_then(|Samples(samples)| samples.first());
-    let unserved = unserved.map(|span| Span(*span));
-    let stuck = first(Verdict::Broken, true);
-    let stood_still = unserved.and_then(|longest| standstill(&outcome.rhythm, longest));
-    let broken = first(Verdict::Broken, false);
-    let state = match () {
-        () if broken.is_some() => State::Unsafe,
-        () if first(Verdict::Unknown, false).is_some() => State::Undecided,
-        () if stuck.is_some() || stood_still.is_some() => State::Blocked,
-        () => State::Live,
-    };
-
-    // Show the violation, or else the standstill.
-    let why = stood_still.map(|why| SeedViolation {
-        seed: outcome.seed,
-        property: "unavailable".into(),
-        why,
-        ..SeedViolation::default()
-    });
-    let shown = broken.or(stuck).map(|finding| tally::breach(outcome, finding)).or(why);
-
-    let promised = |ending| {
-        let mut counted = outcome
-            .findings
-            .iter()
-            .filter(|finding| counts(finding) && is_ending(finding) == ending);
-        counted.all(|finding| finding.promised)
-    };
-    Seed {
-        state,
-        promises: (promised(false), promised(true)),
-        is_stuck: stuck.is_some(),
-        unserved,
-        struck: outcome.fired.iter().map(|(_, times)| times).sum(),
-        shown,
-        not_judged: outcome
-            .findings
-            .iter()
-            .find(|finding| finding.verdict == Verdict::NotJudged && counts(finding))
-            .map(|finding| (finding.property.clone(), finding.why.clone())),
+impl Rules {
+    fn of(runner: &Runner<'_>) -> Rules {
+        let entry = runner.entry();
+        Rules {
+            liveness: entry.endings().to_vec(),
+            promised: entry
+                .promises(runner.options())
+                .iter()
+                .map(|promise| promise.property)
+                .collect(),
+            has_servers: entry.adapter().services.is_some(),
+        }
     }
+
+    /// Whether a finding matters for the matrix.
+    fn counts(&self, finding: &Finding) -> bool {
+        let property = finding.property.as_str();
+        let is_promised_by_servers = self.has_servers && finding.promised;
+        self.promised.contains(&property) || property == "linearizable" || is_promised_by_servers
+    }
+
+    /// Classifies one run as unsafe, undecided, blocked or live.
+    fn classify(&self, outcome: &Outcome) -> Seed {
+        let counted =
+            Vec::from_iter(outcome.findings.iter().filter(|finding| self.counts(finding)));
+        let (liveness, safety): (Vec<&Finding>, Vec<&Finding>) =
+            counted.iter().partition(|finding| self.liveness.contains(&finding.property.as_str()));
+
+        // Look for each kind of failure. The worst one gives the state.
+        let broken = earliest(&safety, Verdict::Broken);
+        let stuck = earliest(&liveness, Verdict::Broken);
+        let unserved = time_without_service(outcome);
+        let standstill = unserved.and_then(|longest| standstill(&outcome.rhythm, longest));
+        let state = if broken.is_some() {
+            State::Unsafe
+        } else if earliest(&safety, Verdict::Unknown).is_some() {
+            State::Undecided
+        } else if stuck.is_some() || standstill.is_some() {
+            State::Blocked
+        } else {
+            State::Live
+        };
+
+        // Show the violation, or else the standstill.
+        let shown = match broken.or(stuck) {
+            Some(finding) => Some(tally::breach(outcome, finding)),
+            None => standstill.map(|why| SeedViolation {
+                seed: outcome.seed,
+                property: "unavailable".into(),
+                why,
+                ..SeedViolation::default()
+            }),
+        };
+
+        let are_promised = |findings: &[&Finding]| findings.iter().all(|finding| finding.promised);
+        let not_judged = counted.iter().find(|finding| finding.verdict == Verdict::NotJudged);
+        Seed {
+            state,
+            promises: (are_promised(&safety), are_promised(&liveness)),
+            is_stuck: stuck.is_some(),
+            unserved,
+            struck: outcome.fired.iter().map(|(_, times)| times).sum(),
+            shown,
+            not_judged: not_judged.map(|finding| (finding.property.clone(), finding.why.clone())),
+        }
+    }
+}
+
+/// Returns the finding with this verdict that has the earliest step.
+fn earliest<'a>(findings: &[&'a Finding], verdict: Verdict) -> Option<&'a Finding> {
+    let matching = findings.iter().copied().filter(|finding| finding.verdict == verdict);
+    matching.min_by_key(|finding| finding.step)
+}
+
+/// Returns the longest time in which the cluster served no client, if the run has measured it.
+fn time_without_service(outcome: &Outcome) -> Option<Span> {
+    let Samples(samples) = outcome.samples.get("unavailable")?;
+    samples.first().copied().map(Span)
 }
 
 /// Describes the outages if they took more than half of the time from the first fault to the end of the last.

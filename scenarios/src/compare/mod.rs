@@ -75,13 +75,13 @@ impl RunRecord {
         outcome: &Outcome,
         wanted: &[(String, Statistic)],
     ) -> RunRecord {
-        // Each contender ends its runs at another time after `duration`.
+        // Prefer the totals within `duration`, because each contender ends its runs at another time after it.
         let mut measured = of_one(outcome, wanted);
         for (name, value) in &outcome.within_duration {
             measured.insert((*name).to_owned(), *value);
         }
 
-        // A wait without an end gives only a lower bound.
+        // Note the values that are waits without an end, because they are only lower bounds.
         let mut lower_bounds = Vec::new();
         for (name, value) in measured.iter().filter(|(name, _)| benchmark::has_measure(name)) {
             let measure = name.split('.').next().unwrap_or(name);
@@ -91,6 +91,7 @@ impl RunRecord {
             }
         }
 
+        // Take the highest median latency as the usual one, which separates outages from ordinary waits.
         let latencies = ["latency.p50", "read-latency.p50", "write-latency.p50"];
         let latency = latencies.iter().filter_map(|name| measured.get(*name)).max();
         let latency = Span(latency.copied().unwrap_or(0));
@@ -128,8 +129,9 @@ pub fn compare_showing(
     let mut wanted = expected_statistics(runners);
     wanted.extend(LONGEST.map(|name| (name.to_owned(), Statistic::Max)));
     for (name, statistic) in chosen.iter().filter_map(|measure| measure.split_once('.')) {
-        let statistic = Statistic::ALL.into_iter().find(|known| known.name() == statistic);
-        wanted.extend(statistic.map(|statistic| (name.to_owned(), statistic)));
+        if let Some(known) = Statistic::ALL.into_iter().find(|known| known.name() == statistic) {
+            wanted.push((name.to_owned(), known));
+        }
     }
 
     // Run all contenders on the same seeds.
@@ -142,12 +144,12 @@ pub fn compare_showing(
 
     // Sum up each of them alone.
     let mut contenders = Vec::new();
-    for (place, ((name, runner), (collected, each))) in runners.iter().zip(runs).enumerate() {
+    for (place, ((name, runner), (collected, by_seed))) in runners.iter().zip(runs).enumerate() {
         let mut summary = collected.sum_up(runner, seeds.start);
         summary.chosen = chosen.to_vec();
         let own_axes = axes.iter().map(|(key, values)| (key.clone(), values[place].clone()));
-        let each = each.into_inner().unwrap_or_default();
-        contenders.push(contender(name, runner, own_axes.collect(), summary, each));
+        let by_seed = by_seed.into_inner().unwrap_or_default();
+        contenders.push(contender(name, runner, own_axes.collect(), summary, by_seed));
     }
 
     // Set them against each other.
@@ -164,21 +166,21 @@ fn contender(
     runner: &Runner<'_>,
     axes: Vec<(String, String)>,
     summary: Summary,
-    each: BTreeMap<u64, RunRecord>,
+    by_seed: BTreeMap<u64, RunRecord>,
 ) -> Contender {
-    let rhythms = together(each.values().map(|run| &run.rhythm));
-    let predictions: Vec<_> = each.values().map(|run| &run.predictions[..]).collect();
+    let rhythms = together(by_seed.values().map(|run| &run.rhythm));
+    let predictions: Vec<_> = by_seed.values().map(|run| &run.predictions[..]).collect();
     let theory = theory::beside(&predictions, &summary.own_measures, |name| {
-        each.values().filter_map(|run| run.measured.get(name).copied()).collect()
+        by_seed.values().filter_map(|run| run.measured.get(name).copied()).collect()
     });
 
     // Find what a reader must know to interpret the figures.
-    let outages = each.iter().map(|(seed, run)| (*seed, run.outages.clone())).collect();
-    let lower_bounds = lower_bounds(&each);
-    let routes = [0, 1].map(|kind| each.values().find_map(|run| run.routes[kind]));
+    let outages = by_seed.iter().map(|(seed, run)| (*seed, run.outages.clone())).collect();
+    let lower_bounds = lower_bounds(&by_seed);
+    let routes = [0, 1].map(|kind| by_seed.values().find_map(|run| run.routes[kind]));
     let caveats = terms::caveats(runner, &summary, routes, &outages);
 
-    let mut measured = each.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
+    let mut measured = by_seed.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
     if !runner.entry().is_shipped() {
         forget_unclaimed(&mut measured);
     }
@@ -354,38 +356,30 @@ fn quantities(contenders: &[Contender]) -> Vec<(String, Unit)> {
     all
 }
 
-/// The values of these measures in a run.
+/// Returns the values of a run that are compared: the usual statistics, and those in `wanted`.
 fn of_one(outcome: &Outcome, wanted: &[(String, Statistic)]) -> Measured {
-    let is_compared = |number: &&Number| {
-        let is_named = |(name, of): &(String, Statistic)| {
-            name == number.measure.name && of.name() == number.statistic
-        };
-        number.statistic.is_empty()
-            || STATISTICS.contains(&number.statistic)
-            || wanted.iter().any(is_named)
-    };
-    let measured = measured::of_run(outcome);
-    let mut all: Measured =
-        measured.iter().filter(is_compared).map(|number| (number.name(), number.value)).collect();
-
-    // The latencies by site are not in the catalogue.
-    for (name, Samples(samples)) in outcome
-        .samples
-        .iter()
-        .filter(|(name, _)| name.starts_with("latency.") || name.contains("response-time."))
-    {
-        all.insert(name.clone(), between(samples.clone()).median);
+    let mut all = Measured::new();
+    for number in measured::of_run(outcome).iter().filter(|number| is_compared(number, wanted)) {
+        all.insert(number.name(), number.value);
     }
 
-    // A mean is computed only if it is wanted.
+    // Add the median latencies by site, which are not in the catalogue of measures.
+    for (name, Samples(samples)) in &outcome.samples {
+        if name.starts_with("latency.") || name.contains("response-time.") {
+            all.insert(name.clone(), between(samples.clone()).median);
+        }
+    }
+
+    // Compute the wanted means.
     for (name, _) in wanted.iter().filter(|(_, statistic)| *statistic == Statistic::Mean) {
         let Some(Samples(samples)) = outcome.samples.get(name) else { continue };
         let sum: u128 = samples.iter().copied().map(u128::from).sum();
-        let mean = sum.checked_div(samples.len() as u128);
-        all.extend(mean.map(|mean| (format!("{name}.mean"), mean as u64)));
+        if let Some(mean) = sum.checked_div(samples.len() as u128) {
+            all.insert(format!("{name}.mean"), mean as u64);
+        }
     }
 
-    // An operation that gets stuck would seem cheap.
+    // Drop the costs of requests if an operation got no answer, because it would seem cheap.
     let mut operations = outcome.small.iter().flat_map(|run| &run.operations);
     if operations.any(|operation| operation.at.is_some() && operation.answer.is_none()) {
         let costs = ["request-messages.", "request-syncs."];
@@ -394,7 +388,36 @@ fn of_one(outcome: &Outcome, wanted: &[(String, Statistic)]) -> Measured {
     all
 }
 
-/// The difference of two contenders in one measure; none if too few seeds have it for both.
+/// Whether a number is the only value of its measure, one of the usual statistics, or a wanted one.
+fn is_compared(number: &Number, wanted: &[(String, Statistic)]) -> bool {
+    let is_named = |(name, statistic): &(String, Statistic)| {
+        name == number.measure.name && statistic.name() == number.statistic
+    };
+    number.statistic.is_empty()
+        || STATISTICS.contains(&number.statistic)
+        || wanted.iter().any(is_named)
+}
+
+/// The values of two contenders in one seed.
+struct Pair {
+    seed: u64,
+    first: u64,
+    other: u64,
+}
+
+impl Pair {
+    /// Returns by how much the other contender's value exceeds that of the first.
+    fn excess(&self) -> i64 {
+        self.other as i64 - self.first as i64
+    }
+
+    /// Returns the other value in thousandths of the first, or none if that is zero.
+    fn factor(&self) -> Option<u64> {
+        self.other.saturating_mul(1_000).checked_div(self.first)
+    }
+}
+
+/// Returns the difference of two contenders in one measure; none if too few seeds have it for both.
 fn difference(
     name: &str,
     unit: Unit,
@@ -402,40 +425,41 @@ fn difference(
     first: &BTreeMap<u64, Measured>,
     other: &BTreeMap<u64, Measured>,
 ) -> Option<Difference> {
-    // Pair the two values of each seed: (seed, first, other).
-    let pairs: Vec<(u64, u64, u64)> = first
-        .iter()
-        .filter_map(|(seed, measured)| {
-            Some((*seed, *measured.get(name)?, *other.get(seed)?.get(name)?))
-        })
-        .collect();
-    let more = |pair: &(u64, u64, u64)| pair.2 as i64 - pair.1 as i64;
-    let is_idle = pairs.iter().all(|(_, base, other)| (*base, *other) == (0, 0));
-    if pairs.len() < FEWEST || is_idle {
+    // Pair the two values of each seed that has both.
+    let mut pairs = Vec::new();
+    for (&seed, measured) in first {
+        let other_value = other.get(&seed).and_then(|measured| measured.get(name));
+        if let (Some(&first), Some(&other)) = (measured.get(name), other_value) {
+            pairs.push(Pair { seed, first, other });
+        }
+    }
+    let is_always_zero = pairs.iter().all(|pair| pair.first == 0 && pair.other == 0);
+    if pairs.len() < FEWEST || is_always_zero {
         return None;
     }
 
-    // The factor is in thousandths. There is none if any value of the first contender is zero.
-    let times: Option<Vec<u64>> = pairs
-        .iter()
-        .map(|(_, base, other)| (other.saturating_mul(1_000)).checked_div(*base))
-        .collect();
+    // Count the seeds in which the other contender has less, the same, and more.
+    let count = |sign| pairs.iter().filter(|pair| pair.excess().signum() == sign).count() as u64;
+    let split = (count(-1), count(0), count(1));
 
-    let count = |is: fn(i64) -> bool| pairs.iter().filter(|pair| is(more(pair))).count() as u64;
-    let widest = pairs.iter().max_by_key(|pair| (more(pair).abs(), std::cmp::Reverse(pair.0)));
+    // Find the lowest seed with the largest difference. A factor exists only if each seed has one.
+    let widest =
+        pairs.iter().max_by_key(|pair| (pair.excess().abs(), std::cmp::Reverse(pair.seed)));
+    let factors: Option<Vec<u64>> = pairs.iter().map(Pair::factor).collect();
+
     Some(Difference {
         measure: name.to_owned(),
         unit,
         with,
         pairs: pairs.len() as u64,
         medians: (
-            between(pairs.iter().map(|pair| pair.1).collect()).median,
-            between(pairs.iter().map(|pair| pair.2).collect()).median,
+            between(pairs.iter().map(|pair| pair.first).collect()).median,
+            between(pairs.iter().map(|pair| pair.other).collect()).median,
         ),
-        more: between(pairs.iter().map(more).collect()),
-        times: times.map(between),
-        split: (count(|n| n < 0), count(|n| n == 0), count(|n| n > 0)),
-        widest: widest.map_or(0, |pair| pair.0),
+        more: between(pairs.iter().map(Pair::excess).collect()),
+        times: factors.map(between),
+        split,
+        widest: widest.map_or(0, |pair| pair.seed),
     })
 }
 

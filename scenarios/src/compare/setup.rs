@@ -25,38 +25,30 @@ const FAMILIES: [Family; 7] = [
     ("Byzantine nodes", FaultKind::makes_liars),
 ];
 
-/// The lines of the set-up. The first one says what varies.
+/// Returns the lines of the set-up, each as a name and a value. The first one says what varies.
 pub(super) fn of(
     compared: &Compared,
     runners: &[(String, Runner<'_>)],
     axes: &[Axis],
 ) -> Vec<(String, String)> {
-    // A line whose value differs between the contenders counts as varying too.
-    let mut varies = Vec::from_iter(axes.iter().map(|axis| axis.0.clone()));
-    let mut line = |name: &str, value: &dyn Fn(&Contender, &Runner<'_>) -> String| {
-        let pairs = compared.contenders.iter().zip(runners);
-        let each = Vec::from_iter(
-            pairs.map(|(contender, (_, runner))| (contender, value(contender, runner))),
-        );
-        let differs = each.iter().any(|(_, own)| *own != each[0].1);
+    // `line` describes each contender and joins the descriptions. If they differ, it notes that the line varies.
+    let mut varies = Vec::from_iter(axes.iter().map(|(name, _)| name.clone()));
+    let mut line = |name: &str, describe: &dyn Fn(&Contender, &Runner<'_>) -> String| {
+        let mut values = Vec::new();
+        for (contender, (_, runner)) in compared.contenders.iter().zip(runners) {
+            values.push((contender, describe(contender, runner)));
+        }
+        let differs = !values.is_sorted_by(|(_, left), (_, right)| left == right);
         if differs && !varies.iter().any(|known| known == name) {
             varies.push(name.to_owned());
         }
-        (name.to_owned(), together(each.into_iter()))
+        (name.to_owned(), together(values.into_iter()))
     };
-
-    // Name the families of faults that no contender has met.
-    let fired = || compared.contenders.iter().flat_map(|contender| &contender.summary.fired);
-    let untried = FAMILIES
-        .iter()
-        .filter(|(_, includes)| !fired().any(|fault| fault.times > 0 && includes(fault.kind)));
 
     let mut all = vec![
         line("nodes", &|contender, _| drawn(&contender.summary.nodes, "node")),
         line("duration", &|contender, _| contender.summary.duration.short()),
-        line("options", &|_, runner| {
-            sections(runner, &format!("[{}]", runner.entry().name())).concat().join(", ")
-        }),
+        line("options", &|_, runner| protocol_options(runner)),
         line("network", &|_, runner| network(runner)),
         line("costs", &|_, runner| sections(runner, "[costs]").concat().join(", ")),
         line("load", &load),
@@ -64,16 +56,33 @@ pub(super) fn of(
         line("load options", &|_, runner| load_options(runner)),
         line("written faults", &|_, runner| written_faults(runner)),
         line("faults tried", &|contender, _| faults(contender)),
-        ("not tried".to_owned(), Vec::from_iter(untried.map(|(name, _)| *name)).join(", ")),
-        line("timeouts", &|contender, _| {
-            Vec::from_iter(contender.timeouts.iter().map(|(key, value)| format!("{key} {value}")))
-                .join(", ")
-        }),
+        ("not tried".to_owned(), untried_faults(compared)),
+        line("timeouts", &|contender, _| list_timeouts(contender)),
     ];
 
     all.insert(0, ("varies".to_owned(), varies.join(", ")));
     all.retain(|(_, value)| !value.is_empty());
     all
+}
+
+/// Lists the keys in the section of the protocol.
+fn protocol_options(runner: &Runner<'_>) -> String {
+    sections(runner, &format!("[{}]", runner.entry().name())).concat().join(", ")
+}
+
+/// Lists the families of faults that no contender has met.
+fn untried_faults(compared: &Compared) -> String {
+    let fired = || compared.contenders.iter().flat_map(|contender| &contender.summary.fired);
+    let untried = FAMILIES
+        .iter()
+        .filter(|(_, includes)| !fired().any(|fault| fault.times > 0 && includes(fault.kind)));
+    Vec::from_iter(untried.map(|(name, _)| *name)).join(", ")
+}
+
+/// Lists the timeouts of a contender with their values.
+fn list_timeouts(contender: &Contender) -> String {
+    Vec::from_iter(contender.timeouts.iter().map(|(key, value)| format!("{key} {value}")))
+        .join(", ")
 }
 
 fn drawn(numbers: &[u32], what: &str) -> String {

@@ -58,7 +58,7 @@ pub(super) fn routes(routes: [Option<Route>; 2], summary: &Summary) -> String {
     }
 }
 
-/// Where the figures show the set-up rather than the protocol.
+/// Returns warnings about figures that show the set-up rather than the protocol.
 pub(super) fn caveats(
     runner: &Runner<'_>,
     summary: &Summary,
@@ -67,27 +67,25 @@ pub(super) fn caveats(
 ) -> Vec<String> {
     let mut all = Vec::new();
 
-    // If most runs wait about one timeout of the clients, the outage measures that timeout.
+    // Warn if most runs wait about one timeout of the clients, because the outage then measures that timeout.
     let timeout = runner.scenario.clients.timeout;
-    let is_timeout = |outage: &&Outage| {
-        let is_as_long = outage.length * 5 >= timeout * 4 && outage.length * 4 <= timeout * 5;
-        outage.measure == "unavailable" && outage.cause == Cause::DeadNode && is_as_long
-    };
-    let has_row = Service::of(summary) != Service::Election;
-    if has_row && 2 * outages.values().flatten().filter(is_timeout).count() > outages.len() {
+    let timed_out = outages.values().flatten().filter(|outage| is_timeout(outage, timeout)).count();
+    let shows_outages = Service::of(summary) != Service::Election;
+    if shows_outages && 2 * timed_out > outages.len() {
         all.push(format!("the outage is as long as `clients.timeout` ({timeout}); lower it to see the cluster's own"));
     }
 
-    // Across sites, the route of reads decides their latency.
+    // Warn about random routes across sites, because the route then decides the latency of reads.
     let is_store = runner.entry().service() == Some(TypeId::of::<Kv>());
-    if is_store && routes[1] == Some(Route::Random) && runner.scenario.network.topology.is_some() {
+    let [_, read_route] = routes;
+    if is_store && read_route == Some(Route::Random) && runner.scenario.network.topology.is_some() {
         all.push(
             "reads go to random sites; to measure speed, set `clients.reads = \"nearest\"`"
                 .to_owned(),
         );
     }
 
-    // A load that the protocol does not support gives aborts.
+    // Warn about a load with lists if the protocol does not support them.
     let entry = runner.entry();
     let bank = runner.subject.load.as_ref().and_then(common::catalogue::options_as::<BankLoad>);
     let has_lists =
@@ -99,7 +97,7 @@ pub(super) fn caveats(
         );
     }
 
-    // A Byzantine protocol in a small cluster tolerates nothing.
+    // Warn if the cluster of a Byzantine protocol is too small to tolerate a fault.
     let needed = entry.tolerating(1);
     if entry.liars(runner.options(), needed) > 0
         && summary.nodes.iter().any(|nodes| *nodes < needed)
@@ -107,4 +105,10 @@ pub(super) fn caveats(
         all.push(format!("it needs {needed} nodes to tolerate a Byzantine one"));
     }
     all
+}
+
+/// Whether an outage is a wait for a dead node that lasts 80 to 125 % of the clients' timeout.
+fn is_timeout(outage: &Outage, timeout: sim_core::Span) -> bool {
+    let is_as_long = outage.length * 5 >= timeout * 4 && outage.length * 4 <= timeout * 5;
+    outage.measure == "unavailable" && outage.cause == Cause::DeadNode && is_as_long
 }

@@ -124,40 +124,68 @@ impl<'a> Watching<'a> {
         let judge = self.judge;
         let is_broken = finding.verdict == Verdict::Broken;
         let is_goal = judge.is_goal(&finding);
+        // An order may continue as a normal run. A finding is "within" the order if it comes before that.
         let continues = order.continuation().is_some();
         let is_within = finding.at.is_some_and(|at| at < order.end(judge.case.nodes));
 
-        // Goals count only for orders that continue as a normal run, and other properties only for orders that do not.
-        // But a violation within the order itself always counts, and so does a panic, after which no goal is reached.
-        let is_fatal =
-            is_broken && finding.property == "no-panic" || finding.property == DETERMINISTIC;
-        if is_goal != continues && !(is_broken && is_within) && !is_fatal {
+        // Judge goals only on orders that continue, and other properties only on orders that do not. But always count a
+        // violation within the order, and a panic, after which no goal is reached.
+        let is_panic = is_broken && finding.property == "no-panic";
+        let is_fatal = is_panic || finding.property == DETERMINISTIC;
+        let is_broken_within = is_broken && is_within;
+        let applies = is_goal == continues || is_broken_within || is_fatal;
+        if !applies {
             if is_broken && judge.counts(&finding) {
                 self.found.fails_beyond.insert(finding.property);
             }
             return false;
         }
 
-        // Keep the worst finding. A violation within the order does not need the continuation.
         let fails = (is_broken || finding.verdict == Verdict::Unknown) && judge.counts(&finding);
+        self.keep_if_worst(finding, order, continues && is_within);
+
+        // Go on for a while after a missed goal, because the search may still find a violation within an order.
+        let is_missed_goal = fails && continues && !is_within;
+        if is_missed_goal {
+            self.missed_at.get_or_insert(self.states);
+            return false;
+        }
+        fails
+    }
+
+    /// Stores a finding with its order, unless its property has one that is as bad.
+    fn keep_if_worst(&mut self, finding: Finding, order: &Order, drops_continuation: bool) {
         let rank = |finding: &Finding| match finding.verdict {
             Verdict::NotJudged => (0, finding.promised),
             Verdict::Holds => (1, finding.promised),
             verdict => (2 + u8::from(finding.promised), verdict == Verdict::Broken),
         };
         let worst = self.found.worst.get(&finding.property);
-        if worst.is_none_or(|(known, ..)| rank(known) < rank(&finding)) {
-            let mut order = order.clone();
-            order.turns.pop_if(|_| continues && is_within);
-            self.found.worst.insert(finding.property.clone(), (finding, order, self.bounds));
+        if worst.is_some_and(|(known, ..)| rank(known) >= rank(&finding)) {
+            return;
         }
 
-        // After a missed goal, the search goes on for a while, because it may still find a violation within an order.
-        if fails && continues && !is_within {
-            self.missed_at.get_or_insert(self.states);
-            return false;
+        let mut order = order.clone();
+        if drops_continuation {
+            order.turns.pop();
         }
-        fails
+        self.found.worst.insert(finding.property.clone(), (finding, order, self.bounds));
+    }
+
+    /// Counts the run of an order, and adds its findings. Returns whether one of them ends the search.
+    fn add_run(&mut self, Examined { findings, acting, ran_out }: Examined, order: &Order) -> bool {
+        self.found.idle_bugs.retain(|(bug, _)| !acting.contains(bug));
+        self.found.orders += 1;
+        if order.continuation().is_some() {
+            self.found.continued += 1;
+            self.found.ran_out += u64::from(ran_out);
+        }
+
+        let mut ends_search = false;
+        for finding in findings {
+            ends_search |= self.add(finding, order);
+        }
+        ends_search
     }
 }
 
@@ -210,24 +238,14 @@ impl Watch for Watching<'_> {
             let has_missed = self.missed_at.is_some();
             let run = |order: &Order| {
                 let is_skipped = has_missed && order.continuation().is_some();
-                (!is_skipped).then(|| judge.examine(order, idle_bugs))
+                if is_skipped { None } else { Some(judge.examine(order, idle_bugs)) }
             };
             let results: Vec<Option<Examined>> = orders.par_iter().map(run).collect();
 
             // Add the results in their order, so that the search does not depend on the threads.
             for (place, (result, order)) in results.into_iter().zip(orders).enumerate() {
-                let Some(Examined { findings, acting, ran_out }) = result else { continue };
-                self.found.idle_bugs.retain(|(bug, _)| !acting.contains(bug));
-                self.found.orders += 1;
-                if order.continuation().is_some() {
-                    self.found.continued += 1;
-                    self.found.ran_out += u64::from(ran_out);
-                }
-
-                let mut ends_search = false;
-                for finding in findings {
-                    ends_search |= self.add(finding, order);
-                }
+                let Some(examined) = result else { continue };
+                let ends_search = self.add_run(examined, order);
                 if ends_search {
                     return Some(first + place);
                 }

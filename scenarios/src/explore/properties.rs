@@ -83,34 +83,34 @@ impl Properties {
         let is_late = case.nodes > 1 && !scope.is_timely;
         let has_many_liars = model.liars.len() > entry.liars(&case.options, case.nodes) as usize;
 
-        // A promise applies if it covers each kind of fault for which the orders of the search stand.
+        // Keep the promises that cover each kind of fault for which the orders of the search stand.
         let mut promised = vec!["no-panic"];
         let mut unchecked = Vec::new();
         for promise in entry.promises(&case.options) {
+            let is_goal = goals.contains(&promise.property);
             let faults = [
                 (FaultKind::Delay, is_late),
-                (
-                    FaultKind::Loss,
-                    is_late && !model.has_streams && goals.contains(&promise.property),
-                ),
+                (FaultKind::Loss, is_late && !model.has_streams && is_goal),
                 (FaultKind::Crash, bounds.crashes > 0),
                 (FaultKind::Duplicate, bounds.duplicates > 0 && !model.has_streams),
                 (FaultKind::Forge, bounds.lies > 0),
             ];
-            let is_covered = |kind: &FaultKind| {
-                promise.under.contains(kind)
-                    && (*kind != FaultKind::Delay || entry.delay_bound(&case.options).is_none())
+            // A search can delay a message for any time, which a protocol with a bound on delays does not cover.
+            let is_covered = |kind: &FaultKind| match kind {
+                FaultKind::Delay if entry.delay_bound(&case.options).is_some() => false,
+                _ => promise.under.contains(kind),
             };
 
-            let why = match faults.iter().find(|(kind, occurs)| *occurs && !is_covered(kind)) {
-                Some((kind, _)) => format!("not promised under `{kind}`"),
-                None if has_many_liars => "not promised with this many Byzantine nodes".to_owned(),
-                None => {
-                    promised.push(promise.property);
-                    continue;
-                }
-            };
-            unchecked.push((promise.property.to_owned(), why));
+            let property = promise.property.to_owned();
+            if let Some((kind, _)) =
+                faults.iter().find(|(kind, occurs)| *occurs && !is_covered(kind))
+            {
+                unchecked.push((property, format!("not promised under `{kind}`")));
+            } else if has_many_liars {
+                unchecked.push((property, "not promised with this many Byzantine nodes".into()));
+            } else {
+                promised.push(promise.property);
+            }
         }
 
         // Check the promises that apply, and all that the scenario expects, each once.

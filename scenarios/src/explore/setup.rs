@@ -53,26 +53,31 @@ impl<'a> Setup<'a> {
     ) -> Result<Setup<'a>, String> {
         let entry = runner.entry();
 
-        // The search copies and compares the states of nodes, and has no true time.
+        // Refuse what the search cannot do: it copies and compares the states of nodes, and has no true time.
         let refused = |why: &str| format!("{} cannot be explored: {why}; use `fuzz`", entry.name());
         let Some(explorable) = entry.explorable() else {
-            return Err(refused(match entry.is_foreign() {
-                true => "the state of foreign code cannot be copied or compared",
-                false => {
-                    "the search has no true time, and only some shipped protocols are prepared for that"
-                }
-            }));
+            let why = if entry.is_foreign() {
+                "the state of foreign code cannot be copied or compared"
+            } else {
+                "the search has no true time, and only some shipped protocols are prepared for that"
+            };
+            return Err(refused(why));
         };
         let case = case(runner, nodes.or(keys.nodes))?;
-        if entry.drift_bound(&case.options) < 1_000_000 {
+        let needs_clocks = entry.drift_bound(&case.options) < 1_000_000;
+        if needs_clocks {
             return Err(refused("with these options, its promises depend on clocks"));
         }
 
         // Describe the cluster. By default, a node crashes only if some promise covers crashes.
-        let requests = keys.requests.clone().map_or_else(|| usual_requests(runner), Ok)?;
+        let requests = match &keys.requests {
+            Some(requests) => requests.clone(),
+            None => usual_requests(runner)?,
+        };
         let promises = entry.promises(&case.options);
-        let tolerates = |kind| promises.iter().any(|promise| promise.under.contains(&kind));
-        let bounds = bounds(keys, requests.len(), tolerates(FaultKind::Crash))?;
+        let survives_crash =
+            promises.iter().any(|promise| promise.under.contains(&FaultKind::Crash));
+        let bounds = bounds(keys, requests.len(), survives_crash)?;
         let mut model = model(runner, &case, keys, &requests)?;
 
         // Decide what is checked, and which facts the states must track for that.
@@ -82,18 +87,20 @@ impl<'a> Setup<'a> {
         model.facts =
             entry.properties().into_iter().flat_map(properties::tracked).copied().collect();
 
-        // Judging each step with a normal run is slow. It is not needed if the main promises of a shipped protocol
-        // follow from its facts.
-        let has_main = promises
-            .iter()
-            .any(|promise| facts_of(promise.property).is_some_and(|all| !all.is_empty()));
-        scope.judges_steps = entry.is_shipped() && model.samples > 0 && !has_main;
-        model.judges_combinations = scope.judges_steps
-            || !entry.is_shipped()
-                && model.samples > 0
-                && properties.wanted.iter().any(|name| facts_of(name).is_none());
+        // Use normal runs, which are slow, only for properties that do not follow from the facts of a state.
+        let has_samples = model.samples > 0;
+        if entry.is_shipped() {
+            let has_facts = |name| facts_of(name).is_some_and(|facts| !facts.is_empty());
+            scope.judges_steps =
+                has_samples && !promises.iter().any(|promise| has_facts(promise.property));
+            model.judges_combinations = scope.judges_steps;
+        } else {
+            scope.judges_steps = false;
+            model.judges_combinations =
+                has_samples && properties.wanted.iter().any(|name| facts_of(name).is_none());
+        }
 
-        // The protocol itself may still refuse these options or requests.
+        // Get the protocol's handlers. It may still refuse these options or requests.
         let operations = Vec::from_iter(model.requests.iter().map(|(text, _)| text.clone()));
         let code = (explorable.code)(&case.options, case.nodes, &operations);
         model.matching = code.matching;
@@ -268,20 +275,24 @@ fn sought(text: &str, nodes: u32) -> Result<Sought, String> {
     // Split `name detail @ node` into its parts.
     let mut sought = Sought::default();
     let lower = text.to_lowercase();
-    let (fact, at) = lower.split_once('@').map_or((&*lower, None), |(fact, at)| (fact, Some(at)));
-    let (name, detail) = fact.trim().split_once(' ').unwrap_or((fact.trim(), ""));
+    let (fact, node_name) = match lower.split_once('@') {
+        Some((fact, node_name)) => (fact.trim(), Some(node_name.trim())),
+        None => (lower.trim(), None),
+    };
+    let (name, detail) = fact.split_once(' ').unwrap_or((fact, ""));
     let name = if name == "decides" { "commits" } else { name };
 
-    sought.node = at.map(|at| node(at.trim(), nodes)).transpose()?;
-    sought.name = Fact::EVENTS.into_iter().find(|known| *known == name).ok_or_else(|| {
-        let help = near::did_you_mean(name, Fact::EVENTS);
-        format!(
-            "`reach` has the unknown fact `{name}`; {}",
-            help.unwrap_or_else(|| format!("write one of {}", Fact::EVENTS.join(", ")))
-        )
-    })?;
+    if let Some(node_name) = node_name {
+        sought.node = Some(node(node_name, nodes)?);
+    }
+    let Some(known) = Fact::EVENTS.into_iter().find(|known| *known == name) else {
+        let help = near::did_you_mean(name, Fact::EVENTS)
+            .unwrap_or_else(|| format!("write one of {}", Fact::EVENTS.join(", ")));
+        return Err(format!("`reach` has the unknown fact `{name}`; {help}"));
+    };
+    sought.name = known;
 
-    // The kind of fact decides which details it can have.
+    // Read the detail as a number. The kind of fact decides which details it can have.
     let wrong = |help: &str| format!("`reach` cannot take `{text}`; after `{name}`, write {help}");
     sought.detail = match (name, detail.trim()) {
         (_, "") => None,
@@ -289,17 +300,19 @@ fn sought(text: &str, nodes: u32) -> Result<Sought, String> {
         ("votes", "no") | ("concludes", "abort") => Some(0),
         ("votes", _) => return Err(wrong("`yes` or `no`")),
         ("concludes", _) => return Err(wrong("`commit` or `abort`")),
-        (
-            "campaigns" | "leads" | "follows" | "commits" | "truncates" | "does" | "undoes"
-            | "declines",
-            number,
-        ) => Some(number.parse().map_err(|_| wrong("a number, or a node as in `@ n1`"))?),
+        (_, number) if FACTS_WITH_NUMBER.contains(&name) => {
+            Some(number.parse().map_err(|_| wrong("a number, or a node as in `@ n1`"))?)
+        }
         _ => return Err(wrong("nothing, or a node as in `@ n1`")),
     };
     Ok(sought)
 }
 
-/// Which orders the search tries, and which facts it looks for.
+/// The facts whose detail is a number, such as a term or a step.
+const FACTS_WITH_NUMBER: [&str; 8] =
+    ["campaigns", "leads", "follows", "commits", "truncates", "does", "undoes", "declines"];
+
+/// Decides which orders the search tries, and which facts it looks for.
 fn scope(
     runner: &Runner<'_>,
     case: &Case<'_>,

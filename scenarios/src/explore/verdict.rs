@@ -8,7 +8,7 @@ use crate::tally::Collector;
 use common::run::DETERMINISTIC;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Finding, Outcome, Verdict};
-use sim_core::summary::Expectation;
+use sim_core::summary::{Expectation, Summary};
 use sim_core::words::join;
 use sim_core::{Chance, Time};
 use std::collections::BTreeSet;
@@ -23,67 +23,87 @@ pub(super) fn conclude(
     found: &Found,
     reach: &[String],
 ) {
-    // Describe the search as the outcome of one run.
-    let mut outcome = Outcome {
-        nodes: result.nodes,
-        clients: result.requests.len() as u32,
-        ..Outcome::default()
-    };
-    outcome.findings = found.worst.values().map(|(finding, ..)| finding.clone()).collect();
-    // A bug that needs a certain fault in a run may need only a certain order here.
-    FaultKind::ALL.into_iter().for_each(|kind| outcome.fired.count(kind, Time::ZERO));
-
-    // An undecided check makes the search incomplete, unless it has found a violation.
+    // Treat an undecided check as a stop of the search. After a violation, a stop does not matter.
+    let mut outcome = as_outcome(result, found);
     let is_undecided =
         |finding: &&Finding| finding.verdict == Verdict::Unknown && judge.counts(finding);
-    if let Some(finding) = outcome.findings.iter().find(is_undecided) {
+    if result.violation.is_some() {
+        result.stopped = None;
+        result.fails_beyond.clear();
+    } else if let Some(finding) = outcome.findings.iter().find(is_undecided) {
         let is_unsteady = finding.property == DETERMINISTIC;
         result.stopped = Some(if is_unsteady { UNSTEADY.into() } else { finding.why.clone() });
     }
-    result.stopped.take_if(|_| result.violation.is_some());
-    let is_complete = result.stopped.is_none() && result.violation.is_none();
     sort_properties(result, judge, &mut outcome);
 
-    // Only a complete search shows that a property holds, or that a bound has no effect.
-    for finding in &mut outcome.findings {
-        if !is_complete && finding.verdict == Verdict::Holds {
-            finding.verdict = Verdict::NotJudged;
-            finding.why = ENDED_EARLY.into();
-        }
+    // Withdraw what only a complete search can show: that a property holds, or that a bound or a bug has no effect.
+    let is_complete = result.stopped.is_none() && result.violation.is_none();
+    if !is_complete {
+        withdraw_holds(&mut outcome);
+        result.idle_bounds.clear();
     }
-    let untried = untried(judge);
-    result.untried = untried.iter().map(ToString::to_string).collect();
-    result.idle_bugs = found
-        .idle_bugs
-        .iter()
-        .map(|(bug, _)| bug.clone())
-        .filter(|_| result.stopped.is_none())
-        .collect();
-    result.idle_bounds.retain(|_| is_complete);
-    result.fails_beyond.retain(|_| result.violation.is_none());
+    result.idle_bugs = match result.stopped {
+        None => found.idle_bugs.iter().map(|(bug, _)| bug.clone()).collect(),
+        Some(_) => Vec::new(),
+    };
 
-    // Sum it up like a run. Each fact of `reach` is one more expectation.
-    let mut collector = Collector::default();
-    collector.add_run(
-        outcome,
-        result.idle_bugs.iter().cloned().collect(),
-        &judge.properties.expect,
-    );
-    let mut summary = collector.sum_up_of(judge.runner, 0, (&judge.properties.expect, 1));
-    summary.never = untried;
-    summary.missing_faults = Vec::new();
-    summary.expectations.extend(reach.iter().enumerate().map(|(place, text)| Expectation {
-        scope: "reach".into(),
-        text: text.clone(),
-        met: Some(found.reached.contains_key(&place)),
-        ..Expectation::default()
-    }));
+    // Sum the search up like a run, and list the faults that it has not tried.
+    let mut summary = sum_up(outcome, &result.idle_bugs, judge);
+    summary.never = untried(judge);
+    result.untried = summary.never.iter().map(ToString::to_string).collect();
+
+    // Add each fact of `reach` as an expectation, and word all expectations for a search.
+    for (place, text) in reach.iter().enumerate() {
+        summary.expectations.push(Expectation {
+            scope: "reach".into(),
+            text: text.clone(),
+            met: Some(found.reached.contains_key(&place)),
+            ..Expectation::default()
+        });
+    }
     for expectation in &mut summary.expectations {
         reword(expectation, result, is_complete);
     }
 
     result.summary = summary;
     result.conclude();
+}
+
+/// Describes the search as the outcome of one run, with the worst finding of each property.
+fn as_outcome(result: &Exploration, found: &Found) -> Outcome {
+    let mut outcome = Outcome {
+        nodes: result.nodes,
+        clients: result.requests.len() as u32,
+        ..Outcome::default()
+    };
+    outcome.findings = found.worst.values().map(|(finding, ..)| finding.clone()).collect();
+
+    // Count every kind of fault as occurred: a bug that needs a fault in a run may need only a certain order here.
+    for kind in FaultKind::ALL {
+        outcome.fired.count(kind, Time::ZERO);
+    }
+    outcome
+}
+
+/// Marks the properties that have held so far as not judged.
+fn withdraw_holds(outcome: &mut Outcome) {
+    for finding in &mut outcome.findings {
+        if finding.verdict == Verdict::Holds {
+            finding.verdict = Verdict::NotJudged;
+            finding.why = ENDED_EARLY.into();
+        }
+    }
+}
+
+/// Makes the summary of a search from its outcome.
+fn sum_up(outcome: Outcome, idle_bugs: &[String], judge: &Judge<'_>) -> Summary {
+    let expect = &judge.properties.expect;
+    let mut collector = Collector::default();
+    collector.add_run(outcome, idle_bugs.iter().cloned().collect(), expect);
+
+    let mut summary = collector.sum_up_of(judge.runner, 0, (expect, 1));
+    summary.missing_faults = Vec::new();
+    summary
 }
 
 /// Gives an expectation the result and the words that fit a search instead of a run.

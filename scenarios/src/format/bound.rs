@@ -221,8 +221,8 @@ impl FromStr for Bound {
 
         let from: Quantity = from.parse()?;
         let to: Quantity = to.trim_start_matches('=').parse()?;
-        let time = |quantity| matches!(quantity, Quantity::Time(_));
-        if time(from) != time(to) {
+        let is_time = |quantity| matches!(quantity, Quantity::Time(_));
+        if is_time(from) != is_time(to) {
             return Err(format!(
                 "`{text}` mixes a time and a number; write both with a unit, such as \"1s..2s\""
             ));

@@ -47,62 +47,74 @@ pub(super) fn nodes(
     subjects: &[Chosen],
     found: &mut Diagnostics,
 ) -> Option<(u32, u32)> {
-    let most = grouped(u64::from(*limits::NODES.end()));
-    let mut wrong = |message: String, help: &str| {
-        found.say(Draft::at(place.clone(), message).help(help));
-        None
-    };
-
-    // List each number of nodes that each protocol may get.
-    let counts = match count {
-        Count::Any(counts) if counts.is_empty() || counts.len() > limits::CHOICES => {
-            let message = format!("`any` has {} numbers", counts.len());
-            return wrong(message, &format!("list 1 to {} numbers: [3, 5, 7]", limits::CHOICES));
+    match node_range(count, subjects) {
+        Ok(range) => range,
+        Err((message, help)) => {
+            found.say(Draft::at(place.clone(), message).help(help));
+            None
         }
-        Count::Tolerate(faults) if *faults > *limits::NODES.end() => {
-            return wrong(
-                "no cluster can tolerate that many faulty nodes".into(),
-                &format!("the maximum is {most} nodes; write nodes = {{ tolerate = 1 }}"),
-            );
-        }
-        count => possible_counts(count, subjects),
-    };
-
-    // The maximum means that no number of nodes is enough.
-    let tolerates_none = |(nodes, ..): &&(u32, &str, _)| *nodes == u32::MAX;
-    if let (Count::Tolerate(_), Some((_, name, _))) = (count, counts.iter().find(tolerates_none)) {
-        let help = "write the number of nodes, such as nodes = 5";
-        return wrong(
-            format!("{name} needs all its nodes: no number of them tolerates a fault"),
-            help,
-        );
     }
+}
 
-    // Each number must be within the limits of the simulator.
+/// Returns the smallest and the largest number of nodes, if there are any. An error has a message and a help.
+fn node_range(count: &Count, subjects: &[Chosen]) -> Result<Option<(u32, u32)>, (String, String)> {
     let numbers = match count {
-        Count::N(count) => vec![*count],
-        Count::Any(counts) => counts.clone(),
-        Count::Tolerate(_) => counts.iter().map(|(count, ..)| *count).collect(),
+        Count::N(nodes) => vec![*nodes],
+        Count::Any(choices) if choices.is_empty() || choices.len() > limits::CHOICES => {
+            let message = format!("`any` has {} numbers", choices.len());
+            return Err((message, format!("list 1 to {} numbers: [3, 5, 7]", limits::CHOICES)));
+        }
+        Count::Any(choices) => choices.clone(),
+        Count::Tolerate(faults) => sizes_that_tolerate(*faults, subjects)?,
     };
-    if let Some(bad) = numbers.iter().find(|count| !limits::NODES.contains(count)) {
+
+    // Check each number against the limits of the simulator.
+    if let Some(bad) = numbers.iter().find(|nodes| !limits::NODES.contains(nodes)) {
+        let most = grouped(u64::from(*limits::NODES.end()));
         let message = match bad {
-            0 => "a cluster needs at least one node".to_string(),
-            _ => "these are too many nodes".to_string(),
+            0 => "a cluster needs at least one node",
+            _ => "these are too many nodes",
         };
-        return wrong(message, &format!("write a number from 1 to {most}, such as nodes = 5"));
+        return Err((
+            message.into(),
+            format!("write a number from 1 to {most}, such as nodes = 5"),
+        ));
     }
 
-    // Each number must also suit its protocol.
-    for (count, name, works) in counts {
-        if !works.contains(&count) {
-            let message = format!("{name} does not run on {count} nodes");
-            let least = grouped(u64::from(*works.start()));
-            let most = grouped(u64::from(*works.end()));
-            return wrong(message, &format!("it runs on {least} to {most} nodes"));
+    // Check each number against the sizes that its protocol supports.
+    for (nodes, name, sizes) in possible_counts(count, subjects) {
+        if !sizes.contains(&nodes) {
+            let message = format!("{name} does not run on {nodes} nodes");
+            let least = grouped(u64::from(*sizes.start()));
+            let most = grouped(u64::from(*sizes.end()));
+            return Err((message, format!("it runs on {least} to {most} nodes")));
         }
     }
 
-    Some((numbers.iter().copied().min()?, numbers.iter().copied().max()?))
+    Ok(numbers.iter().copied().min().zip(numbers.iter().copied().max()))
+}
+
+/// Returns for each protocol the number of nodes that tolerates this many faults. An error has a message and a help.
+fn sizes_that_tolerate(faults: u32, subjects: &[Chosen]) -> Result<Vec<u32>, (String, String)> {
+    if faults > *limits::NODES.end() {
+        let most = grouped(u64::from(*limits::NODES.end()));
+        let help = format!("the maximum is {most} nodes; write nodes = {{ tolerate = 1 }}");
+        return Err(("no cluster can tolerate that many faulty nodes".into(), help));
+    }
+
+    let mut sizes = Vec::new();
+    for (entry, _) in subjects {
+        // A protocol returns the maximum if no number of nodes is enough.
+        let size = entry.tolerating(faults);
+        if size == u32::MAX {
+            let name = entry.name();
+            let message =
+                format!("{name} needs all its nodes: no number of them tolerates a fault");
+            return Err((message, "write the number of nodes, such as nodes = 5".into()));
+        }
+        sizes.push(size);
+    }
+    Ok(sizes)
 }
 
 /// Each number of nodes that a protocol may get, with the name of the protocol and the sizes that it supports.
@@ -131,17 +143,18 @@ pub(super) fn nemesis(
     duration: Option<Span>,
     found: &mut Diagnostics,
 ) {
-    // A kind that cannot be drawn ends the checks, because further errors would only follow from it.
-    if let FaultKinds::These(these) = &nemesis.kinds
-        && !check_named_kinds(nemesis, these, kinds, subjects, found)
-    {
-        return;
+    // Stop after a kind that cannot be drawn, because further errors would only follow from it.
+    if let FaultKinds::These(named) = &nemesis.kinds {
+        let can_draw = check_named_kinds(nemesis, named, kinds, subjects, found);
+        if !can_draw {
+            return;
+        }
     }
     if !nemesis.beyond {
         check_promises(nemesis, [kinds, except], subjects, found);
     }
 
-    // The shortest pause gives the largest number of faults.
+    // Limit the number of faults, which is largest with the shortest pause.
     let step = nemesis.every.from;
     let strikes = duration.map_or(0, |duration| steps(duration, step));
     if step == Span::ZERO {
@@ -154,7 +167,7 @@ pub(super) fn nemesis(
         found.say(wrong.help(format!("the maximum is {most}; use a longer `every`")));
     }
 
-    // The other keys must leave the faults some effect.
+    // Report keys that leave the faults without any effect.
     if nemesis.lasts.to == Span::ZERO {
         let wrong = Draft::at(lasts.clone(), "faults of zero length have no effect");
         found.say(wrong.help("write for = \"100ms..2s\""));
@@ -242,10 +255,9 @@ fn check_promises(
             break;
         }
 
-        // `except` may remove all that the protocol promises to survive.
-        if nemesis.kinds == FaultKinds::Promised
-            && !survives.iter().any(|kind| is_drawn(nemesis, kind))
-        {
+        // Report an `except` that removes all that the protocol promises to survive.
+        let has_kind_left = survives.iter().any(|kind| is_drawn(nemesis, kind));
+        if nemesis.kinds == FaultKinds::Promised && !has_kind_left {
             let name = entry.name();
             let message = format!("no kind of fault is left that {name} promises to survive");
             let help = "shorten `except`, or name other kinds and add beyond = true";
@@ -327,7 +339,7 @@ impl Run<'_> {
         places: &BTreeMap<String, Range<usize>>,
         found: &mut Diagnostics,
     ) {
-        // The virtual time of a run includes its recovery time.
+        // Limit the virtual time of a run, which includes its recovery time.
         let Some((duration, at)) = self.duration else { return };
         let settle = self.settle.as_ref().map_or(Span::ZERO, |(settle, _)| *settle);
         let length = *duration + settle;
@@ -340,7 +352,7 @@ impl Run<'_> {
             return;
         }
 
-        // Even an idle cluster does work, because the shortest timer of each node expires all the time.
+        // Limit how often timers expire. Even in an idle cluster, the shortest timer of each node does so all the time.
         for (entry, options) in self.subjects {
             let name = entry.name();
             let tick = entry.shortest_timer(options);
@@ -375,11 +387,11 @@ impl Run<'_> {
         // Estimate the most operations that the clients can start.
         let Clients { think, interval, operations, .. } = self.clients;
         let step = interval.unwrap_or(think.from + round);
-        let each = match operations {
+        let per_client = match operations {
             0 => steps(length, step),
             limit => steps(length, step).min(u64::from(*limit)),
         };
-        let all = each.saturating_mul(u64::from(self.random_clients));
+        let all = per_client.saturating_mul(u64::from(self.random_clients));
         if all <= limits::OPERATIONS {
             return;
         }

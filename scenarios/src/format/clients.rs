@@ -70,41 +70,51 @@ pub(super) fn read(
     by_default: bool,
     found: &mut Diagnostics,
 ) -> (Clients, Vec<Option<Options>>) {
-    // `new --terminals` writes the pace before the scenario has a client.
+    // A section with only `interval` asks for no clients: `new --terminals` writes it before the scenario has any.
     let table = written.as_ref().and_then(|value| value.get_ref().as_table());
     let is_only_pace = table.is_some_and(|keys| keys.len() == 1 && keys.contains_key("interval"));
-    let are_wanted = by_default || written.is_some() && !is_only_pace;
+    let asks_for_clients = written.is_some() && !is_only_pace;
 
-    // The keys that all loads share are read here. The others are options of the load.
+    // Read the keys that all loads share. The others are options of the load.
     let value = written.unwrap_or_else(nothing);
     let place = value.span();
-    let (own, rest) = split_keys(value.into_inner());
-    let own = section("clients", Spanned::new(place.clone(), own), &[], parse::<Section>, found);
-    let own = own.unwrap_or_default();
+    let (shared_keys, load_keys) = split_keys(value.into_inner());
+    let shared_keys = Spanned::new(place.clone(), shared_keys);
+    let shared = section("clients", shared_keys, &[], parse::<Section>, found).unwrap_or_default();
+    let count = client_count(&shared, by_default || asks_for_clients, protocols, found);
 
-    // There are four clients by default, if every protocol serves clients.
-    let serves = are_wanted && protocols.iter().all(|entry| !entry.loads().is_empty());
-    let count = own.count.as_ref().map_or(if serves { 4 } else { 0 }, |count| *count.get_ref());
-    if let Some(at) = own.count.as_ref().filter(|_| count > limits::CLIENTS) {
-        let most = grouped(u64::from(limits::CLIENTS));
-        let wrong = Draft::at(at.span(), "these are too many clients");
-        found.say(wrong.help(format!("the maximum is {most}")));
-    }
-
-    // Each protocol reads the options of the load for itself.
-    let load = if count > 0 { load(&own, protocols, found) } else { None };
-    let loads = match &load {
-        Some(load) => load_options(load.as_deref(), rest, &place, protocols, found),
-        None => {
-            // Without a valid load its options are unknown, so only keys of the top level are reported.
-            for key in rest.keys().filter(|key| TOP.contains(&key.get_ref().as_ref())) {
-                found.say(unknown(key.span(), "key", key.get_ref(), OWN));
-            }
-            protocols.iter().map(|_| None).collect()
+    // Let each protocol read the options of the load for itself.
+    let load = if count > 0 { load(&shared, protocols, found) } else { None };
+    let Some(load_name) = load else {
+        // Without a valid load its options are unknown, so report only keys that belong to the top level.
+        for key in load_keys.keys().filter(|key| TOP.contains(&key.get_ref().as_ref())) {
+            found.say(unknown(key.span(), "key", key.get_ref(), OWN));
         }
+        return (shared.settings(count, None, found), vec![None; protocols.len()]);
+    };
+    let options = load_options(load_name.as_deref(), load_keys, &place, protocols, found);
+    (shared.settings(count, load_name, found), options)
+}
+
+/// Returns the number of clients, and reports one that is too large. The default is four, if clients are wanted and
+/// every protocol serves them.
+fn client_count(
+    shared: &Section,
+    are_wanted: bool,
+    protocols: &[&dyn Entry],
+    found: &mut Diagnostics,
+) -> u32 {
+    let Some(count) = &shared.count else {
+        let all_serve = protocols.iter().all(|entry| !entry.loads().is_empty());
+        return if are_wanted && all_serve { 4 } else { 0 };
     };
 
-    (own.settings(count, load.flatten(), found), loads)
+    if *count.get_ref() > limits::CLIENTS {
+        let most = grouped(u64::from(limits::CLIENTS));
+        let wrong = Draft::at(count.span(), "these are too many clients");
+        found.say(wrong.help(format!("the maximum is {most}")));
+    }
+    *count.get_ref()
 }
 
 /// Divides the section into the keys that all loads share and the options of the load. A value that is no table stays
@@ -124,8 +134,8 @@ fn split_keys(section: DeValue<'_>) -> (DeValue<'_>, DeTable<'_>) {
     (DeValue::Table(shared), rest)
 }
 
-/// The name of the load, if every protocol has it. If the file names no load and the default loads of the protocols
-/// differ, each protocol uses its own, and there is no name.
+/// Returns the name of the load, or `None` after an error. `Some(None)` means that each protocol uses its own default,
+/// because the file names no load and the defaults differ.
 fn load(
     own: &Section,
     protocols: &[&dyn Entry],
@@ -134,35 +144,32 @@ fn load(
     // Report the first protocol that serves no clients, or lacks the named load.
     for entry in protocols {
         let known = entry.loads();
-        let (message, at, help) = match (&own.load, &own.count) {
-            (_, count) if known.is_empty() => {
-                let at = own.load.as_ref().map(Spanned::span).or(count.as_ref().map(Spanned::span));
-                let message = format!("{} serves no clients", entry.name());
-                (message, at?, "remove [clients]".to_string())
-            }
-            (Some(load), _) if !known.contains(&load.get_ref().as_str()) => {
-                let message =
-                    format!("{} has no load `{}`", entry.name(), clip(load.get_ref(), 60));
-                (message, load.span(), suggestion(load.get_ref(), &known))
-            }
-            _ => continue,
-        };
-        found.say(Draft::at(at, message).help(help));
-        return None;
+        if known.is_empty() {
+            let load_at = own.load.as_ref().map(Spanned::span);
+            let at = load_at.or(own.count.as_ref().map(Spanned::span))?;
+            let message = format!("{} serves no clients", entry.name());
+            found.say(Draft::at(at, message).help("remove [clients]"));
+            return None;
+        }
+        if let Some(load) = &own.load
+            && !known.contains(&load.get_ref().as_str())
+        {
+            let message = format!("{} has no load `{}`", entry.name(), clip(load.get_ref(), 60));
+            found.say(Draft::at(load.span(), message).help(suggestion(load.get_ref(), &known)));
+            return None;
+        }
+    }
+    if let Some(load) = &own.load {
+        return Some(Some(load.get_ref().clone()));
     }
 
     // Without a name in the file, use the default load of the first protocol, if all others have it too.
-    match &own.load {
-        Some(load) => Some(Some(load.get_ref().clone())),
-        None => {
-            let first = protocols.first()?.loads().first()?.to_string();
-            let all = protocols.iter().all(|entry| entry.loads().contains(&first.as_str()));
-            Some(all.then_some(first))
-        }
-    }
+    let default = protocols.first()?.loads().first()?.to_string();
+    let is_shared = protocols.iter().all(|entry| entry.loads().contains(&default.as_str()));
+    if is_shared { Some(Some(default)) } else { Some(None) }
 }
 
-/// The options of the load for each protocol. After the first error, the others get none.
+/// Reads the options of the load for each protocol. After the first error, the others get none.
 fn load_options(
     load: Option<&str>,
     rest: DeTable<'_>,
@@ -184,13 +191,18 @@ fn load_options(
             failed = true;
         }
 
-        // Errors in the options are reported for one protocol only.
+        // Report errors in the options for one protocol only.
+        if failed {
+            loads.push(None);
+            continue;
+        }
+
+        // Read the options. The other keys of `[clients]` serve only as suggestions for a misspelt key.
+        let [_, added_keys] = entry.added_keys();
+        let other_keys: Vec<&str> = added_keys.iter().map(String::as_str).chain(OWN).collect();
         let read = |value: Value<'_>| entry.read_load(load, value);
-        let [_, added] = entry.added_keys();
-        let beside: Vec<&str> = added.iter().map(String::as_str).chain(OWN).collect();
-        let options =
-            if failed { None } else { section("clients", rest.clone(), &beside, read, found) };
-        failed |= options.is_none();
+        let options = section("clients", rest.clone(), &other_keys, read, found);
+        failed = options.is_none();
         loads.push(options);
     }
     loads
@@ -208,22 +220,48 @@ impl Clients {
 }
 
 impl Section {
-    /// The settings of the clients, with defaults for the missing keys. Reports values that cannot work.
+    /// Returns the settings of the clients, with defaults for the missing keys. Reports values that cannot work.
     fn settings(self, count: u32, load: Option<String>, found: &mut Diagnostics) -> Clients {
+        self.check_pace(found);
+        if let Some(guests) = &self.guests
+            && *guests.get_ref() > count
+        {
+            let message = format!("{} guests are more than all clients", guests.get_ref());
+            let wrong = Draft::at(guests.span(), message);
+            found.say(wrong.help(format!("write a number from 0 to {count}, which is `count`")));
+        }
+
+        // A rate is another way to write the interval. It counts requests per second.
+        let rate = self.rate.map(|rate| rate.into_inner().clamp(1, 1_000_000_000));
+        let interval_of_rate = rate.map(|rate| Span(1_000_000_000 / u64::from(rate)));
+        Clients {
+            count,
+            load,
+            think: self.think.unwrap_or(Clients::NONE.think),
+            interval: self.interval.map(Spanned::into_inner).or(interval_of_rate),
+            timeout: self.timeout.map_or(Clients::NONE.timeout, Spanned::into_inner),
+            patience: self.patience.map_or(Clients::NONE.patience, Spanned::into_inner),
+            operations: self.operations.unwrap_or(0),
+            others_random: self.others_random,
+            guests: self.guests.map_or(0, Spanned::into_inner),
+        }
+    }
+
+    /// Reports a pace that is set twice, and a time or a rate of zero, which would give endless requests or none.
+    fn check_pace(&self, found: &mut Diagnostics) {
         if let (Some(rate), Some(interval)) = (&self.rate, &self.interval) {
             let wrong =
                 Draft::at(rate.span(), "`rate` and `interval` both set how often clients ask");
             found.say(wrong.also(Some(interval.span()), "the other").help("remove one of them"));
         }
 
-        // A time or a rate of zero would give endless requests, or none.
         for (name, span) in
             [("timeout", &self.timeout), ("patience", &self.patience), ("interval", &self.interval)]
         {
             if let Some(zero) = span.as_ref().filter(|span| *span.get_ref() == Span::ZERO) {
-                let wrong =
+                let message =
                     format!("with a {name} of zero, clients would send requests without end");
-                let wrong = Draft::at(zero.span(), wrong);
+                let wrong = Draft::at(zero.span(), message);
                 found.say(wrong.help(format!("write {name} = \"1ms\" or more")));
             }
         }
@@ -232,29 +270,6 @@ impl Section {
             let wrong =
                 Draft::at(zero.span(), "with `rate = 0`, clients would never send a request");
             found.say(wrong.help("write rate = 1 or more, or count = 0 for no clients"));
-        }
-
-        if let Some(guests) = self.guests.as_ref().filter(|guests| *guests.get_ref() > count) {
-            let wrong =
-                format!("{guests} guests are more than all clients", guests = guests.get_ref());
-            let wrong = Draft::at(guests.span(), wrong);
-            found.say(wrong.help(format!("write a number from 0 to {count}, which is `count`")));
-        }
-
-        // A rate is another way to write the interval. It counts requests per second.
-        let rated = self
-            .rate
-            .map(|rate| Span(1_000_000_000 / u64::from(rate.into_inner().clamp(1, 1_000_000_000))));
-        Clients {
-            count,
-            load,
-            think: self.think.unwrap_or(Clients::NONE.think),
-            interval: self.interval.map(Spanned::into_inner).or(rated),
-            timeout: self.timeout.map_or(Clients::NONE.timeout, Spanned::into_inner),
-            patience: self.patience.map_or(Clients::NONE.patience, Spanned::into_inner),
-            operations: self.operations.unwrap_or(0),
-            others_random: self.others_random,
-            guests: self.guests.map_or(0, Spanned::into_inner),
         }
     }
 }

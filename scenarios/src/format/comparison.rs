@@ -36,8 +36,8 @@ impl Comparison {
 
         // Split the text at its first sign. Of two signs at one place, such as `<` and `<=`, the longer one counts.
         let signs = OPS.iter().filter_map(|(sign, op)| Some((text.find(sign)?, *sign, *op)));
-        let Some((at, sign, op)) = signs.min_by_key(|(at, sign, _)| (*at, usize::MAX - sign.len()))
-        else {
+        let first_sign = signs.min_by_key(|(at, sign, _)| (*at, std::cmp::Reverse(sign.len())));
+        let Some((at, sign, op)) = first_sign else {
             return unclear("this has no comparison such as `<` or `>`");
         };
         let left = text[..at].trim();
@@ -55,13 +55,17 @@ impl Comparison {
         // Both sides must name different contenders of the same kind.
         let left = contenders.spelt(left);
         let right = contenders.spelt(right);
-        let kinds = (contenders.kind(&left)?, contenders.kind(&right)?);
+        let left_kind = contenders.kind(&left)?;
+        let right_kind = contenders.kind(&right)?;
         if left == right {
             return unclear("both sides are the same");
         }
-        if kinds.0 != kinds.1 {
-            let message =
-                format!("`{left}` is {}, but `{right}` is {}", kinds.0.words(), kinds.1.words());
+        if left_kind != right_kind {
+            let message = format!(
+                "`{left}` is {}, but `{right}` is {}",
+                left_kind.words(),
+                right_kind.words()
+            );
             let help =
                 "compare two protocols, two variants, or two such as \"raft@small > raft@large\"";
             return Err((message, help.to_owned()));

@@ -32,18 +32,18 @@ pub(super) fn read(
     let kinds: Vec<String> = kinds.map(ToString::to_string).collect();
     let are_declared = !protocols.is_empty() && !protocols.iter().any(|entry| entry.is_foreign());
 
-    for (kind, own) in table {
+    for (kind, kind_delay) in table {
         if found.full() {
             return;
         }
         let kind = Spanned::new(kind.span(), kind.get_ref().to_string());
-        if are_declared && known("message kind", &kind, &kinds, found).is_none() {
-            continue;
+        if are_declared {
+            let Some(_) = known("message kind", &kind, &kinds, found) else { continue };
         }
 
         // Stop at the first delay that cannot be added.
-        let Some(own) = value::<Delay>(own.clone(), found) else { continue };
-        match delay.with_kind(kind.get_ref(), &own) {
+        let Some(kind_delay) = value::<Delay>(kind_delay.clone(), found) else { continue };
+        match delay.with_kind(kind.get_ref(), &kind_delay) {
             Ok(more) => *delay = more,
             Err(error) => {
                 let (wrong, help) =

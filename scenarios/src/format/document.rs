@@ -62,7 +62,7 @@ pub fn read_options(text: &str, path: &str, entry: &dyn Entry) -> Result<Options
     }
 }
 
-/// A scenario with all its variants. An error that several variants share is reported once.
+/// Reads a scenario with all its variants. An error that several variants share is reported once.
 fn whole(text: &str, catalogue: &Catalogue, found: &mut Diagnostics) -> Option<Scenario> {
     let table = parse(text, catalogue, found)?;
     if !["variants", "sweep"].iter().any(|section| table.contains_key(*section)) {
@@ -88,10 +88,9 @@ fn whole(text: &str, catalogue: &Catalogue, found: &mut Diagnostics) -> Option<S
         }
     }
 
-    // The first variant stands for the whole file.
+    // Let the first variant stand for the whole file, but with the file's title, because a variant may have its own.
     let mut first = variants.first()?.clone();
     first.keys.axes.clear();
-    // A variant may have a title of its own.
     let title = table.get("title").and_then(|title| title.get_ref().as_str());
     let title = title.map_or(first.title.clone(), str::to_owned);
     Some(Scenario { title, variant: None, variants, ..first })
@@ -178,7 +177,8 @@ pub fn drawn(
     }
 }
 
-/// The file, or one variant of it; nothing if a required key is missing or wrong.
+/// Reads the file, or its variant number `which`. `choices` selects a value for each key of `[swarm]`, and is empty for
+/// the file as it is written. Returns nothing if a required key is missing or wrong.
 fn document<'t>(
     text: &'t str,
     mut table: DeTable<'t>,
@@ -187,17 +187,19 @@ fn document<'t>(
     catalogue: &Catalogue,
     found: &mut Diagnostics,
 ) -> Option<Scenario> {
-    // Apply the changes of the variant and the choices of `[swarm]` first, so that they get the same checks as all
-    // other values.
+    // Apply the changes of the variant first, so that they get the same checks as all other values.
     let names: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
     let variants = Variants::take(&mut table, text, &names, found);
     let variant_names = Vec::from_iter(variants.list().into_iter().map(|variant| variant.name));
     let (variant, axes) = which.and_then(|which| variants.lay(which, &mut table)).unzip();
-    let mut keys = if choices.is_empty() { Keys::of(&table, text) } else { Keys::default() };
+
+    // Do the same with the choices of `[swarm]`. Only the file as it is written keeps its keys and its swarm.
+    let is_as_written = choices.is_empty();
+    let mut keys = if is_as_written { Keys::of(&table, text) } else { Keys::default() };
     keys.axes = axes.unwrap_or_default();
-    let laid = Laid::take(&mut table, &names, found);
-    let swarm = if choices.is_empty() { laid.swarm(text, which) } else { Swarm::default() };
-    laid.lay(choices, &mut table);
+    let swarm_keys = Laid::take(&mut table, &names, found);
+    let swarm = if is_as_written { swarm_keys.swarm(text, which) } else { Swarm::default() };
+    swarm_keys.lay(choices, &mut table);
 
     // Read the keys of the top level. The sites must wait until the nodes and the clients are known.
     let sites = sites::Written::take(&mut table);
@@ -219,7 +221,7 @@ fn document<'t>(
     let (clients, loads) = system.read_clients(&mut file, found);
     keys.assumptions = system.read_sites(&sites, &mut network, &clients, found);
 
-    // Faults, messages and operations name nodes and clients, so they come after these.
+    // Read faults, messages and operations, which name the nodes and clients from above.
     let scope = system.scope(text, &clients, &network);
     read_nemesis_keys(&mut file, &scope, &mut keys, found);
     let faults = file.faults(scope, duration.clone(), found);
@@ -232,7 +234,7 @@ fn document<'t>(
     let (expect, known_failures) = system.read_expectations(&mut file, &variant_names, found);
     keys.known_failures = known_failures;
 
-    // Only all settings together show whether a run would take too long.
+    // Check that a run would not take too long, which only all settings together show.
     let run = Run {
         subjects: &system.subjects,
         duration: &duration,
@@ -384,18 +386,20 @@ impl System {
     ) -> (Expect, KnownFailures) {
         let System { protocols, services, has_names, .. } = self;
 
-        // Hints list only the first names, so the protocols' own measures come first.
+        // Put the protocols' own measures first, because hints list only the first names.
         let own: Vec<_> = protocols.iter().flat_map(|entry| entry.own_measures()).collect();
         let mut measures = with_own(&own);
         measures.sort_by_key(|measure| own.iter().all(|declared| declared.measure != *measure));
 
-        // Real servers state their rules while they run, so the names of these are not known yet.
+        // Accept unknown names that may be rules of real servers, which state their rules only while they run.
+        let are_servers = protocols.iter().all(|entry| runs_servers(*entry));
         let is_rule = |name: &str| {
             let is_sentence =
                 name.contains(|letter: char| !letter.is_ascii_lowercase() && letter != '-');
-            protocols.iter().all(|entry| runs_servers(*entry))
-                && (is_sentence || services.is_application() || !has_names)
+            are_servers && (is_sentence || services.is_application() || !has_names)
         };
+
+        // Collect all that the two sections may name, and read them.
         let closed_forms = protocols.iter().map(|entry| {
             let forms = entry.closed_forms().iter();
             (entry.name(), forms.map(|form| form.measure).collect())

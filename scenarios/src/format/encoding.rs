@@ -16,7 +16,7 @@ pub(super) fn spreadsheet(bytes: &[u8]) -> String {
         .map_or_else(|_| bytes.iter().map(|byte| windows_1252(*byte)).collect(), Cow::into_owned)
 }
 
-/// The text of a file that is neither too long nor empty.
+/// Returns the text of a file, unless it is too long, empty, or no text.
 pub(super) fn checked<'t>(bytes: &'t [u8], path: &str) -> Result<Cow<'t, str>, Problems> {
     let refuse = |draft: Draft, text: &str| {
         let mut found = Diagnostics::default();
@@ -43,19 +43,25 @@ pub(super) fn checked<'t>(bytes: &'t [u8], path: &str) -> Result<Cow<'t, str>, P
         Ok(text) => Ok(text),
 
         Err(at) => {
-            // Most files that are not UTF-8 come from an editor that uses Windows-1252. Read as that, the line looks
-            // as its author knows it.
-            let start = String::from_utf8_lossy(&bytes[..at]);
-            let rest = bytes[at..].iter().map(|byte| windows_1252(*byte));
-            let text: String = start.chars().chain(rest).collect();
-
-            let byte = bytes[at];
-            let wrong = format!("the file is not saved as UTF-8: byte {byte:#04x} is not valid");
-            let letter = text[start.len()..].chars().next().map_or(1, char::len_utf8);
-            let wrong = Draft::at(start.len()..start.len() + letter, wrong);
-            refuse(wrong.help("save the file again with the encoding UTF-8"), &text)
+            let (wrong, text) = describe_invalid_byte(bytes, at);
+            refuse(wrong, &text)
         }
     }
+}
+
+/// Returns the error for the first byte that is not UTF-8, and the text in which to show it.
+fn describe_invalid_byte(bytes: &[u8], at: usize) -> (Draft, String) {
+    // Most files that are not UTF-8 come from an editor that uses Windows-1252. Read as that, the line looks as its
+    // author knows it.
+    let start = String::from_utf8_lossy(&bytes[..at]);
+    let rest = bytes[at..].iter().map(|byte| windows_1252(*byte));
+    let text: String = start.chars().chain(rest).collect();
+
+    let byte = bytes[at];
+    let message = format!("the file is not saved as UTF-8: byte {byte:#04x} is not valid");
+    let length = text[start.len()..].chars().next().map_or(1, char::len_utf8);
+    let wrong = Draft::at(start.len()..start.len() + length, message);
+    (wrong.help("save the file again with the encoding UTF-8"), text)
 }
 
 /// The text, or the place of the first byte that is not text.

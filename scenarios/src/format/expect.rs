@@ -256,26 +256,18 @@ impl Known<'_> {
 
         // A distribution needs a table of statistics, and any other measure must not have one.
         let place = value.span();
-        match (measure.distribution, value.get_ref().is_table()) {
-            (false, false) => {
-                wanted.extend(self.bound(measure, None, value, found));
-            }
-            (true, true) => {
-                let DeValue::Table(table) = value.into_inner() else { return };
-                self.statistics(measure, table, wanted, found);
-            }
-
-            (true, false) => {
+        if measure.distribution {
+            let DeValue::Table(table) = value.into_inner() else {
                 let wrong = Draft::at(place, format!("`{name}` has many values in a run"));
-                found.say(wrong.help(format!("choose a statistic: {name}.p99 = {example}")));
-            }
-            (false, true) => {
-                let wrong = Draft::at(
-                    place,
-                    format!("`{name}` has one value in a run, so it has no statistics"),
-                );
-                found.say(wrong.help(format!("write {name} = {example}")));
-            }
+                return found
+                    .say(wrong.help(format!("choose a statistic: {name}.p99 = {example}")));
+            };
+            self.statistics(measure, table, wanted, found);
+        } else if value.get_ref().is_table() {
+            let message = format!("`{name}` has one value in a run, so it has no statistics");
+            found.say(Draft::at(place, message).help(format!("write {name} = {example}")));
+        } else {
+            wanted.extend(self.bound(measure, None, value, found));
         }
     }
 

@@ -52,25 +52,15 @@ pub(super) struct File<'t> {
 }
 
 impl<'t> File<'t> {
-    /// Sorts the keys of a file; nothing if it has another format or too many errors.
+    /// Sorts the keys of a file. Returns nothing if it has another format or too many errors.
     pub(super) fn split(
         table: DeTable<'t>,
         catalogue: &Catalogue,
         found: &mut Diagnostics,
     ) -> Option<File<'t>> {
-        // A newer format may have other keys, so errors about them would mislead.
+        // Stop at another format, because it may have other keys, and errors about them would mislead.
         if let Some(format) = table.get("format") {
-            let number: u64 = value(format.clone(), found)?;
-            if number != FORMAT {
-                let wrong =
-                    format!("this file has format {number}; this splitbrain reads format {FORMAT}");
-                let wrong = Draft::at(format.span(), wrong);
-                found.say(match number {
-                    0 => wrong.fix("1", ""),
-                    _ => wrong.help("install a newer splitbrain"),
-                });
-                return None;
-            }
+            check_format(format, found)?;
         }
 
         // Each key is a known key of the top level, the section of a protocol, or an error.
@@ -86,9 +76,8 @@ impl<'t> File<'t> {
             let at = key.span();
             if let Some(name) = TOP.into_iter().find(|known| *known == name) {
                 file.places.insert(name.to_string(), at.clone());
-                match name {
-                    "format" | "$schema" => {}
-                    name => drop(file.known.insert(name, (at, value))),
+                if !["format", "$schema"].contains(&name) {
+                    file.known.insert(name, (at, value));
                 }
             } else if protocols.contains(&name) {
                 file.places.insert(name.to_string(), at.clone());
@@ -202,7 +191,7 @@ impl<'t> File<'t> {
         }
     }
 
-    /// The protocols that the scenario runs, and the place of each name.
+    /// Reads the protocols that the scenario runs. Also returns the place of each name in the file.
     pub(super) fn protocols(
         &mut self,
         catalogue: &Catalogue,
@@ -215,7 +204,7 @@ impl<'t> File<'t> {
                 break;
             }
 
-            // `RAFT` and `Multi_Paxos` can only mean one protocol.
+            // Accept other spellings, such as `RAFT` and `Multi_Paxos`.
             let written = name.get_ref().as_str();
             let at = name.span();
             let spelt = plain(written);
@@ -240,7 +229,7 @@ impl<'t> File<'t> {
         (protocols, places)
     }
 
-    /// Each protocol with its options. A protocol with errors in its section is left out.
+    /// Reads the options of each protocol. A protocol with errors in its section is left out.
     pub(super) fn options(
         &mut self,
         protocols: &[&'static dyn Entry],
@@ -260,7 +249,7 @@ impl<'t> File<'t> {
             }
         }
 
-        // A product in `like` at the top counts as the same key in the section, unless the section has its own.
+        // Copy the product from `like` at the top into each section, unless the section names its own.
         let like = self.take(LIKE);
         let products = like::read(like.as_ref().map(|(_, value)| value), protocols, found);
         let mut chosen: Vec<Chosen> = Vec::new();
@@ -269,12 +258,14 @@ impl<'t> File<'t> {
             if let (DeValue::Table(table), Some(product)) = (value.get_mut(), product) {
                 table.entry(Spanned::new(product.span(), LIKE.into())).or_insert(product);
             }
-            chosen.extend(options_of(*entry, value, found).map(|options| (*entry, options)));
+            if let Some(options) = options_of(*entry, value, found) {
+                chosen.push((*entry, options));
+            }
         }
         chosen
     }
 
-    /// The number of nodes. `services` is None if their section has errors.
+    /// Reads the number of nodes. `services` is None if their section has errors.
     pub(super) fn nodes(
         &mut self,
         subjects: &[Chosen],
@@ -283,8 +274,10 @@ impl<'t> File<'t> {
     ) -> Option<Nodes> {
         // Without the key, the services of real servers may give the number.
         let Some((_, written)) = self.take("nodes") else {
-            if let count @ 1.. = services?.nodes {
-                let place = self.places.get(subjects[0].0.name()).cloned().unwrap_or_default();
+            let count = services?.nodes;
+            if count > 0 {
+                let (first_protocol, _) = subjects[0];
+                let place = self.places.get(first_protocol.name()).cloned().unwrap_or_default();
                 return Some(Nodes { count: Count::N(count), least: count, most: count, place });
             }
             let help = "add nodes = 5, or nodes = { tolerate = 1 } to survive one faulty node";
@@ -296,7 +289,7 @@ impl<'t> File<'t> {
         let count: Count = value(written, found)?;
         let (least, most) = check::nodes(&count, &place, subjects, found)?;
 
-        // Given start states fix the number of nodes.
+        // Report a number that differs from that of the given start states.
         let mut given = subjects.iter().filter_map(|(entry, options)| entry.given_nodes(options));
         if let Some(given) = given.find(|given| (least, most) != (*given, *given)) {
             let wrong =
@@ -304,19 +297,11 @@ impl<'t> File<'t> {
             found.say(wrong.help(format!("write nodes = {given}, or give each node a state")));
         }
 
-        // Terminals fix the number too, and an application needs a node for each of its services.
+        let nodes = Nodes { count, least, most, place };
         if let Some(services) = services {
-            if services.has_terminals && (least, most) != (services.nodes, services.nodes) {
-                let wrong = Draft::at(place.clone(), "`terminals` has another number of commands");
-                found.say(wrong.help("remove `nodes`"));
-            } else if services.is_application() && (least < services.nodes || least < most) {
-                let wrong = "this number of nodes does not fit the services or their tests";
-                let help =
-                    format!("remove `nodes`, or write one number of at least {}", services.nodes);
-                found.say(Draft::at(place.clone(), wrong).help(help));
-            }
+            check_nodes_of_services(&nodes, services, found);
         }
-        Some(Nodes { count, least, most, place })
+        Some(nodes)
     }
 
     /// Reads `[network]`, except its sites.
@@ -339,28 +324,13 @@ impl<'t> File<'t> {
         let delay_at = place("delay");
         let bandwidth_at = place("bandwidth");
 
-        let network = section(
-            "network",
-            value,
-            &["delay-of", "sites", "round-trips"],
-            parse::<NetworkSettings>,
-            found,
-        );
+        let read_elsewhere = ["delay-of", "sites", "round-trips"];
+        let network = section("network", value, &read_elsewhere, parse::<NetworkSettings>, found);
         let mut network = network.unwrap_or_default();
         super::delay_of::read(delay_of, &mut network.delay, protocols, found);
 
-        // A topology must be a shipped one, and it sets all delays.
-        let known: Vec<&str> = TOPOLOGIES.iter().map(|topology| topology.name).collect();
         if let Some(topology) = &network.topology {
-            let at = topology_at.unwrap_or(key.clone());
-            if !known.contains(&topology.as_str()) {
-                let wrong = format!("unknown topology `{}`", clip(topology, 60));
-                found.say(Draft::at(at.clone(), wrong).help(suggestion(topology, &known)));
-            }
-            if delay_at.is_some() {
-                let wrong = Draft::at(at, "`topology` and `delay` both set how long messages take");
-                found.say(wrong.also(delay_at, "the other").help("remove one of them"));
-            }
+            check_topology(topology, topology_at.unwrap_or(key.clone()), delay_at, found);
         }
 
         if network.bandwidth == Some(0) {
@@ -473,7 +443,8 @@ impl<'t> File<'t> {
         scope: &NameScope<'_>,
         found: &mut Diagnostics,
     ) -> Option<(Vec<NodeId>, Vec<String>)> {
-        let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
+        let (_, nemesis) = self.known.get_mut("nemesis")?;
+        let DeValue::Table(table) = nemesis.get_mut() else { return None };
         let written = table.remove("spare")?;
         let place = written.span();
 
@@ -485,6 +456,7 @@ impl<'t> File<'t> {
                 Target::Node(node) => spared.push(node),
                 Target::Site(name) if scope.hosted.contains(&name) => services.push(name),
                 Target::Clients => spared.extend((0..scope.clients).map(NodeId::client)),
+                // After an error in the protocols, the meaning of other names is unknown.
                 _ if scope.protocols.is_empty() => {}
                 _ => found.say(
                     Draft::at(place.clone(), "`spare` needs fixed names")
@@ -533,13 +505,14 @@ impl<'t> File<'t> {
         let duration = duration.map(|(span, _)| span);
         check::nemesis(&nemesis, &places, subjects, duration, found);
 
-        let partitions = partitions.and_then(|written| {
-            let place = written.span();
-            let interval = super::value::read(written, found)?;
+        // Read the interval of the partitions, and check it against the other keys.
+        let Some(partitions) = partitions else { return Some((nemesis, None)) };
+        let place = partitions.span();
+        let interval = super::value::read(partitions, found);
+        if let Some(interval) = interval {
             check::partitions(&nemesis, (interval, place), duration, found);
-            Some(interval)
-        });
-        Some((nemesis, partitions))
+        }
+        Some((nemesis, interval))
     }
 }
 
@@ -554,7 +527,54 @@ pub(super) fn options_of(
     section(entry.name(), value, &added, |value| entry.read_options(value), found)
 }
 
-/// The names that faults can use.
+/// Checks the key `format`. Returns nothing after an error.
+fn check_format(format: &Value<'_>, found: &mut Diagnostics) -> Option<()> {
+    let number: u64 = value(format.clone(), found)?;
+    if number == FORMAT {
+        return Some(());
+    }
+
+    let message = format!("this file has format {number}; this splitbrain reads format {FORMAT}");
+    let wrong = Draft::at(format.span(), message);
+    found.say(match number {
+        0 => wrong.fix("1", ""),
+        _ => wrong.help("install a newer splitbrain"),
+    });
+    None
+}
+
+/// Reports a number of nodes that differs from that of the terminals, or leaves a service without a node.
+fn check_nodes_of_services(nodes: &Nodes, services: &Services, found: &mut Diagnostics) {
+    let Nodes { least, most, .. } = *nodes;
+    if services.has_terminals && (least, most) != (services.nodes, services.nodes) {
+        let wrong = Draft::at(nodes.place.clone(), "`terminals` has another number of commands");
+        found.say(wrong.help("remove `nodes`"));
+    } else if services.is_application() && (least < services.nodes || least < most) {
+        let message = "this number of nodes does not fit the services or their tests";
+        let help = format!("remove `nodes`, or write one number of at least {}", services.nodes);
+        found.say(Draft::at(nodes.place.clone(), message).help(help));
+    }
+}
+
+/// Reports a topology that is not shipped, and one beside the key `delay`.
+fn check_topology(
+    topology: &str,
+    at: Range<usize>,
+    delay_at: Option<Range<usize>>,
+    found: &mut Diagnostics,
+) {
+    let known: Vec<&str> = TOPOLOGIES.iter().map(|topology| topology.name).collect();
+    if !known.contains(&topology) {
+        let message = format!("unknown topology `{}`", clip(topology, 60));
+        found.say(Draft::at(at.clone(), message).help(suggestion(topology, &known)));
+    }
+    if delay_at.is_some() {
+        let wrong = Draft::at(at, "`topology` and `delay` both set how long messages take");
+        found.say(wrong.also(delay_at, "the other").help("remove one of them"));
+    }
+}
+
+/// Collects the names that faults can use.
 pub(super) fn scope<'t>(
     text: &'t str,
     (protocols, services): (&'t [&'t dyn Entry], &'t Services),

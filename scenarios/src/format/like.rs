@@ -4,17 +4,23 @@ use super::problem::{Diagnostics, Draft, clip};
 use super::value::{Value, read as value, suggestion};
 use common::Entry;
 
-/// For each protocol, the value that names its product.
+/// Reads the key, and returns for each protocol the value that names its product.
 pub(super) fn read<'t>(
     written: Option<&Value<'t>>,
     protocols: &[&dyn Entry],
     found: &mut Diagnostics,
 ) -> Vec<Option<Value<'t>>> {
     let mut chosen: Vec<Option<Value<'t>>> = vec![None; protocols.len()];
-    let Some(written) = written.filter(|_| !protocols.is_empty()) else { return chosen };
+    let Some(written) = written else { return chosen };
+    if protocols.is_empty() {
+        return chosen;
+    }
 
-    // The key has one name or a list. Each name goes to all protocols that model this product.
-    let names = written.get_ref().as_array().map_or(std::slice::from_ref(written), |list| list);
+    // The key has one name or a list. Give each name to all protocols that model this product.
+    let names: &[Value<'t>] = match written.get_ref().as_array() {
+        Some(list) => list,
+        None => std::slice::from_ref(written),
+    };
     for product_name in names {
         let Some(name) = value::<String>(product_name.clone(), found) else { continue };
         let mut is_known = false;
@@ -24,7 +30,8 @@ pub(super) fn read<'t>(
             }
 
             is_known = true;
-            if let Some(earlier) = chosen.replace(product_name.clone()) {
+            let earlier = chosen.replace(product_name.clone());
+            if let Some(earlier) = earlier {
                 let wrong = format!("`{}` can be like only one product", entry.name());
                 let wrong =
                     Draft::at(product_name.span(), wrong).also(Some(earlier.span()), "the other");

@@ -121,7 +121,7 @@ pub(super) fn read<'t>(
     let name = table.get("as").and_then(|name| name.get_ref().as_str()).map(str::to_string);
 
     // Sort the keys into those that say when the fault occurs, and its one verb.
-    let mut head = DeTable::new();
+    let mut when_keys = DeTable::new();
     let mut verb: Option<Verb<'t>> = None;
     let mut has_unknown_key = false;
     for (key, value) in table {
@@ -131,23 +131,19 @@ pub(super) fn read<'t>(
         let word = key.get_ref().as_ref();
         if HEAD.contains(&word) {
             let value = if word == "on" { event(value) } else { value };
-            head.insert(key, value);
+            when_keys.insert(key, value);
         } else if let Some(next) = Verb::named(word, key.span(), value) {
-            let Some(first) = &verb else {
-                verb = Some(next);
-                continue;
-            };
-            let message = format!("one fault cannot have both `{}` and `{word}`", first.name());
-            let at = Some(first.key.clone());
-            let wrong = Draft::at(key.span(), message).also(at, "the first");
-            found.say(wrong.help("write [[faults]] above each of them"));
+            match &verb {
+                None => verb = Some(next),
+                Some(first) => found.say(two_verbs(first, word, key.span())),
+            }
         } else {
             has_unknown_key = true;
             found.say(stranger(key.span(), word));
         }
     }
 
-    // An unknown key may be a misspelt verb, and it has its error already.
+    // Report a missing verb, unless an unknown key may be the misspelt verb and has its error already.
     if verb.is_none() && !has_unknown_key {
         let verbs: Vec<&str> = verbs().collect();
         let wrong = Draft::at(place.clone(), "this fault does not say what happens");
@@ -155,9 +151,16 @@ pub(super) fn read<'t>(
         found.say(wrong.help(format!("{help} {}", verbs.join(", "))));
     }
 
-    let head = Spanned::new(place.clone(), DeValue::Table(head));
-    let when = section("faults", head, &[], parse::<When>, found);
+    let when_keys = Spanned::new(place.clone(), DeValue::Table(when_keys));
+    let when = section("faults", when_keys, &[], parse::<When>, found);
     Some(Unresolved { id, place, when, verb, name })
+}
+
+/// Returns the error for a second verb in one fault.
+fn two_verbs(first: &Verb<'_>, second: &str, at: Range<usize>) -> Draft {
+    let message = format!("one fault cannot have both `{}` and `{second}`", first.name());
+    let wrong = Draft::at(at, message).also(Some(first.key.clone()), "the first");
+    wrong.help("write [[faults]] above each of them")
 }
 
 /// `on = "leads"` as `on = { event = "leads" }`.
@@ -269,7 +272,7 @@ impl When {
         Some(FaultLine { id, nth, at, on, what: what?, lasts, repeat, name })
     }
 
-    /// The fault's id and repetition. No two faults have the same.
+    /// Returns the fault's id and the number of its repetition, and reports if another fault has the same.
     fn number(
         &self,
         place_in_file: u32,
@@ -301,17 +304,30 @@ impl When {
         let id = id.map_or(place_in_file, |id| *id.get_ref());
         let nth = nth.map_or(1, |n| *n.get_ref());
 
-        // Two faults may share an id only if their `nth` differs and neither repeats.
+        self.register_id(id, nth, place, bounds, found);
+        (id, nth)
+    }
+
+    /// Adds an id to the used ones. Two faults may share it only if their `nth` differs and neither repeats.
+    fn register_id(
+        &self,
+        id: u32,
+        nth: u32,
+        place: Range<usize>,
+        bounds: &mut Bounds<'_>,
+        found: &mut Diagnostics,
+    ) {
         let repeats = self.every.is_some();
         let others = bounds.ids.entry(id).or_default();
-        let same = others.iter().find(|(other, repeat, _)| *other == nth || *repeat || repeats);
-        if let Some((_, _, other)) = same {
+        let clash = others
+            .iter()
+            .find(|(other_nth, other_repeats, _)| *other_nth == nth || *other_repeats || repeats);
+        if let Some((_, _, other_place)) = clash {
             let wrong = Draft::at(place.clone(), format!("two faults have the id {id}"));
-            let wrong = wrong.also(Some(other.clone()), "the first");
+            let wrong = wrong.also(Some(other_place.clone()), "the first");
             found.say(wrong.help("give each of them another `id` or another `nth`"));
         }
         others.push((nth, repeats, place));
-        (id, nth)
     }
 
     /// How long the fault lasts. Without `for`, Byzantine behaviour lasts for ever, and all else until the faults heal.
@@ -341,7 +357,7 @@ impl When {
         }
     }
 
-    /// How the fault repeats; none if it occurs once. Adds its occurrences to the total in `bounds`.
+    /// Returns how the fault repeats; none if it occurs once. Adds its occurrences to the total in `bounds`.
     fn repeat(
         &self,
         at: SpanRange,
@@ -381,23 +397,29 @@ impl When {
             return None;
         }
 
-        // All faults together have a limit. Start the count again after an error, so that later faults are not blamed.
         if until < Time::NEVER {
             let strikes = 1 + limits::steps(Span(until.0.saturating_sub(at.from.0)), step);
-            bounds.strikes = bounds.strikes.saturating_add(strikes);
-            if bounds.strikes > limits::STRIKES {
-                let times = limits::grouped(strikes);
-                let most = limits::grouped(limits::STRIKES);
-                let wrong =
-                    Draft::at(every.span(), format!("this fault occurs up to {times} times"));
-                let help =
-                    format!("all faults together may occur {most} times; use a longer `every`");
-                found.say(wrong.help(help));
-                bounds.strikes = 0;
-            }
+            count_strikes(strikes, every.span(), bounds, found);
         }
         Some(Repeat { every: *every.get_ref(), until })
     }
+}
+
+/// Adds the occurrences of a repeated fault to the total of all faults, and reports a total above the limit.
+fn count_strikes(strikes: u64, at: Range<usize>, bounds: &mut Bounds<'_>, found: &mut Diagnostics) {
+    bounds.strikes = bounds.strikes.saturating_add(strikes);
+    if bounds.strikes <= limits::STRIKES {
+        return;
+    }
+
+    let times = limits::grouped(strikes);
+    let most = limits::grouped(limits::STRIKES);
+    let wrong = Draft::at(at, format!("this fault occurs up to {times} times"));
+    let help = format!("all faults together may occur {most} times; use a longer `every`");
+    found.say(wrong.help(help));
+
+    // Start the count again, so that later faults are not blamed.
+    bounds.strikes = 0;
 }
 
 impl Moment {
@@ -414,22 +436,26 @@ impl Moment {
         let missing = bounds.protocols.iter().find(|entry| !has_event(**entry, event));
         if let Some(entry) = missing {
             let protocol = entry.name();
-            let events = &mut entry.events();
-            events.extend(
-                entry.adapter().services.map(|_| sim_core::foreign::CRASH_POINT.to_owned()),
-            );
+            let mut events = entry.events();
+            if entry.adapter().services.is_some() {
+                events.push(sim_core::foreign::CRASH_POINT.to_owned());
+            }
             let wrong = Draft::at(place, format!("{protocol} has no event `{}`", clip(event, 60)));
-            found.say(wrong.help(event_suggestion(event, events)));
+            found.say(wrong.help(event_suggestion(event, &events)));
         }
 
         // By default, the fault occurs right at the first such event.
         let nth = self.nth.as_ref().map_or(1, |nth| *nth.get_ref());
-        if let (0, Some(nth)) = (nth, &self.nth) {
-            found.say(Draft::at(nth.span(), "events are counted from 1").fix("1", ""));
+        if nth == 0
+            && let Some(written) = &self.nth
+        {
+            found.say(Draft::at(written.span(), "events are counted from 1").fix("1", ""));
         }
 
         let after = self.after.as_ref().map_or(SpanRange::default(), |after| *after.get_ref());
-        if let (true, Some(after)) = (self.before, &self.after) {
+        if self.before
+            && let Some(after) = &self.after
+        {
             let wrong =
                 Draft::at(after.span(), "a fault cannot start both before and after its event");
             found.say(wrong.help("remove `after` or `before`"));

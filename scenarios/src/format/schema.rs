@@ -18,8 +18,8 @@ use sim_core::settings::{Clocks, Costs, NetworkSettings};
 use sim_core::{Chance, Span, SpanRange};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The schema of a scenario file, in draft 7. It never allows `null`: TOML has none, and an editor that finds it among
-/// the alternatives marks the whole value instead of the wrong part.
+/// Returns the schema of a scenario file, in draft 7. It never allows `null`: TOML has none, and an editor that finds
+/// it among the alternatives marks the whole value instead of the wrong part.
 pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
     let catalogue = catalogue.as_ref();
     let mut generator = SchemaSettings::draft07().for_deserialize().into_generator();
@@ -357,31 +357,25 @@ fn operation(generator: &mut SchemaGenerator) -> Value {
     table
 }
 
-/// The keys that all loads share, and all keys that any load has.
+/// Returns the schema of `[clients]`: the keys that all loads share, and all keys that any load has.
 fn clients(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     let mut section = Section::json_schema(generator).to_value();
 
-    // Collect the names and the keys of all loads. Two loads may have different values for one key; both are allowed.
-    let mut own: BTreeMap<String, Vec<Value>> = BTreeMap::new();
+    // Collect the names and the keys of all loads.
+    let mut load_keys = BTreeMap::new();
     let mut loads: Vec<String> = Vec::new();
     for entry in catalogue.iter() {
         for load in entry.loads() {
             let schema = entry.load_schema(generator).to_value();
-            let keys = resolved(&schema, generator).get("properties").cloned();
-            for (key, schema) in keys.as_ref().and_then(Value::as_object).into_iter().flatten() {
-                let forms = own.entry(key.clone()).or_default();
-                if !forms.contains(schema) {
-                    forms.push(schema.clone());
-                }
-            }
+            add_load_keys(&mut load_keys, &resolved(&schema, generator));
             if !loads.iter().any(|known| known == load) {
                 loads.push(load.to_string());
             }
         }
     }
 
-    // A key that all loads share keeps its own schema.
-    for (key, forms) in own {
+    // Add them to the section. A key that all loads share keeps its own schema.
+    for (key, forms) in load_keys {
         if section["properties"].get(&key).is_none() {
             section["properties"][key] = match forms.as_slice() {
                 [only] => only.clone(),
@@ -393,6 +387,17 @@ fn clients(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     let about = section["properties"]["load"]["description"].take();
     section["properties"]["load"] = json!({ "description": about, "enum": loads });
     section
+}
+
+/// Adds the schema of each key of a load. Two loads may have different schemas for one key; both are kept.
+fn add_load_keys(all: &mut BTreeMap<String, Vec<Value>>, load: &Value) {
+    let Some(keys) = load.get("properties").and_then(Value::as_object) else { return };
+    for (key, schema) in keys {
+        let forms = all.entry(key.clone()).or_default();
+        if !forms.contains(schema) {
+            forms.push(schema.clone());
+        }
+    }
 }
 
 /// The definition that a reference leads to.
@@ -423,7 +428,7 @@ fn measures_of(
     table(measures.collect())
 }
 
-/// The section `[expect]`.
+/// Returns the schema of `[expect]`.
 fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     // A measure has one bound, or one for each statistic.
     let bound = of::<Bound>(generator);

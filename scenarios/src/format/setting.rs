@@ -65,7 +65,7 @@ impl Setting {
         Some([section, keys[1 - own]])
     }
 
-    /// The scenario with this value, for all its seeds and variants.
+    /// Returns the text of the scenario with this value, for all its seeds and variants.
     ///
     /// # Errors
     ///
@@ -86,31 +86,38 @@ impl Setting {
             }
         }
         if let Some(rival) = self.rival() {
-            for section in OVERRIDES.into_iter().chain([&[][..]]) {
+            for section in OVERRIDES {
                 remove(file.as_item_mut(), &[section, &rival].concat());
             }
+            remove(file.as_item_mut(), &rival);
         }
 
-        // Use the name that the file has, and follow the path. Missing tables are created on the way.
-        path[0] =
-            names.iter().find(|name| file.contains_key(name)).unwrap_or(&names[names.len() - 1]);
-        let mut item = file.as_item_mut();
+        // Set the value under the name that the file has, or else under the full name.
+        let full_name = &names[names.len() - 1];
+        path[0] = names.iter().find(|name| file.contains_key(name)).unwrap_or(full_name);
+        *Self::item_at(file.as_item_mut(), &path)? = Item::Value(self.value.clone());
+        Ok(file.to_string())
+    }
+
+    /// Follows a path of keys and of positions in lists. Missing tables are created on the way.
+    fn item_at<'i>(mut item: &'i mut Item, path: &[&str]) -> Result<&'i mut Item, String> {
         for key in path {
+            // Clear a plain value, so that a table can take its place.
             let is_list = item.is_array() || item.is_array_of_tables();
             if !is_list && !item.is_table_like() {
                 *item = Item::None;
             }
-            item = match key.parse::<usize>() {
-                Ok(number) => number.checked_sub(1).and_then(|place| item.get_mut(place)),
-                Err(_) => item.get_mut(key),
-            }
-            .ok_or_else(|| {
+
+            let next = match key.parse::<usize>() {
+                Ok(0) => None,
+                Ok(number) => item.get_mut(number - 1),
+                Err(_) => item.get_mut(*key),
+            };
+            item = next.ok_or_else(|| {
                 format!("there is no entry `{key}`; lists count from 1, as in faults.1.at")
             })?;
         }
-
-        *item = Item::Value(self.value.clone());
-        Ok(file.to_string())
+        Ok(item)
     }
 }
 

@@ -74,33 +74,37 @@ impl<'t> Written<'t> {
         found: &mut Diagnostics,
     ) -> Vec<String> {
         let mut assumptions = Vec::new();
-        // Most files have neither key.
-        let Some(at) = self.sites.as_ref().or(self.trips.as_ref()).map(|value| value.span()) else {
-            return assumptions;
-        };
-        let listed = match self.listed(at.clone(), cluster) {
-            Ok(listed) => listed,
-            Err(error) => {
+        if let Some(first_key) = self.sites.as_ref().or(self.trips.as_ref()) {
+            let result = self.store(first_key.span(), network, cluster, &mut assumptions, found);
+            if let Err(error) = result {
                 found.say(error);
-                return assumptions;
             }
-        };
-
-        // Place the nodes and clients, and give each pair of sites its delay.
-        let mut sites = Sites::default();
-        sites.names = listed.iter().map(|site| site.0.to_lowercase()).collect();
-        let result = place(&mut sites, &listed, cluster).and_then(|()| {
-            let trips = self.trips(&listed, Sites::of(network), &mut assumptions, found)?;
-            add_delays(&mut sites, &trips)
-                .map_err(|why| wrong(self.trips.as_ref().map_or(at, |trips| trips.span()), &why))
-        });
-        result.unwrap_or_else(|error| found.say(error));
-
-        network.topology = sites.stored();
+        }
         assumptions
     }
 
-    /// The sites that the file lists, as a table with their members or as names alone. Their names must be valid.
+    /// Places the nodes and clients, gives each pair of sites its delay, and stores as much of that as is valid.
+    fn store(
+        &self,
+        at: Range<usize>,
+        network: &mut NetworkSettings,
+        cluster: &Cluster<'_>,
+        assumptions: &mut Vec<String>,
+        found: &mut Diagnostics,
+    ) -> Result<(), Draft> {
+        let listed = self.listed(at.clone(), cluster)?;
+        let mut sites = Sites::default();
+        sites.names = listed.iter().map(|(name, ..)| name.to_lowercase()).collect();
+
+        let trips_at = self.trips.as_ref().map_or(at, |trips| trips.span());
+        let result = place(&mut sites, &listed, cluster)
+            .and_then(|()| self.trips(&listed, Sites::of(network), assumptions, found))
+            .and_then(|trips| add_delays(&mut sites, &trips).map_err(|why| wrong(trips_at, &why)));
+        network.topology = sites.stored();
+        result
+    }
+
+    /// Reads the sites that the file lists, as a table with their members or as names alone, and checks their names.
     fn listed(&self, at: Range<usize>, cluster: &Cluster<'_>) -> Result<Vec<Site<'_, 't>>, Draft> {
         let all: Vec<Site<'_, 't>> = match self.sites.as_ref().map(|sites| sites.get_ref()) {
             Some(DeValue::Table(all)) => all
@@ -120,32 +124,13 @@ impl<'t> Written<'t> {
             return Err(wrong(at, &why));
         }
 
-        // Faults can name a site, so its name must be one word that means nothing else.
-        for (place, (name, at, _)) in all.iter().enumerate() {
-            let word = &*name.to_lowercase();
-            let mut reserved = RESERVED.split(' ').chain(cluster.roles.iter().copied());
-            let is_taken = reserved.any(|reserved| reserved == word)
-                || !members(word, cluster.services).is_empty()
-                || all[..place]
-                    .iter()
-                    .any(|earlier| matrix::plain(earlier.0) == matrix::plain(word));
-            if is_taken {
-                let why = format!(
-                    "`{name}` already names nodes or a site; choose another name for this site"
-                );
-                return Err(wrong(at.clone(), &why));
-            }
-
-            let is_allowed = |letter: char| letter.is_alphanumeric() || "-_".contains(letter);
-            if !(1..=40).contains(&word.len()) || !word.chars().all(is_allowed) {
-                let why = "this cannot be the name of a site; use 1 to 40 letters, digits, `-` and `_`, as in east-us";
-                return Err(wrong(at.clone(), why));
-            }
+        for (place, site) in all.iter().enumerate() {
+            check_name(site, &all[..place], cluster)?;
         }
         Ok(all)
     }
 
-    /// The round trips between the sites. They come from a shipped topology, from a table in the file, or from a
+    /// Reads the round trips between the sites. They come from a shipped topology, from a table in the file, or from a
     /// matrix.
     fn trips(
         &self,
@@ -161,59 +146,29 @@ impl<'t> Written<'t> {
             ));
         }
 
-        // Round trips of sites that the scenario does not list are ignored.
-        let mut all = Trips::new();
-        let place =
-            |name: &str| sites.iter().position(|site| matrix::plain(site.0) == matrix::plain(name));
-        let mut add = |from: &str, to: &str, trip| {
-            all.extend(place(from).zip(place(to)).map(|pair| (pair, trip)))
-        };
-
-        // A topology has one-way delays, row by row.
-        let mut known = Vec::new();
+        let mut known = KnownTrips { sites, trips: Trips::new(), names: Vec::new() };
         if let Some(shipped) = shipped {
-            let count = shipped.names.len();
-            for (at, SpanRange { from, to }) in shipped.delays.iter().enumerate() {
-                let trip = SpanRange { from: *from * 2, to: *to * 2 };
-                add(&shipped.names[at / count], &shipped.names[at % count], trip);
-            }
-            known = shipped.names;
+            known.add_topology(shipped);
         }
 
-        let how = "this is no table of round trips; write west.east = \"65ms\", or the path of a .csv file";
-        match self.trips.as_ref().map(|trips| (trips.get_ref(), trips.span())) {
-            Some((_, at)) if !known.is_empty() => {
-                return Err(wrong(
-                    at,
-                    "`topology` has round trips of its own; remove one of the two keys",
-                ));
+        if let Some(written) = &self.trips {
+            let at = written.span();
+            if !known.names.is_empty() {
+                let why = "`topology` has round trips of its own; remove one of the two keys";
+                return Err(wrong(at, why));
             }
-            Some((DeValue::String(path), at)) if matrix::is_path(path) => {
-                return self.of_matrix(path, at, sites, assumptions);
-            }
-            Some((DeValue::Table(rows), _)) => {
-                for (from, row) in rows {
-                    let targets = row.get_ref().as_table().ok_or_else(|| wrong(row.span(), how))?;
-                    for (to, trip) in targets {
-                        let trip = value(trip.clone(), found).unwrap_or_default();
-                        add(from.get_ref(), to.get_ref(), trip);
-                        known.extend([from, to].map(|name| matrix::plain(name.get_ref())));
-                    }
+            match written.get_ref() {
+                DeValue::String(path) if matrix::is_path(path) => {
+                    return self.of_matrix(path, at, sites, assumptions);
                 }
+                DeValue::Table(rows) => known.add_table(rows, found)?,
+                _ => return Err(wrong(at, NO_TABLE)),
             }
-            Some((_, at)) => return Err(wrong(at, how)),
-            None => {}
         }
-
-        // If there are round trips at all, each site must have some.
-        match sites.iter().find(|site| !known.is_empty() && !known.contains(&matrix::plain(site.0)))
-        {
-            Some(site) => Err(unknown(site, known.into_iter().collect())),
-            None => Ok(all),
-        }
+        known.finish()
     }
 
-    /// The round trips between the sites from a matrix, whose text `matrix::include` has put into the file.
+    /// Reads the round trips between the sites from a matrix, whose text `matrix::include` has put into the file.
     fn of_matrix(
         &self,
         path: &str,
@@ -221,27 +176,20 @@ impl<'t> Written<'t> {
         sites: &[Site<'_, '_>],
         assumptions: &mut Vec<String>,
     ) -> Result<Trips, Draft> {
-        // The file has the text under the path of the matrix.
         let failed = |why: String| wrong(at.clone(), &format!("{}: {why}", clip(path, 60)));
-        let text = self
-            .matrices
-            .as_ref()
-            .and_then(|all| all.get_ref().get(path)?.get_ref().get("text")?.get_ref().as_str());
-        let text = text.ok_or_else(|| {
-            failed(
-                "only the command line reads files; write west.east = \"65ms\" \
-            in [network.round-trips]"
-                    .into(),
-            )
-        })?;
+        let Some(text) = self.matrix_text(path) else {
+            let why = "only the command line reads files; write west.east = \"65ms\" \
+                       in [network.round-trips]";
+            return Err(failed(why.into()));
+        };
 
         // Find the row and the column of each site.
         let matrix = Matrix::read(text).map_err(failed)?;
         let mut labelled = Vec::new();
-        for site in sites {
-            match matrix.labels(site.0).map_err(failed)? {
+        for site @ (name, ..) in sites {
+            match matrix.labels(name).map_err(failed)? {
                 [None, None] => return Err(unknown(site, matrix.names())),
-                labels => labelled.push((site.0, labels)),
+                labels => labelled.push((*name, labels)),
             }
         }
 
@@ -250,6 +198,12 @@ impl<'t> Written<'t> {
             assumptions.push(format!("{}: {assumption}", clip(path, 60)));
         }
         Ok(reading.trips.into_iter().map(|(pair, trip)| (pair, SpanRange::exactly(trip))).collect())
+    }
+
+    /// Returns the text that the file holds for the matrix with this path.
+    fn matrix_text(&self, path: &str) -> Option<&str> {
+        let entry = self.matrices.as_ref()?.get_ref().get(path)?;
+        entry.get_ref().get("text")?.get_ref().as_str()
     }
 }
 
@@ -306,39 +260,130 @@ fn place(sites: &mut Sites, listed: &[Site<'_, '_>], cluster: &Cluster<'_>) -> R
     Ok(())
 }
 
-/// Reads the members of all sites. A node or a client can be at only one site.
+/// Checks the name of a site. Faults can use it, so it must be one word that means nothing else.
+fn check_name(
+    (name, at, _): &Site<'_, '_>,
+    earlier: &[Site<'_, '_>],
+    cluster: &Cluster<'_>,
+) -> Result<(), Draft> {
+    let word = &*name.to_lowercase();
+    let mut reserved = RESERVED.split(' ').chain(cluster.roles.iter().copied());
+    let is_taken = reserved.any(|reserved| reserved == word)
+        || !members(word, cluster.services).is_empty()
+        || earlier.iter().any(|(other, ..)| matrix::plain(other) == matrix::plain(word));
+    if is_taken {
+        let why =
+            format!("`{name}` already names nodes or a site; choose another name for this site");
+        return Err(wrong(at.clone(), &why));
+    }
+
+    let is_allowed = |letter: char| letter.is_alphanumeric() || "-_".contains(letter);
+    if !(1..=40).contains(&word.len()) || !word.chars().all(is_allowed) {
+        let why = "this cannot be the name of a site; use 1 to 40 letters, digits, `-` and `_`, as in east-us";
+        return Err(wrong(at.clone(), why));
+    }
+    Ok(())
+}
+
+const NO_TABLE: &str =
+    "this is no table of round trips; write west.east = \"65ms\", or the path of a .csv file";
+
+/// Collects the round trips between the listed sites.
+struct KnownTrips<'s> {
+    sites: &'s [Site<'s, 's>],
+    trips: Trips,
+    /// The names of all sites with a round trip, listed or not.
+    names: Vec<String>,
+}
+
+impl KnownTrips<'_> {
+    /// Adds a round trip, unless the scenario does not list one of its sites.
+    fn add(&mut self, from: &str, to: &str, trip: SpanRange) {
+        let place_of = |name: &str| {
+            self.sites.iter().position(|(site, ..)| matrix::plain(site) == matrix::plain(name))
+        };
+        if let (Some(from), Some(to)) = (place_of(from), place_of(to)) {
+            self.trips.insert((from, to), trip);
+        }
+    }
+
+    /// Adds the round trips of a topology, which has one-way delays, row by row.
+    fn add_topology(&mut self, shipped: Sites) {
+        let count = shipped.names.len();
+        for (at, SpanRange { from, to }) in shipped.delays.iter().enumerate() {
+            let trip = SpanRange { from: *from * 2, to: *to * 2 };
+            self.add(&shipped.names[at / count], &shipped.names[at % count], trip);
+        }
+        self.names = shipped.names;
+    }
+
+    /// Adds the round trips of a table with entries such as `west.east = "65ms"`.
+    fn add_table(&mut self, rows: &DeTable<'_>, found: &mut Diagnostics) -> Result<(), Draft> {
+        for (from, row) in rows {
+            let targets = row.get_ref().as_table().ok_or_else(|| wrong(row.span(), NO_TABLE))?;
+            for (to, trip) in targets {
+                let trip = value(trip.clone(), found).unwrap_or_default();
+                self.add(from.get_ref(), to.get_ref(), trip);
+                self.names.extend([from, to].map(|name| matrix::plain(name.get_ref())));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the round trips. If there are any at all, each listed site must have some.
+    fn finish(self) -> Result<Trips, Draft> {
+        let missing =
+            self.sites.iter().find(|(name, ..)| !self.names.contains(&matrix::plain(name)));
+        match missing {
+            Some(site) if !self.names.is_empty() => {
+                Err(unknown(site, self.names.into_iter().collect()))
+            }
+            _ => Ok(self.trips),
+        }
+    }
+}
+
+/// Reads the members of all sites.
 fn placement(listed: &[Site<'_, '_>], cluster: &Cluster<'_>) -> Result<Placement, Draft> {
     let mut placement = Placement::default();
-    for (site, (name, _, written)) in listed.iter().enumerate() {
+    for (site, (_, _, written)) in listed.iter().enumerate() {
         // The members are one text, or a list of texts.
         let Some(written) = *written else { continue };
         let items = written.get_ref().as_array().map_or(vec![written], |all| all.iter().collect());
-
         for item in items {
-            let text = item.get_ref().as_str().ok_or_else(|| {
-                wrong(item.span(), "a site names its nodes and clients; write \"n1 n2 c1\"")
-            })?;
-            for word in text.split([' ', ',']).filter(|word| !word.is_empty()) {
-                for member in existing_members(word, item.span(), cluster)? {
-                    let placed = if member.is_client() {
-                        &mut placement.clients
-                    } else {
-                        &mut placement.nodes
-                    };
-                    if let Some(earlier) = placed.insert(member.index(), site)
-                        && earlier != site
-                    {
-                        let earlier = listed[earlier].0;
-                        let why = format!(
-                            "{member} is at the sites `{earlier}` and `{name}`; name it only once"
-                        );
-                        return Err(wrong(item.span(), &why));
-                    }
-                }
-            }
+            place_members(item, site, listed, cluster, &mut placement)?;
         }
     }
     Ok(placement)
+}
+
+/// Puts the nodes and clients that one text names at a site. Each of them can be at only one site.
+fn place_members(
+    item: &Value<'_>,
+    site: usize,
+    listed: &[Site<'_, '_>],
+    cluster: &Cluster<'_>,
+    placement: &mut Placement,
+) -> Result<(), Draft> {
+    let Some(text) = item.get_ref().as_str() else {
+        return Err(wrong(item.span(), "a site names its nodes and clients; write \"n1 n2 c1\""));
+    };
+
+    for word in text.split([' ', ',']).filter(|word| !word.is_empty()) {
+        for member in existing_members(word, item.span(), cluster)? {
+            let placed =
+                if member.is_client() { &mut placement.clients } else { &mut placement.nodes };
+            let earlier_site = placed.insert(member.index(), site).unwrap_or(site);
+            if earlier_site != site {
+                let (earlier, ..) = listed[earlier_site];
+                let (name, ..) = listed[site];
+                let why =
+                    format!("{member} is at the sites `{earlier}` and `{name}`; name it only once");
+                return Err(wrong(item.span(), &why));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// The nodes or the client with this name. The scenario must have all of them.

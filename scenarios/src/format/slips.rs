@@ -64,7 +64,7 @@ fn duplicate(text: &str, place: Range<usize>) -> Draft {
     }
 }
 
-/// What is wrong with a line, and the line as TOML; nothing if this module cannot repair it.
+/// Returns what is wrong with a line, and the line as TOML; nothing if this module cannot repair it.
 fn repaired(line: &str) -> Option<(&'static str, String)> {
     let line = line.trim();
     if line.len() > LONGEST || is_toml(line) {
@@ -72,7 +72,7 @@ fn repaired(line: &str) -> Option<(&'static str, String)> {
     }
 
     // A repair is shown only if its result is valid TOML.
-    let first = |lines: &[String]| lines.iter().find(|line| is_toml(line)).cloned();
+    let first_valid = |lines: &[String]| lines.iter().find(|line| is_toml(line)).cloned();
 
     // Text that was copied from a document may have curly quotes or special spaces.
     let plain = straight(line);
@@ -80,16 +80,16 @@ fn repaired(line: &str) -> Option<(&'static str, String)> {
         let curly =
             line.contains(|letter: char| DOUBLE.contains(&letter) || SINGLE.contains(&letter));
         let why = if curly { "TOML needs straight quotes" } else { "TOML needs plain spaces" };
-        return Some((why, first(&[plain.clone(), quoted(&plain)])?));
+        return Some((why, first_valid(&[plain.clone(), quoted(&plain)])?));
     }
 
     if line.matches('"').count() % 2 == 1 {
-        return Some(("this text has no closing quote", first(&[format!("{line}\"")])?));
+        return Some(("this text has no closing quote", first_valid(&[format!("{line}\"")])?));
     }
 
     // Otherwise, try `=` between the key and the value, and then quotes around the value.
     let assigned = assigned(line);
-    let fixed = first(&[assigned.clone(), quoted(&assigned)])?;
+    let fixed = first_valid(&[assigned.clone(), quoted(&assigned)])?;
     let why = if assigned != line {
         "a key and its value have `=` between them"
     } else if fixed.contains('"') {
@@ -136,7 +136,7 @@ fn assigned(line: &str) -> String {
     }
 }
 
-/// The line with quotes around every value that needs them.
+/// Returns the line with quotes around every value that needs them.
 fn quoted(line: &str) -> String {
     if line.starts_with('[') {
         return line.to_owned();
@@ -144,43 +144,40 @@ fn quoted(line: &str) -> String {
 
     let mut fixed = String::new();
     let mut rest = line;
-    // Whether each open bracket is one of a list, and whether a value comes next.
-    let mut lists = Vec::new();
-    let mut value = line.starts_with('{');
+    let mut open_brackets = Vec::new();
+    let mut expects_value = line.starts_with('{');
     while let Some(letter) = rest.chars().next() {
-        // Cut off the next part: a value without quotes, a quoted text, or one letter.
-        let bare =
-            value && !letter.is_whitespace() && !matches!(letter, '"' | '\'' | '[' | '{' | ']');
-        let length = match letter {
-            _ if bare && lists.is_empty() => rest.find('#').unwrap_or(rest.len()),
-            _ if bare => rest.find([',', ']', '}']).unwrap_or(rest.len()),
-            '"' | '\'' => rest[1..].find(letter).map_or(rest.len(), |end| end + 2),
-            letter => letter.len_utf8(),
-        };
+        // Put quotes around a bare value. It ends at a comment, or within brackets at the next separator.
+        let is_bare_value = expects_value && !letter.is_whitespace() && !"\"'[{]".contains(letter);
+        if is_bare_value {
+            let ends: &[char] = if open_brackets.is_empty() { &['#'] } else { &[',', ']', '}'] };
+            let (value, after) = rest.split_at(rest.find(ends).unwrap_or(rest.len()).max(1));
+            fixed += &with_quotes(value);
+            rest = after;
+            expects_value = false;
+            continue;
+        }
 
-        let (part, after) = rest.split_at(length.max(1));
-        if bare {
-            fixed += &with_quotes(part);
-        } else {
-            fixed += part;
+        // Copy a quoted text or one letter unchanged.
+        let length = match letter {
+            '"' | '\'' => rest[1..].find(letter).map_or(rest.len(), |end| end + 2),
+            _ => letter.len_utf8(),
+        };
+        fixed += &rest[..length];
+        rest = &rest[length..];
+
+        if matches!(letter, '[' | '{') {
+            open_brackets.push(letter);
+        } else if matches!(letter, ']' | '}') {
+            open_brackets.pop();
         }
 
         // A value follows after `=`, and at the start and after each comma of a list.
-        value = match letter {
-            _ if bare => false,
-            '=' => true,
-            ',' => lists.last().is_some_and(|list| *list),
-            '[' | '{' => {
-                lists.push(letter == '[');
-                letter == '['
-            }
-            ']' | '}' => {
-                lists.pop();
-                false
-            }
-            letter => value && letter.is_whitespace(),
+        expects_value = match letter {
+            '=' | '[' => true,
+            ',' => open_brackets.last() == Some(&'['),
+            _ => expects_value && letter.is_whitespace(),
         };
-        rest = after;
     }
     fixed
 }

@@ -116,24 +116,22 @@ impl<'t> Laid<'t> {
         let what = "the values to draw from";
         let of = OfLists { name: "[swarm]", what, known: &known };
         let rare = section.remove_entry(RARE);
-        walk(
-            section,
-            &OfLists { known: &[known.as_slice(), &[RARE]].concat(), ..of },
-            &mut laid.draws,
-            found,
-        );
+        let known_with_rare = [known.as_slice(), &[RARE]].concat();
+        walk(section, &OfLists { known: &known_with_rare, ..of }, &mut laid.draws, found);
 
-        // The rare keys come last, and their paths start with `rare`.
-        let usual = laid.draws.len();
-        match rare.map(|(key, section)| (key, section.into_inner())) {
-            Some((_, DeValue::Table(rare))) => walk(rare, &of, &mut laid.draws, found),
-            Some((key, _)) => found.say(
-                Draft::at(key.span(), "`rare` is a section")
-                    .help("write [swarm.rare], and below it nodes = [15, 31]"),
-            ),
-            None => {}
+        // Add the keys of `[swarm.rare]` last, and start their paths with `rare`.
+        let first_rare = laid.draws.len();
+        if let Some((rare_key, rare)) = rare {
+            if let DeValue::Table(rare) = rare.into_inner() {
+                walk(rare, &of, &mut laid.draws, found);
+            } else {
+                let wrong = Draft::at(rare_key.span(), "`rare` is a section");
+                found.say(wrong.help("write [swarm.rare], and below it nodes = [15, 31]"));
+            }
         }
-        laid.draws[usual..].iter_mut().for_each(|key| key.path.insert(0, RARE.into()));
+        for draw in &mut laid.draws[first_rare..] {
+            draw.path.insert(0, RARE.into());
+        }
 
         if laid.draws.len() > limits::DRAWS {
             let wrong =

@@ -179,7 +179,7 @@ impl NameScope<'_> {
         Some(kinds.into_iter().map(Spanned::into_inner).collect())
     }
 
-    /// The names on one side, which begins at byte `start` of the whole text. Spaces or commas separate them.
+    /// Reads the names on one side, which begins at byte `start` of the whole text. Spaces or commas separate them.
     fn list(
         &self,
         side: &str,
@@ -188,43 +188,59 @@ impl NameScope<'_> {
         has_other: bool,
         found: &mut Diagnostics,
     ) -> Option<Targets> {
-        // An error makes the result none, but the other names are still checked.
-        let mut targets = Some(Vec::new());
-        let mut at = start;
-        for word in side.split(|letter: char| letter.is_whitespace() || letter == ',') {
-            if !word.is_empty() {
-                // Stored scenarios can have a group with the name of a role or of a fault.
-                let target = self
-                    .word(word, has_other)
-                    .map(|target| vec![target])
-                    .or_else(|wrong| self.group(word).ok_or(wrong));
-                let problem = |wrong: Draft| wrong.relocate(place.span(at, word.len()));
-                match target {
-                    Ok(target) => targets.iter_mut().for_each(|all| all.extend(target.clone())),
-                    Err(wrong) => {
-                        found.say(problem(wrong));
-                        targets = None;
-                    }
-                }
-                if found.full() {
-                    return None;
+        // Go on after a wrong name, so that the others are checked too.
+        let mut targets = Vec::new();
+        let mut has_error = false;
+        for (offset, word) in Self::split_names(side) {
+            match self.targets_of(word, has_other) {
+                Ok(named) => targets.extend(named),
+                Err(wrong) => {
+                    found.say(wrong.relocate(place.span(start + offset, word.len())));
+                    has_error = true;
                 }
             }
-
-            // Skip the word and its separator, which may have several bytes.
-            at += word.len()
-                + side[at + word.len() - start..].chars().next().map_or(0, char::len_utf8);
+            if found.full() {
+                return None;
+            }
         }
-
-        if targets.as_ref().is_some_and(Vec::is_empty) {
-            let (wrong, help) = match has_other {
-                true => ("this side of the cut is empty", "name nodes on both: \"leader | rest\""),
-                false => ("no node is named here", "name nodes: \"n1 leader\""),
-            };
-            found.say(Draft::at(place.span(start, side.len()), wrong).help(help));
+        if has_error {
             return None;
         }
-        targets
+
+        if targets.is_empty() {
+            let (message, help) = if has_other {
+                ("this side of the cut is empty", "name nodes on both: \"leader | rest\"")
+            } else {
+                ("no node is named here", "name nodes: \"n1 leader\"")
+            };
+            found.say(Draft::at(place.span(start, side.len()), message).help(help));
+            return None;
+        }
+        Some(targets)
+    }
+
+    /// Splits a text at spaces and commas. Returns each name with the byte at which it starts.
+    fn split_names(text: &str) -> Vec<(usize, &str)> {
+        let is_separator = |letter: char| letter.is_whitespace() || letter == ',';
+        let mut names = Vec::new();
+        let mut offset = 0;
+        for part in text.split_inclusive(is_separator) {
+            let name = part.trim_end_matches(is_separator);
+            if !name.is_empty() {
+                names.push((offset, name));
+            }
+            offset += part.len();
+        }
+        names
+    }
+
+    /// Looks a name up as one target, or else as a group. Stored scenarios can have a group with the name of a role or
+    /// of a fault, so groups come last.
+    fn targets_of(&self, word: &str, has_other: bool) -> Result<Targets, Draft> {
+        match self.word(word, has_other) {
+            Ok(target) => Ok(vec![target]),
+            Err(wrong) => self.group(word).ok_or(wrong),
+        }
     }
 
     /// The nodes of a service, or one of them.
@@ -236,7 +252,8 @@ impl NameScope<'_> {
         Some(nodes.into_iter().map(Target::Node).collect())
     }
 
-    /// The target that one name stands for. The caller fills in the place of an error.
+    /// Returns the target that one name stands for. `has_other` says whether the fault has another side. The caller
+    /// fills in the place of an error.
     fn word(&self, written: &str, has_other: bool) -> Result<Target, Draft> {
         let wrong = |message: String| Draft::at(0..0, message);
         let word = plain(written);
@@ -272,7 +289,7 @@ impl NameScope<'_> {
         self.declared_name(written, word)
     }
 
-    /// The target of a name that the scenario or its protocols declare. `word` is its plain spelling.
+    /// Returns the target of a name that the scenario or its protocols declare. `word` is its plain spelling.
     fn declared_name(&self, written: &str, word: &str) -> Result<Target, Draft> {
         let wrong = |message: String| Draft::at(0..0, message);
 
@@ -315,7 +332,7 @@ impl NameScope<'_> {
         Err(self.unknown_word(written, word, &sites))
     }
 
-    /// The error for a name that stands for no target. `word` is its plain spelling.
+    /// Returns the error for a name that stands for no target. `word` is its plain spelling.
     fn unknown_word(&self, written: &str, word: &str, sites: &[&str]) -> Draft {
         let wrong = |message: String| Draft::at(0..0, message);
 
@@ -333,20 +350,8 @@ impl NameScope<'_> {
                 .fix(all, "for all");
         }
 
-        // Otherwise, suggest the nearest of all known names.
-        let groups = self.services.groups.iter().map(|(name, _)| name);
-        let labels = self.services.labels.iter().map(|(_, label)| label);
-        let words = BTreeSet::from_iter(groups.chain(labels))
-            .into_iter()
-            .chain(&self.hosted)
-            .chain(self.roles.keys())
-            .chain(self.named.keys())
-            .map(String::as_str);
-        let shapes = SHAPES.iter().map(|(name, _)| *name);
-        let known: Vec<&str> = sites.iter().copied().chain(words).chain(shapes).collect();
-        let mut help = suggestion(word, &known);
-
-        // Without a similar name, the help lists all names already.
+        // Otherwise, suggest the nearest of all known names, and list the services if the suggestion does not.
+        let mut help = suggestion(word, &self.known_names(sites));
         if self.hosted.iter().any(|name| !help.contains(name)) {
             let services = sim_core::words::join(&self.hosted);
             help = format!("the services are {services}; {help}");
@@ -361,6 +366,20 @@ impl NameScope<'_> {
         };
         let message = format!("{} has no {kinds} `{}`", self.protocols, clip(written, 60));
         self.site_elsewhere(word).unwrap_or_else(|| wrong(message).help(help))
+    }
+
+    /// Lists all names of targets, for suggestions.
+    fn known_names<'n>(&'n self, sites: &[&'n str]) -> Vec<&'n str> {
+        let groups = self.services.groups.iter().map(|(name, _)| name);
+        let labels = self.services.labels.iter().map(|(_, label)| label);
+        let declared = BTreeSet::from_iter(groups.chain(labels))
+            .into_iter()
+            .chain(&self.hosted)
+            .chain(self.roles.keys())
+            .chain(self.named.keys())
+            .map(String::as_str);
+        let shapes = SHAPES.iter().map(|(name, _)| *name);
+        sites.iter().copied().chain(declared).chain(shapes).collect()
     }
 
     /// The site at this place in the topology, from 0. It must have a node in every run.

@@ -79,35 +79,37 @@ pub(super) fn section<'t, T>(
         Err(error) => error,
     };
 
-    // The error may be about a key of an inner table.
-    let stays = |rest| read(rest).is_err_and(|other| other.message() == error.message());
-    if let Some(place) = inner_place(&value, &error, &stays) {
+    // Look for the error in an inner table: its key is the one without which the error goes away.
+    let has_same_error = |rest| read(rest).is_err_and(|other| other.message() == error.message());
+    if let Some(place) = inner_place(&value, &error, &has_same_error) {
         found.say(explain(&error, place, beside));
         return None;
     }
 
     // Read each key alone. The error of an empty section shows which message only means that other keys are missing.
-    let before = found.len();
-    let lacking = read(nothing()).err();
+    let errors_before = found.len();
+    let when_empty = read(nothing()).err();
     for (key, value) in table {
         if found.full() {
             return None;
         }
 
-        let mut alone = DeTable::new();
-        alone.insert(key.clone(), value.clone());
-        let alone = Spanned::new(place.clone(), DeValue::Table(alone));
-        let Err(alone) = read(alone) else { continue };
+        let only_key = DeTable::from_iter([(key.clone(), value.clone())]);
+        let Err(key_error) = read(Spanned::new(place.clone(), DeValue::Table(only_key))) else {
+            continue;
+        };
 
-        let has_place = error.span().is_some() || alone.span().is_some();
-        let only_lacks = lacking.as_ref().is_some_and(|error| error.message() == alone.message());
-        if !only_lacks && (has_place || alone.message() == error.message()) {
-            found.say(explain(&alone, value.span(), beside));
+        let lacks_other_keys =
+            when_empty.as_ref().is_some_and(|empty| empty.message() == key_error.message());
+        let has_place = error.span().is_some() || key_error.span().is_some();
+        let is_to_blame = has_place || key_error.message() == error.message();
+        if is_to_blame && !lacks_other_keys {
+            found.say(explain(&key_error, value.span(), beside));
         }
     }
 
     // If no key is wrong alone, the error is in their combination.
-    if found.len() == before {
+    if found.len() == errors_before {
         found.say(explain(&error, place, beside));
     }
     None
@@ -142,28 +144,23 @@ pub(super) fn nothing<'t>() -> Value<'t> {
     Spanned::new(0..0, DeValue::Table(DeTable::new()))
 }
 
-/// A parser's error as a message for people. An error without a place gets `place`.
+/// Turns a parser's error into a message for people. An error without a place gets `place`.
 pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Draft {
     let message = error.message().trim();
     let place = error.span().unwrap_or(place);
 
-    // For an unknown key or value, the parser lists the known ones between backticks.
-    for (prefix, name) in [("unknown field `", "key"), ("unknown variant `", "value")] {
-        if let Some((bad, rest)) =
-            message.strip_prefix(prefix).and_then(|rest| rest.split_once("`, "))
-        {
-            let beside = if name == "key" { beside } else { &[] };
-            let known = rest.split('`').skip(1).step_by(2).chain(beside.iter().copied());
-            return unknown(place, name, bad, known);
-        }
+    if let Some((key, mut known)) = split_unknown(message, "unknown field `") {
+        known.extend(beside);
+        return unknown(place, "key", key, known);
+    }
+    if let Some((value, known)) = split_unknown(message, "unknown variant `") {
+        return unknown(place, "value", value, known);
     }
 
-    // A value of the wrong type often has only too many or too few quotes.
-    if let Some((got, wanted)) = message
-        .strip_prefix("invalid type: ")
-        .or(message.strip_prefix("invalid value: "))
-        .and_then(|rest| rest.split_once(", expected "))
-    {
+    // Suggest other quotes for a value of the wrong type, which often has only too many or too few.
+    let invalid =
+        message.strip_prefix("invalid type: ").or(message.strip_prefix("invalid value: "));
+    if let Some((got, wanted)) = invalid.and_then(|rest| rest.split_once(", expected ")) {
         let draft = Draft::at(place, format!("expected {}, found {got}", friendly(wanted)));
         return match requoted(got, friendly(wanted)) {
             Some(right) => draft.fix(right, ""),
@@ -171,7 +168,7 @@ pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Dr
         };
     }
 
-    // A list where a table is needed: the parser reads it as the table's values.
+    // Recognize a list where a table is needed. The parser reads it as the table's values, and misses some.
     if message.starts_with("invalid length") && message.contains("expected struct") {
         return Draft::at(place, "this key takes one value, not a list")
             .help("remove the brackets");
@@ -179,21 +176,30 @@ pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Dr
     if let Some(missing) = message.strip_prefix("missing field ") {
         return Draft::at(place, format!("{missing} is missing"));
     }
+    explain_own(message, place)
+}
 
-    // The messages of this project's types have the help after a semicolon.
-    match stored_text::error_and_help(message) {
-        // A percentage above 100 has its sign already.
-        Some((_, help)) if help.contains("%%") => {
-            Draft::at(place, "a probability is at most 100%").fix("100%", "for all messages")
-        }
-        Some((message, help)) => {
-            let draft = Draft::at(place, message);
-            match stored_text::suggested_values(help) {
-                Some(values) => values.into_iter().fold(draft, |draft, value| draft.fix(value, "")),
-                None => draft.help(help),
-            }
-        }
-        None => Draft::at(place, message.lines().collect::<Vec<_>>().join(": ")),
+/// Splits the parser's message about an unknown word into that word and the known ones, which stand between backticks.
+fn split_unknown<'m>(message: &'m str, prefix: &str) -> Option<(&'m str, Vec<&'m str>)> {
+    let (word, rest) = message.strip_prefix(prefix)?.split_once("`, ")?;
+    Some((word, rest.split('`').skip(1).step_by(2).collect()))
+}
+
+/// Explains an error of one of this project's types. Such a message has its help after a semicolon.
+fn explain_own(message: &str, place: Range<usize>) -> Draft {
+    let Some((what, help)) = stored_text::error_and_help(message) else {
+        return Draft::at(place, message.lines().collect::<Vec<_>>().join(": "));
+    };
+
+    // The help for a percentage above 100 would add a second sign.
+    if help.contains("%%") {
+        return Draft::at(place, "a probability is at most 100%").fix("100%", "for all messages");
+    }
+
+    let draft = Draft::at(place, what);
+    match stored_text::suggested_values(help) {
+        Some(values) => values.into_iter().fold(draft, |draft, value| draft.fix(value, "")),
+        None => draft.help(help),
     }
 }
 

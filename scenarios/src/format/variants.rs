@@ -84,28 +84,31 @@ impl<'t> Variants<'t> {
             }
         }
 
-        // The first variant beyond the limit shows the key to blame.
-        let place = all.get(limits::VARIANTS).and_then(|over| over.values.last());
-        if let Some(key) = place {
-            let wrong = format!("these are more than {} variants", limits::VARIANTS);
-            let wrong = Draft::at(key.at.clone(), wrong);
+        // Report too many variants at the last key of the first one beyond the limit.
+        let first_surplus = all.get(limits::VARIANTS);
+        if let Some(key) = first_surplus.and_then(|over| over.values.last()) {
+            let message = format!("these are more than {} variants", limits::VARIANTS);
+            let wrong = Draft::at(key.at.clone(), message);
             found.say(wrong.help("sweep fewer values: each combination is one variant"));
             all.clear();
         }
+        Self::check_names(&all, found);
 
-        // Names select variants, so they must differ.
+        // Drop the file itself, which is left without a name if the sweep has no keys.
+        all.retain(|over| !over.variant.name.is_empty());
+        Variants { all }
+    }
+
+    /// Reports the first name that two variants have, because names select variants.
+    fn check_names(all: &[Over<'_>], found: &mut Diagnostics) {
         for (place, over) in all.iter().enumerate() {
             let name = &over.variant.name;
             if all[..place].iter().any(|before| before.variant.name == *name) {
                 let at = over.values.last().map_or(0..0, |key| key.at.clone());
-                let wrong = format!("two variants have the name `{}`", clip(name, 60));
-                found.say(Draft::at(at, wrong).help("remove values that appear twice"));
-                break;
+                let message = format!("two variants have the name `{}`", clip(name, 60));
+                return found.say(Draft::at(at, message).help("remove values that appear twice"));
             }
         }
-
-        all.retain(|over| !over.variant.name.is_empty());
-        Variants { all }
     }
 
     /// The variants in the order of the file.
@@ -157,7 +160,7 @@ fn named<'t>(
     };
 
     let mut all = Vec::new();
-    for (key, over) in section {
+    for (key, keys) in section {
         // The name must be usable after `@`. It is the name of a protocol only if the variant runs that protocol.
         let name = key.get_ref().as_ref();
         let place = key.span();
@@ -167,18 +170,19 @@ fn named<'t>(
             found.say(Draft::at(place, wrong).help(help));
             continue;
         }
-        let own = over.get_ref().get("protocol").and_then(|own| own.get_ref().as_str());
-        if protocols.contains(&name) && own != Some(name) {
+        let own_protocol =
+            keys.get_ref().get("protocol").and_then(|own_protocol| own_protocol.get_ref().as_str());
+        if protocols.contains(&name) && own_protocol != Some(name) {
             let wrong = Draft::at(place, format!("`{name}` is the name of a protocol"));
             found.say(wrong.help("give the variant another name"));
             continue;
         }
 
-        let DeValue::Table(over) = over.into_inner() else {
+        let DeValue::Table(keys) = keys.into_inner() else {
             found.say(Draft::at(place, format!("the variant `{name}` is a section")).help(how));
             continue;
         };
-        all.push(changes(name, over, text, protocols, found));
+        all.push(changes(name, keys, text, protocols, found));
     }
     all
 }
@@ -204,20 +208,21 @@ fn changes<'t>(
             continue;
         }
 
-        let before = found.len();
         let has_between =
             value.get_ref().as_table().is_some_and(|keys| keys.contains_key("between"));
+        let errors_before = found.len();
         if first == "expect" && has_between {
             let wrong = "comparisons between variants do not belong to one of them";
             found.say(Draft::at(key.span(), wrong).help("move them to [expect.between]"));
         }
+        if found.len() != errors_before {
+            continue;
+        }
 
         // Keep the value, and its text for reports.
-        if found.len() == before {
-            list_changes(&mut vec![first.to_owned()], &value, text, &mut over.variant.laid);
-            let path = vec![key.get_ref().clone()];
-            over.values.push(Key { path, at: key.span(), value });
-        }
+        list_changes(&mut vec![first.to_owned()], &value, text, &mut over.variant.laid);
+        let path = vec![key.get_ref().clone()];
+        over.values.push(Key { path, at: key.span(), value });
     }
     over
 }
@@ -252,39 +257,46 @@ fn lists<'t>(
     lists.into_iter().map(apart).collect()
 }
 
-/// Every variant with every value of a key.
+/// Combines every variant with every value of a key. Stops at one more than the limit, which is enough for an error.
 fn cross<'t>(
     all: &[Over<'t>],
     key: &Key<'t, ()>,
     values: &[Spanned<DeValue<'t>>],
     text: &str,
 ) -> Vec<Over<'t>> {
-    let each = all.iter().flat_map(|over| values.iter().map(move |value| (over, value)));
-    let with = each.map(|(over, value)| {
-        let Over { mut variant, mut axes, values: mut laid } = over.clone();
+    let pairs = all.iter().flat_map(|over| values.iter().map(move |value| (over, value)));
+    pairs
+        .take(limits::VARIANTS + 1)
+        .map(|(over, value)| with_value(over.clone(), key, value, text))
+        .collect()
+}
 
-        // The name gets the last part of the key and the value, as in `lease-nodes-5`.
-        let written = &text[value.span()];
-        let last = key.path.last().map_or("", |last| last);
-        let name = format!("{last}-{}", plain(written));
-        variant.name = match variant.name.as_str() {
-            "" => name,
-            before => format!("{before}-{name}"),
-        };
+/// Adds one value of a swept key to a variant.
+fn with_value<'t>(
+    mut over: Over<'t>,
+    key: &Key<'t, ()>,
+    value: &Spanned<DeValue<'t>>,
+    text: &str,
+) -> Over<'t> {
+    // The name gets the last part of the key and the value, as in `lease-nodes-5`.
+    let written = &text[value.span()];
+    let last = key.path.last().map_or("", |last| last);
+    let name = format!("{last}-{}", plain(written));
+    over.variant.name = match over.variant.name.as_str() {
+        "" => name,
+        before => format!("{before}-{name}"),
+    };
 
-        // Reports show the change. If it is a number, they can also show how measures grow with it.
-        variant.laid.push(format!("{} = {written}", key.name()));
-        axes.push((key.name(), written.replace(['"', '\''], "")));
-        let number = match value.get_ref() {
-            DeValue::Integer(_) | DeValue::Float(_) => written.replace('_', "").parse().ok(),
-            _ => None,
-        };
-        variant.swept.extend(number.map(|number: f64| (key.name(), number)));
+    // Reports show the change. If it is a number, they can also show how measures grow with it.
+    over.variant.laid.push(format!("{} = {written}", key.name()));
+    over.axes.push((key.name(), written.replace(['"', '\''], "")));
+    let is_number = matches!(value.get_ref(), DeValue::Integer(_) | DeValue::Float(_));
+    if is_number && let Ok(number) = written.replace('_', "").parse::<f64>() {
+        over.variant.swept.push((key.name(), number));
+    }
 
-        laid.push(Key { path: key.path.clone(), at: value.span(), value: value.clone() });
-        Over { variant, axes, values: laid }
-    });
-    with.take(limits::VARIANTS + 1).collect()
+    over.values.push(Key { path: key.path.clone(), at: value.span(), value: value.clone() });
+    over
 }
 
 fn is_name(name: &str) -> bool {

@@ -44,21 +44,13 @@ impl<'t> Verb<'t> {
         fault::Verb::of(&self.word.fault()).name()
     }
 
-    /// The fault, with the names of nodes and messages looked up.
+    /// Returns the fault, with the names of nodes and messages looked up.
     pub(super) fn resolve(self, scope: &NameScope<'_>, found: &mut Diagnostics) -> Option<What> {
         let word = self.word;
         let kind = self.word.kind();
 
-        // Every protocol must be able to take this kind of fault.
-        if let Some(wrong) = refusal(scope.entries, kind) {
-            found.say(Draft::at(self.key, wrong).help("remove this fault"));
-            return None;
-        }
-        if let (Fault::Damage { .. }, Some(entry)) =
-            (word.fault(), scope.entries.iter().find(|entry| !entry.is_foreign()))
-        {
-            let wrong = format!("{} has records on its disk, and no files", entry.name());
-            found.say(Draft::at(self.key, wrong).help(format!("write {}", kind.example())));
+        if let Some(wrong) = self.check_protocols(scope) {
+            found.say(wrong);
             return None;
         }
 
@@ -66,9 +58,10 @@ impl<'t> Verb<'t> {
         let place = self.value.span();
         let mut fault = word.fault();
         let mut arguments = fault.arguments();
-        // The name of such a kind already says what the disk keeps.
-        let is_fixed = |value: &ArgumentValue<'_>| matches!(value, ArgumentValue::Disk(_));
-        arguments.retain(|argument| kind == kind.verb() || !is_fixed(&argument.value));
+        // Leave out `disk` for a special form of a verb, because its name says what the disk keeps.
+        if kind != kind.verb() {
+            arguments.retain(|argument| !matches!(argument.value, ArgumentValue::Disk(_)));
+        }
 
         let mut table = self.table(&arguments, found)?;
         let keys: Vec<&str> = arguments.iter().map(|argument| argument.key).collect();
@@ -83,29 +76,41 @@ impl<'t> Verb<'t> {
         let mut reader = Reader { word, scope, found, leap: None };
         let mut is_complete = true;
         for Argument { key, value, .. } in arguments {
-            is_complete &= match table.remove(key) {
-                Some(written) => reader.read(key, value, written).is_some(),
-                None if value.is_optional() => true,
-                None => {
-                    let wrong = Draft::at(place.clone(), format!("`{key}` is missing"));
-                    reader.found.say(wrong.help(example(word)));
-                    false
-                }
-            };
+            if let Some(written) = table.remove(key) {
+                is_complete &= reader.read(key, value, written).is_some();
+            } else if !value.is_optional() {
+                let wrong = Draft::at(place.clone(), format!("`{key}` is missing"));
+                reader.found.say(wrong.help(example(word)));
+                is_complete = false;
+            }
         }
         let leap = reader.leap;
         if !is_complete {
             return None;
         }
 
-        // A fault has one fixed jump, so a line keeps the range of a clock jump apart.
+        // Keep the range of a clock jump apart, because a `Fault` can hold only one fixed jump.
         Some(match (fault, leap) {
             (Fault::ClockJump { nodes, .. }, Some(by)) => What::ClockJump { nodes, by },
             (fault, _) => What::Fixed(fault),
         })
     }
 
-    /// The arguments as a table. Text or a list of names stands for the first one.
+    /// Returns the error if some protocol cannot take this kind of fault.
+    fn check_protocols(&self, scope: &NameScope<'_>) -> Option<Draft> {
+        let kind = self.word.kind();
+        if let Some(message) = refusal(scope.entries, kind) {
+            return Some(Draft::at(self.key.clone(), message).help("remove this fault"));
+        }
+
+        // Only foreign code has files that a fault can damage.
+        let Fault::Damage { .. } = self.word.fault() else { return None };
+        let model = scope.entries.iter().find(|entry| !entry.is_foreign())?;
+        let message = format!("{} has records on its disk, and no files", model.name());
+        Some(Draft::at(self.key.clone(), message).help(format!("write {}", kind.example())))
+    }
+
+    /// Returns the arguments as a table. Text or a list of names stands for the first one.
     fn table(self, arguments: &[Argument<'_>], found: &mut Diagnostics) -> Option<DeTable<'t>> {
         let name = self.name();
         let kind = self.word.kind();
@@ -269,34 +274,31 @@ impl Reader<'_, '_> {
             _ => false,
         };
         let kind = self.word.kind();
-        let tester = self.scope.nodes.and_then(|nodes| self.scope.services.tester(nodes));
-        let is_no_server = |target: &Target| {
-            is_client(target) || tester.map(Target::Node).as_ref() == Some(target)
-        };
+        let has_client = targets.iter().any(is_client);
+        let disturbs = kind.verb().disturbs();
 
-        // The first rule that the targets break gives the error. The tester runs an application's tests.
-        let wrong = match kind.verb().disturbs() {
-            _ if kind.is_of_connection() && targets.iter().any(is_no_server) => {
-                Draft::at(place, "this fault takes only a message that a server sends")
-                    .help("name the server that answers")
-            }
-            _ if tester.is_some_and(|node| targets.contains(&Target::Node(node))) => {
-                Draft::at(place, "only faults of the network can hit the tests")
-                    .help("write cut = \"test | rest\"")
-            }
-            _ if kind.is_for_servers() && !kind.is_crash() && targets.iter().any(is_client) => {
-                Draft::at(place, "this fault affects nodes, not clients")
-                    .help("write `kill`, `crash` or `pause`")
-            }
-            Disturbs::Disk | Disturbs::SyncedData if targets.iter().any(is_client) => {
-                Draft::at(place, "clients have no disk").help("name only nodes")
-            }
-            Disturbs::Requests if !targets.iter().all(is_client) => {
-                let name = self.word.name();
-                Draft::at(place, "this fault affects clients, not nodes")
-                    .help(format!("write {name} = \"c1\", or {name} = \"clients\" for all"))
-            }
-            _ => return Some(()),
+        // The tester is the node that runs an application's tests.
+        let tester = self.scope.nodes.and_then(|nodes| self.scope.services.tester(nodes));
+        let has_tester = tester.is_some_and(|node| targets.contains(&Target::Node(node)));
+
+        // Report the first rule that the targets break.
+        let wrong = if kind.is_of_connection() && (has_client || has_tester) {
+            Draft::at(place, "this fault takes only a message that a server sends")
+                .help("name the server that answers")
+        } else if has_tester {
+            Draft::at(place, "only faults of the network can hit the tests")
+                .help("write cut = \"test | rest\"")
+        } else if has_client && kind.is_for_servers() && !kind.is_crash() {
+            Draft::at(place, "this fault affects nodes, not clients")
+                .help("write `kill`, `crash` or `pause`")
+        } else if has_client && matches!(disturbs, Disturbs::Disk | Disturbs::SyncedData) {
+            Draft::at(place, "clients have no disk").help("name only nodes")
+        } else if disturbs == Disturbs::Requests && !targets.iter().all(is_client) {
+            let name = self.word.name();
+            Draft::at(place, "this fault affects clients, not nodes")
+                .help(format!("write {name} = \"c1\", or {name} = \"clients\" for all"))
+        } else {
+            return Some(());
         };
         self.found.say(wrong);
         None

@@ -26,7 +26,7 @@ const CLASSES: [(&str, &str, &[&str]); 7] = [
     ),
 ];
 
-/// The text of such a scenario. None if it has variants, or no real servers.
+/// Rewrites a scenario with one variant for each class of faults. None if it has variants, or no real servers.
 pub fn with_faults(text: &str, scenario: &Scenario, catalogue: &Catalogue) -> Option<String> {
     let [subject] = &scenario.subjects[..] else { return None };
     if subject.protocol != "server" || !scenario.variants.is_empty() || scenario.variant.is_some() {
@@ -34,10 +34,11 @@ pub fn with_faults(text: &str, scenario: &Scenario, catalogue: &Catalogue) -> Op
     }
 
     let services = Services::of(catalogue.get(&subject.protocol)?, &subject.options);
-    let needs_all_nodes = scenario.keys.forever == Some(false)
-        || services.is_application() && (services.needs_all_nodes || services.algorithm.is_none());
+    let has_no_spare_node =
+        services.is_application() && (services.needs_all_nodes || services.algorithm.is_none());
+    let needs_all_nodes = scenario.keys.forever == Some(false) || has_no_spare_node;
 
-    // The limits and the written faults of the file are meant for each other.
+    // Remove the file's faults, and also its expectations, which are meant for those faults.
     let mut table: Table = text.parse().ok()?;
     let spared = table.get("nemesis").and_then(|nemesis| nemesis.get("spare")).cloned();
     table.retain(|key, _| {
@@ -46,13 +47,13 @@ pub fn with_faults(text: &str, scenario: &Scenario, catalogue: &Catalogue) -> Op
     });
     table.insert("seeds".into(), Value::from(SEEDS));
 
-    // A table would sort the variants by their names.
+    // Append the variants as text, because a table would sort them by their names.
     let mut text = table.to_string();
     for (name, title, kinds) in CLASSES {
         // Leave out the classes that these servers cannot survive by design.
         let stays_down = name == "crashes";
         let restarts = ["restarts", "disks"].contains(&name);
-        if stays_down && needs_all_nodes || restarts && services.has_no_disk {
+        if (stays_down && needs_all_nodes) || (restarts && services.has_no_disk) {
             continue;
         }
 

@@ -22,7 +22,7 @@ const OF_CLIENTS: [&str; 4] = ["count", "think", "interval", "timeout"];
 /// The faults of real servers that have an equal in a model.
 const EQUALS: [(&str, &str); 2] = [("freeze", "pause"), ("stop", "kill")];
 
-/// The text of such a scenario. None if it has variants, or if its nodes count from zero.
+/// Rewrites the text of a scenario for another protocol. None if it has variants, or if its nodes count from zero.
 pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<String> {
     let counts_from_zero = scenario.subjects.iter().any(|subject| subject.protocol == "program");
     if counts_from_zero || !scenario.variants.is_empty() || scenario.variant.is_some() {
@@ -39,23 +39,10 @@ pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<
         }
         table.retain(|key, _| KEPT.contains(&key));
     } else {
-        // Two models get the same requests and requirements. What the second one cannot take is an error.
-        let is_own = |key: &str| scenario.subjects.iter().any(|subject| subject.protocol == key);
-        let options = options_of_form(&table, scenario, entry);
-        table.retain(|key, _| {
-            !is_own(key) && !["protocols", "like", "known-failures"].contains(&key)
-        });
-        if !options.is_empty() {
-            table.entry(entry.name()).or_insert(options.into());
-        }
-
-        // Another service has requests of its own, at the same pace.
-        if scenario.clients.load.as_deref().is_some_and(|load| !entry.loads().contains(&load)) {
-            clients.retain(|key, _| super::clients::OWN.contains(&key) && key != "load");
-        }
+        adapt_to_other_model(&mut table, &mut clients, scenario, entry);
     }
 
-    // Only an election has work without clients.
+    // Keep the number of clients. Leave out a zero, except for an election, which has work without clients.
     if scenario.clients.count > 0 || entry.loads() == ["who-leads"] {
         clients.insert("count".into(), scenario.clients.count.into());
     } else {
@@ -68,9 +55,35 @@ pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<
         table.insert("nodes".into(), nodes.into());
     }
 
-    // Replace the faults of real servers by their equals in a model.
-    let faults = table.get_mut("faults").and_then(Value::as_array_mut);
-    for fault in faults.into_iter().flatten().filter_map(Value::as_table_mut) {
+    replace_server_faults(&mut table);
+    Some(table.to_string())
+}
+
+/// Replaces the options of one model by those of another. Both get the same requests and requirements, so what the
+/// second one cannot take is an error.
+fn adapt_to_other_model(
+    table: &mut Table,
+    clients: &mut Table,
+    scenario: &Scenario,
+    entry: &dyn Entry,
+) {
+    let is_own = |key: &str| scenario.subjects.iter().any(|subject| subject.protocol == key);
+    let options = options_of_form(table, scenario, entry);
+    table.retain(|key, _| !is_own(key) && !["protocols", "like", "known-failures"].contains(&key));
+    if !options.is_empty() {
+        table.entry(entry.name()).or_insert(options.into());
+    }
+
+    // Another service has requests of its own, at the same pace.
+    if scenario.clients.load.as_deref().is_some_and(|load| !entry.loads().contains(&load)) {
+        clients.retain(|key, _| super::clients::OWN.contains(&key) && key != "load");
+    }
+}
+
+/// Replaces the faults of real servers by their equals in a model.
+fn replace_server_faults(table: &mut Table) {
+    let Some(faults) = table.get_mut("faults").and_then(Value::as_array_mut) else { return };
+    for fault in faults.iter_mut().filter_map(Value::as_table_mut) {
         fault.remove("grace");
         for (real, equal) in EQUALS {
             if let Some(nodes) = fault.remove(real) {
@@ -78,7 +91,6 @@ pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<
             }
         }
     }
-    Some(table.to_string())
 }
 
 /// The options of the file's protocol, if the model is another form of it.

@@ -21,7 +21,7 @@ use sim_core::{ScriptedOperation, Span, SpanRange, Time};
 use std::fmt::Write as _;
 use verbs::Speaker;
 
-/// The text of a scenario, with these lines as a comment at its top. Reading it gives the same scenario.
+/// Returns the text of a scenario, with these lines as a comment at its top. Reading it gives the same scenario.
 ///
 /// # Errors
 ///
@@ -35,9 +35,10 @@ pub fn write(
     let catalogue = catalogue.as_ref();
     let mut protocols = Vec::new();
     for subject in &scenario.subjects {
-        let entry = catalogue.get(&subject.protocol);
-        protocols
-            .push(entry.ok_or_else(|| format!("there is no protocol `{}`", subject.protocol))?);
+        let Some(entry) = catalogue.get(&subject.protocol) else {
+            return Err(format!("there is no protocol `{}`", subject.protocol));
+        };
+        protocols.push(entry);
     }
     let first = *protocols.first().ok_or("the scenario runs no protocol")?;
     scenario.name_nodes(first, &scenario.subjects[0].options);
@@ -108,7 +109,7 @@ fn regression(measured: &Regression, out: &mut String) {
     block.end(out);
 }
 
-/// The keys of the top level. `messages` and `operations` come last, with one line for each entry.
+/// Writes the keys of the top level. `messages` and `operations` come last, with one line for each entry.
 fn head(scenario: &Scenario) -> Result<String, String> {
     let mut block = Block::top();
     block.text("title", &scenario.title);
@@ -296,7 +297,8 @@ fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out
     let mut block = Block::section("clients");
 
     // The defaults of the number and of the load depend on the protocols.
-    if *count != if serves { 4 } else { 0 } {
+    let default_count = if serves { 4 } else { 0 };
+    if *count != default_count {
         block.value("count", count.to_string());
     }
     if let Some(load) = load

@@ -136,7 +136,7 @@ impl Around<'_> {
         Some((ids.0?, ids.1?))
     }
 
-    /// The node or the client at one end of a link.
+    /// Looks up the node or the client at one end of a link.
     fn address(
         &self,
         word: &str,
@@ -148,59 +148,43 @@ impl Around<'_> {
         }
 
         // A numbered node must exist in the smallest cluster that a seed can draw.
-        let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
-        let clients = self.clients.count;
-        let node = numbered(word, 'n');
-        let client = numbered(word, 'c');
-        match (node.flatten().and_then(NodeId::numbered), client.flatten()) {
-            (Some(node), _) if node.0 < nodes => return Some(node),
-            (_, Some(n)) if (1..=clients).contains(&n) => return Some(NodeId::client(n - 1)),
-            _ => {}
-        }
-
-        // The name is wrong. Its form shows what the user has meant.
-        let word = clip(word, 60);
-        found.say(if client.is_some() {
-            Draft::at(link.span(), format!("there is no client `{word}`"))
-                .help(range_help("clients", 'c', clients))
-        } else if node.is_some() {
-            Draft::at(link.span(), format!("there is no node `{word}`"))
+        let shown = clip(word, 60);
+        let wrong = if let Some(number) = numbered(word, 'n') {
+            let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
+            if let Some(node) = number.and_then(NodeId::numbered)
+                && node.0 < nodes
+            {
+                return Some(node);
+            }
+            Draft::at(link.span(), format!("there is no node `{shown}`"))
                 .also(self.nodes.map(|nodes| nodes.place.clone()), format!("{nodes} nodes"))
                 .help(range_help("nodes", 'n', nodes))
+        } else if let Some(number) = numbered(word, 'c') {
+            let clients = self.clients.count;
+            if let Some(number) = number
+                && (1..=clients).contains(&number)
+            {
+                return Some(NodeId::client(number - 1));
+            }
+            Draft::at(link.span(), format!("there is no client `{shown}`"))
+                .help(range_help("clients", 'c', clients))
         } else {
-            Draft::at(link.span(), format!("`{word}` is not a node or a client"))
+            Draft::at(link.span(), format!("`{shown}` is not a node or a client"))
                 .help("write link = \"n1 > n2\" or link = \"c1 > n2\"")
-        });
+        };
+        found.say(wrong);
         None
     }
 
-    /// What happens to the message: exactly one thing.
+    /// Reads what happens to the message, which must be exactly one thing.
     fn trouble(
         &self,
         line: &MessageLine,
         place: &Range<usize>,
         found: &mut Diagnostics,
     ) -> Option<Trouble> {
-        // Each key that is set gives its place, its effect, and whether that happens.
-        let flag = |flag: &Option<Spanned<bool>>, trouble| {
-            flag.as_ref().map(|flag| (flag.span(), trouble, *flag.get_ref()))
-        };
-        // Zero is allowed: `splitbrain shrink` writes it for a fault that had no effect on this message.
-        let span = |span: &Option<Spanned<Span>>, trouble: fn(Span) -> Trouble| {
-            span.as_ref().map(|s| (s.span(), trouble(*s.get_ref()), true))
-        };
-        let written = [
-            ("lose", flag(&line.lose, Trouble::Lost)),
-            ("damage", flag(&line.damage, Trouble::Damaged)),
-            ("late", span(&line.late, Trouble::Late)),
-            ("held-back", span(&line.held_back, Trouble::HeldBack)),
-            ("again", span(&line.again, Trouble::Again)),
-            ("stale", span(&line.stale, Trouble::Stale)),
-        ];
-
-        // Exactly one of them must be set.
-        let mut written = written.into_iter().filter_map(|(key, written)| Some((key, written?)));
-        let Some((first, (at, trouble, happens))) = written.next() else {
+        let mut written = TroubleKey::all_of(line).into_iter();
+        let Some(TroubleKey { name: first, at, trouble, happens }) = written.next() else {
             let wrong = Draft::at(place.clone(), "this does not say what happens to the message");
             found.say(wrong.help(
                 "add one of lose = true, damage = true, late = \"5ms\", held-back = \"5ms\", \
@@ -208,9 +192,9 @@ impl Around<'_> {
             ));
             return None;
         };
-        if let Some((second, (place, ..))) = written.next() {
-            let message = format!("one table cannot have both `{first}` and `{second}`");
-            let wrong = Draft::at(place, message).also(Some(at), "the first");
+        if let Some(second) = written.next() {
+            let message = format!("one table cannot have both `{first}` and `{}`", second.name);
+            let wrong = Draft::at(second.at, message).also(Some(at), "the first");
             found.say(wrong.help("write two tables for the same message"));
             return None;
         }
@@ -221,9 +205,9 @@ impl Around<'_> {
             return None;
         }
 
-        if self.transport == Transport::Stream
-            && matches!(trouble, Trouble::Again(_) | Trouble::Stale(_) | Trouble::HeldBack(_))
-        {
+        let changes_order =
+            matches!(trouble, Trouble::Again(_) | Trouble::Stale(_) | Trouble::HeldBack(_));
+        if changes_order && self.transport == Transport::Stream {
             let wrong = Draft::at(at, "on a stream, no message arrives twice or is overtaken");
             found.say(
                 wrong.help("write late = \"5ms\", or set transport = \"datagram\" in [network]"),
@@ -271,28 +255,16 @@ impl Around<'_> {
             found.say(wrong.help(range_help("clients", 'c', count)));
         }
 
-        // For an unknown request, show some that the load would draw.
         let request = self.without_node(&written, found)?;
-        let refuses = |entry: &&&dyn Entry| entry.reads_op(request).is_none();
-        if let Some(entry) = self.protocols.iter().find(refuses) {
-            let name = entry.name();
-            let text = clip(written.get_ref(), 60);
-            let wrong =
-                Draft::at(written.span(), format!("{name} does not know the request `{text}`"));
-            let own = entry.loads().first().copied();
-            let load = self.clients.load.as_deref().or(own).unwrap_or_default();
-            let examples: Vec<String> = entry.example_ops(load);
-            found.say(match examples.is_empty() {
-                true => wrong.help(format!("{name} serves no clients")),
-                false => wrong.help(format!("write a request such as {}", examples.join("; "))),
-            });
+        if let Some(entry) = self.protocols.iter().find(|entry| entry.reads_op(request).is_none()) {
+            found.say(self.unknown_request(*entry, &written));
             return None;
         }
 
-        // A known request may still not fit the options.
-        if let Some(why) =
-            self.subjects.iter().find_map(|(entry, options)| entry.objection(options, request))
-        {
+        // Report a known request that does not fit the options.
+        let objection =
+            self.subjects.iter().find_map(|(entry, options)| entry.objection(options, request));
+        if let Some(why) = objection {
             found.say(super::sites::wrong(written.span(), &why));
         }
 
@@ -301,7 +273,23 @@ impl Around<'_> {
         Some(ScriptedOperation { at, client: number? - 1, op, draws })
     }
 
-    /// The text of a request without `@ n2` at its end, if its client can ask this node.
+    /// Returns the error for a request that a protocol does not know, with some that its load would draw.
+    fn unknown_request(&self, entry: &dyn Entry, written: &Spanned<String>) -> Draft {
+        let name = entry.name();
+        let text = clip(written.get_ref(), 60);
+        let wrong = Draft::at(written.span(), format!("{name} does not know the request `{text}`"));
+
+        let default_load = entry.loads().first().copied();
+        let load = self.clients.load.as_deref().or(default_load).unwrap_or_default();
+        let examples: Vec<String> = entry.example_ops(load);
+        if examples.is_empty() {
+            wrong.help(format!("{name} serves no clients"))
+        } else {
+            wrong.help(format!("write a request such as {}", examples.join("; ")))
+        }
+    }
+
+    /// Returns the text of a request without `@ n2` at its end, if its client can ask this node.
     fn without_node<'t>(
         &self,
         written: &'t Spanned<String>,
@@ -319,19 +307,54 @@ impl Around<'_> {
         let (request, node) = ScriptedOperation::split(text);
         let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
         if self.protocols.iter().any(|entry| entry.is_foreign()) {
-            let wrong = Draft::at(
-                written.span(),
-                "the clients of this protocol choose their nodes themselves",
-            );
-            found.say(wrong.help("remove `@` and the node"));
-        } else if node.is_none_or(|node| node.0 >= nodes) {
-            let wrong =
-                Draft::at(written.span(), "`@` needs the name of a node, as in `put x 1 @ n1`");
-            found.say(wrong.help(range_help("nodes", 'n', nodes)));
-        } else {
-            return Some(request);
+            let message = "the clients of this protocol choose their nodes themselves";
+            found.say(Draft::at(written.span(), message).help("remove `@` and the node"));
+            return None;
         }
-        None
+        if node.is_none_or(|node| node.0 >= nodes) {
+            let message = "`@` needs the name of a node, as in `put x 1 @ n1`";
+            found.say(Draft::at(written.span(), message).help(range_help("nodes", 'n', nodes)));
+            return None;
+        }
+        Some(request)
+    }
+}
+
+/// A key that says what happens to a message.
+struct TroubleKey {
+    name: &'static str,
+    at: Range<usize>,
+    trouble: Trouble,
+    /// False for a flag that is set to `false`.
+    happens: bool,
+}
+
+impl TroubleKey {
+    /// Returns the keys that a line sets.
+    fn all_of(line: &MessageLine) -> Vec<TroubleKey> {
+        let flag = |name, flag: &Option<Spanned<bool>>, trouble| {
+            let flag = flag.as_ref()?;
+            Some(TroubleKey { name, at: flag.span(), trouble, happens: *flag.get_ref() })
+        };
+        // Zero is allowed: `splitbrain shrink` writes it for a fault that had no effect on this message.
+        let time = |name, time: &Option<Spanned<Span>>, trouble: fn(Span) -> Trouble| {
+            let time = time.as_ref()?;
+            Some(TroubleKey {
+                name,
+                at: time.span(),
+                trouble: trouble(*time.get_ref()),
+                happens: true,
+            })
+        };
+        let keys = [
+            flag("lose", &line.lose, Trouble::Lost),
+            flag("damage", &line.damage, Trouble::Damaged),
+            time("late", &line.late, Trouble::Late),
+            time("held-back", &line.held_back, Trouble::HeldBack),
+            time("again", &line.again, Trouble::Again),
+            time("stale", &line.stale, Trouble::Stale),
+        ];
+        keys.into_iter().flatten().collect()
     }
 }
 
@@ -373,8 +396,8 @@ fn lines<'t, L: Deserialize<'t>, T>(
             break;
         }
         let place = table.span();
-        let line = section(name, table, &[], parse::<L>, found);
-        lines.extend(line.and_then(|line| check(line, place, found)));
+        let Some(line) = section(name, table, &[], parse::<L>, found) else { continue };
+        lines.extend(check(line, place, found));
     }
     Some(lines)
 }

@@ -59,7 +59,7 @@ pub(crate) fn refutations<'a>(
     outcome: &Outcome,
     go_on: &dyn Fn() -> bool,
 ) -> Vec<Refutation<'a>> {
-    // A run that fails anyway needs no control, and a run with a fixed order of events gets none.
+    // Skip a run that fails anyway, and one with a fixed order of events.
     let expect = &runner.scenario.expect;
     let has_failed =
         |finding: &Finding| finding.verdict == Verdict::Broken && counts(finding, expect);
@@ -82,14 +82,10 @@ pub(crate) fn refutations<'a>(
             if !go_on() || is_same(&control, case) || is_refuted {
                 continue;
             }
-            let result = outcome_of(runner, &control, &mut tried, go_on);
 
-            // A protocol that was never meant for clients may answer none.
-            let is_fair = *excuse != Excuse::NoRequests || result.counts.get("ok") > Some(&0);
-            if let Some(finding) = result.finding(property)
-                && finding.verdict == Verdict::Broken
-                && finding.promised
-                && is_fair
+            // Keep the control if it breaks the promise, unless a stop has cut it short.
+            let result = outcome_of(runner, &control, &mut tried, go_on);
+            if let Some(finding) = refuting_finding(&result, property, *excuse)
                 && go_on()
             {
                 found.push(Refutation { case: control, finding: finding.clone(), excuse: *excuse });
@@ -97,6 +93,22 @@ pub(crate) fn refutations<'a>(
         }
     }
     found
+}
+
+/// Returns the violation with which the outcome of a control refutes an excuse.
+fn refuting_finding<'o>(
+    control: &'o Outcome,
+    property: &str,
+    excuse: Excuse,
+) -> Option<&'o Finding> {
+    // A protocol that was never meant for clients may answer none.
+    let has_served = control.counts.get("ok").is_some_and(|answers| *answers > 0);
+    if excuse == Excuse::NoRequests && !has_served {
+        return None;
+    }
+    control
+        .finding(property)
+        .filter(|finding| finding.verdict == Verdict::Broken && finding.promised)
 }
 
 /// Runs a control, unless `tried` has its outcome. Several properties often have the same controls.
@@ -153,7 +165,7 @@ impl Excuses<'_> {
     }
 }
 
-/// The controls for all excuses of a property.
+/// Returns the controls for all excuses of a property.
 fn controls<'a>(
     runner: &Runner<'_>,
     case: &Case<'a>,
@@ -171,28 +183,41 @@ fn controls<'a>(
     if is_lossy {
         calm_network(&mut base, &|kind| matches!(kind, FaultKind::Loss | FaultKind::Corrupt));
     }
-    let is_excuse =
-        |planned: &PlannedFault| excuses.is_too_much(planned) || excuses.is_endless(planned);
-    let mut written = Vec::from_iter(case.scenario.faults.iter().map(|line| line.id));
-    written.dedup();
-    written.retain(|id| {
-        base.plan.strikes.iter().any(|planned| planned.id.fault == *id && is_excuse(planned))
-    });
+    let excusing = excusing_faults(case, &base, &excuses);
+    if excusing.is_empty() && !is_lossy {
+        return all;
+    }
 
     // Leave out all of them, and then each group alone, because a bug may need some of them.
-    if !written.is_empty() || is_lossy {
-        let groups = written.chunks(written.len().div_ceil(MOST_GROUPS).max(1));
-        for ids in [&written[..]].into_iter().chain(groups) {
-            let mut fewer = base.clone();
-            fewer.plan.strikes.retain(|planned| !ids.contains(&planned.id.fault));
-            all.push(fewer);
-        }
+    all.push(without_faults(&base, &excusing));
+    let group_size = excusing.len().div_ceil(MOST_GROUPS).max(1);
+    for group in excusing.chunks(group_size) {
+        all.push(without_faults(&base, group));
     }
     all
 }
 
-/// What all controls start from: the case without the kinds of fault that the promise does not cover, and without the
-/// settings that are an excuse.
+/// Returns the ids of the written faults of a case that are still in `base` and are an excuse.
+fn excusing_faults(case: &Case<'_>, base: &Case<'_>, excuses: &Excuses<'_>) -> Vec<u32> {
+    let is_excuse =
+        |planned: &PlannedFault| excuses.is_too_much(planned) || excuses.is_endless(planned);
+    let mut ids = Vec::from_iter(case.scenario.faults.iter().map(|line| line.id));
+    ids.dedup();
+    ids.retain(|id| {
+        base.plan.strikes.iter().any(|planned| planned.id.fault == *id && is_excuse(planned))
+    });
+    ids
+}
+
+/// Returns a copy of a case without the faults that have these ids.
+fn without_faults<'a>(case: &Case<'a>, ids: &[u32]) -> Case<'a> {
+    let mut fewer = case.clone();
+    fewer.plan.strikes.retain(|planned| !ids.contains(&planned.id.fault));
+    fewer
+}
+
+/// Returns what all controls start from: the case without the kinds of fault that the promise does not cover, and
+/// without the settings that are an excuse.
 fn within_assumptions<'a>(case: &Case<'a>, excuses: &Excuses<'_>) -> Case<'a> {
     let Excuses { runner, property, .. } = *excuses;
 

@@ -67,6 +67,7 @@ pub(crate) fn set_aside(
         return;
     }
 
+    // Repeat the run with a trace only when an entry first asks for the log.
     let repeated = LazyCell::new(|| {
         let job = case.job(Extras { trace: true, ..Extras::default() });
         runner.entry().run(&job).trace.unwrap_or_default()
@@ -85,7 +86,7 @@ pub(crate) fn set_aside(
             entry.describes(finding, outcome) && entry.log.as_ref().is_none_or(is_logged)
         });
 
-        // Together, they must cover all failed cases of a test suite.
+        // Accept it only if they together cover all failed cases of a test suite.
         let cases: u64 = entries.iter().map(|(_, entry)| u64::from(entry.cases)).sum();
         if cases >= outcome.reason(finding).failed_cases {
             known.extend(entries.into_iter().map(|(name, _)| (name.clone(), finding.clone())));

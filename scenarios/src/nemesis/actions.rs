@@ -11,15 +11,16 @@ use sim_core::{Rng, Span};
 const INTERRUPTIONS: [FaultKind; 3] = [Kill, Crash, Cut];
 
 impl Setup<'_> {
-    /// The actions that a seed can draw, each with its nodes.
+    /// Returns the actions that a seed can draw, each with its nodes.
     pub(super) fn random_actions(&self) -> Vec<(String, Vec<Target>)> {
-        // `kinds` may name commands, exclude them, or leave them to the actions.
-        let is_listed = match &self.nemesis.kinds {
-            _ if self.nemesis.except.contains(&Command) => return Vec::new(),
-            FaultKinds::These(kinds) if !kinds.contains(&Command) => return Vec::new(),
-            FaultKinds::These(_) => true,
-            _ => false,
+        // Draw none if the nemesis excludes commands, or has a list of kinds without them.
+        let (has_list, is_listed) = match &self.nemesis.kinds {
+            FaultKinds::These(kinds) => (true, kinds.contains(&Command)),
+            _ => (false, false),
         };
+        if self.nemesis.except.contains(&Command) || (has_list && !is_listed) {
+            return Vec::new();
+        }
 
         // If a written fault removes a node, no random action may remove another.
         let services = self.cluster.services();
@@ -29,19 +30,20 @@ impl Setup<'_> {
         };
         let has_removal = self.scenario.is_some_and(|scenario| scenario.faults.iter().any(removes));
 
-        // An action runs at the nodes that it names for random use. Other actions run only if `kinds` names commands.
         let mut all = Vec::new();
         for name in &services.actions {
+            if has_removal && services.removals.contains(name) {
+                continue;
+            }
+
+            // Use the nodes that the action names for random use. Use other actions only if `kinds` names commands.
             let mut targets = self.targets();
-            match services.random_actions.iter().find(|(action, _)| action == name) {
-                _ if has_removal && services.removals.contains(name) => continue,
-                Some((_, nodes)) => {
-                    targets.retain(
-                        |target| matches!(target, Target::Node(node) if nodes.contains(node)),
-                    );
-                }
-                None if is_listed => {}
-                None => continue,
+            let random_use = services.random_actions.iter().find(|(action, _)| action == name);
+            if let Some((_, nodes)) = random_use {
+                targets
+                    .retain(|target| matches!(target, Target::Node(node) if nodes.contains(node)));
+            } else if !is_listed {
+                continue;
             }
             if !targets.is_empty() {
                 all.push((name.clone(), targets));
@@ -60,11 +62,12 @@ impl Draft<'_> {
         for _ in 0..between(1, 4, rng) {
             let Some((run, nodes)) = actions.get(rng.index(actions.len())).cloned() else { return };
 
-            // Most systems allow only one change of their members at a time.
+            // Draw at most one removal of a node, because most systems allow one change of their members at a time.
             if removals.contains(&run) {
                 actions.retain(|(name, _)| !removals.contains(name));
             }
 
+            // Run the action at one of its nodes, between 15 and 75 % of the duration.
             let at = self.time(15, 75, rng);
             let node = nodes[rng.index(nodes.len())].clone();
             let mut command = fault_of(Command, vec![node.clone()]);
@@ -73,7 +76,7 @@ impl Draft<'_> {
             }
             self.add(at, None, command, Lasts::UntilHealed);
 
-            // The fault comes soon after the action, at its node or at the leader.
+            // Interrupt half of the actions with a fault soon after their start, at their node or at the leader.
             let kinds = self.allowed_of(&INTERRUPTIONS);
             if !kinds.is_empty() && rng.below(2) == 0 {
                 let longest = Span::millis([10, 100, 1_000][rng.index(3)]);

@@ -53,7 +53,7 @@ impl Draft<'_> {
     }
 }
 
-/// A series of faults of one kind, numbered from `next`. Each waits for a message of one of these types.
+/// Draws a series of faults of one kind, numbered from `next`. Each waits for a message of one of these types.
 fn draw(
     kind: FaultKind,
     types: &[String],

@@ -9,11 +9,11 @@ use sim_core::{NodeId, Span, Time};
 /// In a larger cluster, only the links among this many nodes have bursts.
 const MOST_NODES: u32 = 5;
 
-/// The faults of a seed, numbered from `next`.
+/// Draws the faults of a seed, numbered from `next`.
 pub(super) fn draw(
     kinds: &[FaultKind],
     cluster: &ClusterInfo<'_>,
-    mut next: u32,
+    next: u32,
     rng: &mut Rng,
 ) -> Vec<PlannedFault> {
     // The longest hold should be near the time after which nodes try again, which is not known.
@@ -38,12 +38,23 @@ pub(super) fn draw(
         ));
     }
 
-    // Merge the series in the order of time.
+    merge_series(due, longest, cluster.duration, next, rng)
+}
+
+/// Repeats each fault from its time in `due` until `duration` ends, and returns all of them in the order of time.
+fn merge_series(
+    mut due: Vec<(Time, Fault)>,
+    longest: Span,
+    duration: Span,
+    mut next: u32,
+    rng: &mut Rng,
+) -> Vec<PlannedFault> {
     let mut faults = Vec::new();
-    while let Some((at, fault)) = due.iter_mut().min_by_key(|(at, _)| *at)
-        && at.0 < cluster.duration.0
-        && faults.len() < MOST
-    {
+    while let Some((at, fault)) = due.iter_mut().min_by_key(|(at, _)| *at) {
+        if at.0 >= duration.0 || faults.len() >= MOST {
+            break;
+        }
+
         // A hold is long, and its link then opens briefly. A crash is brief, and a long pause follows.
         let long = rng.within(Span::millis(1), longest);
         let short = Span::millis(1);

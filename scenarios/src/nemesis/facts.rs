@@ -21,39 +21,51 @@ impl Draft<'_> {
         let facts = self.cluster.services().facts;
         let kinds = self.allowed_of(&KINDS);
 
-        // The seeds with this pattern take turns: first through all facts, and then through all kinds.
-        let earlier = SEEDS.iter().filter(|digit| **digit < self.seed % 10).count();
-        let turn = (self.seed / 10 % 1_000) as usize * SEEDS.len() + earlier;
+        // Let the seeds with this pattern take turns: first through all facts, and then through all kinds.
+        let turn = self.turn_at_facts();
         let fact = &facts[turn % facts.len()];
         let kind = kinds[turn / facts.len() % kinds.len()];
         let round = turn / facts.len() / kinds.len();
-        let is_long = self.has_default_times() && (turn < facts.len() || rng.below(2) == 0);
-        self.clear();
 
-        // With `faults-at-start`, the first one meets an algorithm that runs only once.
+        // End the series with a long fault in the first turn of each fact, and in half of the later turns.
+        let is_first_turn = turn < facts.len();
+        let ends_long = self.has_default_times() && (is_first_turn || rng.below(2) == 0);
+
+        // Start at zero, so that with `faults-at-start` the first fault meets an algorithm that runs only once.
+        self.clear();
         let mut at = Time::ZERO;
         while at.0 < self.cluster.duration.0 {
-            // A doubt can be short, so half of the crashes come before another node can sync its decision.
+            // Draw the delay after the fact. Every second crash comes before another node can sync its decision.
             let is_early = (self.faults.len() + round).is_multiple_of(2);
             let after = match kind {
                 OneWayCut => Span::ZERO,
                 Kill | Crash if is_early => rng.within(Span::ZERO, Span::micros(500)),
                 _ => rng.within(Span::ZERO, Span::millis(15)),
             };
-
             let on = Some(Moment { after, nth: 1 + rng.below(2) as u32, ..moment(fact) });
             let lasts = self.nemesis.lasts.draw(rng);
+            let fault = fault_of(kind, vec![Target::Doer]);
 
-            // In a long variant, the second fault lasts until all faults heal, and ends the series.
-            if is_long && at > Time::ZERO {
-                self.add(at, on, fault_of(kind, vec![Target::Doer]), Lasts::UntilHealed);
+            // The long fault is the second one, and lasts until all faults heal.
+            if ends_long && at > Time::ZERO {
+                self.add(at, on, fault, Lasts::UntilHealed);
                 break;
             }
-            self.add(at, on, fault_of(kind, vec![Target::Doer]), Lasts::For(lasts));
-            at = at + self.part(6) + if is_long { Span::ZERO } else { lasts };
+            self.add(at, on, fault, Lasts::For(lasts));
+
+            // Pause for 6 % of the duration. Before a long fault, the pause does not wait for this fault to end.
+            let wait = if ends_long { Span::ZERO } else { lasts };
+            at = at + self.part(6) + wait;
         }
 
         self.remove_leader(turn, rng);
+    }
+
+    /// Returns how many earlier seeds have this pattern. `SEEDS` has their last digits, and the count repeats after
+    /// 10 000 seeds.
+    fn turn_at_facts(&self) -> usize {
+        let earlier_in_ten = SEEDS.iter().filter(|digit| **digit < self.seed % 10).count();
+        (self.seed / 10 % 1_000) as usize * SEEDS.len() + earlier_in_ten
     }
 
     /// If each node returns, a cluster that needs all of them seems to be right. The nodes take turns.

@@ -98,7 +98,7 @@ impl Setup<'_> {
 impl Draft<'_> {
     /// Adds the one attempt that this seed makes at the periodic jobs. Its times count from the end of the warm-up.
     pub(super) fn late_work(&mut self, rng: &mut Rng) {
-        // The seeds take turns at the allowed attempts.
+        // Let the seeds take turns at the allowed attempts. A round is one pass through all of them.
         let attempts =
             Vec::from_iter(ATTEMPTS.iter().filter(|attempt| self.allows(&[attempt.kind()])));
         let round = self.turn / attempts.len() as u64;
@@ -107,24 +107,7 @@ impl Draft<'_> {
         let lasts = Lasts::For(self.nemesis.lasts.to + EARLY);
 
         match *attempts[place as usize] {
-            Attempt::At((kind, stage), write) => {
-                // Later rounds reach further into a job, and also have late messages and power cuts.
-                let pick = Pick::Late { write: write + (round % 4) as u32 };
-                let harder = match (kind, round % 3) {
-                    (Reset, 2) => HoldConnection,
-                    (Kill, 1) => TornCrash,
-                    _ => kind,
-                };
-                let kind = if self.allows(&[harder]) { harder } else { kind };
-                for _ in 0..FAULTS {
-                    self.at_request(at, (kind, stage), pick, rng);
-                }
-
-                // The lease of a job is often longer than other leases.
-                if kind == Freeze && self.has_default_times() {
-                    self.faults.iter_mut().for_each(|fault| fault.lasts = Lasts::UntilHealed);
-                }
-            }
+            Attempt::At(action, write) => self.interrupt_job(at, action, write, round, rng),
 
             // Kill all nodes in the first round, if `at-once` allows it, and otherwise one.
             Attempt::Outage => {
@@ -144,6 +127,36 @@ impl Draft<'_> {
                     groups.push(vec![Target::Rest]);
                 }
                 self.add(at, None, Fault::Cut { sides: Sides { groups, one_way: false } }, lasts);
+            }
+        }
+    }
+
+    /// Adds faults that wait for a job's write with this number. Later rounds reach further into the job.
+    fn interrupt_job(
+        &mut self,
+        at: Time,
+        (kind, stage): Action,
+        write: u32,
+        round: u64,
+        rng: &mut Rng,
+    ) {
+        // In every third round, use late messages instead of resets, or power cuts instead of kills.
+        let harder = match (kind, round % 3) {
+            (Reset, 2) => HoldConnection,
+            (Kill, 1) => TornCrash,
+            _ => kind,
+        };
+        let kind = if self.allows(&[harder]) { harder } else { kind };
+
+        let pick = Pick::Late { write: write + (round % 4) as u32 };
+        for _ in 0..FAULTS {
+            self.at_request(at, (kind, stage), pick, rng);
+        }
+
+        // Freeze until all faults heal, because the lease of a job is often longer than other leases.
+        if kind == Freeze && self.has_default_times() {
+            for fault in &mut self.faults {
+                fault.lasts = Lasts::UntilHealed;
             }
         }
     }

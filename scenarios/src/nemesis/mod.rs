@@ -167,7 +167,7 @@ const UNBOUNDED: u32 = 1_000_000;
 const SEVERAL: [u32; 4] = [1, 2, 4, 8];
 
 /// Real servers recover slowly, and serve little under many nemeses.
-fn several(setup: &Setup<'_>, rng: &mut Rng) -> u32 {
+fn draw_count_of_nemeses(setup: &Setup<'_>, rng: &mut Rng) -> u32 {
     let counts: &[u32] = match setup.cluster.nodes {
         _ if !setup.nemesis.swarm => return 1,
         _ if !setup.has_servers() => &SEVERAL,
@@ -187,8 +187,20 @@ pub fn draw(
     Profile::of(&Setup::new(nemesis, *cluster, None), seed).faults(first)
 }
 
+// The numbers of a nemesis's random generators. Those of its single faults count from 1.
+const RNG_TIMES: u64 = 0;
+const RNG_LIARS: u64 = u64::MAX;
+const RNG_STYLE: u64 = u64::MAX - 1;
+const RNG_LOST_NODE: u64 = u64::MAX - 2;
+const RNG_ALWAYS_LYING: u64 = u64::MAX - 3;
+const RNG_GHOSTS: u64 = u64::MAX - 4;
+const RNG_COUNT: u64 = u64::MAX - 5;
+const RNG_CONSPIRACY: u64 = u64::MAX - 6;
+/// Each further nemesis subtracts its own number.
+const RNG_FURTHER_NEMESES: u64 = u64::MAX - 8;
+
 impl Draft<'_> {
-    /// The faults of all nemeses, which choose among these kinds.
+    /// Adds the faults of all nemeses, which choose among these kinds.
     fn nemeses(&mut self, allowed: &[FaultKind]) {
         let Setup { nemesis, cluster, .. } = self.setup;
         let stream = key(self.seed, Stream::Nemesis);
@@ -199,36 +211,42 @@ impl Draft<'_> {
             self.next += self.faults.len() as u32;
         }
 
-        // All nemeses share the Byzantine nodes, so that there are never too many.
-        let liars = Liars::draw(cluster, nemesis.beyond, &mut Rng::named(stream, u64::MAX));
+        // Draw the Byzantine nodes once for all nemeses, so that there are never too many.
+        let liars = Liars::draw(cluster, nemesis.beyond, &mut Rng::named(stream, RNG_LIARS));
         if nemesis.swarm && allowed.contains(&FaultKind::Forge) {
-            for drawn in liars.conspiracy(cluster, &mut Rng::named(stream, u64::MAX - 6)) {
+            for drawn in liars.conspiracy(cluster, &mut Rng::named(stream, RNG_CONSPIRACY)) {
                 self.faults.push(numbered(drawn, &mut self.next));
             }
         }
 
-        // Each nemesis has its own random numbers, its own style, and its own subset of the kinds.
-        for which in 0..several(self, &mut Rng::named(stream, u64::MAX - 5)) {
+        // Give each nemesis its own stream of random numbers, its own style, and its own subset of the kinds.
+        let count = draw_count_of_nemeses(self, &mut Rng::named(stream, RNG_COUNT));
+        for which in 0..count {
             let stream = match which {
                 0 => stream,
-                _ => Rng::named(stream, u64::MAX - 8 - u64::from(which)).below(u64::MAX),
+                _ => Rng::named(stream, RNG_FURTHER_NEMESES - u64::from(which)).below(u64::MAX),
             };
-            let style = match nemesis.swarm {
-                true => NemesisStyle::draw(nemesis, cluster, &mut Rng::named(stream, u64::MAX - 1)),
-                false => NemesisStyle::steady(nemesis),
+            let style = if nemesis.swarm {
+                NemesisStyle::draw(nemesis, cluster, &mut Rng::named(stream, RNG_STYLE))
+            } else {
+                NemesisStyle::steady(nemesis)
             };
-
-            let mut clock = Rng::named(stream, 0);
+            let mut clock = Rng::named(stream, RNG_TIMES);
             let kinds = subset(allowed, &mut clock);
+
+            // Draw its faults. The first nemesis of a swarm may also take a node away for ever.
             let hunt =
                 Hunt { cluster, style: &style, nemesis, kinds: &kinds, liars: &liars, stream };
             let room = MOST.saturating_sub(self.faults.len());
-            let mut more = hunt.strikes(clock, &mut self.next, room);
-
+            let mut drawn = hunt.strikes(clock, &mut self.next, room);
             if nemesis.swarm && which == 0 && !cluster.services().is_application() {
-                style.lose_one_for_good(&mut more, cluster, &mut Rng::named(stream, u64::MAX - 2));
+                style.lose_one_for_good(
+                    &mut drawn,
+                    cluster,
+                    &mut Rng::named(stream, RNG_LOST_NODE),
+                );
             }
-            self.faults.append(&mut more);
+            self.faults.append(&mut drawn);
         }
     }
 
@@ -238,46 +256,19 @@ impl Draft<'_> {
         let style = &NemesisStyle::steady(nemesis);
         let liars = &Liars::draw(cluster, nemesis.beyond, rng);
         let hunt = Hunt { cluster, style, nemesis, kinds: &[], liars, stream: 0 };
-        if let Some(fault) = hunt.conjure(&[kind], 1, nemesis.beyond, liars, rng) {
+        if let Some(fault) = hunt.draw_fault(&[kind], 1, nemesis.beyond, liars, rng) {
             self.add(at, None, fault, Lasts::For(lasts));
         }
     }
 }
 
-/// The kinds that a nemesis may use, in the order of their numbers. `restart` is not among them: a crashed node
+/// Returns the kinds that a nemesis may use, in the order of their numbers. `restart` is not among them: a crashed node
 /// restarts when its crash has lasted as long as was drawn.
 pub fn allowed(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
     let survives = cluster.words.survives(cluster.options);
-    let named = |kind: &FaultKind| match &nemesis.kinds {
-        FaultKinds::Promised => survives.contains(kind),
-        FaultKinds::All => true,
-        FaultKinds::These(these) => these.contains(kind),
-    };
-
-    // A single server still has connections to its clients and tests.
-    let has_callers = || cluster.clients > 0 || cluster.services().has_tests;
-    let cuts = |kind: &FaultKind| {
-        kind.disturbs() == Disturbs::Links && !(kind.is_of_connection() && has_callers())
-    };
-
-    // A server that cannot survive a crash must not get its other forms by default.
-    let is_listed = matches!(nemesis.kinds, FaultKinds::These(_));
-    let has_no_disk = cluster.services().has_no_disk;
-
-    // Start from the kinds that the scenario asks for.
     let mut kinds = Vec::from_iter(FaultKind::every());
-    kinds.retain(|kind| kind.random() != Random::Never && named(kind));
-    kinds.retain(|kind| !nemesis.except.contains(kind));
-    kinds.retain(|kind| is_listed || !nemesis.except.contains(&kind.general()));
-
-    // Remove those that cannot occur in this cluster.
-    let adapter = cluster.words.adapter();
-    kinds.retain(|kind| {
-        !kind.is_for_servers() || adapter.services.is_some() || adapter.takes_io_errors
-    });
-    kinds.retain(|kind| cluster.words.refuses(*kind).is_none());
-    kinds.retain(|kind| !has_no_disk || !no_disk::restarts(*kind));
-    kinds.retain(|kind| cluster.nodes > 1 || !cuts(kind));
+    kinds.retain(|kind| is_asked_for(*kind, nemesis, &survives));
+    retain_possible(&mut kinds, cluster);
 
     // Without `beyond`, stay within what the protocol promises to survive.
     if !nemesis.beyond {
@@ -287,6 +278,43 @@ pub fn allowed(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
         });
     }
     kinds
+}
+
+/// Whether `kinds` and `except` ask for a kind of fault that can be drawn.
+fn is_asked_for(kind: FaultKind, nemesis: &Nemesis, promised: &[FaultKind]) -> bool {
+    if kind.random() == Random::Never || nemesis.except.contains(&kind) {
+        return false;
+    }
+
+    // A server that cannot survive a crash must not get its other forms by default.
+    let is_form_of_excepted = nemesis.except.contains(&kind.general());
+    match &nemesis.kinds {
+        FaultKinds::These(these) => these.contains(&kind),
+        FaultKinds::Promised => promised.contains(&kind) && !is_form_of_excepted,
+        FaultKinds::All => !is_form_of_excepted,
+    }
+}
+
+/// Removes the kinds of fault that cannot occur in this cluster.
+fn retain_possible(kinds: &mut Vec<FaultKind>, cluster: &ClusterInfo<'_>) {
+    let adapter = cluster.words.adapter();
+    if adapter.services.is_none() && !adapter.takes_io_errors {
+        kinds.retain(|kind| !kind.is_for_servers());
+    }
+    kinds.retain(|kind| cluster.words.refuses(*kind).is_none());
+
+    let services = cluster.services();
+    if services.has_no_disk {
+        kinds.retain(|kind| !no_disk::restarts(*kind));
+    }
+
+    // A single server has no links, but still has connections to its clients and tests.
+    if cluster.nodes <= 1 {
+        let has_callers = cluster.clients > 0 || services.has_tests;
+        kinds.retain(|kind| {
+            kind.disturbs() != Disturbs::Links || (kind.is_of_connection() && has_callers)
+        });
+    }
 }
 
 /// The events that faults may wait for: those of the file, or messages, syncs and restarts.
@@ -328,7 +356,7 @@ impl Down {
         self.0.iter().fold(most, |room, (_, nodes)| room.saturating_sub(*nodes))
     }
 
-    fn takes(&mut self, nodes: u32, until: Time) {
+    fn add(&mut self, nodes: u32, until: Time) {
         if nodes > 0 {
             self.0.push((until, nodes));
         }
@@ -365,7 +393,7 @@ impl<'a> std::ops::Deref for Hunt<'a> {
 }
 
 impl Hunt<'_> {
-    /// All its faults, up to a maximum, with ids from `next`. `clock` draws the times.
+    /// Draws all its faults, up to a maximum, with ids from `next`. `clock` draws the times.
     fn strikes(&self, mut clock: Rng, next: &mut u32, most: usize) -> Vec<PlannedFault> {
         let Hunt { style, nemesis, kinds, liars, stream, .. } = *self;
         let mut strikes = Vec::new();
@@ -375,47 +403,54 @@ impl Hunt<'_> {
 
         // Draw one fault after the other. `down` limits how many nodes are out of service at once.
         let mut down = Down::default();
-        let mut place: u64 = 0;
+        let mut drawn_so_far: u64 = 0;
         let mut at = style.out_of_calm(Time::ZERO + style.every.draw(&mut clock));
         while at.0 < self.duration.0 && strikes.len() < most {
-            let mut rng = Rng::named(stream, place + 1);
-            let lasts = style.lasts.draw(&mut rng);
+            let mut rng = Rng::named(stream, drawn_so_far + 1);
+            let length = style.lasts.draw(&mut rng);
             let room = down.room(style.at_once, at);
-            if let Some(mut fault) = self.conjure(kinds, room, nemesis.beyond, liars, &mut rng) {
-                down.takes(self.weight(&mut fault), at + lasts);
-                place += 1;
+            let fault = self.draw_fault(kinds, room, nemesis.beyond, liars, &mut rng);
+            if let Some(mut fault) = fault {
+                down.add(self.nodes_taken_down(&mut fault), at + length);
+                drawn_so_far += 1;
 
-                // Byzantine behaviour may last to the end, also after all other faults have healed.
-                let forever = fault.kind().is_lie() && rng.below(3) == 0;
-                let lasts = match fault.kind().lasts() {
-                    _ if forever => Lasts::Forever,
-                    true => Lasts::For(lasts),
-                    false => Lasts::UntilHealed,
-                };
-
-                // The style of a swarm may aim the fault, or turn it into several.
+                // Plan the fault. The style of a swarm may aim it, or turn it into several.
+                let lasts = Self::draw_end(fault.kind(), length, &mut rng);
                 let planned = numbered((at, fault, lasts), next);
-                match nemesis.swarm {
-                    true => strikes.extend(style.strikes(planned, self.cluster, &mut rng)),
-                    false => strikes.push(planned),
+                if nemesis.swarm {
+                    strikes.extend(style.strikes(planned, self.cluster, &mut rng));
+                } else {
+                    strikes.push(planned);
                 }
             }
             at = style.out_of_calm(at + style.every.draw(&mut clock).max(Span(1)));
         }
 
-        // A swarm adds nodes that always lie, and old messages that arrive very late.
+        // For a swarm, add nodes that always lie, and ghosts: old messages that arrive very late.
         if nemesis.swarm {
-            let mut more = self.always_lying(kinds, liars, &mut Rng::named(stream, u64::MAX - 3));
+            let mut more =
+                self.always_lying(kinds, liars, &mut Rng::named(stream, RNG_ALWAYS_LYING));
             if kinds.contains(&FaultKind::Delay) {
-                more.extend(self.ghosts(&mut Rng::named(stream, u64::MAX - 4)));
+                more.extend(self.ghosts(&mut Rng::named(stream, RNG_GHOSTS)));
             }
             strikes.extend(more.into_iter().map(|drawn| numbered(drawn, next)));
         }
         strikes
     }
 
+    /// Draws when a fault ends. A third of the Byzantine behaviour lasts for ever, also after all other faults heal.
+    fn draw_end(kind: FaultKind, length: Span, rng: &mut Rng) -> Lasts {
+        if kind.is_lie() && rng.below(3) == 0 {
+            Lasts::Forever
+        } else if kind.lasts() {
+            Lasts::For(length)
+        } else {
+            Lasts::UntilHealed
+        }
+    }
+
     /// A fault of one of the kinds, which does not take down more nodes than allowed; none if every kind would.
-    fn conjure(
+    fn draw_fault(
         &self,
         kinds: &[FaultKind],
         room: u32,
@@ -459,7 +494,7 @@ impl Hunt<'_> {
 
     /// How many nodes a fault may make unavailable. A cut counts as one, whatever its sides are, because each side
     /// continues on its own.
-    fn weight(&self, fault: &mut Fault) -> u32 {
+    fn nodes_taken_down(&self, fault: &mut Fault) -> u32 {
         let kind = fault.kind();
         match fault.nodes() {
             _ if !kind.takes_down() => 0,

@@ -22,17 +22,18 @@ pub(crate) fn apply(
         return;
     }
 
+    // Count how many nodes may stay down.
     let model = Textbook::of(cluster.options).unwrap_or(cluster.words);
     let tolerated = (1..cluster.nodes).take_while(|down| model.tolerating(*down) <= cluster.nodes);
     let most = if scenario.keys.forever == Some(false) { 0 } else { tolerated.count().max(1) };
 
-    // A pattern may have chosen a node to stay down.
+    // Take all crashes out and shuffle them. Put those first for which a pattern has chosen a node to stay down.
     let crashes = Vec::from_iter(faults.extract_if(.., |planned| planned.fault.kind().is_crash()));
     let rng = &mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 34);
     let mut places = rng.choose(&Vec::from_iter(0..crashes.len()), crashes.len());
     places.sort_by_key(|place| crashes[*place].lasts != Lasts::Forever);
 
-    // Each crash that stays hits a single node.
+    // Put the first ones back, each for ever and at a single node.
     for place in places.into_iter().take(most) {
         let mut crash = PlannedFault { lasts: Lasts::Forever, ..crashes[place].clone() };
         crash.fault.each_targets(&mut |targets| {

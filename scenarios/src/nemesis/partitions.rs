@@ -87,7 +87,7 @@ pub(super) fn draw(
     faults
 }
 
-/// The cuts that together have this shape.
+/// Draws the cuts that together have this shape.
 fn cuts(shape: Shape, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<Sides> {
     let both_ways = |groups| vec![Sides { groups, one_way: false }];
     // In a large cluster, the run chooses the nodes, and there are only two sides.
@@ -99,11 +99,12 @@ fn cuts(shape: Shape, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<Sides> {
     // Put the nodes into a random order. A shape is then a rule about their places.
     let count = cluster.nodes as usize;
     let order = rng.choose(&Vec::from_iter(0..cluster.nodes), count);
-    // The nodes at the places for which `is_in` is true.
+
+    // `group` returns the nodes at the places that pass a test. `split` cuts the first places off from the others.
     let group = |is_in: &dyn Fn(usize) -> bool| -> Targets {
-        let is_chosen =
-            |node: &u32| order.iter().position(|placed| placed == node).is_some_and(is_in);
-        (0..cluster.nodes).filter(is_chosen).map(|node| Target::Node(NodeId(node))).collect()
+        let mut nodes = Vec::from_iter((0..count).filter(|at| is_in(*at)).map(|at| order[at]));
+        nodes.sort_unstable();
+        nodes.into_iter().map(|node| Target::Node(NodeId(node))).collect()
     };
     let split = |size: usize| both_ways(vec![group(&|at| at < size), group(&|at| at >= size)]);
 
@@ -112,12 +113,15 @@ fn cuts(shape: Shape, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<Sides> {
     match shape {
         Shape::One => split(1),
         Shape::Third => split(((count - 1) / 3).max(1)),
-        // The ring has up to five arcs, and each reaches only its neighbours.
+        // Divide the ring into up to five arcs. Each group has two neighbouring arcs, which reach each other.
         Shape::Ring if count > 3 => {
             let arcs = count.min(5);
-            let neighbours =
-                |arc| group(&|at| [arc, (arc + 1) % arcs].contains(&(at * arcs / count)));
-            both_ways((0..arcs).map(neighbours).collect())
+            let arc_of = |at: usize| at * arcs / count;
+            let mut groups = Vec::new();
+            for arc in 0..arcs {
+                groups.push(group(&|at| arc_of(at) == arc || arc_of(at) == (arc + 1) % arcs));
+            }
+            both_ways(groups)
         }
         // Each of three nodes hears only one other, so messages go round in one direction.
         Shape::Ring if count == 3 && takes_one_way => {

@@ -175,14 +175,18 @@ impl Draft<'_> {
         let mut fault = fault_of(kind, vec![Target::Doer]);
         let mut on = moment(event(stage, pick));
 
-        // Stalls and holds must outlast leases and timeouts. Short outages leave time for more kinds.
-        let lasts = match kind {
-            HoldConnection if rng.below(6) == 0 && self.has_default_times() => {
-                self.part(60).max(self.nemesis.lasts.to)
-            }
-            Freeze | HoldConnection => self.nemesis.lasts.to,
-            _ if rng.below(16) == 0 => self.nemesis.lasts.draw(rng),
-            _ => self.nemesis.lasts.from,
+        // Draw the length. Freezes and holds must outlast leases and timeouts, and a few holds take 60 % of the run.
+        // Most other faults are as short as allowed, which leaves time for more kinds of request.
+        let range = self.nemesis.lasts;
+        let lasts = if kind == HoldConnection {
+            let is_very_long = rng.below(6) == 0 && self.has_default_times();
+            if is_very_long { self.part(60).max(range.to) } else { range.to }
+        } else if kind == Freeze {
+            range.to
+        } else if rng.below(16) == 0 {
+            range.draw(rng)
+        } else {
+            range.from
         };
 
         // Two of three faults come a little later, or last a little longer.
@@ -191,9 +195,9 @@ impl Draft<'_> {
             Fault::HoldConnection { longer, .. } if is_late => {
                 *longer = Some(SpanRange::exactly(Span::millis(50 + rng.below(550))));
             }
-            // The service needs a moment to begin its work.
+            // Give the service a moment to begin its work.
             Fault::Stop { .. } if is_late => on.after = Span::millis(1 + rng.below(20)),
-            // It then dies in the middle of its work, for example during a sync.
+            // Let it die in the middle of its work, for example during a sync.
             Fault::Kill { .. } if is_late && stage == RequestRead && pick != Pick::InRecovery => {
                 on.after = Span::micros(100 + rng.below(900))
             }

@@ -2,7 +2,7 @@
 
 use super::ClusterInfo;
 use sim_core::NodeId;
-use sim_core::fault::{PlannedFault, Target};
+use sim_core::fault::{Moment, PlannedFault, Target};
 use sim_core::random::{Rng, Stream, key};
 
 /// Gives each fault other targets if it could hit a spared node, and removes it if none are left.
@@ -51,36 +51,40 @@ impl<'a> Sparing<'a> {
             return true;
         }
 
-        let mut is_left = true;
-        let mut is_first = true;
+        // Change only the first list of targets. The other side of a cut is only what the first one cannot reach.
+        let mut has_targets = true;
+        let mut is_done = false;
         planned.fault.each_targets(&mut |targets| {
-            // Only the first list changes. The other side of a cut is only what the first one cannot reach.
-            if targets.is_empty() || targets.contains(&Target::Rest) || !is_first {
+            if is_done || targets.is_empty() || targets.contains(&Target::Rest) {
                 return;
             }
-            is_first = false;
-
-            for target in std::mem::take(targets) {
-                if let Some(count) = self.replacements(&target) {
-                    let chosen =
-                        self.rng.choose(&self.others, self.others.len().min(count as usize));
-                    targets.extend(chosen.into_iter().map(Target::Node));
-                    continue;
-                }
-
-                // A fault at the node of an event waits for that event at the other nodes only.
-                if let (Target::Doer, Some(on)) = (&target, &mut planned.on) {
-                    on.by.retain(|by| self.others.iter().any(|node| *by == Target::Node(*node)));
-                    if on.by.is_empty() {
-                        on.by = self.others.iter().copied().map(Target::Node).collect();
-                    }
-                    is_left &= !self.others.is_empty();
-                }
-                targets.push(target);
-            }
-            is_left &= !targets.is_empty();
+            is_done = true;
+            has_targets = self.replace_targets(targets, &mut planned.on);
         });
-        is_left
+        has_targets
+    }
+
+    /// Replaces the targets that could be a spared node. Returns whether the fault can still hit a node.
+    fn replace_targets(&mut self, targets: &mut Vec<Target>, on: &mut Option<Moment>) -> bool {
+        let mut can_occur = true;
+        for target in std::mem::take(targets) {
+            if let Some(count) = self.replacements(&target) {
+                let chosen = self.rng.choose(&self.others, self.others.len().min(count as usize));
+                targets.extend(chosen.into_iter().map(Target::Node));
+                continue;
+            }
+
+            // A fault at the node of an event waits for that event at the other nodes only.
+            if let (Target::Doer, Some(on)) = (&target, on.as_mut()) {
+                on.by.retain(|by| self.others.iter().any(|node| *by == Target::Node(*node)));
+                if on.by.is_empty() {
+                    on.by = self.others.iter().copied().map(Target::Node).collect();
+                }
+                can_occur &= !self.others.is_empty();
+            }
+            targets.push(target);
+        }
+        can_occur && !targets.is_empty()
     }
 
     /// The number of nodes that replace a target. None if the target stays.

@@ -81,20 +81,19 @@ impl NemesisStyle {
         }
     }
 
-    /// A drawn style, based on the settings of the file.
+    /// Draws a style, based on the settings of the file.
     pub(super) fn draw(
         nemesis: &Nemesis,
         cluster: &ClusterInfo<'_>,
         rng: &mut Rng,
     ) -> NemesisStyle {
         // In half of the seeds, periods with faults and calm periods take turns.
-        let calm = (rng.below(2) == 0).then(|| {
-            let part = |rng: &mut Rng, most: u64| {
-                let length = cluster.duration.0 / (2 + rng.below(most));
-                Span(length.max(1))
-            };
-            (part(rng, 7), part(rng, 5))
-        });
+        let mut calm = None;
+        if rng.below(2) == 0 {
+            let with_faults = cluster.duration.0 / (2 + rng.below(7));
+            let without_faults = cluster.duration.0 / (2 + rng.below(5));
+            calm = Some((Span(with_faults.max(1)), Span(without_faults.max(1))));
+        }
 
         let target_choice = match rng.below(3) {
             0 => TargetChoice::Anybody,
@@ -102,7 +101,8 @@ impl NemesisStyle {
             _ => TargetChoice::One(NodeId(rng.below(u64::from(cluster.nodes)) as u32)),
         };
 
-        let count = 1 + rng.index(3);
+        // The fields below are drawn in the order in which they are written.
+        let moment_count = 1 + rng.index(3);
         let moments = super::moments(nemesis, cluster.words);
         NemesisStyle {
             // The pace is that of the file, scaled by a percentage.
@@ -115,11 +115,7 @@ impl NemesisStyle {
             target_choice,
             company: Chance::percent([0, 50, 100][rng.index(3)]),
             partial: Chance::percent([0, 50, 100][rng.index(3)]),
-            moments: rng
-                .choose(&(0..moments.len()).collect::<Vec<_>>(), count)
-                .into_iter()
-                .map(|place| moments[place].clone())
-                .collect(),
+            moments: Self::choose_moments(&moments, moment_count, rng),
             aimed: Chance::percent([0, 25, 50, 75][rng.index(4)]),
 
             // How often a fault takes a special form. Many seeds switch each form off.
@@ -127,12 +123,20 @@ impl NemesisStyle {
             swizzled: Chance::percent([0, 0, 50][rng.index(3)]),
             stale: Chance::percent([0, 50, 80][rng.index(3)]),
             particular: Chance::percent([0, 50, 90][rng.index(3)]),
-            kinds: {
-                let some = 1 + rng.index(2);
-                let some = rng.choose(cluster.kinds_of_message(), some);
-                some.into_iter().map(str::to_owned).collect()
-            },
+            kinds: Self::choose_kinds(cluster, rng),
         }
+    }
+
+    /// Chooses some of the events for which faults can wait.
+    fn choose_moments(moments: &[String], count: usize, rng: &mut Rng) -> Vec<String> {
+        let places = rng.choose(&Vec::from_iter(0..moments.len()), count);
+        places.into_iter().map(|place| moments[place].clone()).collect()
+    }
+
+    /// Chooses one or two kinds of message.
+    fn choose_kinds(cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<String> {
+        let count = 1 + rng.index(2);
+        rng.choose(cluster.kinds_of_message(), count).into_iter().map(str::to_owned).collect()
     }
 
     /// This time, or the end of the calm period that it falls into.

@@ -44,17 +44,9 @@ impl Runner<'_> {
     /// Adds the planted bugs to the trace of a failed run, and the first step that the run without them does not have.
     #[doc(hidden)]
     pub fn mark_bugs(&self, case: &Case<'_>, outcome: &Outcome, trace: &mut Trace) {
-        // Compare the runs only up to the violation that the story is about.
-        let failed = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
-        let times = failed.map(|finding| {
-            let is_lead = trace.details.lead.as_ref() == Some(&finding.property);
-            (is_lead, finding.at.unwrap_or(Time::NEVER))
-        });
-        let Some((_, until)) = times.max() else {
-            return;
-        };
+        let Some(until) = Self::time_of_story(outcome, trace) else { return };
 
-        // Take the bugs out of the options, and name them in the trace.
+        // Name the bugs in the trace, and take them out of the options.
         let known = self.entry.plantable_bugs();
         let mut options = Some(case.options.clone());
         for id in self.entry.planted(&case.options) {
@@ -63,17 +55,35 @@ impl Runner<'_> {
                 trace.details.bugs.push((id, bug.about.to_owned()));
             }
         }
-        let Some(mut options) = options.filter(|_| !trace.details.bugs.is_empty()) else { return };
-        if let Some(order) = order_of(&case.options) {
-            options = with_order(&options, order);
+        let Some(options) = options else { return };
+        if trace.details.bugs.is_empty() {
+            return;
         }
 
-        // Run the same case without them.
-        let sound = Case { options, ..case.clone() };
+        // Run the same case without them, up to the violation, and compare the traces.
+        let sound = Self::with_options(case, options);
         let extras = Extras { trace: true, show: trace.is_showing(), ..Extras::default() };
         let without_bugs = self.entry.run_while(&sound.job(extras), &|now| now <= until);
         trace.details.first_difference =
             without_bugs.trace.and_then(|without_bugs| first_difference(trace, &without_bugs));
+    }
+
+    /// Returns the time of the violation that leads the story, or else of the last one. None without a violation.
+    fn time_of_story(outcome: &Outcome, trace: &Trace) -> Option<Time> {
+        let failed = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
+        let times = failed.map(|finding| {
+            let is_lead = trace.details.lead.as_ref() == Some(&finding.property);
+            (is_lead, finding.at.unwrap_or(Time::NEVER))
+        });
+        times.max().map(|(_, at)| at)
+    }
+
+    /// Returns the case with other options. A fixed order of events, which the options hold, stays.
+    fn with_options<'c>(case: &Case<'c>, mut options: Options) -> Case<'c> {
+        if let Some(order) = order_of(&case.options) {
+            options = with_order(&options, order);
+        }
+        Case { options, ..case.clone() }
     }
 
     /// The options without their planted bugs. None if they have none.
@@ -108,41 +118,36 @@ impl Runner<'_> {
         self.is_same_with(without(self.entry, &case.options, bug)?, (case, outcome), is_stopped)
     }
 
-    /// Whether other options give the same run.
+    /// Returns whether other options give the same run, or none if it was stopped.
     pub(crate) fn is_same_with(
         &self,
         options: Options,
         (case, outcome): (&Case<'_>, &Outcome),
         is_stopped: &dyn Fn() -> bool,
     ) -> Option<bool> {
-        let options = order_of(&case.options)
-            .into_iter()
-            .fold(options, |options, order| with_order(&options, order));
-        let sound = Case { options, ..case.clone() };
-        let second = self.run_unless(&sound, Extras::default(), is_stopped)?.outcome;
+        let other_case = Self::with_options(case, options);
+        let other = self.run_unless(&other_case, Extras::default(), is_stopped)?.outcome;
 
-        // Compare the outcomes first, because that needs no further run.
-        let course = |run: &Outcome| (run.steps, run.lasted);
-        // Some properties are not checked while a bug is planted.
-        let is_same = |finding: &Finding| {
-            second.finding(&finding.property).is_some_and(|same| same.verdict == finding.verdict)
-        };
-        if course(outcome) != course(&second)
-            || !outcome.findings.iter().all(is_same)
-            || (&outcome.counts, &outcome.samples) != (&second.counts, &second.samples)
-        {
+        // Compare the outcomes first, because that needs no further run. The other run may have more findings, because
+        // some properties are not checked while a bug is planted.
+        let has_same_length = outcome.steps == other.steps && outcome.lasted == other.lasted;
+        let has_same_verdicts = outcome.findings.iter().all(|finding| {
+            other.finding(&finding.property).is_some_and(|same| same.verdict == finding.verdict)
+        });
+        let has_same_measures = outcome.counts == other.counts && outcome.samples == other.samples;
+        if !(has_same_length && has_same_verdicts && has_same_measures) {
             return Some(false);
         }
-        if outcome.digest == second.digest {
+        if outcome.digest == other.digest {
             return Some(true);
         }
 
-        // The state of a service lists its bugs. This alone can change the digest.
+        // Compare the steps, because the state of a service lists its bugs, and this alone can change the digest.
         let steps = |case: &Case<'_>| {
             let extras = Extras { trace: true, ..Extras::default() };
             Some(self.run_unless(case, extras, is_stopped)?.trace?.steps.into_iter().map(plain))
         };
-        Some(steps(case)?.eq(steps(&sound)?))
+        Some(steps(case)?.eq(steps(&other_case)?))
     }
 }
 

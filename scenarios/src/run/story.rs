@@ -18,28 +18,25 @@ pub(super) fn add_details(
         details.kept_operations = case.scenario.operations.as_ref().map_or(0, Vec::len);
     }
 
-    // A run that was reduced for a property can violate others before it.
+    // Lead with the property for which the run was reduced, although others may fail before it. Else take the earliest.
     let mut failures = runner.failures(outcome);
     failures.retain(|finding| finding.verdict == Verdict::Broken);
     let first = failures.iter().min_by_key(|finding| {
         let is_other = runner.regression() != Some(&finding.property);
-        (
-            is_other,
-            finding.at.unwrap_or(Time::NEVER),
-            finding.step.unwrap_or(u64::MAX),
-            &finding.property,
-        )
+        let at = finding.at.unwrap_or(Time::NEVER);
+        (is_other, at, finding.step.unwrap_or(u64::MAX), &finding.property)
     });
     details.lead = first.map(|finding| finding.property.clone());
 
-    // Point out the violations that came before any fault had occurred.
+    // Point out the violations that came before any fault, unless wrong clocks or a fixed order may explain them.
     let had_faults = details.is_reduced || !case.plan.strikes.is_empty();
-    if had_faults && !case.scenario.has_wrong_clocks() && details.ordered_until.is_none() {
-        for finding in outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken)
-        {
-            if outcome.fired.by(finding.at.unwrap_or(Time::NEVER)).next().is_none() {
-                details.needs_no_fault.push(finding.property.clone());
-            }
+    if !had_faults || case.scenario.has_wrong_clocks() || details.ordered_until.is_some() {
+        return;
+    }
+    for finding in &outcome.findings {
+        let mut earlier_faults = outcome.fired.by(finding.at.unwrap_or(Time::NEVER));
+        if finding.verdict == Verdict::Broken && earlier_faults.next().is_none() {
+            details.needs_no_fault.push(finding.property.clone());
         }
     }
 }
@@ -56,7 +53,7 @@ impl Runner<'_> {
         Some((ran.outcome, trace))
     }
 
-    /// The size of a case, and the options that are not the defaults: `3 nodes, 1 fault; default options`.
+    /// Describes the size of a case, and the options that are not the defaults: `3 nodes, 1 fault; default options`.
     #[doc(hidden)]
     pub fn setup(&self, case: &Case<'_>) -> String {
         /// A longer value, such as the steps of a saga, would not fit the line.
@@ -82,14 +79,14 @@ impl Runner<'_> {
             return size;
         }
 
-        // A reduction can drop options that the user has written, so the defaults are named too.
+        // List the options that differ from the defaults, because a reduction can drop some that the user has written.
         let mut options = Vec::new();
         for (key, value) in self.entry.write_options(&case.options) {
-            match value.to_string() {
-                _ if key.ends_with("bugs") => {}
-                value if value.len() <= LONGEST => options.push(format!("{key} = {value}")),
-                _ => options.push(key),
+            if key.ends_with("bugs") {
+                continue;
             }
+            let value = value.to_string();
+            options.push(if value.len() <= LONGEST { format!("{key} = {value}") } else { key });
         }
 
         let except = if options.is_empty() { "" } else { " except " };

@@ -192,7 +192,7 @@ impl Rig {
 }
 
 impl<'a> Bench<'a> {
-    /// A bench whose best scenario is the failure itself. [`Self::begin`] must follow.
+    /// Creates a bench whose best scenario is the failure itself. [`Self::begin`] must follow.
     pub fn new(
         catalogue: Catalogue,
         code: Code,
@@ -390,37 +390,50 @@ impl<'a> Bench<'a> {
             return self.is_writable(&candidate) && self.keep(candidate);
         }
 
+        // Skip a candidate that was tried before with as many seeds.
         let hash = hash_of(&(self.hash(&mut candidate), others));
-        if self.is_spent() || !self.tried.insert(hash) || !self.is_writable(&candidate) {
+        if self.is_spent() {
+            return false;
+        }
+        let is_new = self.tried.insert(hash);
+        if !is_new || !self.is_writable(&candidate) {
             return false;
         }
 
-        // Number the seeds, as far as the budget reaches. The candidate's own seed comes first.
-        let left = usize::try_from(self.budget - self.runs).unwrap_or(usize::MAX);
-        let seeds = candidate.seed.into_iter().chain(0..others);
-        let seeds: Vec<(usize, u64)> = (1..=left).zip(seeds).collect();
-
-        // Run them in batches, and take the first one in this order that has the violation.
-        let rig = &self.rig;
-        let stop = self.stop;
-        let tries = |(number, seed): &(usize, u64)| {
-            let on_seed = Scenario { seed: Some(*seed), ..candidate.clone() };
-            let is_stopped = stop.load(Ordering::Relaxed);
-            let ran = if is_stopped { None } else { rig.try_out(&on_seed, Extras::default()) };
-            let outcome = ran.map(|ran| ran.outcome).filter(|outcome| rig.is_wanted(outcome))?;
-            Some((*number, on_seed, outcome))
-        };
-        let found = seeds.chunks(AT_ONCE).find_map(|some| some.par_iter().find_map_first(tries));
+        // List the seeds, as far as the budget reaches. The candidate's own seed comes first.
+        let runs_left = usize::try_from(self.budget - self.runs).unwrap_or(usize::MAX);
+        let seeds = Vec::from_iter(candidate.seed.into_iter().chain(0..others).take(runs_left));
 
         // Count only the runs that one core would have needed.
-        let Some((number, mut best, outcome)) = found else {
+        let Some((runs, mut best, outcome)) = self.first_failing_seed(&candidate, &seeds) else {
             self.runs += seeds.len() as u64;
             return false;
         };
-        self.runs += number as u64;
+        self.runs += runs;
         let hash = self.hash(&mut best);
         self.adopt(best, hash, outcome);
         true
+    }
+
+    /// Runs a candidate on these seeds, in batches. For the first seed with the violation, returns its position from 1,
+    /// the candidate with that seed, and the outcome.
+    fn first_failing_seed(
+        &self,
+        candidate: &Scenario,
+        seeds: &[u64],
+    ) -> Option<(u64, Scenario, Outcome)> {
+        let Bench { rig, stop, .. } = self;
+        let try_seed = |(position, seed): &(u64, u64)| {
+            if stop.load(Ordering::Relaxed) {
+                return None;
+            }
+            let on_seed = Scenario { seed: Some(*seed), ..candidate.clone() };
+            let outcome = rig.try_out(&on_seed, Extras::default())?.outcome;
+            rig.is_wanted(&outcome).then_some((*position, on_seed, outcome))
+        };
+
+        let numbered = Vec::from_iter((1..).zip(seeds.iter().copied()));
+        numbered.chunks(AT_ONCE).find_map(|batch| batch.par_iter().find_map_first(try_seed))
     }
 
     /// Tries a change of the best scenario so far. Nothing runs if the function changes nothing.

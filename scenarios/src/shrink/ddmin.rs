@@ -18,39 +18,37 @@ pub fn ddmin_in<T: Clone>(
         return Vec::new();
     }
 
-    let mut left = items;
+    let mut kept = items;
     let mut parts = 2;
-    while left.len() > 1 {
-        let size = left.len().div_ceil(parts);
+    while kept.len() > 1 {
+        let size = kept.len().div_ceil(parts);
 
         // At the coarsest level, one half alone may be enough.
         if parts == 2
-            && let Some(part) = left.chunks(size).find(|part| happens(part))
+            && let Some(part) = kept.chunks(size).find(|part| happens(part))
         {
-            left = part.to_vec();
+            kept = part.to_vec();
             continue;
         }
 
         // Otherwise try the list without each of its parts. Later parts go first, because earlier ones rarely depend on
         // them.
-        let without = (0..left.len()).step_by(size).map(|from| {
-            let to = (from + size).min(left.len());
-            [&left[..from], &left[to..]].concat()
+        let mut complements = (0..kept.len()).step_by(size).rev().map(|from| {
+            let to = (from + size).min(kept.len());
+            [&kept[..from], &kept[to..]].concat()
         });
-        let mut without: Vec<Vec<T>> = without.collect();
-        without.reverse();
 
         // After a success, go on with parts of about the same size. After none, halve them.
-        match without.into_iter().find(|rest| happens(rest)) {
+        match complements.find(|rest| happens(rest)) {
             Some(rest) => {
-                left = rest;
+                kept = rest;
                 parts = (parts - 1).max(2);
             }
             None if size == 1 || parts >= most => break,
-            None => parts = (parts * 2).min(left.len()),
+            None => parts = (parts * 2).min(kept.len()),
         }
     }
-    left
+    kept
 }
 
 /// Removes halves, then quarters, and at last single items, each from the end of the list to its start. It needs fewer

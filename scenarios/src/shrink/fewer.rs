@@ -18,7 +18,7 @@ type Names = BTreeMap<NodeId, NodeId>;
 
 impl Bench<'_> {
     /// Removes clients without requests, then nodes, starting with the smallest cluster.
-    pub(super) fn fewer_nodes_and_clients(&mut self) {
+    pub(super) fn remove_nodes_and_clients(&mut self) {
         if !self.runs_servers() || self.best.operations.as_ref().is_none_or(Vec::is_empty) {
             self.keep_with(|scenario| scenario.set_clients(0));
         }
@@ -80,7 +80,7 @@ impl Bench<'_> {
     }
 
     /// A few further transactions often only change the timing.
-    pub(super) fn one_transaction(&mut self) {
+    pub(super) fn try_one_transaction(&mut self) {
         let all = self.best.operations.clone().unwrap_or_default();
         if all.len() < 2
             || self.rig.code != Code::Model
@@ -100,13 +100,38 @@ impl Bench<'_> {
     /// If the failure needs the constant behaviour of the network, the list of affected messages is long, and each
     /// entry matters a little. Then the random network behaviour stays, and other seeds may need less of the rest.
     pub(super) fn leave_to_chance(&mut self, random: &Scenario) {
+        // Go back to the random network, if it has any random behaviour and still shows the failure.
         let listed = self.checkpoint();
-        if !random.disturbs_messages() || !self.keep_on_some_seed(random.clone(), 0) {
+        if !random.disturbs_messages() {
+            return;
+        }
+        let still_fails = self.keep_on_some_seed(random.clone(), 0);
+        if !still_fails {
             return;
         }
 
         // Reduce the lists and the kinds of random behaviour with other seeds. Give up if the list was no larger.
         self.reduce_on_other_seeds(HUNT);
+        self.remove_chances();
+        self.remove_single_elements(HUNT);
+        if self.size() >= listed.size() {
+            return self.restore(listed);
+        }
+
+        // Try the list of messages again, because a short one shows more than a probability.
+        let with_chances = self.checkpoint();
+        self.write_messages();
+        self.remove_large_parts();
+        if self.size() <= HUGE {
+            self.reduce_lists();
+        }
+        if self.size() > with_chances.size().max(FEW) {
+            self.restore(with_chances);
+        }
+    }
+
+    /// Tries to switch off each kind of random network behaviour, with other seeds.
+    fn remove_chances(&mut self) {
         for chance in 0..chances(&mut self.best.network).len() {
             let mut less = self.best.clone();
             *chances(&mut less.network)[chance] = Chance::NEVER;
@@ -114,25 +139,10 @@ impl Bench<'_> {
                 self.keep_on_some_seed(less, HUNT);
             }
         }
-        self.one_less(HUNT);
-        if self.size() >= listed.size() {
-            return self.restore(listed);
-        }
-
-        // Now a short list may replace the random network behaviour, and it shows more.
-        let with_chances = self.checkpoint();
-        self.write_messages();
-        self.remove_large_parts();
-        if self.size() <= HUGE {
-            self.fewest();
-        }
-        if self.size() > with_chances.size().max(FEW) {
-            self.restore(with_chances);
-        }
     }
 
     /// If few faults or operations are left, tries to remove each of them with other seeds.
-    fn one_less(&mut self, seeds: u64) {
+    fn remove_single_elements(&mut self, seeds: u64) {
         for place in few(self.best.faults.len()).rev() {
             let mut less = self.best.clone();
             less.faults.remove(place);
@@ -148,33 +158,39 @@ impl Bench<'_> {
 
     /// If much is left because its parts depend on each other, searches for the failure again: with random network
     /// behaviour, other seeds, and either a shorter run or fewer operations. Keeps the result only if it is smaller.
-    pub(super) fn hunt_again(&mut self, random: &Scenario) {
+    pub(super) fn search_again(&mut self, random: &Scenario) {
         let Some(operations) = &random.operations else { return };
         let violated_at =
             self.outcome.finding(&self.rig.wanted.property).and_then(|found| found.at);
-        let is_unsafe = violated_at.is_some_and(|at| at.0 < self.best.duration.0);
+        let fails_before_healing = violated_at.is_some_and(|at| at.0 < self.best.duration.0);
 
-        // A shorter run can only help if the violation comes before the faults heal.
-        let shorter = [16, 4].into_iter().filter(|_| is_unsafe).map(|share| {
-            // A shorter run fails less often, but more runs fit into the same time.
-            (random.begun(share), HUNT * share.min(8))
-        });
-        let sparser = [32, 8, 3].into_iter().map(|share| {
-            let some: Vec<ScriptedOperation> = operations.iter().step_by(share).cloned().collect();
-            (Scenario { operations: Some(some), ..random.clone() }, HUNT)
-        });
+        // Try the first 16th and the first quarter of the run, if it fails early. A shorter run fails less often, but
+        // more seeds fit into the same time.
+        let mut candidates = Vec::new();
+        if fails_before_healing {
+            for share in [16, 4] {
+                candidates.push((random.first_part(share), HUNT * share.min(8)));
+            }
+        }
+
+        // Then try only every 32nd, 8th and 3rd operation.
+        for step in [32, 8, 3] {
+            let some: Vec<ScriptedOperation> = operations.iter().step_by(step).cloned().collect();
+            candidates.push((Scenario { operations: Some(some), ..random.clone() }, HUNT));
+        }
 
         // Take the first candidate that fails and is smaller after its reduction.
-        for (candidate, seeds) in shorter.chain(sparser) {
+        for (candidate, seeds) in candidates {
             let before = self.checkpoint();
-            if !self.keep_on_some_seed(candidate, seeds) {
+            let fails = self.keep_on_some_seed(candidate, seeds);
+            if !fails {
                 continue;
             }
 
             self.cut_time();
             self.write_messages();
             self.remove_large_parts();
-            self.fewest();
+            self.reduce_lists();
 
             if self.size() < before.size() {
                 return;
@@ -204,7 +220,7 @@ fn parts<T: Clone>(list: &[T]) -> Vec<Vec<T>> {
 
 impl Scenario {
     /// The beginning of a scenario: this part of its time, with the faults and requests in it.
-    fn begun(&self, share: u64) -> Scenario {
+    fn first_part(&self, share: u64) -> Scenario {
         let mut begun = self.clone();
         let end = Span(self.duration.0 / share).in_tenths();
         begun.end_at(end);

@@ -42,7 +42,7 @@ impl Bench<'_> {
     }
 
     /// Reduces faults, operations and affected messages, and repeats this as long as one list makes another shorter.
-    pub(super) fn fewest(&mut self) {
+    pub(super) fn reduce_lists(&mut self) {
         loop {
             let before = Size::of(&self.best);
             self.fewer_stretches();
@@ -117,7 +117,7 @@ impl Bench<'_> {
     }
 
     /// Tries every pair if few elements are left and each alone is needed. Returns whether any pair was removed.
-    pub(super) fn fewer_pairs(&mut self) -> bool {
+    pub(super) fn remove_pairs(&mut self) -> bool {
         let elements = self.best.elements();
         if elements.len() > FEW {
             return false;

@@ -40,7 +40,7 @@ impl<'a> Neighbours<'a> {
         }
     }
 
-    /// A period of the original run or of another seed, moved to the start, usually in a smaller cluster.
+    /// Draws a period of the original run or of another seed, moved to the start, usually in a smaller cluster.
     pub fn excerpt(&mut self, longest: Span) -> Scenario {
         let mut scenario = if self.one_in(2) { self.original.clone() } else { self.sibling() };
         scenario.seed = Some(self.rng.below(SEEDS));
@@ -70,22 +70,23 @@ impl<'a> Neighbours<'a> {
         scenario.end_at(length.min(scenario.duration));
 
         if !self.one_in(4) {
-            self.fewer_nodes(&mut scenario);
+            self.remove_nodes(&mut scenario);
         }
         if self.one_in(3) {
-            self.default_options(&mut scenario);
+            self.reset_options(&mut scenario);
         }
         scenario
     }
 
-    /// The scenario after a few random changes.
+    /// Returns the scenario after a few random changes.
     pub fn near(&mut self, parent: &Scenario) -> Scenario {
         let mut scenario = parent.clone();
+
+        // Sometimes lengthen the run to 1.5 times its last event, to leave room for a fault after the last operation.
         if self.one_in(4) {
-            // This leaves room for a fault after the last operation.
             let last = scenario.times().into_iter().max().unwrap_or_default();
-            scenario.duration =
-                Span(last + last / 2).in_tenths().min(self.original.duration).max(parent.duration);
+            let longer = Span(last + last / 2).in_tenths();
+            scenario.duration = longer.min(self.original.duration).max(parent.duration);
         }
 
         // Two of three neighbours get another seed.
@@ -93,11 +94,11 @@ impl<'a> Neighbours<'a> {
         if has_other_seed {
             scenario.seed = Some(self.rng.below(SEEDS));
 
-            // With another seed, the list would name other messages.
+            // Usually drop the list of messages or draw a new one, because it names other messages with another seed.
             match self.rng.below(4) {
                 0 => {}
                 1 => scenario.messages.clear(),
-                _ => self.random_messages(&mut scenario),
+                _ => self.randomize_messages(&mut scenario),
             }
             scenario = scenario.with_used_clients().unwrap_or(scenario);
         }
@@ -105,20 +106,20 @@ impl<'a> Neighbours<'a> {
         // Make one to four changes. Those that make the run smaller or earlier are the most likely.
         for _ in 0..=self.rng.below(4) {
             match self.rng.below(19) {
-                0..=1 => self.fewer_nodes(&mut scenario),
-                2..=5 => self.earlier(&mut scenario),
+                0..=1 => self.remove_nodes(&mut scenario),
+                2..=5 => self.move_earlier(&mut scenario),
                 6..=7 => self.remove_fault(&mut scenario),
                 8 => self.remove_operations(&mut scenario),
-                9 => self.default_options(&mut scenario),
-                10 => self.default_settings(&mut scenario),
-                11 => self.other_target(&mut scenario),
-                12 => self.other_fault(&mut scenario),
+                9 => self.reset_options(&mut scenario),
+                10 => self.reset_settings(&mut scenario),
+                11 => self.change_target(&mut scenario),
+                12 => self.draw_other_fault(&mut scenario),
                 13 => self.move_fault(&mut scenario),
                 14 => self.move_operation(&mut scenario),
-                15 => self.other_fault(&mut scenario),
-                16 => self.other_client(&mut scenario),
-                17 => self.cut_for_losses(parent, &mut scenario),
-                _ => self.other_operation(&mut scenario),
+                15 => self.draw_other_fault(&mut scenario),
+                16 => self.change_client(&mut scenario),
+                17 => self.replace_losses_by_cut(parent, &mut scenario),
+                _ => self.change_operation(&mut scenario),
             }
         }
 
@@ -148,7 +149,7 @@ impl<'a> Neighbours<'a> {
         Span(self.rng.below(scenario.duration.0 + 1))
     }
 
-    fn fewer_nodes(&mut self, scenario: &mut Scenario) {
+    fn remove_nodes(&mut self, scenario: &mut Scenario) {
         let least = FEWEST_NODES.max(*self.runner.entry().sizes().start());
         let nodes = scenario.node_count();
         if nodes <= least {
@@ -191,7 +192,7 @@ impl<'a> Neighbours<'a> {
     }
 
     /// Speeds up the whole scenario, or cuts a period out of it.
-    fn earlier(&mut self, scenario: &mut Scenario) {
+    fn move_earlier(&mut self, scenario: &mut Scenario) {
         if self.one_in(4) {
             let tenths = 1 + self.rng.below(9);
             return scenario.map_times(&|time| time / 10 * tenths);
@@ -222,7 +223,7 @@ impl<'a> Neighbours<'a> {
     }
 
     /// Resets all options of the protocol or some of them, except planted bugs.
-    fn default_options(&mut self, scenario: &mut Scenario) {
+    fn reset_options(&mut self, scenario: &mut Scenario) {
         let mut keys = self.runner.entry().write_options(&scenario.subjects[0].options);
         let rarity = 1 + self.rng.below(3);
         keys.retain(|key, _| key == "bugs" || !self.one_in(rarity));
@@ -234,7 +235,7 @@ impl<'a> Neighbours<'a> {
         }
     }
 
-    fn default_settings(&mut self, scenario: &mut Scenario) {
+    fn reset_settings(&mut self, scenario: &mut Scenario) {
         scenario.clocks = Default::default();
         if self.one_in(2) {
             scenario.costs = Default::default();
@@ -245,7 +246,7 @@ impl<'a> Neighbours<'a> {
     }
 
     /// Aims one list of targets at a single node.
-    fn other_target(&mut self, scenario: &mut Scenario) {
+    fn change_target(&mut self, scenario: &mut Scenario) {
         let Some(place) = self.place_in(&scenario.faults) else { return };
         let node = NodeId(self.rng.below(scenario.node_count().into()) as u32);
         let options = &scenario.subjects[0].options;
@@ -268,7 +269,7 @@ impl<'a> Neighbours<'a> {
     }
 
     /// One fault of the original run may do the work of several faults or operations.
-    fn other_fault(&mut self, scenario: &mut Scenario) {
+    fn draw_other_fault(&mut self, scenario: &mut Scenario) {
         let Some(place) = self.place_in(&self.original.faults) else { return };
         let mut line = self.original.faults[place].clone();
         if !has_targets_within(&mut line, scenario.node_count(), scenario.clients.count) {
@@ -308,7 +309,7 @@ impl<'a> Neighbours<'a> {
         operations.sort_by_key(|operation| operation.at);
     }
 
-    fn other_client(&mut self, scenario: &mut Scenario) {
+    fn change_client(&mut self, scenario: &mut Scenario) {
         let Some(operations) = &mut scenario.operations else { return };
         let Some(place) = self.place_in(operations) else { return };
 
@@ -318,7 +319,7 @@ impl<'a> Neighbours<'a> {
     }
 
     /// One cut is easier to read than a series of lost messages.
-    fn cut_for_losses(&mut self, parent: &Scenario, scenario: &mut Scenario) {
+    fn replace_losses_by_cut(&mut self, parent: &Scenario, scenario: &mut Scenario) {
         let Some(place) = self.place_in(&parent.messages) else { return };
         let message = parent.messages[place];
         if message.what != Trouble::Lost || !self.has_cuts() {
@@ -342,7 +343,7 @@ impl<'a> Neighbours<'a> {
     }
 
     /// A plain write can often replace a rare operation, such as a change of members.
-    fn other_operation(&mut self, scenario: &mut Scenario) {
+    fn change_operation(&mut self, scenario: &mut Scenario) {
         let nodes = scenario.node_count();
         let supply = self.original.operations.as_deref().unwrap_or_default();
         let Some(operations) = &mut scenario.operations else { return };
@@ -356,7 +357,7 @@ impl<'a> Neighbours<'a> {
     }
 
     /// Replaces the list of disturbed messages by link faults that do the same to random messages.
-    fn random_messages(&mut self, scenario: &mut Scenario) {
+    fn randomize_messages(&mut self, scenario: &mut Scenario) {
         let mut troubles = BTreeMap::new();
         for message in std::mem::take(&mut scenario.messages) {
             troubles.insert(message.what.kind(), message.what);

@@ -100,12 +100,12 @@ impl Bench<'_> {
             return;
         }
 
-        // The rest is for the steps that follow.
+        // Take only a part of the runs or of the work, and leave the rest for the steps that follow.
         let (most_runs, most_work) = match &self.work {
             Some(work) => (u64::MAX, work.left() / 4 * 3),
             None => ((self.budget - self.runs) / 2, MOST_WORK),
         };
-        // With so little work, plain removal gains more.
+        // Skip a search that would be too short, because plain removal then gains more.
         if most_work < TURN / 2 || most_runs < 2 * FIRST_ATTEMPTS {
             return;
         }
@@ -145,12 +145,12 @@ impl Search<'_> {
         let reduced = self.reduce(early, FIRST_ATTEMPTS);
         let mut best = reduced.or_else(|| self.reduce(first, FIRST_ATTEMPTS))?;
 
-        // Such a failure needs the constant behaviour of the network, which a later step keeps as a probability.
+        // Give up on a failure with very many messages. A later step keeps their cause as a probability.
         if best.scenario.messages.len() > HUGE {
             return None;
         }
 
-        // Only a gain of at least one element extends the search.
+        // Walk from neighbour to neighbour until the work since the last gain exceeds the patience.
         let mut last_success = self.work;
         while !self.is_spent() && self.work - last_success < best.patience() {
             let mut found = self.walk(best.clone());
@@ -163,6 +163,7 @@ impl Search<'_> {
                 found = min_by_key(found, alternative, Found::cost);
             }
 
+            // Count only a gain of at least one element as a success.
             if found.cost() + OF_AN_OPERATION <= best.cost() {
                 last_success = self.work;
             }

@@ -19,31 +19,33 @@ impl Bench<'_> {
     pub(super) fn rounds_for_servers(&mut self) -> End {
         self.tie_all_to_requests();
 
-        // The faults that remain may hit other requests, so a short search keeps some runs for them.
+        // Remove faults, but reserve some runs: the remaining faults may hit other requests, and must be tied to these.
         let reserved = (super::requests::MOST_ALONE as u64 + 1).min(self.budget / 4);
         self.budget -= reserved;
-        self.fewer_faults_and_less_time();
+        self.remove_faults_and_time();
         self.budget += reserved;
 
         // Make the faults independent of exact times, and the machines as ordinary as possible.
         self.tie_each_to_its_request();
         self.prefer_crash_points();
-        self.kinder_machines();
+        self.simplify_machines();
 
         // Write out the lists, and reduce them round after round.
         self.write_operations();
-        self.only_last_operations();
+        self.keep_last_operations();
         self.write_messages();
-        let mut simplified = None;
+        let mut previous_size = None;
         for _ in 0..ROUNDS {
             let before = Size::of(&self.best);
-            self.fewer_from_the_end();
+            self.remove_from_the_end();
 
-            // Simpler values change the run, so a further round checks that all elements are still needed.
-            let is_simple = simplified.replace(self.size()) == Some(self.size());
+            // Simplify once for each size. That changes the run, so a further round checks all elements again.
+            let size = self.size();
+            let is_simple = previous_size == Some(size);
+            previous_size = Some(size);
             if !is_simple {
-                self.simpler();
-                self.fewer_nodes_and_clients();
+                self.simplify();
+                self.remove_nodes_and_clients();
             }
 
             if self.is_spent() {
@@ -57,7 +59,7 @@ impl Bench<'_> {
     }
 
     /// These steps explain the most, and make all later runs shorter.
-    pub(super) fn fewer_faults_and_less_time(&mut self) {
+    pub(super) fn remove_faults_and_time(&mut self) {
         let finding = self.outcome.finding(&self.rig.wanted.property);
         if finding.and_then(|finding| finding.at).is_some_and(|at| at.0 < self.best.duration.0) {
             self.cut_time();
@@ -74,7 +76,7 @@ impl Bench<'_> {
     }
 
     /// Leaves out the weak rules of the disk and the choices of Linux that the failure does not need.
-    fn kinder_machines(&mut self) {
+    fn simplify_machines(&mut self) {
         let subject = &self.best.subjects[0];
         let Some(entry) = self.rig.catalogue.get(&subject.protocol) else { return };
         let drawn = (entry.adapter().choices)(&subject.options, self.best.own_seeds().start);
@@ -82,28 +84,37 @@ impl Bench<'_> {
 
         let written = entry.write_options(&subject.options);
         let mut never = written.get("never").and_then(Value::as_array).cloned().unwrap_or_default();
-        let mut keep_option = |key: &str, value: Value| {
-            let mut keys = entry.write_options(&self.best.subjects[0].options);
-            keys.insert(key.into(), value);
-            let options = with_section(&keys, |section| entry.read_options(section).ok());
-            options.is_some_and(|options| self.keep_with(|s| s.subjects[0].options = options))
-        };
 
         // Prefer the rules of a common file system to the weakest ones that POSIX allows.
         if disk == "posix" {
-            keep_option("file-system", json!("ext4"));
-        }
-        if choices.is_empty() || keep_option("never", json!(["all"])) {
-            return;
+            self.keep_with_option(entry, "file-system", json!("ext4"));
         }
 
-        // Some choice is needed, so switch them off one by one.
+        // Try to switch off all choices at once, and otherwise one by one.
+        if choices.is_empty() {
+            return;
+        }
+        let needs_no_choice = self.keep_with_option(entry, "never", json!(["all"]));
+        if needs_no_choice {
+            return;
+        }
         for choice in choices {
             never.push(json!(choice));
-            if !keep_option("never", json!(never)) {
+            let still_fails = self.keep_with_option(entry, "never", json!(never));
+            if !still_fails {
                 never.pop();
             }
         }
+    }
+
+    /// Sets one option of the servers, and keeps it if the failure stays. Returns whether it was kept.
+    fn keep_with_option(&mut self, entry: &dyn common::Entry, key: &str, value: Value) -> bool {
+        let mut keys = entry.write_options(&self.best.subjects[0].options);
+        keys.insert(key.into(), value);
+        let Some(options) = with_section(&keys, |section| entry.read_options(section).ok()) else {
+            return false;
+        };
+        self.keep_with(|scenario| scenario.subjects[0].options = options)
     }
 
     fn fewer_faults(&mut self) {
@@ -111,7 +122,7 @@ impl Bench<'_> {
     }
 
     /// Many failures need only the operations just before the last fault, or just before the violation.
-    fn only_last_operations(&mut self) {
+    fn keep_last_operations(&mut self) {
         for end in self.best.last_fault().into_iter().chain([self.best.duration]) {
             self.keep_with(|s| {
                 s.operations
@@ -128,7 +139,7 @@ impl Bench<'_> {
         }
     }
 
-    fn fewer_from_the_end(&mut self) {
+    fn remove_from_the_end(&mut self) {
         let messages = self.best.messages.clone();
         from_the_end(messages, |some| self.keep_with(|s| s.messages = some.to_vec()));
         let operations = self.best.operations.clone().unwrap_or_default();

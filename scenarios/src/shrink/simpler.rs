@@ -28,14 +28,14 @@ const FEW_FOR_SERVERS: usize = 4;
 
 impl Bench<'_> {
     /// Everything that fewer or simpler keys can express.
-    pub(super) fn simpler(&mut self) {
+    pub(super) fn simplify(&mut self) {
         if !self.runs_servers() {
-            self.default_settings();
-            self.default_options();
+            self.reset_settings();
+            self.reset_options();
         }
         self.plain_draws();
         for place in 0..self.best.faults.len() {
-            self.simpler_fault(place);
+            self.simplify_fault(place);
         }
         self.rounder_operations();
         self.rounder_messages();
@@ -59,7 +59,7 @@ impl Bench<'_> {
     }
 
     /// Default settings for the network, disks and clocks.
-    fn default_settings(&mut self) {
+    fn reset_settings(&mut self) {
         self.keep_with(|s| s.network = NetworkSettings::default());
         self.keep_with(|s| s.network.bandwidth = None);
         self.keep_with(|s| s.network.topology = None);
@@ -85,7 +85,7 @@ impl Bench<'_> {
     }
 
     /// Default options of the protocol and of the load, key by key, except planted bugs.
-    fn default_options(&mut self) {
+    fn reset_options(&mut self) {
         let Some(entry) = self.rig.catalogue.get(&self.best.subjects[0].protocol) else { return };
         let written = entry.write_options(&self.best.subjects[0].options);
         // With other arguments, a program or a server would be another system.
@@ -136,8 +136,8 @@ impl Bench<'_> {
     }
 
     /// Simplifies one fault: its targets, its arguments, how long it lasts, and when it starts.
-    fn simpler_fault(&mut self, place: usize) {
-        self.fewer_targets(place);
+    fn simplify_fault(&mut self, place: usize) {
+        self.remove_targets(place);
         self.keep_with(|s| plain_fault(&mut s.faults[place].what));
         self.keep_with(|s| {
             if let What::Fixed(Fault::Crash { disk, .. }) = &mut s.faults[place].what {
@@ -153,28 +153,31 @@ impl Bench<'_> {
             let set = |s: &mut Scenario, span| {
                 s.faults[place].lasts = LineLasts::For(SpanRange::exactly(span));
             };
-            self.shortest(lasts, &set);
+            self.shorten_time(lasts, &set);
         }
 
-        // Round its start. For a fault that waits for an event, round the delay after that event.
+        self.round_start(place);
+    }
+
+    /// Rounds the start of a fault. For a fault that waits for an event, rounds the delay after that event.
+    fn round_start(&mut self, place: usize) {
         if self.best.faults[place].on.is_none() {
             let at = self.best.faults[place].at.from;
-            self.roundest(at, &|s, span| s.faults[place].at = SpanRange::exactly(span));
-        } else {
-            self.keep_with(|s| s.faults[place].at = SpanRange::default());
-            let after =
-                |s: &Scenario| s.faults[place].on.as_ref().map_or(Span::ZERO, |on| on.after.from);
-            let span = after(&self.best);
-            self.roundest(span, &|s, span| {
-                if let Some(on) = &mut s.faults[place].on {
-                    on.after = SpanRange::exactly(span);
-                }
-            });
+            self.round_time(at, &|s, span| s.faults[place].at = SpanRange::exactly(span));
+            return;
         }
+
+        self.keep_with(|s| s.faults[place].at = SpanRange::default());
+        let after = self.best.faults[place].on.as_ref().map_or(Span::ZERO, |on| on.after.from);
+        self.round_time(after, &|s, span| {
+            if let Some(on) = &mut s.faults[place].on {
+                on.after = SpanRange::exactly(span);
+            }
+        });
     }
 
     /// Removes nodes that a fault does not need to affect.
-    fn fewer_targets(&mut self, place: usize) {
+    fn remove_targets(&mut self, place: usize) {
         let lists = self.lists(place);
         for list in 0..lists.len() {
             let mut target = 0;
@@ -205,7 +208,7 @@ impl Bench<'_> {
             return;
         }
         for (place, written) in operations.iter().enumerate() {
-            self.roundest(Span(written.at.0), &|s, span| {
+            self.round_time(Span(written.at.0), &|s, span| {
                 if let Some(operation) = s.operations.iter_mut().flatten().nth(place) {
                     operation.at = Time(span.0);
                 }
@@ -224,15 +227,15 @@ impl Bench<'_> {
         for place in 0..self.best.messages.len() {
             self.keep_with(|s| s.messages[place].nth = 1);
             let Disturbance { at, what, .. } = self.best.messages[place];
-            self.roundest(Span(at.0), &|s, span| s.messages[place].at = Time(span.0));
-            self.shortest(what.span(), &|s, span| {
+            self.round_time(Span(at.0), &|s, span| s.messages[place].at = Time(span.0));
+            self.shorten_time(what.span(), &|s, span| {
                 s.messages[place].what = what.with_span(span);
             });
         }
     }
 
     /// The roundest number near this one that keeps the violation.
-    fn roundest(&mut self, span: Span, set: &dyn Fn(&mut Scenario, Span)) {
+    fn round_time(&mut self, span: Span, set: &dyn Fn(&mut Scenario, Span)) {
         let steps = if self.runs_servers() { &STEPS_FOR_SERVERS[..] } else { &STEPS };
         for &step in steps {
             if span.0.is_multiple_of(step.0) {
@@ -248,12 +251,12 @@ impl Bench<'_> {
     }
 
     /// A shorter and rounder time that keeps the violation.
-    fn shortest(&mut self, mut span: Span, set: &dyn Fn(&mut Scenario, Span)) {
+    fn shorten_time(&mut self, mut span: Span, set: &dyn Fn(&mut Scenario, Span)) {
         let least = Span::millis(if self.runs_servers() { 200 } else { 1 });
         while span > least && self.keep_with(|scenario| set(scenario, Span(span.0 / 2))) {
             span = Span(span.0 / 2);
         }
-        self.roundest(span, set);
+        self.round_time(span, set);
     }
 
     /// The shortest time, in tenths of a second, that keeps the violation.
@@ -268,7 +271,7 @@ impl Bench<'_> {
             }
         }
 
-        self.roundest(self.best.duration, &|s, span| {
+        self.round_time(self.best.duration, &|s, span| {
             if s.faults.iter().all(|line| line.at.to <= span) {
                 s.duration = span;
             }

@@ -88,15 +88,15 @@ impl<'a> Links<'a> {
             match traced {
                 TraceEffect::Send { to: Some(to), kind, text } => add(*to, *kind, text),
                 TraceEffect::Send { to: None, kind, text } => {
-                    (0..nodes)
-                        .map(NodeId)
-                        .filter(|to| *to != from)
-                        .for_each(|to| add(to, kind, text));
+                    for to in (0..nodes).map(NodeId).filter(|to| *to != from) {
+                        add(to, kind, text);
+                    }
                 }
                 TraceEffect::Ask { to, text } => add(*to, REQUEST, text),
                 TraceEffect::Reply { client, text } if !client.names_a_leader() => {
-                    let refuses = trace.details.refusals.contains(&sent)
-                        && split_id(text).1.starts_with("refused");
+                    let (_, answer) = split_id(text);
+                    let refuses =
+                        trace.details.refusals.contains(&sent) && answer.starts_with("refused");
                     add(*client, if refuses { REFUSAL } else { ANSWER }, text);
                 }
                 _ => {}

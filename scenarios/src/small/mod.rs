@@ -36,7 +36,6 @@ const STEPS_PER_NODE: u64 = 2_000;
 
 /// Whether a run has a few written operations, or is about a few elections.
 pub(crate) fn is_small(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> bool {
-    let scenario = case.scenario.as_ref();
     let is_exact_order = common::run::ordered::order_of(&case.options).is_some();
     if runner.entry().is_foreign()
         || is_exact_order
@@ -51,25 +50,35 @@ pub(crate) fn is_small(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) 
         return written(case).len() <= MOST_OPERATIONS;
     }
 
-    // Otherwise it must be about elections: clients do nothing else, or the scenario sets an election up.
+    is_about_elections(runner, case, outcome)
+        && (is_short(case, outcome) || needs_election_costs(case))
+}
+
+/// Whether a run has elections and few faults, and either its clients do nothing else or it sets an election up.
+fn is_about_elections(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> bool {
+    let scenario = case.scenario.as_ref();
+    let has_few_faults = scenario.nemesis.is_none() && case.plan.strikes.len() <= MOST_FAULTS;
+    let has_campaigns = outcome.counts.get("campaigns") > Some(&0);
     let only_elects = scenario.clients.random(scenario.operations.as_deref()).next().is_none()
         || runner.load() == Some("who-leads");
-    let is_posed = outcome.fired.of(FaultKind::Timeout) > 0
+    let is_set_up = outcome.fired.of(FaultKind::Timeout) > 0
         || runner.entry().given_nodes(&case.options).is_some();
-    let has_campaigns = outcome.counts.get("campaigns") > Some(&0);
-    let has_few_faults = scenario.nemesis.is_none() && case.plan.strikes.len() <= MOST_FAULTS;
+    has_few_faults && has_campaigns && (only_elects || is_set_up)
+}
 
-    // It must also be short, unless an expectation needs the costs of its elections.
+/// Whether a run has few steps and few elections.
+fn is_short(case: &Case<'_>, outcome: &Outcome) -> bool {
     let most_steps = MOST_STEPS_OF_ELECTIONS.max(STEPS_PER_NODE * u64::from(case.nodes));
-    let is_short =
-        outcome.steps <= most_steps && outcome.counts.get("elections") <= Some(&MOST_ELECTIONS);
-    let expect = &scenario.expect;
-    let limited = expect.each.iter().chain(&expect.all).map(|limit| &limit.measure);
-    let needs_costs = limited
-        .chain(expect.between.iter().map(|comparison| &comparison.measure))
-        .any(|name| ["election-messages", "election-syncs", "election-delays"].contains(&&**name));
+    outcome.steps <= most_steps && outcome.counts.get("elections") <= Some(&MOST_ELECTIONS)
+}
 
-    has_few_faults && has_campaigns && (only_elects || is_posed) && (is_short || needs_costs)
+/// Whether an expectation needs the costs of elections.
+fn needs_election_costs(case: &Case<'_>) -> bool {
+    let expect = &case.scenario.expect;
+    let limited = expect.each.iter().chain(&expect.all).map(|limit| &limit.measure);
+    limited
+        .chain(expect.between.iter().map(|comparison| &comparison.measure))
+        .any(|name| ["election-messages", "election-syncs", "election-delays"].contains(&&**name))
 }
 
 fn written<'a>(case: &'a Case<'_>) -> &'a [ScriptedOperation] {

@@ -90,24 +90,13 @@ impl Operations {
             match effect {
                 // A call belongs to the next written operation of this client.
                 TraceEffect::Invoke { text } => {
-                    let Some(next) =
-                        self.waiting.iter().position(|written| written.client == client)
-                    else {
-                        continue;
-                    };
-                    self.waiting.remove(next);
-                    let (id, request) = split_id(text);
-                    let mut call = Call::default();
-                    call.row.id = id.into();
-                    call.row.request = request.into();
-                    call.row.at = Some(step.at);
-                    seen = Some(self.calls.len());
-                    self.calls.push(call);
+                    seen = self.start_call(client, step.at, text).or(seen);
                 }
 
                 // The delays count only if an answer has ended the operation.
                 TraceEffect::Return { text, .. } => {
-                    let Some(operation) = self.named(split_id(text).0) else { continue };
+                    let (id, _) = split_id(text);
+                    let Some(operation) = self.named(id) else { continue };
                     let is_answered = matches!(step.cause, TraceCause::Answer { .. });
                     self.calls[operation].row.ended = Some(step.at);
                     self.calls[operation].conclude(is_answered.then_some(delays));
@@ -117,6 +106,20 @@ impl Operations {
             }
         }
         seen
+    }
+
+    /// Starts the next written operation of a client, and returns its place. None if the client has none left.
+    fn start_call(&mut self, client: u32, at: sim_core::Time, text: &str) -> Option<usize> {
+        let next = self.waiting.iter().position(|written| written.client == client)?;
+        self.waiting.remove(next);
+
+        let (id, request) = split_id(text);
+        let mut call = Call::default();
+        call.row.id = id.into();
+        call.row.request = request.into();
+        call.row.at = Some(at);
+        self.calls.push(call);
+        Some(self.calls.len() - 1)
     }
 
     /// Notes what a node claims while it works for these operations.
@@ -134,38 +137,37 @@ impl Operations {
                 return self.see_outcome(node, transaction, if yes { IN_DOUBT } else { "aborted" });
             }
             Fact::Concludes { transaction, commits } => {
-                return self.see_outcome(
-                    node,
-                    transaction,
-                    if commits { "committed" } else { "aborted" },
-                );
+                let state = if commits { "committed" } else { "aborted" };
+                return self.see_outcome(node, transaction, state);
             }
             _ => return,
         };
 
-        // A new transaction belongs to the operation that the node serves. If that had one before, this is a further
-        // attempt.
+        // A new transaction belongs to the operation that the node serves. If that had one before, note the attempt.
+        let is_begin = step == 0;
         if let [only] = served
             && !self.transactions.contains_key(&transaction)
         {
             self.transactions.insert(transaction, *only);
             let attempt = self.transactions.values().filter(|served| *served == only).count();
-            if attempt > 1 && step == 0 {
-                self.calls[*only].row.steps.push(format!(
-                    "attempt {attempt}: {node} starts it again, as a new transaction"
-                ));
+            if attempt > 1 && is_begin {
+                let text =
+                    format!("attempt {attempt}: {node} starts it again, as a new transaction");
+                self.calls[*only].row.steps.push(text);
             }
+        }
+        if is_begin {
+            return;
         }
 
         // List each step once, even if the node claims it again.
-        if let Some(operation) = self.of_transaction(transaction).filter(|_| step > 0) {
+        let Some(operation) = self.of_transaction(transaction) else { return };
+        self.calls[operation].has_steps = true;
+        if !self.claimed.contains(&(node, *fact)) {
+            self.claimed.push((node, *fact));
             let name = wording.steps.get(step as usize - 1).map(|name| format!(" ({name})"));
             let text = format!("{node} {verb} step {step}{}", name.unwrap_or_default());
-            self.calls[operation].has_steps = true;
-            if !self.claimed.contains(&(node, *fact)) {
-                self.claimed.push((node, *fact));
-                self.calls[operation].row.steps.push(text);
-            }
+            self.calls[operation].row.steps.push(text);
         }
     }
 

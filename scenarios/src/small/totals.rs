@@ -8,7 +8,7 @@ use sim_core::trace::{Arrow, Sequence, Trace, TraceCause, TraceEffect};
 use sim_core::{Fact, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The costs of a run by operation and by election, and the content of its diagram.
+/// Returns the costs of a run by operation and by election, and the content of its diagram.
 pub(super) fn of(walk: Walk<'_>) -> (SmallRun, Sequence) {
     let mut run = SmallRun::default();
     run.operations = walk.operations.rows();
@@ -17,16 +17,13 @@ pub(super) fn of(walk: Walk<'_>) -> (SmallRun, Sequence) {
 
     // Charge each cost to its operations or its election.
     for cost in &run.costs {
-        let [messages, syncs] =
-            [&cost.messages, &cost.syncs].map(|all| all.iter().map(|(_, n)| n).sum::<u64>());
+        let messages: u64 = cost.messages.iter().map(|(_, count)| count).sum();
+        let syncs: u64 = cost.syncs.iter().map(|(_, count)| count).sum();
         match &cost.cause {
             Cause::Operations(all) => {
                 for (place, operation) in all.iter().enumerate() {
-                    // Equal shares in whole numbers: the first operations take the remainder.
-                    let share =
-                        |total: u64| (total + (all.len() - 1 - place) as u64) / all.len() as u64;
-                    run.operations[*operation].messages += share(messages);
-                    run.operations[*operation].syncs += share(syncs);
+                    run.operations[*operation].messages += share(messages, place, all.len());
+                    run.operations[*operation].syncs += share(syncs, place, all.len());
                 }
             }
             Cause::Election(election) => {
@@ -41,7 +38,12 @@ pub(super) fn of(walk: Walk<'_>) -> (SmallRun, Sequence) {
     (run, sequence)
 }
 
-/// The messages and syncs of each cause.
+/// Divides a total into equal whole shares, and returns the one at this place. The first shares take the remainder.
+fn share(total: u64, place: usize, shares: usize) -> u64 {
+    (total + (shares - 1 - place) as u64) / shares as u64
+}
+
+/// Counts the messages and syncs of each cause.
 fn costs(walk: &Walk<'_>) -> Vec<Cost> {
     let mut costs = BTreeMap::<&Cause, Cost>::new();
 
@@ -50,15 +52,14 @@ fn costs(walk: &Walk<'_>) -> Vec<Cost> {
         if message.from == message.to {
             continue;
         }
-        let cost = costs
-            .entry(if message.is_withheld { &Cause::Withheld } else { walk.cause(*mark) })
-            .or_default();
+        let cause = if message.is_withheld { &Cause::Withheld } else { walk.cause(*mark) };
+        let cost = costs.entry(cause).or_default();
         if message.is_with_client() {
             count(&mut cost.with_clients, message.kind);
             continue;
         }
 
-        // A Byzantine sender can replace a message by one of another kind.
+        // Count the kind that has arrived, because a Byzantine sender can replace a message by one of another kind.
         match message.received.map(|place| &walk.trace.steps[place].cause) {
             Some(TraceCause::Message { kind, .. }) => count(&mut cost.messages, kind),
             _ => count(&mut cost.messages, message.kind),
@@ -71,11 +72,12 @@ fn costs(walk: &Walk<'_>) -> Vec<Cost> {
     // Count the syncs by their node. A sync has the cause of the first message that waited for it.
     for (place, step) in walk.trace.steps.iter().enumerate() {
         for _ in step.effects.iter().filter(|effect| matches!(effect, TraceEffect::Sync)) {
-            let cause = walk.cause(*walk.awaited.get(&place).unwrap_or(&walk.steps[place]));
-            let cost = costs.entry(cause).or_default();
-            match walk.trace.details.answer_syncs.contains(&place) {
-                true => count(&mut cost.with_clients, "sync"),
-                false => count(&mut cost.syncs, &step.node.unwrap_or_default().to_string()),
+            let mark = walk.awaited.get(&place).unwrap_or(&walk.steps[place]);
+            let cost = costs.entry(walk.cause(*mark)).or_default();
+            if walk.trace.details.answer_syncs.contains(&place) {
+                count(&mut cost.with_clients, "sync");
+            } else {
+                count(&mut cost.syncs, &step.node.unwrap_or_default().to_string());
             }
         }
     }
@@ -101,23 +103,7 @@ fn sequence(walk: &Walk<'_>, run: &SmallRun) -> Sequence {
     let first_fault =
         trace.steps.iter().find(|step| is_fault(&step.cause)).map_or(Time::NEVER, |step| step.at);
 
-    // The first election is shown only if a fault took part in it, or if nothing else is shown.
-    let shows_election = |election: usize| {
-        !run.elections[election].is_start_up
-            || run.elections[election].won.is_none_or(|won| first_fault <= won)
-            || run.operations.is_empty() && run.elections.len() == 1
-    };
-    let is_shown = |cause: &Cause| match cause {
-        Cause::Operations(_) | Cause::Repair => true,
-        Cause::Election(election) => shows_election(*election),
-        // Acknowledgements would hide the election, but a new leader's first writes matter.
-        Cause::BesideElection(election) => {
-            !run.elections[*election].is_start_up
-                && !run.operations.is_empty()
-                && run.costs.iter().any(|cost| cost.cause == *cause && !cost.syncs.is_empty())
-        }
-        _ => false,
-    };
+    let is_shown = |cause: &Cause| shows_cause(run, cause, first_fault);
 
     // Each message with such a cause is an arrow, which needs the steps at both of its ends.
     let mut sequence = Sequence::default();
@@ -136,11 +122,34 @@ fn sequence(walk: &Walk<'_>, run: &SmallRun) -> Sequence {
     sequence
 }
 
+/// Whether the diagram of a run shows the messages with this cause.
+fn shows_cause(run: &SmallRun, cause: &Cause, first_fault: Time) -> bool {
+    match cause {
+        Cause::Operations(_) | Cause::Repair => true,
+
+        // The first election is shown only if a fault took part in it, or if nothing else is shown.
+        Cause::Election(place) => {
+            let election = &run.elections[*place];
+            let has_fault = election.won.is_none_or(|won| first_fault <= won);
+            let is_all = run.operations.is_empty() && run.elections.len() == 1;
+            !election.is_start_up || has_fault || is_all
+        }
+
+        // Acknowledgements would hide the election, but a new leader's first writes matter.
+        Cause::BesideElection(place) => {
+            let has_syncs =
+                run.costs.iter().any(|cost| cost.cause == *cause && !cost.syncs.is_empty());
+            !run.elections[*place].is_start_up && !run.operations.is_empty() && has_syncs
+        }
+        _ => false,
+    }
+}
+
 fn is_fault(cause: &TraceCause) -> bool {
     matches!(cause, TraceCause::Fault { phase, .. } if *phase != "idle")
 }
 
-/// The steps that a diagram shows even without an arrow: faults, restarts, and steps with news.
+/// Returns the steps that a diagram shows even without an arrow: faults, restarts, and steps with news.
 fn notable_steps(
     walk: &Walk<'_>,
     run: &SmallRun,
@@ -149,19 +158,18 @@ fn notable_steps(
 ) -> Vec<usize> {
     let first_call =
         run.operations.first().and_then(|operation| operation.at).unwrap_or(Time::NEVER);
-    let has_others = run.costs.iter().any(|cost| cost.cause == Cause::RandomOperations);
+    let has_random_operations = run.costs.iter().any(|cost| cost.cause == Cause::RandomOperations);
 
     let mut places = Vec::new();
     let mut leader = None;
     for (place, step) in walk.trace.steps.iter().enumerate() {
-        // Several initiators of the first election can announce the same winner.
-        let mut is_repeat = false;
-        if step
+        // Notice a repeated claim to lead: several initiators of the first election can announce the same winner.
+        let claims_to_lead = step
             .effects
             .iter()
-            .any(|effect| matches!(effect, TraceEffect::Claim { fact: Fact::Leads { .. } }))
-        {
-            is_repeat = leader == step.node && step.at < first_fault;
+            .any(|effect| matches!(effect, TraceEffect::Claim { fact: Fact::Leads { .. } }));
+        let is_repeat = leader == step.node && step.at < first_fault;
+        if claims_to_lead {
             leader = step.node;
         }
 
@@ -170,7 +178,7 @@ fn notable_steps(
             TraceEffect::Claim { fact: Fact::Leads { .. } } if !is_repeat => true,
             TraceEffect::Claim { fact: Fact::Follows { .. } } if step.at > first_fault => true,
             TraceEffect::Claim { fact: Fact::Truncates { .. } } => true,
-            TraceEffect::Claim { .. } if step.at >= first_call && !has_others => true,
+            TraceEffect::Claim { .. } if step.at >= first_call && !has_random_operations => true,
             TraceEffect::Timer { .. } => false,
             _ => is_shown(walk.cause(walk.steps[place])),
         };

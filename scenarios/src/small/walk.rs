@@ -111,10 +111,13 @@ impl<'a> Walk<'a> {
         self.steps.push(mark);
         let Some(node) = trace.steps[place].node else { return };
 
-        // A client that calls or ends an operation works for that operation.
-        if node.is_client()
-            && let Some(operation) = self.operations.see_client(trace, place, mark.delays)
-        {
+        // Let a client that calls or ends an operation work for that operation.
+        let operation = if node.is_client() {
+            self.operations.see_client(trace, place, mark.delays)
+        } else {
+            None
+        };
+        if let Some(operation) = operation {
             self.steps[place] = self.begin(Cause::Operations(vec![operation]));
         }
 
@@ -125,6 +128,7 @@ impl<'a> Walk<'a> {
             }
         }
 
+        // Mark each message. If it waited for the sync of an earlier step, that sync gets the message's cause.
         for message in &self.links.messages[self.links.sent[place].clone()] {
             let origin = self.links.origin(place, message.effect);
             let mark = self.send(origin, message);
@@ -134,21 +138,17 @@ impl<'a> Walk<'a> {
             }
         }
 
-        // Idle work that writes to the disk is a repair.
-        let writes = || {
-            trace.steps[place]
-                .effects
-                .iter()
-                .any(|effect| matches!(effect, TraceEffect::Write { .. }))
-        };
-        if *self.cause(self.steps[place]) == Cause::Idle && writes() {
+        // Count idle work that writes to the disk as a repair.
+        let effects = &trace.steps[place].effects;
+        let writes = effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
+        if writes && *self.cause(self.steps[place]) == Cause::Idle {
             self.causes[self.steps[place].work] = Cause::Repair;
         }
 
         self.set_timers(place, node);
     }
 
-    /// What made a node take a step.
+    /// Finds what made a node take a step, and returns the mark of the work that the step continues or begins.
     fn trigger(&mut self, place: usize) -> Mark {
         let step = &self.trace.steps[place];
         // A step continues the work of the message that it receives.
@@ -161,26 +161,15 @@ impl<'a> Walk<'a> {
         }
 
         match &step.cause {
-            TraceCause::Boot if self.last_fault.is_none() => return self.begin(Cause::StartUp),
-            TraceCause::Boot => return self.begin(Cause::Repair),
-            TraceCause::Synced if self.links.origin(place, 0) < place => {
-                return self.steps[self.links.origin(place, 0)];
-            }
+            TraceCause::Boot if self.last_fault.is_none() => self.begin(Cause::StartUp),
+            TraceCause::Boot => self.begin(Cause::Repair),
 
-            // A timeout continues an operation that still waits. In an election, note where its timer was set.
+            // The end of a sync continues the step whose effects have waited for it.
+            TraceCause::Synced if self.links.origin(place, 0) < place => {
+                self.steps[self.links.origin(place, 0)]
+            }
             TraceCause::Timer { text } => {
-                match self.timers.remove(&(step.node.unwrap_or_default(), text)) {
-                    Some(set) if self.is_awaited(set) && !self.periodic.contains(text.as_str()) => {
-                        return self.steps[set];
-                    }
-                    Some(set)
-                        if self.election(self.steps[set]).is_some()
-                            && self.last_fault < Some(set) =>
-                    {
-                        self.waited_in_election.insert(place, set);
-                    }
-                    _ => {}
-                }
+                self.expire_timer(place, step.node.unwrap_or_default(), text)
             }
 
             // A crash ends the timers of its nodes.
@@ -190,10 +179,25 @@ impl<'a> Walk<'a> {
                     self.elections.see_crash(hit);
                     self.timers.retain(|(node, _), _| !hit.contains(node));
                 }
+                self.begin(Cause::Idle)
             }
-            _ => {}
+            _ => self.begin(Cause::Idle),
+        }
+    }
+
+    /// Returns the mark of a timeout. It continues an operation that still waits, and otherwise begins idle work.
+    fn expire_timer(&mut self, place: usize, node: NodeId, timer: &'a str) -> Mark {
+        let Some(set_at) = self.timers.remove(&(node, timer)) else {
+            return self.begin(Cause::Idle);
+        };
+        if self.is_awaited(set_at) && !self.periodic.contains(timer) {
+            return self.steps[set_at];
         }
 
+        // Note a timer that was set in an election, unless a fault has occurred since then.
+        if self.election(self.steps[set_at]).is_some() && self.last_fault < Some(set_at) {
+            self.waited_in_election.insert(place, set_at);
+        }
         self.begin(Cause::Idle)
     }
 
@@ -283,35 +287,28 @@ impl<'a> Walk<'a> {
         let mut cause = self.purpose(origin, message);
         let step = self.steps[origin];
 
-        // A heartbeat that crosses a request can make a node repeat what was not lost.
-        if self.is_spare(message)
-            && *self.cause(step) == Cause::Idle
-            && self.links.received[origin].is_some()
-        {
+        // Count a needless copy as idle if it answers idle work: a heartbeat that crosses a request can make a node
+        // repeat what was not lost.
+        let has_earlier_copy = self.is_spare(message);
+        let has_received = self.links.received[origin].is_some();
+        if has_earlier_copy && has_received && *self.cause(step) == Cause::Idle {
             cause = Cause::Idle;
         }
 
         // The message continues the work of the step, unless it has another cause.
         let mut mark = if cause == *self.cause(step) { step } else { self.begin(cause) };
-        let is_reaction = mark.work == step.work && self.links.received[origin].is_some();
+        let is_reaction = mark.work == step.work && has_received;
         for operation in self.served(mark) {
             let by_phase = is_reaction && !message.is_with_client();
             mark.delays = mark.delays.max(self.operations.send(operation, message, by_phase));
         }
 
+        // Start counting at a client's request, because the search for the right node does not count.
         if message.from.is_client() {
-            // The search for the right node does not count.
             mark.delays = 0;
         } else if message.to.is_client() && message.kind == ANSWER {
             self.adopt(step, mark);
-            // Other work can complete an operation. That of a timer has not counted the request.
-            match self.cause(step) {
-                cause if *cause == Cause::Idle || self.adopted.contains(&step.work) => {
-                    mark.delays = mark.delays.max(step.delays + 1)
-                }
-                Cause::Operations(_) => mark.delays = mark.delays.max(step.delays),
-                _ => {}
-            }
+            mark.delays = mark.delays.max(self.delays_before_answer(step));
         }
 
         // Each message to another node is one more delay.
@@ -324,6 +321,18 @@ impl<'a> Walk<'a> {
             );
         }
         mark
+    }
+
+    /// Returns the delays that the work of a step adds to an answer, because other work can complete an operation.
+    fn delays_before_answer(&self, step: Mark) -> u64 {
+        // The work of a timer has not counted the request.
+        if *self.cause(step) == Cause::Idle || self.adopted.contains(&step.work) {
+            step.delays + 1
+        } else if matches!(self.cause(step), Cause::Operations(_)) {
+            step.delays
+        } else {
+            0
+        }
     }
 
     /// If a node answers from the work of a timer, and sent nothing else for the operation, that work was for it.
@@ -343,55 +352,68 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// The cause of a message that this step has requested.
+    /// Returns the cause of a message. `origin` is the step that has requested it.
     fn purpose(&mut self, origin: usize, message: &Message<'_>) -> Cause {
         if message.is_with_client() {
-            let operation = self.operations.named(split_id(message.text).0);
-            return operation
-                .map_or(Cause::RandomOperations, |place| Cause::Operations(vec![place]));
+            let (id, _) = split_id(message.text);
+            return match self.operations.named(id) {
+                Some(operation) => Cause::Operations(vec![operation]),
+                None => Cause::RandomOperations,
+            };
         }
 
-        // Without a declared purpose, a message has the cause of its step.
-        let inherited = match self.cause(self.steps[origin]) {
-            Cause::Election(election) if self.declares_elections => {
-                Cause::BesideElection(*election)
-            }
-            same => same.clone(),
-        };
+        // Use the purpose that the protocol has declared for the message, if any.
         let causes = self.trace.details.causes.as_ref();
-        let purpose =
-            causes.and_then(|causes| causes.purposes.get(&(message.sent, message.effect)));
-        let declared = match purpose {
+        match causes.and_then(|causes| causes.purposes.get(&(message.sent, message.effect))) {
             Some(Purpose::Requests(ids)) => {
-                Vec::from_iter(ids.iter().filter_map(|id| self.operations.named(&id.to_string())))
+                let named = ids.iter().filter_map(|id| self.operations.named(&id.to_string()));
+                self.cause_of_declared(origin, named.collect())
             }
-            Some(Purpose::Transaction(number)) => {
-                Vec::from_iter(self.operations.of_transaction(*number))
-            }
+            Some(Purpose::Transaction(number)) => self
+                .cause_of_declared(origin, Vec::from_iter(self.operations.of_transaction(*number))),
             Some(Purpose::Election) => {
                 let is_unasked = self.links.received[origin].is_none();
                 if self.is_late_repeat(origin, message) {
                     return Cause::Repair;
                 }
-                return self.elect(origin, is_unasked).map_or(Cause::Repair, Cause::Election);
+                self.elect(origin, is_unasked).map_or(Cause::Repair, Cause::Election)
             }
-            Some(Purpose::Idle) => return Cause::Idle,
-            _ => return inherited,
-        };
-
-        // Of the declared operations, only those count that are still open, or that this step serves.
-        let served = self.served(self.steps[origin]);
-        let mut live = declared.clone();
-        live.retain(|operation| self.operations.is_open(*operation) || served.contains(operation));
-        live.sort_unstable();
-        live.dedup();
-        match inherited {
-            _ if declared.is_empty() => Cause::RandomOperations,
-            Cause::BesideElection(_) if live.is_empty() => inherited,
-            _ if live.is_empty() => Cause::Repair,
-            // A vote on a batch can name only one of its requests.
-            _ if live.iter().all(|operation| served.contains(operation)) => inherited,
-            _ => Cause::Operations(live),
+            Some(Purpose::Idle) => Cause::Idle,
+            _ => self.inherited_cause(origin),
         }
+    }
+
+    /// Returns the cause that a step passes on to messages without a declared purpose.
+    fn inherited_cause(&self, origin: usize) -> Cause {
+        match self.cause(self.steps[origin]) {
+            Cause::Election(election) if self.declares_elections => {
+                Cause::BesideElection(*election)
+            }
+            same => same.clone(),
+        }
+    }
+
+    /// Returns the cause of a message that is declared to be for these written operations.
+    fn cause_of_declared(&self, origin: usize, mut operations: Vec<usize>) -> Cause {
+        if operations.is_empty() {
+            return Cause::RandomOperations;
+        }
+
+        // Keep only those that are still open, or that this step serves.
+        let served = self.served(self.steps[origin]);
+        operations
+            .retain(|operation| self.operations.is_open(*operation) || served.contains(operation));
+        operations.sort_unstable();
+        operations.dedup();
+
+        let inherited = self.inherited_cause(origin);
+        if operations.is_empty() {
+            let is_beside_election = matches!(inherited, Cause::BesideElection(_));
+            return if is_beside_election { inherited } else { Cause::Repair };
+        }
+
+        // A vote on a batch can name only one of its requests.
+        let are_served = operations.iter().all(|operation| served.contains(operation));
+        if are_served { inherited } else { Cause::Operations(operations) }
     }
 }

@@ -144,7 +144,7 @@ impl Collector {
         list
     }
 
-    /// The result of a property that must hold in every run.
+    /// Returns the result of a property that must hold in every run.
     fn of_holds(&self, property: &str, entry: &dyn Entry) -> Expectation {
         let run = self.tally.run;
         let tally = self.held.get(property).cloned().unwrap_or_default();
@@ -154,18 +154,23 @@ impl Collector {
             Some((_, why)) => why.as_str(),
             None => "it does not apply to these settings and operations",
         };
-        let measured = match (tally.seeds, tally.not_judged) {
-            (_, 0) => String::new(),
-            (0, _) if tally.missed_by.is_none() => format!("never judged: {why_not}"),
-            (_, some) => format!("not judged in {} of {} runs", count(some), count(run)),
+        let is_never_judged = tally.seeds == 0 && tally.missed_by.is_none();
+        let measured = if tally.not_judged == 0 {
+            String::new()
+        } else if is_never_judged {
+            format!("never judged: {why_not}")
+        } else {
+            format!("not judged in {} of {} runs", count(tally.not_judged), count(run))
         };
 
-        // If no run has judged it, it stays open after a known failure, and for a rule inside the protocol.
-        let met = match (tally.missed_by, tally.seeds) {
-            (None, 0) if run == 0 || self.judged_runs() < run || entry.is_internal(property) => {
-                None
-            }
-            (missed_by, seeds) => Some(missed_by.is_none() && seeds > 0),
+        // A property that no run has judged fails. But leave it open without runs, after a known failure, and for a
+        // rule inside the protocol.
+        let met = if !is_never_judged {
+            Some(tally.missed_by.is_none())
+        } else if run == 0 || self.judged_runs() < run || entry.is_internal(property) {
+            None
+        } else {
+            Some(false)
         };
         Expectation {
             scope: "holds".into(),
@@ -225,22 +230,27 @@ impl Collector {
         }
     }
 
-    /// The result of a limit on all runs together. `needs` is the number of runs of the scenario, if there are fewer.
+    /// Returns the result of a limit on all runs together. `needs` is the scenario's number of runs, if fewer have run.
     fn of_all_runs(&self, wanted: &Wanted, unit: Unit, mut needs: Option<u64>) -> Expectation {
         let reading = self.reading(wanted, unit);
         let value = reading.map(|reading| reading.value);
         let mut measured = span_of(wanted, unit, self.open_waits(wanted), value, value);
 
-        // With too few runs, the limit stays open, unless further runs cannot meet it.
+        // With too few runs, leave the limit open, unless further runs cannot meet it.
         let mut met = limits::meets(wanted, unit, reading);
+        let is_missed_for_good =
+            || value.is_some_and(|value| limits::stays_missed(wanted, unit, value));
         if met.is_none() {
             measured += &self.doubt(wanted);
             needs = None;
-        } else if value.is_some_and(|value| limits::stays_missed(wanted, unit, value)) {
+        } else if is_missed_for_good() {
             needs = None;
-        } else if let Some(all) = needs {
-            if met == Some(false) && value.is_some() && limits::is_estimated(wanted, unit) {
-                measured += &too_few(self.tally.run, all);
+        } else if let Some(all_runs) = needs {
+            // Say that an estimate misses the limit so far, instead of only asking for more runs.
+            let estimate_misses =
+                met == Some(false) && value.is_some() && limits::is_estimated(wanted, unit);
+            if estimate_misses {
+                measured += &too_few(self.tally.run, all_runs);
                 needs = None;
             }
             met = None;
@@ -248,19 +258,16 @@ impl Collector {
 
         // Name the first seed that has missed the limit alone.
         let text = wanted.to_string();
-        let missed_by = self
-            .missed
-            .iter()
-            .filter(|violation| violation.property == text)
-            .map(|violation| violation.seed)
-            .min();
+        let misses = self.missed.iter().filter(|violation| violation.property == text);
+        let first_seed = misses.map(|violation| violation.seed).min();
+        let missed_by = if met == Some(false) { first_seed } else { None };
         Expectation {
             scope: "all".into(),
             text,
             measured,
             met,
             seeds: self.tally.run,
-            missed_by: missed_by.filter(|_| met == Some(false)),
+            missed_by,
             needs,
         }
     }

@@ -11,7 +11,7 @@ const CLIENT_TIMEOUT_IN_TRIPS: u64 = 4;
 /// A client should outlast an election.
 const CLIENT_PATIENCE_IN_TRIPS: u64 = 20;
 
-/// A note with these timeouts. None if the network is fast enough, or if the protocol suggests none.
+/// Returns a note that suggests timeouts. None if the network is fast enough, or if the protocol suggests none.
 pub(super) fn advice(runner: &Runner<'_>, summary: &Summary) -> Option<String> {
     let entry = runner.entry();
     let timeouts = entry.timeouts_in_trips(runner.options());

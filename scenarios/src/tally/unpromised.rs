@@ -24,7 +24,7 @@ pub(super) fn explain(
     }
 }
 
-/// The part of a sentence after "because".
+/// Says why the protocol promises nothing here, as the part of a sentence after "because".
 fn reason(beyond: &BTreeSet<FaultKind>, runner: &Runner<'_>) -> String {
     let name = common::Textbook::of(runner.options()).unwrap_or(runner.entry()).name();
 
@@ -32,13 +32,13 @@ fn reason(beyond: &BTreeSet<FaultKind>, runner: &Runner<'_>) -> String {
     let network = &runner.scenario.network;
     let handling = common::run::handling_time(&runner.scenario.costs);
     let longest = network.longest_delay() + handling;
-    if let Some((bound, option)) =
-        runner.entry().delay_bound(runner.options()).filter(|(bound, _)| longest > *bound)
+    if let Some((bound, option)) = runner.entry().delay_bound(runner.options())
+        && longest > bound
     {
-        let key = match network.topology.as_deref().map(sim_core::topology::Topology::named) {
+        let key = match network.topology.as_deref() {
             None => "delay",
-            Some(None) => "round-trips",
-            Some(Some(_)) => "topology",
+            Some(name) if sim_core::topology::Topology::named(name).is_some() => "topology",
+            Some(_) => "round-trips",
         };
         let costs = if handling.0 > 0 { " and costs.message" } else { "" };
         let limit = if option.is_empty() { name.to_owned() } else { format!("{name}.{option}") };
@@ -52,9 +52,10 @@ fn reason(beyond: &BTreeSet<FaultKind>, runner: &Runner<'_>) -> String {
     // Otherwise, the faults or the options are the reason.
     let kinds: Vec<String> = beyond.iter().map(|kind| format!("`{kind}`")).collect();
     let promises = runner.entry().promises(runner.options());
-    match kinds.is_empty() || promises.iter().all(|promise| promise.property == "no-panic") {
-        true => format!("{name} makes no other promise with these options"),
-        false => format!("the promises of {name} do not cover {}", join(&kinds)),
+    if kinds.is_empty() || promises.iter().all(|promise| promise.property == "no-panic") {
+        format!("{name} makes no other promise with these options")
+    } else {
+        format!("the promises of {name} do not cover {}", join(&kinds))
     }
 }
 

@@ -106,18 +106,19 @@ impl Values {
         let mut values = self.histogram.quantiles(&parts).into_iter();
         parts.map(|_| values.next().unwrap_or(0).max(self.min).min(self.max))
     }
-    /// A statistic, and the value that it has if the waits without an end are longer than all others.
+    /// Returns a statistic, and the value that it has if the waits without an end are longer than all others.
     pub(crate) fn reading(
         &self,
         statistic: Statistic,
         unended: Option<&Unended>,
     ) -> Option<Reading> {
         let value = self.statistic(statistic)?;
-        let Some(unended) = unended.filter(|_| statistic != Statistic::Count) else {
-            return Some(Reading { value, at_most: value });
+        let unended = match unended {
+            Some(unended) if statistic != Statistic::Count => unended,
+            _ => return Some(Reading { value, at_most: value }),
         };
 
-        // A wait that was given up has taken at least its time so far.
+        // Include the waits that were given up, which have taken at least their time so far.
         let mut all = self.clone();
         all.merge(&unended.others);
         let value = value.max(all.statistic(statistic)?);
@@ -132,7 +133,7 @@ impl Values {
             _ => return Some(Reading { value, at_most: Reading::ENDLESS }),
         };
 
-        // Find the length that this many waits have reached, counting only those that have ended.
+        // Find the length at the percentile's rank, counting only the waits that have ended.
         let rank = (all.histogram.count() * thousandths).div_ceil(1_000).max(1);
         let open = BTreeMap::from_iter(unended.sampled.histogram.recorded());
         let mut ended = 0;

@@ -47,24 +47,25 @@ impl Warnings {
         }
     }
 
-    /// Every change, and the keys of the scenario that had no effect in any of `runs` runs.
+    /// Returns a warning for every change, and for each key of the scenario that had no effect in any of `runs` runs.
     pub fn sum_up(&self, runner: &Runner<'_>, runs: u64) -> Vec<WarningSummary> {
         let scenario = runner.scenario;
         let keys = &runner.scenario.keys;
         let has_draws = !scenario.swarm.draws.is_empty();
-        let is_always =
-            |seeds| seeds == runs && (!has_draws || runs >= scenario.seeds.min(ENOUGH_DRAWS));
+        let has_enough_runs = !has_draws || runs >= scenario.seeds.min(ENOUGH_DRAWS);
+        let is_always = |seeds| seeds == runs && has_enough_runs;
 
-        // The first warning about a key counts. It is strict if the file sets the key, or draws it and all runs have
-        // the warning.
+        // `add` keeps the first warning about a key. It is strict if the file sets the key, or draws it and all runs
+        // have the warning.
         let mut all: BTreeMap<String, WarningSummary> = BTreeMap::new();
         let mut add = |key: &String, seeds: u64, warning: &SettingWarning| {
-            let fixed = keys.set.get(key).filter(|_| !keys.drawn.contains(key));
+            let is_drawn = keys.drawn.contains(key);
+            let fixed = if is_drawn { None } else { keys.set.get(key) };
             all.entry(key.clone()).or_insert(WarningSummary {
                 warning: SettingWarning { key: key.clone(), ..warning.clone() },
                 written: fixed.cloned().flatten(),
                 seeds,
-                strict: fixed.is_some() || keys.drawn.contains(key) && is_always(seeds),
+                strict: if is_drawn { is_always(seeds) } else { fixed.is_some() },
             });
         };
 
@@ -72,31 +73,37 @@ impl Warnings {
         for (seeds, warning) in self.changed.values() {
             add(&full_key(&warning.key, runner), *seeds, warning);
         }
-        for warning in
-            for_bugs(runner).iter().filter(|warning| runs > 0 && !keys.drawn.contains(&warning.key))
-        {
-            add(&warning.key, runs, warning);
+        for warning in &for_bugs(runner) {
+            if runs > 0 && !keys.drawn.contains(&warning.key) {
+                add(&warning.key, runs, warning);
+            }
         }
 
         // Report an ignored setting only if the file has it, and no run has used it.
-        let written = || keys.set.keys().chain(&keys.drawn);
         for (seeds, warning) in self.ignored.values().filter(|(seeds, _)| is_always(*seeds)) {
             let pattern = full_key(&warning.key, runner);
-            written().filter(|key| means(&pattern, key)).for_each(|key| add(key, *seeds, warning));
+            for key in keys.set.keys().chain(&keys.drawn).filter(|key| means(&pattern, key)) {
+                add(key, *seeds, warning);
+            }
         }
 
-        if keys.forever.is_some()
-            && !has_draws
-            && scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.swarm)
-        {
+        // Report `forever` without a swarm. It is not strict, because the runs still do what the key asks for.
+        let is_steady =
+            !has_draws && scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.swarm);
+        if keys.forever.is_some() && is_steady {
             let key = "nemesis.forever".to_owned();
             add(&key, runs, &SettingWarning::ignored(&key, "only a swarm crashes a node for ever"));
-            // The runs still do what the key asks for.
             all.entry(key).and_modify(|summary| summary.strict = false);
         }
 
+        Self::excuse_intended(&mut all, runner);
+        all.into_values().collect()
+    }
+
+    /// Removes or weakens the warnings about keys that are meant to have no effect.
+    fn excuse_intended(all: &mut BTreeMap<String, WarningSummary>, runner: &Runner<'_>) {
         // `new --terminals` writes the pace for a later `put` and `get`.
-        if scenario.clients.count == 0
+        if runner.scenario.clients.count == 0
             && common::Services::of(runner.entry(), runner.options()).has_terminals
         {
             all.remove("clients.interval");
@@ -109,7 +116,6 @@ impl Warnings {
                 all.remove("clocks.skew");
             }
         }
-        all.into_values().collect()
     }
 }
 

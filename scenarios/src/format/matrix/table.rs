@@ -116,7 +116,7 @@ fn is_name(cell: &str) -> bool {
     cell.contains(char::is_alphabetic) && times::read(cell, None, ' ').is_err()
 }
 
-/// The columns of the source, the target and the time, if these rows are a list of pairs.
+/// Returns the columns of the source, the target and the time, if these rows are a list of pairs.
 fn columns_of_pairs(rows: &[StringRecord]) -> Result<Option<[usize; 3]>, String> {
     // Find the two columns of sites by their headings. Three columns need no headings.
     let headings = &rows[0];
@@ -133,18 +133,19 @@ fn columns_of_pairs(rows: &[StringRecord]) -> Result<Option<[usize; 3]>, String>
         None => return Ok(None),
     };
 
-    // In a matrix, that column would have numbers.
+    // Require names in three quarters of the target column. In a matrix, that column would have numbers.
     let names = rows.iter().filter(|row| is_name(cell(row, target))).count();
     if 4 * names < 3 * rows.len() {
         return Ok(None);
     }
 
-    // Of the other columns, prefer those whose heading names a round trip.
+    // Of the other columns, prefer those whose heading names a round trip. `VALUE` has the best words first.
     let mut values = Vec::from_iter(columns().filter(|column| ![source, target].contains(column)));
-    if let Some(list) =
-        VALUE.iter().find(|list| values.iter().any(|column| is_headed(*column, list)))
-    {
-        values.retain(|column| is_headed(*column, list));
+    for words in VALUE {
+        if values.iter().any(|column| is_headed(*column, words)) {
+            values.retain(|column| is_headed(*column, words));
+            break;
+        }
     }
     match values[..] {
         [value] => Ok(Some([source, target, value])),
@@ -164,17 +165,21 @@ impl Table {
             ));
         }
 
-        let pairs = columns_of_pairs(&rows)?;
-        let corner = cell(&headings, pairs.map_or(0, |[_, _, value]| value));
-        // A list of pairs needs no headings.
-        if pairs.is_none() || is_name(corner) {
-            captions.push(corner.to_owned());
+        let (source, layout, heading_of_times) = match columns_of_pairs(&rows)? {
+            Some([source, target, value]) => {
+                (source, Layout::Pairs { target, value }, cell(&headings, value).to_owned())
+            }
+            None => {
+                let corner = cell(&headings, 0).to_owned();
+                (0, Layout::Matrix { headings }, corner)
+            }
+        };
+
+        // Remove the row of headings, which a list of pairs may lack. It may state the unit, like a caption.
+        if matches!(layout, Layout::Matrix { .. }) || is_name(&heading_of_times) {
+            captions.push(heading_of_times);
             rows.remove(0);
         }
-        let (source, layout) = match pairs {
-            Some([source, target, value]) => (source, Layout::Pairs { target, value }),
-            None => (0, Layout::Matrix { headings }),
-        };
 
         let mut units = Vec::from_iter(captions.iter().flat_map(|text| times::units_in(text)));
         units.dedup();

@@ -69,7 +69,8 @@ pub(super) fn split_unit(heading: &str) -> (&str, Option<Span>) {
     (heading, None)
 }
 
-/// None if nothing was measured. `unit` is that of the headings. Without any unit, a number means milliseconds.
+/// Reads the round trip in a cell; none if nothing was measured. `unit` is that of the headings. Without any unit, a
+/// number means milliseconds.
 pub(super) fn read(
     cell: &str,
     unit: Option<Span>,
@@ -93,7 +94,7 @@ pub(super) fn read(
         );
     }
 
-    // What is no plain number may still be a time as scenario files write it.
+    // Read a plain number, or else a time as scenario files write it.
     let mut trip = match number.replace(',', ".").parse::<f64>() {
         Ok(count @ 0.0..1e12) => Trip {
             length: Span((count * unit.0 as f64).round() as u64),

@@ -88,8 +88,8 @@ impl<'v> Speaker<'v> {
         Ok((verb, bare(&keys)))
     }
 
-    /// The value of an argument as TOML. None if it is the default. `leap` is how far a clock jumps, if that is a
-    /// range.
+    /// Writes the value of an argument as TOML. Returns none if it is the default. `leap` is how far a clock jumps, if
+    /// that is a range.
     fn value(
         &self,
         value: ArgumentValue<'_>,
