@@ -49,7 +49,7 @@ pub fn with_witnesses<'a>(
     let Setup { case, model, handlers, bounds, scope, reach, properties, .. } = setup;
     let judge = Judge { runner, case, properties };
 
-    // Search in stages with growing bounds, until one of them ends the search.
+    // Search in stages with growing bounds, until one of them ends the search. `watch` runs and judges each order.
     let stops = &mut |stage: &Stage| stops(stage);
     let draws = model.draws;
     let mut watch = Watching::new(&judge, model.samples > 0, stops);
@@ -60,11 +60,12 @@ pub fn with_witnesses<'a>(
         watch.earlier += stage.states;
         result.stages.push(stage);
 
-        let Some(ended) = ended else { continue };
-        if let Ended::Stopped(why) = ended {
-            result.stopped = Some(why);
+        if let Some(Ended::Stopped(why)) = &ended {
+            result.stopped = Some(why.clone());
         }
-        break;
+        if ended.is_some() {
+            break;
+        }
     }
 
     // Record what the search has left out, and the bounds that it has never used.
@@ -123,7 +124,7 @@ fn witnesses<'f>(
     found: &'f Found,
     reach: &[String],
 ) -> Vec<(Witness, &'f Order)> {
-    let witness = |shows, name: &String, order: &Order, bounds: &Bounds| {
+    let new_witness = |shows, name: &String, order: &Order, bounds: &Bounds| {
         let mut witness = Witness::default();
         witness.shows = shows;
         witness.name = name.clone();
@@ -153,14 +154,14 @@ fn witnesses<'f>(
         } else {
             Shows::Unpromised
         };
-        let mut shown = witness(shows, &finding.property, order, bounds);
-        shown.why.clone_from(&finding.why);
-        all.push((shown, order));
+        let mut witness = new_witness(shows, &finding.property, order, bounds);
+        witness.why.clone_from(&finding.why);
+        all.push((witness, order));
     }
 
     // Add the facts that were reached. The sort is stable, so each kind of witness keeps its order.
     for (place, (order, bounds)) in &found.reached {
-        all.push((witness(Shows::Reached, &reach[*place], order, bounds), order));
+        all.push((new_witness(Shows::Reached, &reach[*place], order, bounds), order));
     }
     all.sort_by_key(|(witness, _)| witness.shows);
     all
@@ -188,7 +189,7 @@ pub fn smallest_cluster(entry: &dyn common::Entry) -> u32 {
     nodes.clamp(*entry.sizes().start(), *entry.sizes().end())
 }
 
-/// The assumptions of a search, as sentences for its report. The first one is about the messages.
+/// Returns the assumptions of a search, as sentences for its report. The first one is about the messages.
 fn assumptions(runner: &Runner<'_>, setup: &Setup<'_>) -> Vec<String> {
     let Model { has_streams, liars, judges_combinations, .. } = &setup.model;
     let Scope { is_timely, stays_down, spared, .. } = &setup.scope;

@@ -100,25 +100,30 @@ fn longest_gap(client: &Client, calls: &[Call], limit: Span) -> Gap {
     let window = &client.window;
 
     let mut longest = Gap::default();
-    let mut calls = calls.iter().peekable();
+    let mut later_calls = calls;
     let mut previous_end = window.start;
     let mut busy_until = Time::ZERO;
-    for end in gap_ends(calls.clone(), window.start) {
-        // Start the gap right after the previous one if an earlier call still waits, and otherwise at its first call.
-        let mut start = if busy_until > previous_end { Some(previous_end) } else { None };
-        let mut pause = Span::ZERO;
-        let mut calls_in_gap = 0;
-        let mut has_stalled = false;
-        while let Some(call) = calls.next_if(|call| call.called < end) {
-            // Do not count the client's pause after a single quick abort, because the service was not missing then.
-            let follows_quick_abort = calls_in_gap == 1 && !has_stalled;
-            pause = if follows_quick_abort { call.called.since(busy_until) } else { Span::ZERO };
-            calls_in_gap += 1;
-            has_stalled |= client.has_stalled(call);
+    for end in gap_ends(calls, window.start) {
+        // Take the calls that started before this gap ends.
+        let count = later_calls.iter().take_while(|call| call.called < end).count();
+        let (in_gap, rest) = later_calls.split_at(count);
+        later_calls = rest;
 
-            start.get_or_insert(call.called.max(previous_end));
-            busy_until = busy_until.max(call.ended);
-        }
+        // Start the gap right after the previous one if an earlier call still waits, and otherwise at its first call.
+        let start = if busy_until > previous_end {
+            Some(previous_end)
+        } else {
+            in_gap.first().map(|call| call.called.max(previous_end))
+        };
+
+        // Do not count the client's pause after a single quick abort, because the service was not missing then.
+        let pause = match in_gap {
+            [abort, retry] if !client.has_stalled(abort) => {
+                retry.called.since(busy_until.max(abort.ended))
+            }
+            _ => Span::ZERO,
+        };
+        busy_until = in_gap.iter().map(|call| call.ended).fold(busy_until, Time::max);
         previous_end = end;
 
         // Keep the longest of the gaps that start within the window.
@@ -135,8 +140,9 @@ fn longest_gap(client: &Client, calls: &[Call], limit: Span) -> Gap {
 }
 
 /// Returns the times after `start` at which a call was served, in order. `NEVER` follows as the end of the last gap.
-fn gap_ends<'a>(calls: impl Iterator<Item = &'a Call>, start: Time) -> Vec<Time> {
-    let mut ends = Vec::from_iter(calls.filter(|call| is_served(call)).map(|call| call.ended));
+fn gap_ends(calls: &[Call], start: Time) -> Vec<Time> {
+    let mut ends =
+        Vec::from_iter(calls.iter().filter(|call| is_served(call)).map(|call| call.ended));
     ends.sort_unstable();
     ends.push(Time::NEVER);
     ends.retain(|end| *end > start);

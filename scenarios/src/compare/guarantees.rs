@@ -86,20 +86,18 @@ pub fn guarantees(
 ) -> Vec<Guarantee> {
     // Select the guarantees that apply to the services of all contenders, because only these can be compared.
     let services = Service::all_of(&compared.contenders);
-    let rows =
-        Vec::from_iter(ALL.iter().filter(|(applies_to, ..)| {
-            services.iter().all(|service| applies_to.contains(service))
-        }));
+    let mut rows = Vec::from_iter(&ALL);
+    rows.retain(|(applies_to, ..)| services.iter().all(|service| applies_to.contains(service)));
     let mut all = vec![Guarantee::default(); rows.len()];
 
     let mut files = Files::new();
     for (place, (contender, (_, runner))) in compared.contenders.iter().zip(runners).enumerate() {
-        // Guarantees with the same fault share the runs of one probe.
+        // Remember the runs of each probe, so that guarantees with the same fault share them.
         let mut probes = BTreeMap::new();
-        for (guarantee, (_, words, names, fault)) in all.iter_mut().zip(&rows) {
+        for (guarantee, (_, title, names, fault)) in all.iter_mut().zip(&rows) {
             guarantee.faults = fault.name.into();
             guarantee.about = fault.about.into();
-            guarantee.label = format!("{words} {}", fault.about).trim_end().to_owned();
+            guarantee.label = format!("{title} {}", fault.about).trim_end().to_owned();
 
             // If the clients are the leaders, test mutual exclusion among them instead.
             let (names, fault) = if has_leading_clients(&contender.summary) {
@@ -111,7 +109,7 @@ pub fn guarantees(
             // Judge the property by the runs of the probe, if the contender checks it at all.
             let mut result = Survival::default();
             result.contender = place;
-            match checked_property(contender, runner, words, names) {
+            match checked_property(contender, runner, title, names) {
                 Some(property) => {
                     let runs = probes
                         .entry(fault.forms)
@@ -126,6 +124,7 @@ pub fn guarantees(
         host.step();
     }
 
+    // Drop the guarantees that no contender checks.
     all.retain(|guarantee| guarantee.results.iter().any(|result| !result.is_unchecked));
     all
 }
@@ -288,6 +287,7 @@ fn add_own_runs(
     Contender { summary, .. }: &Contender,
     kind: FaultKind,
 ) {
+    // Report a failure of the own runs, unless the probes have found one already.
     let failures = failures_under(kind, property, summary);
     if result.unsafe_runs == 0
         && let Some(first) = failures.first()

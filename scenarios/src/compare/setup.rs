@@ -38,7 +38,8 @@ pub(super) fn of(
         for (contender, (_, runner)) in compared.contenders.iter().zip(runners) {
             values.push((contender, describe(contender, runner)));
         }
-        let differs = !values.is_sorted_by(|(_, left), (_, right)| left == right);
+        let differs =
+            values.windows(2).any(|pair| matches!(pair, [(_, left), (_, right)] if left != right));
         if differs && !varies.iter().any(|known| known == name) {
             varies.push(name.to_owned());
         }

@@ -37,8 +37,9 @@ pub(super) fn read(
             return;
         }
         let kind = Spanned::new(kind.span(), kind.get_ref().to_string());
-        if are_declared {
-            let Some(_) = known("message kind", &kind, &kinds, found) else { continue };
+        let is_known = !are_declared || known("message kind", &kind, &kinds, found).is_some();
+        if !is_known {
+            continue;
         }
 
         // Stop at the first delay that cannot be added.

@@ -252,10 +252,11 @@ impl When {
 
         // A fault that waits for an event needs no `at`: it then waits from the start.
         let at = self.at.as_ref().map_or(SpanRange::default(), |at| *at.get_ref());
-        if let (Some(at), Some((duration, end))) = (&self.at, &bounds.duration)
-            && at.get_ref().to > *duration
+        if let Some(written) = &self.at
+            && let Some((duration, end)) = &bounds.duration
+            && at.to > *duration
         {
-            let wrong = Draft::at(at.span(), "this fault starts after `duration` has ended");
+            let wrong = Draft::at(written.span(), "this fault starts after `duration` has ended");
             let wrong = wrong.also(Some(end.clone()), "all faults end then");
             found.say(wrong.help("use a longer `duration` or an earlier time"));
         }

@@ -367,7 +367,7 @@ fn clients(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     for entry in catalogue.iter() {
         for load in entry.loads() {
             let schema = entry.load_schema(generator).to_value();
-            add_load_keys(&mut load_keys, &resolved(&schema, generator));
+            add_load_keys(&mut load_keys, resolved(&schema, generator));
             if !loads.iter().any(|known| known == load) {
                 loads.push(load.to_string());
             }

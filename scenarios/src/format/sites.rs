@@ -146,11 +146,13 @@ impl<'t> Written<'t> {
             ));
         }
 
+        // Start with the round trips of the topology, if the file names one.
         let mut known = KnownTrips { sites, trips: Trips::new(), names: Vec::new() };
         if let Some(shipped) = shipped {
             known.add_topology(shipped);
         }
 
+        // Add those that the file gives itself, which it may do only without a topology.
         if let Some(written) = &self.trips {
             let at = written.span();
             if !known.names.is_empty() {

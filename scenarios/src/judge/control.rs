@@ -85,7 +85,7 @@ pub(crate) fn refutations<'a>(
 
             // Keep the control if it breaks the promise, unless a stop has cut it short.
             let result = outcome_of(runner, &control, &mut tried, go_on);
-            if let Some(finding) = refuting_finding(&result, property, *excuse)
+            if let Some(finding) = refuting_finding(result, property, *excuse)
                 && go_on()
             {
                 found.push(Refutation { case: control, finding: finding.clone(), excuse: *excuse });

@@ -103,6 +103,8 @@ impl Draft<'_> {
             Vec::from_iter(ATTEMPTS.iter().filter(|attempt| self.allows(&[attempt.kind()])));
         let round = self.turn / attempts.len() as u64;
         let place = self.turn % attempts.len() as u64;
+
+        // Start a little before the jobs begin, and last that much longer.
         let at = Time::ZERO + (self.lead() - EARLY.min(self.part(5)));
         let lasts = Lasts::For(self.nemesis.lasts.to + EARLY);
 

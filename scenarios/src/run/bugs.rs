@@ -6,7 +6,7 @@ use super::{Case, Extras, Runner};
 use crate::format::with_section;
 use common::run::ordered::{order_of, with_order};
 use common::{Entry, Options};
-use sim_core::outcome::{Finding, Outcome, Verdict};
+use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::{Trace, TraceEffect, TraceStep};
 use sim_core::{Fact, Time};
 use std::collections::BTreeSet;

@@ -51,9 +51,7 @@ impl Runner<'_> {
             return self.collect(seeds.clone(), stop, save, seen).sum_up(self, seeds.start);
         }
 
-        // A program often does not work at all. Its first seed shows this before the others run.
-        let mut first = Collector::default();
-        let mut has_unfit_test = false;
+        // Run the first seed alone, because a program often does not work at all. `first_at` gets its progress.
         let is_stopped = |at| {
             first_at(at);
             stop.load(Ordering::Relaxed)
@@ -61,6 +59,9 @@ impl Runner<'_> {
         let case = self.case_while(seeds.start, &|at| !is_stopped(at));
         let save_first = |unconfirmed: &Outcome| save(&case, unconfirmed);
         let output = self.run_until(&case, Extras::default(), &is_stopped, &save_first);
+
+        let mut first = Collector::default();
+        let mut has_unfit_test = false;
         if let Some(RunOutput { outcome, .. }) = output {
             has_unfit_test = outcome.has_unfit_test;
             seen(&case, &outcome);

@@ -282,7 +282,7 @@ impl<'a> Walk<'a> {
         *first < arrival && !message.is_with_client()
     }
 
-    /// Finds the cause of a message and the delays at its arrival. `origin` is the step that has requested it.
+    /// Returns the mark of a message: its work, and the delays at its arrival. `origin` is the step that requested it.
     fn send(&mut self, origin: usize, message: &Message<'a>) -> Mark {
         let mut cause = self.purpose(origin, message);
         let step = self.steps[origin];
@@ -295,12 +295,15 @@ impl<'a> Walk<'a> {
             cause = Cause::Idle;
         }
 
-        // The message continues the work of the step, unless it has another cause.
+        // Continue the work of the step, unless the message has another cause.
         let mut mark = if cause == *self.cause(step) { step } else { self.begin(cause) };
+
+        // Note the message for each operation that it serves. A reaction between nodes is counted by protocol phase.
         let is_reaction = mark.work == step.work && has_received;
+        let by_phase = is_reaction && !message.is_with_client();
         for operation in self.served(mark) {
-            let by_phase = is_reaction && !message.is_with_client();
-            mark.delays = mark.delays.max(self.operations.send(operation, message, by_phase));
+            let delays = self.operations.send(operation, message, by_phase);
+            mark.delays = mark.delays.max(delays);
         }
 
         // Start counting at a client's request, because the search for the right node does not count.
@@ -311,14 +314,11 @@ impl<'a> Walk<'a> {
             mark.delays = mark.delays.max(self.delays_before_answer(step));
         }
 
-        // Each message to another node is one more delay.
+        // Add one delay for a message to another node, and note the arrival for an election.
         mark.delays += u64::from(message.from != message.to);
         if let (&Cause::Election(election), Some(received)) = (self.cause(mark), message.received) {
-            self.elections.see_message(
-                election,
-                (received, self.trace.steps[received].at),
-                mark.delays,
-            );
+            let arrival = (received, self.trace.steps[received].at);
+            self.elections.see_message(election, arrival, mark.delays);
         }
         mark
     }
