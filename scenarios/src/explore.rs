@@ -49,20 +49,23 @@ pub fn with_witnesses<'a>(
     let Setup { case, model, handlers, bounds, scope, reach, properties, .. } = setup;
     let judge = Judge { runner, case, properties };
 
-    // Search in stages with growing bounds, until one of them ends the search.
+    // Search in stages with growing bounds, until one of them ends the search. `watch` runs and judges each order.
     let stops = &mut |stage: &Stage| stops(stage);
     let draws = model.draws;
     let mut watch = Watching::new(&judge, model.samples > 0, stops);
     let mut search = Search::within(scope, model, handlers);
-    let ended = explorer::stages(bounds).into_iter().find_map(|bounds| {
-        watch.bounds = bounds;
-        let (stage, ended) = search.stage(bounds, &mut watch);
+    for stage_bounds in explorer::stages(bounds) {
+        watch.bounds = stage_bounds;
+        let (stage, ended) = search.stage(stage_bounds, &mut watch);
         watch.earlier += stage.states;
         result.stages.push(stage);
-        ended
-    });
-    if let Some(Ended::Stopped(why)) = ended {
-        result.stopped = Some(why);
+
+        if let Some(Ended::Stopped(why)) = &ended {
+            result.stopped = Some(why.clone());
+        }
+        if ended.is_some() {
+            break;
+        }
     }
 
     // Record what the search has left out, and the bounds that it has never used.
@@ -77,18 +80,31 @@ pub fn with_witnesses<'a>(
         (0..Bounds::NAMES.len()).filter(|at| bounds.all()[*at] > 0 && !search.has_used()[*at]);
     result.idle_bounds = idle.map(|at| Bounds::NAMES[at].to_owned()).collect();
 
+    // Copy the counts of the search, and judge what it has found.
     let found = watch.found;
     result.orders = found.orders;
     result.continued = found.continued;
     result.ran_out = found.ran_out;
     result.fails_beyond = found.fails_beyond.iter().cloned().collect();
+    let runs = add_witnesses(&mut result, &judge, witnesses(&judge, &found, &reach), text);
+    verdict::conclude(&mut result, &judge, &found, &reach);
+    (result, runs)
+}
 
-    // Run each witness again, to get the failure that replays it.
+/// Adds the witnesses to the result. Runs each of them again, and returns its case and the failure that replays it.
+fn add_witnesses<'a>(
+    result: &mut Exploration,
+    judge: &Judge<'a>,
+    witnesses: Vec<(Witness, &Order)>,
+    text: &str,
+) -> Vec<(Case<'a>, Option<Failure>)> {
     let mut runs = Vec::new();
-    for (witness, order) in witnesses(&judge, &found, &reach) {
+    for (witness, order) in witnesses {
         let (case, outcome) = judge.run(order);
-        let finding = outcome.finding(&witness.name).filter(|_| witness.shows != Shows::Reached);
-        let failure = finding.map(|finding| Failure::of(runner, &case, text, &outcome, finding));
+        let finding =
+            if witness.shows == Shows::Reached { None } else { outcome.finding(&witness.name) };
+        let failure =
+            finding.map(|finding| Failure::of(judge.runner, &case, text, &outcome, finding));
         runs.push((case, failure));
         result.witnesses.push(witness);
     }
@@ -96,22 +112,19 @@ pub fn with_witnesses<'a>(
     let violation = result.witnesses.first().filter(|witness| witness.shows == Shows::Violation);
     result.violation = violation.map(|witness| (witness.name.clone(), witness.why.clone()));
     if result.witnesses.iter().any(|witness| witness.is_dead_end) {
-        result
-            .assumptions
-            .push(format!("From a dead end, none of {ATTEMPTS} runs reaches the goal."));
+        let assumption = format!("From a dead end, none of {ATTEMPTS} runs reaches the goal.");
+        result.assumptions.push(assumption);
     }
-
-    verdict::conclude(&mut result, &judge, &found, &reach);
-    (result, runs)
+    runs
 }
 
-/// The orders that show a violation or a fact of `reach`. The most important one is first.
+/// Returns the orders that show a violation or a fact of `reach`. The most important one is first.
 fn witnesses<'f>(
     judge: &Judge<'_>,
     found: &'f Found,
     reach: &[String],
 ) -> Vec<(Witness, &'f Order)> {
-    let witness = |shows, name: &String, order: &Order, bounds: &Bounds| {
+    let new_witness = |shows, name: &String, order: &Order, bounds: &Bounds| {
         let mut witness = Witness::default();
         witness.shows = shows;
         witness.name = name.clone();
@@ -121,31 +134,34 @@ fn witnesses<'f>(
         witness
     };
 
-    // Violations within an order come before missed goals, and short orders before long ones.
+    // Sort the violations. Missed goals, whose orders continue as a normal run, come last, and short orders first.
     let mut broken = Vec::from_iter(
         found.worst.values().filter(|(finding, ..)| finding.verdict == Verdict::Broken),
     );
     let listed = judge.runner.entry().properties();
     broken.sort_by_key(|(finding, order, _)| {
+        let is_missed_goal = order.continuation().is_some();
         let place = listed.iter().position(|name| *name == finding.property);
-        (order.continuation().is_some(), order.turns.len(), finding.step.unwrap_or(u64::MAX), place)
+        (is_missed_goal, order.turns.len(), finding.step.unwrap_or(u64::MAX), place)
     });
 
     let mut all = Vec::new();
     for (finding, order, bounds) in broken {
-        let shows = match judge.properties.expect.breaks.contains(&finding.property) {
-            true => Shows::Expected,
-            false if judge.counts(finding) => Shows::Violation,
-            false => Shows::Unpromised,
+        let shows = if judge.properties.expect.breaks.contains(&finding.property) {
+            Shows::Expected
+        } else if judge.counts(finding) {
+            Shows::Violation
+        } else {
+            Shows::Unpromised
         };
-        let mut shown = witness(shows, &finding.property, order, bounds);
-        shown.why.clone_from(&finding.why);
-        all.push((shown, order));
+        let mut witness = new_witness(shows, &finding.property, order, bounds);
+        witness.why.clone_from(&finding.why);
+        all.push((witness, order));
     }
 
     // Add the facts that were reached. The sort is stable, so each kind of witness keeps its order.
     for (place, (order, bounds)) in &found.reached {
-        all.push((witness(Shows::Reached, &reach[*place], order, bounds), order));
+        all.push((new_witness(Shows::Reached, &reach[*place], order, bounds), order));
     }
     all.sort_by_key(|(witness, _)| witness.shows);
     all
@@ -173,7 +189,7 @@ pub fn smallest_cluster(entry: &dyn common::Entry) -> u32 {
     nodes.clamp(*entry.sizes().start(), *entry.sizes().end())
 }
 
-/// The assumptions of a search, as sentences for its report. The first one is about the messages.
+/// Returns the assumptions of a search, as sentences for its report. The first one is about the messages.
 fn assumptions(runner: &Runner<'_>, setup: &Setup<'_>) -> Vec<String> {
     let Model { has_streams, liars, judges_combinations, .. } = &setup.model;
     let Scope { is_timely, stays_down, spared, .. } = &setup.scope;
