@@ -171,45 +171,31 @@ impl Model {
     /// Guesses the model from the operations of a history.
     pub(crate) fn guess(history: &History) -> Model {
         let all = &history.operations;
-        let verbs = all.iter().fold(0u32, |verbs, operation| verbs | 1 << operation.verb as u32);
-        let has = |verb: Verb| verbs & 1 << verb as u32 != 0;
-        let any = |verb: Verb, test: fn(&Value) -> bool| {
-            has(verb)
-                && all.iter().any(|operation: &Operation| {
-                    operation.verb == verb && test(&history.value(operation))
-                })
+
+        // Collect the verbs that occur, with one bit for each.
+        let mut verbs = 0u32;
+        for operation in all {
+            verbs |= 1 << operation.verb as u32;
+        }
+        let has = |verb: Verb| verbs & (1 << verb as u32) != 0;
+        let has_value = |verb: Verb, test: fn(&Value) -> bool| {
+            let fits =
+                |operation: &Operation| operation.verb == verb && test(&history.value(operation));
+            has(verb) && all.iter().any(fits)
         };
 
-        let has_lists = |steps: &Value| {
-            steps.items().iter().any(|step| match step.items() {
-                [name, _, value] => name.text() == "append" || matches!(value, Value::List(_)),
-                _ => false,
-            })
-        };
-        let first_step =
-            all.iter().find(|operation| operation.verb == Verb::Txn).and_then(|operation| {
-                Some(Verb::named(history.value(operation).items().first()?.items().first()?.text()))
-            });
-        let is_named = |name: &str| {
-            all.iter().any(|operation| history.names.value(operation.name).text() == name)
-        };
-
-        // The first rule that fits decides, so the operations that only one model has come first.
+        // Take the first rule that fits, so start with the operations that only one model has.
+        let starts_like_kafka = matches!(first_step(history), Some(Verb::Send | Verb::Poll));
         match () {
             () if has(Verb::Etcd) => Model::Etcd,
-            () if has(Verb::Send)
-                || has(Verb::Poll)
-                || matches!(first_step, Some(Verb::Send | Verb::Poll)) =>
-            {
-                Model::Kafka
-            }
+            () if has(Verb::Send) || has(Verb::Poll) || starts_like_kafka => Model::Kafka,
             () if has(Verb::Generate) => Model::UniqueIds,
             () if has(Verb::Echo) => Model::Echo,
-            () if has(Verb::Add) && is_named("broadcast") => Model::Broadcast,
+            () if has(Verb::Add) && has_name(history, "broadcast") => Model::Broadcast,
             () if history.has_versions => Model::VersionedRegister,
 
             // Transactions, queues and locks.
-            () if any(Verb::Txn, has_lists) => Model::ListAppend,
+            () if has_value(Verb::Txn, uses_lists) => Model::ListAppend,
             () if has(Verb::Txn) => Model::RwRegister,
             () if has(Verb::Transfer) => Model::Bank,
             () if has(Verb::Enqueue) || has(Verb::Dequeue) || has(Verb::Drain) => Model::Queue,
@@ -221,13 +207,34 @@ impl Model {
             () if has(Verb::Write) => Model::Register,
 
             // Without writes, the values of the reads may show the model.
-            () if any(Verb::Read, |value| matches!(value, Value::Map(_))) => Model::Bank,
-            () if any(Verb::Read, |value| matches!(value, Value::List(_))) => Model::Set,
+            () if has_value(Verb::Read, |value| matches!(value, Value::Map(_))) => Model::Bank,
+            () if has_value(Verb::Read, |value| matches!(value, Value::List(_))) => Model::Set,
             () if has(Verb::Remove) => Model::Set,
             () if has(Verb::Add) => Model::Counter,
             () => Model::Register,
         }
     }
+}
+
+/// Returns the verb of the first step of the first transaction.
+fn first_step(history: &History) -> Option<Verb> {
+    let transaction = history.operations.iter().find(|operation| operation.verb == Verb::Txn)?;
+    let steps = history.value(transaction);
+    let name = steps.items().first()?.items().first()?;
+    Some(Verb::named(name.text()))
+}
+
+/// Whether a step of a transaction appends, or has a list as its value.
+fn uses_lists(steps: &Value) -> bool {
+    steps.items().iter().any(|step| match step.items() {
+        [name, _, value] => name.text() == "append" || matches!(value, Value::List(_)),
+        _ => false,
+    })
+}
+
+/// Whether an operation has this name in the file.
+fn has_name(history: &History, name: &str) -> bool {
+    history.operations.iter().any(|operation| history.names.value(operation.name).text() == name)
 }
 
 /// The consistency that is demanded.

@@ -87,12 +87,13 @@ fn judge_at(
         all.iter().filter(|operation| test(operation.status)).count() as u64
     };
     let cite = |indices: &[usize]| indices.iter().map(|at| cited(history, *at)).collect();
+    let is_model_unknown = all.is_empty() && history.stopped.is_some();
+    let model_name = if is_model_unknown { "unknown" } else { model.name() };
     Ok(Checked {
         schema: "splitbrain.check/1".into(),
         file: "history".into(),
         format: history.format.into(),
-        model: if all.is_empty() && history.stopped.is_some() { "unknown" } else { model.name() }
-            .into(),
+        model: model_name.into(),
         level: model.invariant().unwrap_or(level.name()).into(),
         verdict: found.verdict,
         why: found.why,
@@ -126,50 +127,55 @@ fn unless_interrupted(task: &Task<'_>, found: Finding) -> Finding {
     }
 }
 
-/// Says so if a broken history holds with an option that is often forgotten.
+/// Adds advice to a violation if the history holds with an option that is often forgotten.
 fn advise(task: &Task<'_>, found: &mut Finding) {
-    // Judges the history again with another level or initial value.
-    let holds = |level, initial| {
-        let options = Options { initial, no_explain: true, ..task.options.clone() };
-        // The verdict is known, so advice is worth only a short search.
-        let turns = std::cell::Cell::new(0);
-        let go_on = |ordered| {
-            turns.replace(turns.get() + 1) < 200 + task.history.operations() / 20
-                && (task.go_on)(ordered)
-        };
-        let notes = RefCell::default();
-        let figures = RefCell::default();
-        let progress = &Progress::default();
-        let task =
-            Task { options: &options, level, go_on: &go_on, progress, notes, figures, ..*task };
-        models::judge(&task).is_ok_and(|found| found.verdict == Verdict::Holds)
-    };
+    // Try other initial values.
+    for start in initial::candidates(task.history, task.model, task.options) {
+        if holds_with(task, task.level, start.clone()) {
+            blame_early_read(task, found);
+            let argument = initial::argument(&start);
+            found.why += &format!(
+                "\nThe history holds if each key starts as {start}. If it does, write --initial {argument}"
+            );
+            return;
+        }
+    }
 
-    let mut starts = initial::candidates(task.history, task.model, task.options).into_iter();
+    // Try eventual consistency, unless the user has chosen a level.
     let may_be_stale = task.options.level.is_none()
         && task.level != Level::Eventual
         && task.model.levels().contains(&Level::Eventual);
-    if let Some(start) = starts.find(|start| holds(task.level, start.clone())) {
-        // Blame the read alone. Otherwise a write of this value that comes much later would get the blame.
-        let all = &task.history.operations;
-        if let [first, second] = found.conflict[..]
-            && all[first].observes()
-            && !all[second].observes()
-            && all[first].end < all[second].call
-            && !is_transactional(task.model)
-        {
-            *found = Finding::broken(
-                vec![first],
-                format!("{} saw a value before any write of it", task.history.cite(first)),
-            );
-        }
-
-        let argument = initial::argument(&start);
-        found.why += &format!(
-            "\nThe history holds if each key starts as {start}. If it does, write --initial {argument}"
-        );
-    } else if may_be_stale && holds(Level::Eventual, task.options.initial.clone()) {
+    if may_be_stale && holds_with(task, Level::Eventual, task.options.initial.clone()) {
         found.why += "\nThe history holds at a weaker level. If your system promises no more, write --level eventual";
+    }
+}
+
+/// Judges the history again with another level or initial value. Advice is worth only a short search.
+fn holds_with(task: &Task<'_>, level: Level, initial: Value) -> bool {
+    let options = Options { initial, no_explain: true, ..task.options.clone() };
+    let most_turns = 200 + task.history.operations() / 20;
+    let turns = std::cell::Cell::new(0);
+    let go_on = |ordered| {
+        turns.set(turns.get() + 1);
+        turns.get() <= most_turns && (task.go_on)(ordered)
+    };
+
+    let notes = RefCell::default();
+    let figures = RefCell::default();
+    let progress = &Progress::default();
+    let task = Task { options: &options, level, go_on: &go_on, progress, notes, figures, ..*task };
+    models::judge(&task).is_ok_and(|found| found.verdict == Verdict::Holds)
+}
+
+/// If a conflict is a read and a later write of its value, blames the read alone.
+fn blame_early_read(task: &Task<'_>, found: &mut Finding) {
+    let all = &task.history.operations;
+    let [first, second] = found.conflict[..] else { return };
+    let is_read_then_write =
+        all[first].observes() && !all[second].observes() && all[first].end < all[second].call;
+    if is_read_then_write && !is_transactional(task.model) {
+        let why = format!("{} saw a value before any write of it", task.history.cite(first));
+        *found = Finding::broken(vec![first], why);
     }
 }
 
@@ -202,38 +208,40 @@ fn note_stored_level(task: &Task<'_>) {
     task.notes.borrow_mut().add(&format!("{note}; --level sets another level"), 0);
 }
 
-/// Each key is judged alone, so a slip in a key can hide a violation.
+/// Notes the operations whose key may be mistyped. Each key is judged alone, so such a slip can hide a violation.
 fn note_doubtful_keys(task: &Task<'_>) {
-    let history = task.history;
-    let mut notes = task.notes.borrow_mut();
-    let plain = |key: &Value| match key {
-        Value::Text(text) | Value::Word(text) => Some(text.trim().to_owned()),
-        Value::Int(number) => Some(number.to_string()),
-        _ => None,
-    };
+    use Verb::{Add, Append, Cas, Delete, Read, Remove, Write};
 
-    // A key is doubtful if it is missing, or if an earlier key has the same plain text.
-    let mut seen = rustc_hash::FxHashSet::default();
-    let doubt = |key: &Value| match plain(key) {
-        None if *key == Value::Nil && history.keys.values.len() > 1 => {
-            Some("an operation has no key, but others have one; it is judged apart from them")
+    let doubts = doubts_about_keys(&task.history.keys.values);
+    for operation in &task.history.operations {
+        let uses_key =
+            matches!(operation.verb, Add | Append | Cas | Delete | Read | Remove | Write);
+        if !uses_key || operation.status == Status::Fail {
+            continue;
         }
-        plain => (!seen.insert(plain?)).then_some(
-            "a key differs from another only by blanks or quotes; they are judged apart",
-        ),
-    };
-    let doubts = Vec::from_iter(history.keys.values.iter().map(doubt));
-
-    // Note the operations that use such a key.
-    for operation in history.operations.iter().filter(|operation| operation.status != Status::Fail)
-    {
-        use Verb::{Add, Append, Cas, Delete, Read, Remove, Write};
-        if let (Some(Some(doubt)), Add | Append | Cas | Delete | Read | Remove | Write) =
-            (doubts.get(operation.key as usize), operation.verb)
-        {
-            notes.add(doubt, operation.line);
+        if let Some(Some(doubt)) = doubts.get(operation.key as usize) {
+            task.notes.borrow_mut().add(doubt, operation.line);
         }
     }
+}
+
+/// Returns a note for each key that is missing, or that has the same plain text as an earlier one.
+fn doubts_about_keys(keys: &[Value]) -> Vec<Option<&'static str>> {
+    let missing = "an operation has no key, but others have one; it is judged apart from them";
+    let alike = "a key differs from another only by blanks or quotes; they are judged apart";
+
+    let mut seen = rustc_hash::FxHashSet::default();
+    let doubt = |key: &Value| {
+        let plain = match key {
+            Value::Text(text) | Value::Word(text) => text.trim().to_owned(),
+            Value::Int(number) => number.to_string(),
+            Value::Nil if keys.len() > 1 => return Some(missing),
+            _ => return None,
+        };
+        let is_new = seen.insert(plain);
+        if is_new { None } else { Some(alike) }
+    };
+    keys.iter().map(doubt).collect()
 }
 
 fn note_stored_end(task: &Task<'_>) {
@@ -313,28 +321,31 @@ fn cited(history: &History, index: usize) -> Cited {
     }
 }
 
-/// What a page draws: the conflict, at most 20 000 operations around its end, and the faults among these.
+/// Returns the bars that a page draws: the conflict, at most 20 000 operations around its end, and their faults.
 pub fn bars(history: &History, checked: &Checked) -> Vec<Bar> {
     // Choose the operations: a window around the end of the conflict, and the conflict's earlier ones.
     let all = &history.operations;
     let conflict = checked.conflict.iter().map(|cited| cited.index);
-    let until = (conflict.clone().max().unwrap_or(0) + DRAWN / 5).max(DRAWN).min(all.len());
+    let conflict_end = conflict.clone().max().unwrap_or(0);
+    let until = (conflict_end + DRAWN / 5).max(DRAWN).min(all.len());
     let from = until.saturating_sub(DRAWN);
     let drawn: Vec<usize> = conflict.filter(|at| *at < from).chain(from..until).collect();
     let Some(last) = all[..until].last() else { return Vec::new() };
 
-    // Times count from the first call. An operation without an end reaches to the edge of the drawing.
+    // Find the edges of the drawing, both in time and in places (positions in the order of calls and ends).
     let first_time = all.iter().map(|operation| operation.times[0]).min().unwrap_or(0);
+    let last_time = drawn.iter().flat_map(|at| all[*at].times).max().unwrap_or(0);
     let ends = drawn.iter().map(|at| all[*at].end).filter(|end| *end != NEVER);
     let last_place = ends.fold(last.call, u32::max) + 1;
-    let last_time = drawn.iter().flat_map(|at| all[*at].times).max().unwrap_or(0);
-    let since =
-        |times: [i64; 2]| history.has_times.then(|| times.map(|at| at.abs_diff(first_time)));
 
-    let operations = drawn.iter().map(|at| {
-        let operation = &all[*at];
-        Bar {
-            operation: cited(history, *at),
+    // Draw the operations. One without an end reaches to the right edge.
+    let mut bars = Vec::new();
+    for &index in &drawn {
+        let operation = &all[index];
+        let [start, end] = operation.times;
+        let end = if operation.end == NEVER { last_time } else { end };
+        bars.push(Bar {
+            operation: cited(history, index),
             key: history.keys.value(operation.key).name(),
             status: match operation.status {
                 Status::Ok | Status::Mismatch => "ok",
@@ -342,26 +353,31 @@ pub fn bars(history: &History, checked: &Checked) -> Vec<Bar> {
                 Status::Unknown => "unknown",
             },
             places: [operation.call, operation.end.min(last_place)],
-            times: since(if operation.end == NEVER {
-                [operation.times[0], last_time]
-            } else {
-                operation.times
-            }),
-        }
-    });
+            times: times_since(history, first_time, [start, end]),
+        });
+    }
 
-    let faults = history.faults.iter().filter(|fault| from == 0 || fault.place >= all[from].call);
-    let faults = faults.filter(|fault| fault.place <= last_place).map(|fault| {
+    // Draw the faults inside the window, as bars without a length.
+    for fault in &history.faults {
+        let is_before = from > 0 && fault.place < all[from].call;
+        if is_before || fault.place > last_place {
+            continue;
+        }
         let line = fault.line;
         let client = "nemesis".into();
         let text = fault.text.clone();
-        Bar {
+        bars.push(Bar {
             operation: Cited { index: all.len(), file: None, line, end_line: None, client, text },
             key: String::new(),
             status: "fault",
             places: [fault.place; 2],
-            times: since([fault.time.max(first_time); 2]),
-        }
-    });
-    operations.chain(faults).collect()
+            times: times_since(history, first_time, [fault.time.max(first_time); 2]),
+        });
+    }
+    bars
+}
+
+/// Counts the start and the end of a bar from `first_time`, if the history has times.
+fn times_since(history: &History, first_time: i64, times: [i64; 2]) -> Option<[u64; 2]> {
+    history.has_times.then(|| times.map(|time| time.abs_diff(first_time)))
 }

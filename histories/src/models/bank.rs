@@ -41,10 +41,7 @@ fn audit(index: usize, read: &Operation) -> Result<Audit, Error> {
     Ok((index, numbers.clone().flatten().map(i128::from).sum(), numbers.min().unwrap_or(Some(0))))
 }
 
-/// The first read with a missing balance, a wrong total or a negative balance.
-///
-/// Without a given total, only a read before all transfers is certainly right. After a lost update, most reads are
-/// wrong.
+/// Finds the first read with a missing balance, a wrong total or a negative balance.
 fn violation(
     task: &Task<'_>,
     audits: &[Audit],
@@ -53,7 +50,7 @@ fn violation(
 ) -> Option<Finding> {
     let history = task.history;
 
-    // The total is given, or else that of the first read.
+    // Without a given total, expect that of the first read.
     let &(first, first_total, _) = audits.first()?;
     let expected = given.map_or(first_total, i128::from);
     let reference = &history.operations[first];
@@ -63,34 +60,38 @@ fn violation(
     }
 
     let allows_negative = task.options.allow_negative || task.options.test.allows_negative;
-    let is_certain = first_transfer.is_none_or(|transfer| reference.end < transfer);
-
-    audits.iter().find_map(|&(index, total, lowest)| {
-        let mut conflict = vec![index];
-        let (name, why) = match lowest {
-            None => ("nil-balance", "an account without a balance".into()),
-
-            // If the total comes from the first read, that read belongs to the conflict.
-            _ if total != expected => {
-                conflict.extend(given.is_none().then_some(first));
-                let first_read = history.cite(first);
-                let how = match (given, is_certain) {
-                    (Some(_), _) => format!(" instead of {expected}"),
-                    (_, true) => {
-                        format!(
-                            " instead of {expected}, which {first_read} shows before any transfer"
-                        )
-                    }
-                    _ => format!(", but {first_read} has {expected}; one of them is wrong"),
-                };
-                ("wrong-total", format!("the total {total}{how}"))
-            }
-
-            Some(lowest @ ..0) if !allows_negative => {
-                ("negative-balance", format!("the balance {lowest}; --allow-negative accepts this"))
-            }
-            _ => return None,
+    for &(index, total, lowest) in audits {
+        let Some(lowest) = lowest else {
+            let why = format!("{} has an account without a balance", history.cite(index));
+            return Some(Finding::anomaly("nil-balance", vec![index], why));
         };
-        Some(Finding::anomaly(name, conflict, format!("{} has {why}", history.cite(index))))
-    })
+
+        if total != expected {
+            let mut conflict = vec![index];
+            let mut why = format!("{} has the total {total}", history.cite(index));
+
+            // Say where the expected total comes from. The first read is certainly right only if it ended before all
+            // transfers, because most reads are wrong after a lost update.
+            if given.is_some() {
+                why += &format!(" instead of {expected}");
+            } else {
+                conflict.push(first);
+                let first_read = history.cite(first);
+                let is_certain = first_transfer.is_none_or(|transfer| reference.end < transfer);
+                why += &if is_certain {
+                    format!(" instead of {expected}, which {first_read} shows before any transfer")
+                } else {
+                    format!(", but {first_read} has {expected}; one of them is wrong")
+                };
+            }
+            return Some(Finding::anomaly("wrong-total", conflict, why));
+        }
+
+        if lowest < 0 && !allows_negative {
+            let read = history.cite(index);
+            let why = format!("{read} has the balance {lowest}; --allow-negative accepts this");
+            return Some(Finding::anomaly("negative-balance", vec![index], why));
+        }
+    }
+    None
 }

@@ -15,9 +15,11 @@ use std::rc::Rc;
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let all = &task.history.operations;
 
-    // The search works on numbers. The keys are sorted, so that a range of keys is a range of numbers.
+    // Number the keys, because the search works on numbers. Sort them, so that a range of keys is a range of numbers.
     let mut keys = Vec::new();
-    all.iter().for_each(|operation| collect_keys(&operation.value, &mut keys));
+    for operation in all {
+        collect_keys(&operation.value, &mut keys);
+    }
     keys.sort_unstable();
     keys.dedup();
     let grants = all
@@ -25,16 +27,19 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         .map(|operation| number(operation.value.get("Input").get("LeaseGrant"), "LeaseID"));
     let mut names = Names { keys, values: Numbering::default(), granted: grants.collect() };
 
-    // What the responses show about each revision limits where a request with an unknown result can take effect.
+    // Collect what the responses show about each revision. This limits where a request without one can take effect.
     let mut revisions = Revisions::default();
     for operation in all.iter().filter(|operation| operation.is_ok()) {
         revisions.learn(&names.request(operation), &names.response(operation));
     }
     let revisions = Rc::new(revisions);
 
+    // Search from an empty store at revision 1.
     let found = search(task, vec![1, 0], &mut |operation| {
         Ok(effect(operation, &mut names, revisions.clone()))
     })?;
+
+    // Warn that a single file may look broken only because it lacks the writes of other clients.
     if found.verdict == Verdict::Broken && task.history.files.is_empty() {
         let note =
             "assumed that this file has the operations of all clients; if not, check their folder";
@@ -43,41 +48,54 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     Ok(found)
 }
 
-/// What a request does to the store, in the states in which its response is possible.
+/// Translates a request for the search: what it does to the store, in the states in which its response is possible.
 fn effect(operation: &Operation, names: &mut Names<'_>, revisions: Rc<Revisions>) -> Effect {
     let request = names.request(operation);
     let mut response = operation.is_ok().then(|| names.response(operation));
 
-    // A range may name a revision. It cannot succeed for one in the future.
+    // Handle a range that names a revision. It cannot succeed for a future one. For an earlier one, check only the
+    // current revision in the response, because the state keeps no old data.
     let wanted = number(operation.value.get("Input").get("Range"), "Revision");
-    if let Some(response) = response.as_mut().filter(|_| wanted > 0) {
+    if wanted > 0
+        && let Some(response) = &mut response
+    {
         if wanted > response.revision {
             return Effect::reads(|_| false);
         }
-        // The state has no earlier revisions. A read of one still shows the current revision.
         if wanted < response.revision {
             response.results.clear();
         }
     }
 
-    // Without a response, either branch of a transaction may have run.
-    let branch_writes =
-        |fails| request.steps(fails).iter().any(|step| !matches!(step, Step::Range { .. }));
-    let writes = match &response {
-        Some(response) => branch_writes(response.fails),
-        None => branch_writes(false) || branch_writes(true),
-    };
-
-    let next = move |state: &[i64]| {
+    let writes = may_write(&request, response.as_ref());
+    let next_state = move |state: &[i64]| {
         let mut store = Store::of(state);
+        let old_revision = state[0];
         let actual = store.execute(&request)?;
+
+        // Compare the result with the response. Without one, a new revision must fit the other responses.
         let fits = match &response {
             Some(response) => response.fits(&actual),
-            None => store.revision == state[0] || revisions.allow(&store),
+            None => store.revision == old_revision || revisions.allow(&store),
         };
-        fits.then(|| store.state())
+        if fits { Some(store.state()) } else { None }
     };
-    if writes { Effect::changes(next) } else { Effect::reads(move |state| next(state).is_some()) }
+
+    if writes {
+        Effect::changes(next_state)
+    } else {
+        Effect::reads(move |state| next_state(state).is_some())
+    }
+}
+
+/// Whether a request may have changed the store. Without a response, either branch of a transaction may have run.
+fn may_write(request: &Request, response: Option<&Response>) -> bool {
+    let branch_writes =
+        |fails| request.steps(fails).iter().any(|step| !matches!(step, Step::Range { .. }));
+    match response {
+        Some(response) => branch_writes(response.fails),
+        None => branch_writes(false) || branch_writes(true),
+    }
 }
 
 /// A key and what is stored with it, at the positions below. In a response, 0 means that a part was not recorded.
@@ -196,13 +214,9 @@ impl Store {
 
             // A put raises the key's version, and keeps the entries sorted by key.
             Step::Put { key, value, lease } => {
-                let entry = [
-                    key,
-                    value,
-                    next,
-                    self.get(key)[VERSION] + 1,
-                    lease.map_or(0, |lease| lease.id),
-                ];
+                let version = self.get(key)[VERSION] + 1;
+                let lease_id = lease.map_or(0, |lease| lease.id);
+                let entry = [key, value, next, version, lease_id];
                 match self.entries.binary_search_by_key(&key, |entry| entry[KEY]) {
                     Ok(at) => self.entries[at] = entry,
                     Err(at) => self.entries.insert(at, entry),
@@ -213,11 +227,12 @@ impl Store {
 
             Step::Delete(key) => (Vec::new(), self.delete(KEY, key, next)),
 
-            // Revoking a lease also deletes its keys.
             Step::Grant(lease) => {
                 self.set_lease(lease, true);
                 (Vec::new(), 0)
             }
+
+            // Revoking a lease also deletes its keys.
             Step::Revoke(lease) => {
                 self.set_lease(lease, false);
                 (Vec::new(), self.delete(LEASE, lease.id, next))
@@ -380,13 +395,9 @@ fn fails(output: &Value) -> bool {
     output.get("Txn").get("Failure").text() == "true"
 }
 
-/// A request and its response in a few words.
-pub fn describe(operation: &Operation) -> String {
-    let input = operation.value.get("Input");
-    let output = operation.value.get("Output");
-
-    // A request and the steps of a transaction are described alike.
-    let step = |step: &Value| match step.get("Type").text() {
+/// Describes a request, or one step of a transaction.
+fn describe_step(step: &Value) -> String {
+    match step.get("Type").text() {
         "put-operation" => match number(step.get("Put"), "LeaseID") {
             0 => format!("put {}", step.get("Put").get("Key")),
             lease => format!("put {} with lease {lease}", step.get("Put").get("Key")),
@@ -398,18 +409,27 @@ pub fn describe(operation: &Operation) -> String {
             0 => format!("range {}", step.get("Range").get("Start")),
             revision => format!("range {} at revision {revision}", step.get("Range").get("Start")),
         },
-    };
+    }
+}
+
+/// Describes a request and its response in a few words.
+pub fn describe(operation: &Operation) -> String {
+    let input = operation.value.get("Input");
+    let output = operation.value.get("Output");
 
     // Of a transaction, show only the steps for the case that its conditions hold.
     let request = match input.get("Txn") {
-        Value::Nil => step(input),
+        Value::Nil => describe_step(input),
         txn => {
-            txn.get("OperationsOnSuccess").items().iter().map(step).collect::<Vec<_>>().join(", ")
+            let steps = txn.get("OperationsOnSuccess").items();
+            steps.iter().map(describe_step).collect::<Vec<_>>().join(", ")
         }
     };
+    if !operation.is_ok() {
+        return request;
+    }
 
     let result = match output.get("Range").get("Count").int() {
-        _ if !operation.is_ok() => return request,
         Some(count) => format!("{count} found, "),
         None if fails(output) => "condition not met, ".into(),
         None => String::new(),

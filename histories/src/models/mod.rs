@@ -106,6 +106,13 @@ impl Finding {
 /// Rules of linearizability for the operations on one key. They return a violation.
 type Rules<'a> = &'a dyn Fn(&[usize]) -> Option<Finding>;
 
+/// Whether rules find all violations, so that a history holds if they find none.
+#[derive(PartialEq)]
+enum Finds {
+    All,
+    OnlySome,
+}
+
 impl Task<'_> {
     /// Whether real time implies the order that the level demands. For the levels with sessions, it must show the order
     /// of each client's operations, which a coarse clock does not.
@@ -121,14 +128,14 @@ impl Task<'_> {
             })
     }
 
-    /// The verdict of rules, if it holds for the level of the task. Complete rules find every violation.
-    fn by_rules(&self, are_complete: bool, rules: Rules<'_>) -> Option<Finding> {
+    /// Applies rules to each key. Returns their verdict, if it holds for the level of the task.
+    fn by_rules(&self, finds: Finds, rules: Rules<'_>) -> Option<Finding> {
         let judge = |indices: &Vec<usize>| {
             if self.spend(indices.len()) { rules(indices) } else { Some(Finding::undecided("")) }
         };
         match self.history.by_key().iter().find_map(judge) {
             Some(found) => (self.level.is_real_time() || self.is_stopped()).then_some(found),
-            None => (are_complete && self.real_time_suffices()).then(Finding::default),
+            None => (finds == Finds::All && self.real_time_suffices()).then(Finding::default),
         }
     }
 
@@ -172,14 +179,11 @@ impl Task<'_> {
 
 /// Judges a history with the checker of its model.
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
-    let has_version =
-        |operation: &Operation| task.model == Model::VersionedRegister && operation.is_ok();
-    if !task
-        .history
-        .operations
-        .iter()
-        .any(|operation| operation.observes() || has_version(operation))
-    {
+    // Look for a result that could be wrong. In a versioned register, even a write returns one: its version.
+    let is_versioned = task.model == Model::VersionedRegister;
+    let has_result =
+        |operation: &Operation| operation.observes() || (is_versioned && operation.is_ok());
+    if !task.history.operations.iter().any(has_result) {
         return Ok(Finding::nothing_to_judge());
     }
 
@@ -189,7 +193,7 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         Model::Bank => bank::judge(task),
         Model::RwRegister => transactions::judge(task),
 
-        // Only the models above can start with a given value.
+        // Refuse an initial value for the remaining models, which always start empty.
         model if !task.options.initial.is_nil() => Err(Error::new(
             0,
             format!("the model {} starts empty; leave out --initial", model.name()),
@@ -205,6 +209,7 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         Model::Echo => echo::judge(task),
     }?;
 
+    // Give a general reason if the checker has not explained its violation.
     if found.verdict == Verdict::Broken && found.why.is_empty() {
         found.why = "no order of the operations explains their results".into();
     }

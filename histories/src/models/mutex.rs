@@ -1,6 +1,6 @@
 //! A lock with `acquire` and `release`. As in Knossos, any client may release it, but only while it is held.
 
-use super::{Finding, Task};
+use super::{Finding, Finds, Task};
 use crate::Error;
 use crate::history::{History, Verb};
 use crate::search::machine::{Effect, search};
@@ -10,7 +10,7 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         twice(task.history, indices, Verb::Acquire)
             .or_else(|| twice(task.history, indices, Verb::Release))
     };
-    if let Some(found) = task.by_rules(false, &rules) {
+    if let Some(found) = task.by_rules(Finds::OnlySome, &rules) {
         return Ok(found);
     }
     search(task, vec![0], &mut |operation| {

@@ -17,54 +17,58 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let all = &task.history.operations;
     let initial = &task.options.initial;
     let forms = Form::of_keys(task);
+    let ignores_nil = keys_that_ignore_nil(task, forms.len());
 
-    // Jepsen's clients report a read without a result as nil, and Knossos accepts it in any state.
-    let skips_nil = !initial.is_nil()
-        && task.history.format.starts_with("jepsen")
-        && task.model != crate::Model::Kv;
-
-    // This does not hold for a key that an operation can set to nil.
-    let mut skips_nil = vec![skips_nil; forms.len()];
-    let writes_nil = |operation: &&Operation| {
-        operation.verb == Verb::Delete
-            || (operation.verb == Verb::Write && operation.value.is_nil())
-    };
-    for operation in all.iter().filter(writes_nil) {
-        skips_nil[operation.key as usize] = false;
-    }
-
-    // A read that is skipped counts as one with an unknown result.
     let mut operations = Vec::with_capacity(all.len());
-    let mut observes = false;
+    let mut has_result = false;
     for operation in all {
         if !task.spend(0) {
             return Ok(Finding::undecided(""));
         }
 
-        let (action, reply) = act(operation, forms[operation.key as usize])?;
-        let skips = skips_nil[operation.key as usize]
-            && operation.is_ok()
-            && reply == Reply::Holds(Content::Empty);
-        if skips {
+        let key = operation.key as usize;
+        let (action, reply) = act(operation, forms[key])?;
+        let op = Op { key: operation.key, starts_empty: initial.is_nil(), action };
+
+        // Leave out the reply of an ignored read of nil, so that it counts as a read with an unknown result.
+        let reads_nil = operation.is_ok() && reply == Reply::Holds(Content::Empty);
+        let reply = if reads_nil && ignores_nil[key] {
             let note = "ignored a read of nil, as Knossos does, because --initial is set";
             task.notes.borrow_mut().add(note, operation.end_line);
-        }
-
-        observes |= operation.observes() && !skips;
-        let op = Op { key: operation.key, starts_empty: initial.is_nil(), action };
-        operations.push(search::typed(operation, op, (!skips).then_some(reply)));
+            None
+        } else {
+            has_result |= operation.observes();
+            Some(reply)
+        };
+        operations.push(search::typed(operation, op, reply));
     }
 
-    if !observes {
+    if !has_result {
         return Ok(Finding::nothing_to_judge());
     }
 
-    let form = if matches!(initial, Value::List(_)) && task.model == crate::Model::Kv {
-        Form::Lists
-    } else {
-        forms[0]
-    };
+    // Interpret the initial value like the values of the first key, unless it is a list in a key-value store.
+    let starts_as_list = matches!(initial, Value::List(_)) && task.model == crate::Model::Kv;
+    let form = if starts_as_list { Form::Lists } else { forms[0] };
     Ok(search::order(task, &form.content(initial), &operations))
+}
+
+/// Says for each key whether its reads of nil are ignored. Jepsen's clients report a read without a result as nil, and
+/// Knossos accepts it in any state.
+fn keys_that_ignore_nil(task: &Task<'_>, keys: usize) -> Vec<bool> {
+    let by_default = !task.options.initial.is_nil()
+        && task.history.format.starts_with("jepsen")
+        && task.model != crate::Model::Kv;
+    let mut ignores_nil = vec![by_default; keys];
+
+    // Take nil seriously for a key that an operation can set to nil.
+    for operation in &task.history.operations {
+        let writes_nil = operation.verb == Verb::Write && operation.value.is_nil();
+        if writes_nil || operation.verb == Verb::Delete {
+            ignores_nil[operation.key as usize] = false;
+        }
+    }
+    ignores_nil
 }
 
 fn act(operation: &Operation, form: Form) -> Result<(Action, Reply), Error> {

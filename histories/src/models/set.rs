@@ -4,7 +4,7 @@
 //! gives each operation a rank: an element is added just before the smallest read that contains it. The history is
 //! linearizable exactly when no operation ends before one of a lower rank starts.
 
-use super::{Finding, Task, eventual};
+use super::{Finding, Finds, Task, eventual};
 use crate::history::{History, NEVER, Verb};
 use crate::search::machine::{Effect, search};
 use crate::value::{Numbering, Value};
@@ -25,13 +25,19 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     if task.level == Level::Eventual {
         return eventual::set::judge(task);
     }
-    if all.iter().all(|operation| operation.verb != Verb::Remove)
-        && let Some(found) = task.by_rules(true, &|indices| grows(task.history, indices))
-    {
+
+    // Try the rules for a set that only grows, which are faster than the search.
+    let only_grows = all.iter().all(|operation| operation.verb != Verb::Remove);
+    let check_growth = |indices: &[usize]| grows(task.history, indices);
+    if only_grows && let Some(found) = task.by_rules(Finds::All, &check_growth) {
         return Ok(found);
     }
 
-    // The state is the sorted list of the elements' numbers.
+    search_states(task)
+}
+
+/// Judges a set with the general search. The state is the sorted list of the elements' numbers.
+fn search_states(task: &Task<'_>) -> Result<Finding, Error> {
     let mut numbering = Numbering::default();
     search(task, Vec::new(), &mut |operation| {
         let mut number = |value| i64::from(numbering.number(value));
@@ -91,25 +97,27 @@ fn grows(history: &History, indices: &[usize]) -> Option<Finding> {
         .or_else(|| against_time(history, indices, &reads, &elements))
 }
 
-/// Checks that each read contains the one before, and only elements that were added.
+/// Checks that each read contains the one before, and only elements that were added. `reads` is sorted by size.
 fn chain(history: &History, reads: &[usize], elements: &mut Elements<'_>) -> Option<Finding> {
     let items = |position: usize| history.operations[reads[position]].value.items();
     for (position, &read) in reads.iter().enumerate() {
-        // Record the first and the last read of each element.
+        // Record the first and the last read of each element, and reject an unknown or repeated element.
         for value in items(position) {
-            let (name, how) = match elements.get_mut(value).map(|element| &mut element.reads) {
-                None => ("unexpected-element", ", which was not added"),
-                Some(Some((_, last))) if *last == position => ("duplicate-element", " twice"),
-                Some(reads) => {
-                    reads.get_or_insert((position, position)).1 = position;
-                    continue;
-                }
+            let Some(element) = elements.get_mut(value) else {
+                let why = format!("{} contains {value}, which was not added", history.cite(read));
+                return Some(Finding::anomaly("unexpected-element", vec![read], why));
             };
-            let why = format!("{} contains {value}{how}", history.cite(read));
-            return Some(Finding::anomaly(name, vec![read], why));
+            match &mut element.reads {
+                None => element.reads = Some((position, position)),
+                Some((_, last)) if *last == position => {
+                    let why = format!("{} contains {value} twice", history.cite(read));
+                    return Some(Finding::anomaly("duplicate-element", vec![read], why));
+                }
+                Some((_, last)) => *last = position,
+            }
         }
 
-        // The read before this one is no larger, so this one must have all its elements.
+        // Look for an element of the read before that this one lacks. That read is no larger, so none may be missing.
         let before = position.saturating_sub(1);
         let is_gone =
             |value: &&Value| elements[*value].reads.is_some_and(|(_, last)| last < position);
@@ -125,6 +133,53 @@ fn chain(history: &History, reads: &[usize], elements: &mut Elements<'_>) -> Opt
     None
 }
 
+/// The order in which the operations on a set that only grows must take effect.
+struct Ranking<'r, 'h> {
+    history: &'r History,
+    /// The finished reads, sorted by size.
+    reads: &'r [usize],
+    elements: &'r Elements<'h>,
+}
+
+impl Ranking<'_, '_> {
+    /// Returns the element that an operation adds, or `None` for a read.
+    fn added_by(&self, index: usize) -> Option<&Element> {
+        let operation = &self.history.operations[index];
+        if operation.verb == Verb::Add { Some(&self.elements[&operation.value]) } else { None }
+    }
+
+    /// Returns the smallest read that contains the element of an addition. A read shows itself.
+    fn shown_by(&self, index: usize) -> Option<usize> {
+        match self.added_by(index) {
+            Some(element) => element.reads.map(|(first, _)| self.reads[first]),
+            None => Some(index),
+        }
+    }
+
+    /// Ranks a read by its size, and an addition just below the read that shows it.
+    fn rank(&self, index: usize) -> u32 {
+        let Some(read) = self.shown_by(index) else { return NEVER };
+        let size = self.history.operations[read].value.items().len() as u32;
+        2 * size + u32::from(read == index)
+    }
+
+    /// Ranks the finished reads and the first addition of each element. Returns them after their ranks, sorted.
+    fn sort(&self, indices: &[usize]) -> Vec<(u32, usize)> {
+        let mut ranked = Vec::new();
+        for &index in indices {
+            let counts = match self.added_by(index) {
+                Some(element) => element.called == index,
+                None => self.history.operations[index].is_ok(),
+            };
+            if counts {
+                ranked.push((self.rank(index), index));
+            }
+        }
+        ranked.sort_unstable();
+        ranked
+    }
+}
+
 /// Finds an operation that ended before one of a lower rank started.
 fn against_time(
     history: &History,
@@ -133,36 +188,19 @@ fn against_time(
     elements: &Elements<'_>,
 ) -> Option<Finding> {
     let all = &history.operations;
+    let ranking = Ranking { history, reads, elements };
 
-    // An addition is shown by the smallest read that contains its element, and ranks just below that read.
-    let element =
-        |index: usize| (all[index].verb == Verb::Add).then(|| &elements[&all[index].value]);
-    let shown_by = |index: usize| match element(index) {
-        Some(element) => element.reads.map(|(first, _)| reads[first]),
-        None => Some(index),
-    };
-    let rank = |index: usize| {
-        let rank =
-            |read: usize| 2 * all[read].value.items().len() as u32 + u32::from(read == index);
-        shown_by(index).map_or(NEVER, rank)
-    };
-
-    // Rank the finished reads, and the first addition of each element.
-    let counts =
-        |at: &&usize| element(**at).map_or(all[**at].is_ok(), |element| element.called == **at);
-    let mut ranked: Vec<(u32, usize)> =
-        indices.iter().filter(counts).map(|at| (rank(*at), *at)).collect();
-    ranked.sort_unstable();
-
-    // Of the lower ranks, the operation that started last.
+    // Compare the operations of each rank with the one of the lower ranks that started last.
     let mut latest: Option<usize> = None;
-    for group in ranked.chunk_by(|left, right| left.0 == right.0) {
-        let mut ends =
-            group.iter().map(|(_, at)| element(*at).map_or(*at, |element| element.ended));
-        if let Some(late) = latest
-            && let Some(early) = ends.find(|at| all[*at].ret() < all[late].call)
-        {
-            return Some(explain(history, early, late, shown_by(late)?));
+    for group in ranking.sort(indices).chunk_by(|(left, _), (right, _)| left == right) {
+        if let Some(late) = latest {
+            for &(_, index) in group {
+                // Of several additions of one element, take the one that ended first.
+                let early = ranking.added_by(index).map_or(index, |element| element.ended);
+                if all[early].ret() < all[late].call {
+                    return Some(explain(history, early, late, ranking.shown_by(late)?));
+                }
+            }
         }
         latest = latest.max(group.last().map(|(_, at)| *at));
     }

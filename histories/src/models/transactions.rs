@@ -19,34 +19,31 @@ const GUESSES: usize = 500;
 /// Judges the transactions at the demanded level of isolation.
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let Some(transactions) = transactions(task)? else { return Ok(Finding::undecided("")) };
-    let reads =
-        |transaction: &Transaction| transaction.micros.iter().any(|step| step.written().is_none());
-    if !transactions
-        .iter()
-        .any(|transaction| transaction.status == serializable::Status::Ok && reads(transaction))
-    {
+    if !transactions.iter().any(has_finished_read) {
         return Ok(Finding::nothing_to_judge());
     }
 
     let go_on = || (task.go_on)(0);
     let mut demand = Demand::new(isolation(task.level));
-    (demand.initial, demand.go_on) = (task.initial_number()?, &go_on);
-    (demand.explains, demand.lists_allowed) = (!task.options.no_explain, false);
-    let limited = |guesses| {
-        let mut demand = demand;
-        demand.guesses = guesses;
-        serializable::judge_with(&transactions, &demand)
-    };
+    demand.initial = task.initial_number()?;
+    demand.go_on = &go_on;
+    demand.explains = !task.options.no_explain;
+    demand.lists_allowed = false;
 
-    // With registers, the checker may have to guess. If that takes too long, search a serial order instead. Such an
-    // order satisfies the weaker levels too, but its absence does not violate them.
-    let mut judged = limited(if task.model == Model::RwRegister { GUESSES } else { usize::MAX });
-    if judged.verdict == Verdict::Unknown && task.model == Model::RwRegister && !task.is_stopped() {
+    // Run the checker. With registers, it may have to guess which write a read has seen, so limit its guesses.
+    let has_registers = task.model == Model::RwRegister;
+    demand.guesses = if has_registers { GUESSES } else { usize::MAX };
+    let mut judged = serializable::judge_with(&transactions, &demand);
+
+    // If the guesses ran out, search a serial order instead. Such an order satisfies the weaker levels too. But its
+    // absence does not violate them, so they then need the checker again, without a limit.
+    if has_registers && judged.verdict == Verdict::Unknown && !task.is_stopped() {
         let serial = serial_order(task, &transactions, demand.initial)?;
         if serial.verdict != Verdict::Broken || demand.level >= serializable::Level::Serializable {
             return Ok(serial);
         }
-        judged = limited(usize::MAX);
+        demand.guesses = usize::MAX;
+        judged = serializable::judge_with(&transactions, &demand);
     }
 
     let mut anomalies: Vec<String> =
@@ -55,6 +52,12 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let verdict = judged.verdict;
     let why = judged.why();
     Ok(Finding { verdict, why, anomalies, conflict: judged.conflict, order: Vec::new() })
+}
+
+/// Whether a transaction has succeeded, and has read something.
+fn has_finished_read(transaction: &Transaction) -> bool {
+    transaction.status == serializable::Status::Ok
+        && transaction.micros.iter().any(|step| step.written().is_none())
 }
 
 fn isolation(level: Level) -> serializable::Level {
@@ -76,33 +79,43 @@ fn isolation(level: Level) -> serializable::Level {
 fn transactions(task: &Task<'_>) -> Result<Option<Vec<Transaction>>, Error> {
     let history = task.history;
 
-    // Times count from the first call. Clients keep their own numbers if all of them have one.
+    // Count the times from the first call, unless they are to be kept.
     let starts = history.operations.iter().map(|operation| operation.times[0]);
-    let first = starts.min().filter(|_| !task.options.keeps_times).unwrap_or(0);
-    let numbers = history.clients.values.iter().map(|client| u32::try_from(client.int()?).ok());
-    let numbers: Option<Vec<u32>> = numbers.collect();
+    let time_zero = if task.options.keeps_times { 0 } else { starts.min().unwrap_or(0) };
+
+    // Keep the clients' own numbers if all of them have one.
+    let own_numbers: Option<Vec<u32>> =
+        history.clients.values.iter().map(|client| u32::try_from(client.int()?).ok()).collect();
+
+    // Order the transactions by their index where only the order of each client counts, or where a coarse clock lets
+    // the transactions of a client overlap.
+    let is_by_index = task.level == Level::Sequential || !task.real_time_suffices();
+
     let mut transactions = Vec::with_capacity(history.operations.len());
     let mut keys = Keys::default();
-
-    // A session has its order even where a coarse clock lets its transactions overlap.
-    let is_by_index = task.level == Level::Sequential || !task.real_time_suffices();
     for (operation, index) in history.operations.iter().zip(0u64..) {
         if !task.spend(4) {
             return Ok(None);
         }
 
-        let (call, ret) = match is_by_index {
-            true => (2 * index, 2 * index + 1),
-            false => (operation.call.into(), operation.end.into()),
+        let process = match &own_numbers {
+            Some(numbers) => numbers[operation.client as usize],
+            None => operation.client,
         };
-        let [invoked, returned] = match history.has_times {
-            true => operation.times.map(|time| Time(time.abs_diff(first))),
-            false => [Time::ZERO; 2],
+        let (call, ret) = if is_by_index {
+            (2 * index, 2 * index + 1)
+        } else {
+            (operation.call.into(), operation.end.into())
         };
+        let [invoked, returned] = if history.has_times {
+            operation.times.map(|time| Time(time.abs_diff(time_zero)))
+        } else {
+            [Time::ZERO; 2]
+        };
+        let has_end_time = history.has_times && operation.end != NEVER;
+
         transactions.push(Transaction {
-            process: numbers
-                .as_ref()
-                .map_or(operation.client, |numbers| numbers[operation.client as usize]),
+            process,
             micros: micros(task, operation, &mut keys)?,
             status: match operation.status {
                 Status::Ok => serializable::Status::Ok,
@@ -110,7 +123,7 @@ fn transactions(task: &Task<'_>) -> Result<Option<Vec<Transaction>>, Error> {
                 Status::Fail | Status::Mismatch => serializable::Status::Fail,
             },
             invoked,
-            returned: (history.has_times && operation.end != NEVER).then_some(returned),
+            returned: has_end_time.then_some(returned),
             call,
             ret: if operation.ret() == NEVER { u64::MAX } else { ret },
         });
@@ -183,15 +196,14 @@ fn serial_order(
     transactions: &[Transaction],
     initial: Option<i64>,
 ) -> Result<Finding, Error> {
-    // The initial value gets the number 0.
+    // Number the initial value first, because the registers of the search start with the number 0.
     let mut keys = Numbering::default();
     let mut values = Numbering::default();
-    let mut number =
+    let mut number_of =
         |value: Option<i64>| i64::from(values.number(&value.map_or(Value::Nil, Value::Int)));
-    number(initial);
-    let all = &task.history.operations;
+    number_of(initial);
 
-    // A serial order proves a strong form of snapshot isolation only if it keeps the same order.
+    // For a strong form of snapshot isolation, demand that the serial order keeps real time or the sessions too.
     let level = match task.level {
         Level::StrongSnapshotIsolation => Level::StrictSerializable,
         Level::StrongSessionSnapshotIsolation => Level::Sequential,
@@ -199,22 +211,29 @@ fn serial_order(
     };
     let task = &Task { level, notes: Default::default(), figures: Default::default(), ..*task };
 
-    // Each step says whether it writes, and has the numbers of its key and value. Reads count only if their results are
-    // known.
+    let all = &task.history.operations;
     search(task, Vec::new(), &mut |operation| {
-        let micros =
-            transactions[all.partition_point(|other| other.call < operation.call)].micros.iter();
-        let steps =
-            micros.filter(|step| step.written().is_some() || operation.is_ok()).map(|step| {
-                let value =
-                    if let Micro::Register { seen, .. } = step { *seen } else { step.written() };
-                (step.written().is_some(), keys.number(&step.key().into()) as usize, number(value))
-            });
-        let steps: Vec<_> = steps.collect();
-        Ok(match steps.iter().any(|(writes, ..)| *writes) {
-            true => Effect::changes(move |state| execute(&steps, state)),
-            false => Effect::reads(move |state| execute(&steps, state).is_some()),
-        })
+        // Translate the steps of this operation's transaction. Leave out reads whose results are unknown.
+        let index = all.partition_point(|other| other.call < operation.call);
+        let mut steps = Vec::new();
+        for step in &transactions[index].micros {
+            let is_write = step.written().is_some();
+            if !is_write && !operation.is_ok() {
+                continue;
+            }
+            let value = match step {
+                Micro::Register { seen, .. } => *seen,
+                _ => step.written(),
+            };
+            let key = keys.number(&step.key().into()) as usize;
+            steps.push((is_write, key, number_of(value)));
+        }
+
+        if steps.iter().any(|(is_write, ..)| *is_write) {
+            Ok(Effect::changes(move |state| execute(&steps, state)))
+        } else {
+            Ok(Effect::reads(move |state| execute(&steps, state).is_some()))
+        }
     })
 }
 

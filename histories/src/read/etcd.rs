@@ -25,7 +25,7 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
     let input = field("Input")?;
     let output = field("Output")?;
 
-    // Compactions and defragmentations change no current data.
+    // Skip compactions and defragmentations, because they change no current data.
     let kind = input.get("Type").map_or("", Node::raw);
     let name = reader.name(kind);
     if name.is_ignored || matches!(kind, "compact" | "defragment") {
@@ -33,40 +33,39 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
         return Ok(());
     }
 
-    let revision = input.get("Range").and_then(|range| range.get("Revision")?.int());
+    // Note a read of an earlier revision, whose content the model cannot check.
+    let wanted = input.get("Range").and_then(|range| range.get("Revision")?.int());
     let current = output.get("Revision").and_then(Node::int);
-    if revision.is_some_and(|revision| revision > 0) && revision < current {
-        reader
-            .history
-            .notes
-            .add("did not check the content of a read of an earlier revision", line);
+    if wanted > Some(0) && wanted < current {
+        let note = "did not check the content of a read of an earlier revision";
+        reader.history.notes.add(note, line);
     }
 
-    // After `Error`, the request may or may not have taken effect. After `ClientError`, it has not.
-    let times = [reader.clock.read(field("Call")?)?, reader.clock.read(field("Return")?)?];
-    let has = |name| output.get(name).is_some_and(|text| !text.raw().is_empty());
-    let status = match (has("Error"), has("ClientError")) {
-        (true, _) => Status::Unknown,
-        (_, true) => Status::Fail,
-        _ if times[1] < times[0] => {
-            return Err(Error::new(map.line(), "`Return` is before `Call`"));
-        }
-        _ => Status::Ok,
+    let start = reader.clock.read(field("Call")?)?;
+    let end = reader.clock.read(field("Return")?)?;
+
+    // Find the status. After `Error`, the request may or may not have taken effect. After `ClientError`, it has not.
+    let output_has = |name| output.get(name).is_some_and(|text| !text.raw().is_empty());
+    let status = if output_has("Error") {
+        Status::Unknown
+    } else if output_has("ClientError") {
+        Status::Fail
+    } else if end < start {
+        return Err(Error::new(map.line(), "`Return` is before `Call`"));
+    } else {
+        Status::Ok
     };
 
+    let is_known = matches!(kind, "range" | "txn" | "leaseGrant" | "leaseRevoke");
     let history = &mut reader.history;
     history.operations.push(Operation {
-        verb: if matches!(kind, "range" | "txn" | "leaseGrant" | "leaseRevoke") {
-            Verb::Etcd
-        } else {
-            Verb::Other
-        },
+        verb: if is_known { Verb::Etcd } else { Verb::Other },
         status,
         name: name.number,
         client: history.clients.number(&Value::of(field("ClientId")?)),
         key: history.keys.number(&Value::Nil),
         value: Value::of(map),
-        times: [times[0], times[1].max(times[0])],
+        times: [start, end.max(start)],
         file,
         line,
         end_line: line,

@@ -85,7 +85,7 @@ fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<
         }
     }
 
-    // A map without a valid type, an operation and a value is no event.
+    // Interpret the type. An invalid one is an error only if the map looks like an event: it has `f` or a value.
     event.status = match status(kind, map.line()) {
         Ok(Some(Status::Fail)) if is_mismatch => Some(Status::Mismatch),
         Err(_) if event.f.is_empty() && event.value.is_nil() => return Ok(None),
@@ -100,6 +100,7 @@ fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<
         reader.has_indices = true;
     }
 
+    // Treat a report of the members or of the leader as a write.
     if matches!(event.f, "members" | "lead") {
         as_write(&mut event);
     }
@@ -171,10 +172,14 @@ fn row<'t>(
         // A call and a success need a value.
         None | Some(Status::Ok) => {
             // `n` and `ni` are the start of a `nil` that was cut off.
-            let value = parser.value()?.filter(|_| !"ni".starts_with(rest.trim_ascii_start()));
+            let is_cut_off = "ni".starts_with(rest.trim_ascii_start());
+            let value = parser.value()?;
             let message =
                 "the value is missing; expected a process, a type, an operation and a value";
-            Value::of(value.ok_or_else(|| Error::new(line as usize, message))?)
+            match value {
+                Some(value) if !is_cut_off => Value::of(value),
+                _ => return Err(Error::new(line as usize, message)),
+            }
         }
 
         // Errors and the reports of the nemesis are free text.
@@ -192,7 +197,10 @@ fn row<'t>(
         }
     };
 
-    let process =
-        process.parse().map_or_else(|_| process.trim_start_matches(':').into(), Value::Int);
+    // The process is a number, or a keyword such as `:nemesis`.
+    let process = match process.parse() {
+        Ok(number) => Value::Int(number),
+        Err(_) => Value::from(process.trim_start_matches(':')),
+    };
     Ok(Event { line, process, status, f, value, ..Event::default() })
 }

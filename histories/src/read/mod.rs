@@ -146,7 +146,7 @@ fn is_mismatch(error: Node<'_, '_>) -> bool {
     error.items().next().unwrap_or(error).raw() == "mismatch"
 }
 
-/// The format of the first line that is an event or an operation. None if there is no such line.
+/// Returns the format of the first line that is an event or an operation, or `None` if there is no such line.
 fn recognise(text: &str) -> Result<Option<Format>, Error> {
     /// A damaged map can reach to the end of the file, so only a few are tried.
     const DAMAGED: usize = 20;
@@ -157,25 +157,32 @@ fn recognise(text: &str) -> Result<Option<Format>, Error> {
     let mut has_ends = false;
 
     for (number, line) in (1..).zip(text.split_inclusive('\n')) {
+        // Skip the indentation and the bracket of a list. A map may span lines, so keep the text after this line too.
         let start = line.trim_start_matches([' ', '\t', '[', '(']);
-        let here = &rest[line.len() - start.len()..];
+        let from_start = &rest[line.len() - start.len()..];
         rest = &rest[line.len()..];
 
-        // The first map that is an event or an operation decides.
+        // Let the first map that is an event or an operation decide.
         if records::starts_map(start) && errors.len() < DAMAGED {
-            parser.restart(here, number);
-            parser.expect_json(records::is_json(here));
-            match parser.value() {
-                Ok(Some(map)) => match format_of(map, records::is_json(here)) {
-                    // A console log starts with the settings of its test, which can have events without a process.
-                    Some(Format::JepsenEdn) if map.get("process").is_none() => may_be_edn = true,
-                    Some(format) => return Ok(Some(format)),
-                    None => {}
-                },
-                failed => errors.extend(failed.err()),
+            let is_json = records::is_json(from_start);
+            parser.restart(from_start, number);
+            parser.expect_json(is_json);
+            let map = match parser.value() {
+                Ok(Some(map)) => map,
+                Ok(None) => continue,
+                Err(error) => {
+                    errors.push(error);
+                    continue;
+                }
+            };
+            match format_of(map, is_json) {
+                // Take an event without a process only as a hint: the settings at the start of a log can have such.
+                Some(Format::JepsenEdn) if map.get("process").is_none() => may_be_edn = true,
+                Some(format) => return Ok(Some(format)),
+                None => {}
             }
         } else if let Some([process, kind, ..]) = columns(line) {
-            // In columns, a call decides at once. An end is only a hint.
+            // In columns, a call decides at once. The end of a client's operation is only a hint.
             if kind == ":invoke" {
                 return Ok(Some(Format::JepsenText));
             }
@@ -184,11 +191,18 @@ fn recognise(text: &str) -> Result<Option<Format>, Error> {
     }
 
     // No line was certain, so the hints decide.
-    match () {
-        () if has_ends => Ok(Some(Format::JepsenText)),
-        () if test::is_log(text) => Ok(None),
-        () if may_be_edn => Ok(Some(Format::JepsenEdn)),
-        () => errors.into_iter().next().map_or(Ok(None), Err),
+    if has_ends {
+        return Ok(Some(Format::JepsenText));
+    }
+    if test::is_log(text) {
+        return Ok(None);
+    }
+    if may_be_edn {
+        return Ok(Some(Format::JepsenEdn));
+    }
+    match errors.into_iter().next() {
+        Some(error) => Err(error),
+        None => Ok(None),
     }
 }
 

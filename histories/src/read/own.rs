@@ -89,18 +89,23 @@ fn operation<'t>(fields: &Fields<'_, 't>, line: u32, reader: &mut Reader<'t>) ->
     let client = fields.client.ok_or_else(|| missing("client", "a number or a name"))?;
     let start = reader.clock.read(fields.start.ok_or_else(|| missing("start", "a time"))?)?;
     let end = fields.end.map(|end| reader.clock.read(end)).transpose()?;
+    if end.is_some_and(|end| end < start) {
+        return Err(error("`end` is before `start`; expected both from one monotonic clock"));
+    }
 
-    // Without a status, an operation has succeeded if it has an end. Only a cas can be a mismatch.
-    let status = match (fields.status.map(Node::raw), end) {
-        (_, Some(end)) if end < start => {
-            return Err(error("`end` is before `start`; expected both from one monotonic clock"));
+    // Find the status. Without one, an operation has succeeded if it has an end. Only a cas can be a mismatch.
+    let has_end = end.is_some();
+    let is_cas = name.verb == Verb::Cas;
+    let status = match fields.status.map(Node::raw) {
+        None if has_end => Status::Ok,
+        None | Some("unknown" | "info") => Status::Unknown,
+        Some("ok" | "mismatch") if !has_end => {
+            return Err(missing("end", "the time of the result"));
         }
-        (Some("ok" | "mismatch"), None) => return Err(missing("end", "the time of the result")),
-        (None, Some(_)) | (Some("ok"), _) => Status::Ok,
-        (None, None) | (Some("unknown" | "info"), _) => Status::Unknown,
-        (Some("fail"), Some(_)) if fields.is_mismatch && name.verb == Verb::Cas => Status::Mismatch,
-        (Some("fail"), _) => Status::Fail,
-        (Some("mismatch"), _) if name.verb == Verb::Cas => Status::Mismatch,
+        Some("ok") => Status::Ok,
+        Some("mismatch") if is_cas => Status::Mismatch,
+        Some("fail") if is_cas && has_end && fields.is_mismatch => Status::Mismatch,
+        Some("fail") => Status::Fail,
         _ => return Err(error("`status` must be ok, fail or unknown, or mismatch for a cas")),
     };
 

@@ -64,55 +64,79 @@ impl<'t> Pairing<'t> {
             return Ok(());
         }
 
-        // Indices must rise. Times that go backwards are dealt with at the end.
-        if let Some(index) = event.index
-            && self.last_index.replace(index) >= Some(index)
-        {
-            let message = format!("the index {index} occurs twice; expected one test in a file");
-            return Err(Error::new(event.line as usize, message));
-        }
-        if std::mem::replace(&mut self.last_time, event.time) > event.time {
-            self.backwards.get_or_insert(event.line);
-        }
+        self.check_sequence(&event)?;
         reader.history.has_times &= event.time.is_some();
 
-        // An event without a status is a call. An ignored operation is noted only once.
+        // From the first call on, demand a call for each end.
         let name = reader.name(if event.f.is_empty() { guess(&event.value) } else { event.f });
-        if event.status.is_none() && !matches!(self.calls, Calls::Some) {
+        let is_call = event.status.is_none();
+        let has_calls = matches!(self.calls, Calls::Some);
+        if is_call && !has_calls {
             self.expect_calls(&mut reader.history)?;
         }
+
+        // Note an ignored operation only once: at its call, if the history has calls.
         if name.is_ignored {
-            if event.status.is_none() || !matches!(self.calls, Calls::Some) {
+            if is_call || !has_calls {
                 reader.note_ignored(name, event.line);
             }
             return Ok(());
         }
 
-        let client = reader.history.clients.number(&event.process) as usize;
+        // Give a new client a place for its open operation.
+        let history = &mut reader.history;
+        let client = history.clients.number(&event.process) as usize;
         if client == self.open.len() {
             self.open.push(None);
         }
 
-        let history = &mut reader.history;
-        match (event.status, &self.calls) {
-            (None, _) => self.call(event, name, client, history),
-            (_, Calls::Some) => self.end(event, name, client, history),
-            (_, Calls::None(_)) => self.call_and_end(event, name, client, history),
+        if is_call {
+            return self.call(event, name, client, history);
+        }
+        match self.calls {
+            Calls::Some => self.end(event, name, client, history),
+            Calls::None(_) => self.call_and_end(event, name, client, history),
+            Calls::Open => self.early_end(event, name, client, history),
+        }
+    }
 
-            // It is not known yet whether the history has calls. The first end with a result shows that it has none.
-            (Some(Status::Unknown), Calls::Open) => {
-                self.waiting.push((event, name, client));
-                Ok(())
-            }
-            (_, Calls::Open) => {
-                self.calls = Calls::None(without_call(&event, name, history));
-                history.notes.add(ONLY_ENDS, 0);
-                let mut all = take(&mut self.waiting).into_iter().chain([(event, name, client)]);
-                all.try_for_each(|(event, name, client)| {
-                    self.call_and_end(event, name, client, history)
-                })
+    /// Checks that the indices rise. Remembers the first time that goes backwards, which is dealt with at the end.
+    fn check_sequence(&mut self, event: &Event<'_>) -> Result<(), Error> {
+        if let Some(index) = event.index {
+            let previous = self.last_index.replace(index);
+            if previous >= Some(index) {
+                let message =
+                    format!("the index {index} occurs twice; expected one test in a file");
+                return Err(Error::new(event.line as usize, message));
             }
         }
+
+        if event.time < self.last_time {
+            self.backwards.get_or_insert(event.line);
+        }
+        self.last_time = event.time;
+        Ok(())
+    }
+
+    /// Takes an end while it is not known whether the history has calls. One with a result shows that it has none.
+    fn early_end(
+        &mut self,
+        event: Event<'t>,
+        name: Name,
+        client: usize,
+        history: &mut History,
+    ) -> Result<(), Error> {
+        if event.status == Some(Status::Unknown) {
+            self.waiting.push((event, name, client));
+            return Ok(());
+        }
+
+        self.calls = Calls::None(without_call(&event, name, history));
+        history.notes.add(ONLY_ENDS, 0);
+        for (event, name, client) in take(&mut self.waiting) {
+            self.call_and_end(event, name, client, history)?;
+        }
+        self.call_and_end(event, name, client, history)
     }
 
     /// From here on, each end needs its call.
@@ -124,7 +148,7 @@ impl<'t> Pairing<'t> {
         }
     }
 
-    /// Takes an end of a history without calls.
+    /// Takes an end of a history without calls, and adds a call directly before it.
     fn call_and_end(
         &mut self,
         event: Event<'_>,
@@ -132,6 +156,7 @@ impl<'t> Pairing<'t> {
         client: usize,
         history: &mut History,
     ) -> Result<(), Error> {
+        // Refuse an end that lacks something that only its call would show.
         let missing = match name.verb {
             Verb::Echo => "what was sent; expected its `invoke` before",
             verb if event.f.is_empty() && verb != Verb::Txn => "the operation; expected an `f`",
@@ -142,10 +167,9 @@ impl<'t> Pairing<'t> {
             return Err(Error::new(event.line as usize, message));
         }
 
-        // The result of a read does not show whether it has a key, as its call would.
-        self.has_tuples |=
-            matches!(name.verb, Verb::Write | Verb::Append | Verb::Add | Verb::Enqueue)
-                && event.value.items().len() == 2;
+        // Learn from updates whether values have the form `[key value]`. A read's result could be a list of two.
+        let is_update = matches!(name.verb, Verb::Write | Verb::Append | Verb::Add | Verb::Enqueue);
+        self.has_tuples |= is_update && event.value.items().len() == 2;
 
         let process = event.process.clone();
         let key = event.key.clone();
@@ -172,8 +196,9 @@ impl<'t> Pairing<'t> {
         client: usize,
         history: &mut History,
     ) -> Result<(), Error> {
-        // A process runs one operation at a time, so the result of its previous one stays unknown.
-        if let Some(before) = self.open[client].replace(history.operations.len()) {
+        // Make this the client's open operation. If it still had one, the result of that one stays unknown.
+        let unfinished = self.open[client].replace(history.operations.len());
+        if let Some(before) = unfinished {
             let before = history.operations[before].line;
             if event.process.is_nil() {
                 let message = format!(
@@ -243,36 +268,41 @@ impl<'t> Pairing<'t> {
         client: usize,
         history: &mut History,
     ) -> Result<(), Error> {
-        // An end without a matching call is an error, unless it has no result.
-        let fits =
-            |at: &mut usize| event.f.is_empty() || history.operations[*at].name == name.number;
-        let Some(index) = self.open[client].take_if(fits) else {
+        // Find the call: the client's open operation, if it has the same name. An end without one is an error, unless
+        // it has no result.
+        let has_same_name =
+            |at: &usize| event.f.is_empty() || history.operations[*at].name == name.number;
+        let Some(index) = self.open[client].filter(has_same_name) else {
             if event.status == Some(Status::Unknown) {
                 history.notes.add(NO_CALL, event.line);
                 return Ok(());
             }
             return Err(without_call(&event, name, history));
         };
+        self.open[client] = None;
 
+        // Record the result. Only a compare-and-set can be a mismatch.
         let operation = &mut history.operations[index];
         operation.status = match event.status.unwrap_or_default() {
             Status::Mismatch if operation.verb != Verb::Cas => Status::Fail,
             status => status,
         };
-        (operation.end, operation.end_line) = (self.place, event.line);
+        operation.end = self.place;
+        operation.end_line = event.line;
         operation.times[1] = event.time.unwrap_or(0);
         operation.is_final |= event.is_final;
-        if complete(operation, event.value) {
+        let contradicts_call = complete(operation, event.value);
+        if contradicts_call {
             history.notes.add("took the value of an `ok` that differs from its call", event.line);
         }
 
-        // Count the polls whose results are missing in this file.
+        // Count the successful polls whose results are missing in this file.
         let is_bare_poll = |step: &Value| matches!(step.items(), [name] if name.text() == "poll");
-        history.unstored += usize::from(
-            matches!(operation.verb, Verb::Poll | Verb::Txn)
-                && operation.is_ok()
-                && operation.value.items().iter().any(is_bare_poll),
-        );
+        let may_poll = matches!(operation.verb, Verb::Poll | Verb::Txn);
+        if may_poll && operation.is_ok() && operation.value.items().iter().any(is_bare_poll) {
+            history.unstored += 1;
+        }
+
         history.pack(index);
         Ok(())
     }

@@ -34,12 +34,16 @@ pub fn each<'t>(
     loop {
         let (rest, line) = parser.rest();
         if starts_map(rest) {
-            // A damaged map is an error, unless it is only the end of a file that was cut off.
             parser.expect_json(is_json(rest));
             match parser.value() {
-                Ok(map) => map.map_or(Ok(()), &mut *take)?,
+                Ok(Some(map)) => take(map)?,
+                Ok(None) => {}
+
+                // Refuse a damaged map, unless it is only the end of a file that was cut off.
                 Err(error) => {
-                    if !parser.rest().0.is_empty() || !is_last(text, rest) {
+                    let (unread, _) = parser.rest();
+                    let is_cut_off = unread.is_empty() && is_last(text, rest);
+                    if !is_cut_off {
                         return Err(damaged(rest, line, error));
                     }
                     notes.add(CUT_OFF, line as u32);
@@ -53,7 +57,8 @@ pub fn each<'t>(
         } else {
             // Skip any other line, unless this would lose an event.
             let (other, after) = rest.split_once('\n').unwrap_or((rest, ""));
-            if !other.starts_with(['#', '/']) && has_event(other) {
+            let is_comment = other.starts_with(['#', '/']);
+            if !is_comment && has_event(other) {
                 let message = "this line has a part of an event; expected `{` at its start";
                 return Err(Error::new(line, message));
             }

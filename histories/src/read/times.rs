@@ -123,6 +123,7 @@ fn sort_by_time<T>(items: &mut [T], time: impl Fn(&T) -> i64) {
 /// Gives calls and returns their positions by time. At the same time, calls come first: the operations may have
 /// overlapped.
 pub fn order(history: &mut History) {
+    // Sort the calls and the ends by their times. An operation has the time of its call, and then that of its end.
     let all = &mut history.operations;
     sort_by_time(all, |operation| operation.times[0]);
     let ended = all.iter().zip(0..).filter(|(operation, _)| operation.end != NEVER);
@@ -130,25 +131,30 @@ pub fn order(history: &mut History) {
         ended.map(|(operation, index)| (operation.times[1], index)).collect();
     sort_by_time(&mut ends, |(time, _)| *time);
 
-    // Merge the calls and the ends. The last round gives places to the calls after all ends.
+    // Merge the two lists: before each end, number all calls up to its time.
     let mut called = 0;
     let mut place = 0;
-    for end in ends.into_iter().map(Some).chain([None]) {
-        let time = end.map_or(i64::MAX, |(time, _)| time);
-        while called < all.len() && all[called].times[0] <= time {
+    for (end_time, index) in ends {
+        while called < all.len() && all[called].times[0] <= end_time {
             place += 1;
             all[called].call = place;
             called += 1;
         }
-
-        let Some((_, index)) = end else { break };
         place += 1;
         all[index].end = place;
-        if called - 1 != index && all[called - 1].times[0] == time {
+
+        let last_called = called - 1;
+        if last_called != index && all[last_called].times[0] == end_time {
             let note =
                 "an operation ends at the time when another starts; they count as concurrent";
             history.notes.add(note, all[index].end_line);
         }
+    }
+
+    // Number the calls after the last end.
+    for operation in &mut all[called..] {
+        place += 1;
+        operation.call = place;
     }
 
     // A fault takes the place of the next call.

@@ -46,36 +46,42 @@ pub fn search(
 ) -> Result<Finding, Error> {
     let all = &task.history.operations;
 
-    // Operations with the same verb, status and value form a class.
+    // Translate the operations for the search.
     let mut classes = FxHashMap::default();
     let mut operations = Vec::with_capacity(all.len());
     for (index, operation) in all.iter().enumerate() {
         if !task.spend(4) {
             return Ok(Finding::undecided(""));
         }
-        let class = *classes
-            .entry((operation.verb, operation.status, task.history.value(operation)))
-            .or_insert(index);
+
+        // Give equal operations the same class, the index of the first one, because effects cannot be compared.
+        let content = (operation.verb, operation.status, task.history.value(operation));
+        let class = *classes.entry(content).or_insert(index);
         let effect =
             if operation.status == Status::Fail { Effect::none() } else { effect(operation)? };
-        operations.push(super::typed(
-            operation,
-            Step { class, key: operation.key, effect },
-            Some(true),
-        ));
+
+        // The reply of a step says whether its effect was possible, so each step must get `true`.
+        let step = Step { class, key: operation.key, effect };
+        operations.push(super::typed(operation, step, Some(true)));
     }
 
     let mut found = super::order(task, &Machine(initial), &operations);
-    if let Some(last) = found.conflict.iter().max_by_key(|at| (all[**at].observes(), all[**at].end))
-        && task.level.is_real_time()
-    {
-        let last = task.history.cite(*last);
-        let others = found.conflict.len() > 1;
-        let others =
-            if others { " together with the other operations of the conflict" } else { "" };
-        found.why = format!("no order explains {last}{others}");
+    if task.level.is_real_time() {
+        blame_last_result(task, &mut found);
     }
     Ok(found)
+}
+
+/// Explains a conflict with its operation that ended last. Prefers one that has observed something.
+fn blame_last_result(task: &Task<'_>, found: &mut Finding) {
+    let all = &task.history.operations;
+    let last = found.conflict.iter().max_by_key(|at| (all[**at].observes(), all[**at].end));
+    let Some(&last) = last else { return };
+
+    found.why = format!("no order explains {}", task.history.cite(last));
+    if found.conflict.len() > 1 {
+        found.why += " together with the other operations of the conflict";
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]

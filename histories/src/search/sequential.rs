@@ -33,47 +33,54 @@ type Step<'a> = &'a mut dyn FnMut(u32, usize) -> Option<u32>;
 
 /// Judges a history at a level that does not demand the order of real time.
 pub fn judge<S: Model>(task: &Task<'_>, initial: &S, operations: &[Operation<S>]) -> Finding {
-    // A failed operation takes no part. One with an unknown result may have any reply.
-    let act = |index: usize| match &operations[index] {
-        Operation { returned: Some((_, Ending::Fail)), .. } => None,
-        Operation { op, returned: Some((_, Ending::Ok(reply))), .. } => {
-            Some(Act::<S> { op, reply: Some(reply) })
-        }
-        Operation { op, .. } => Some(Act { op, reply: None }),
-    };
-
-    // For serializability, each transaction is its own client. An operation that changes nothing and has no result is
-    // left out.
-    let items = task.history.operations.iter().enumerate().filter_map(|(index, operation)| {
-        let is_inert = S::inert(act(index)?);
-        let is_open = act(index)?.reply.is_none();
-        let client =
-            if task.level == Level::Sequential { operation.client as usize } else { index };
-        let item = Item {
-            index,
-            client,
-            key: operation.key as usize,
-            is_inert,
-            is_open,
-            is_required: !is_open,
-        };
-        (!is_inert || !is_open).then_some(item)
-    });
-
-    // The search sees only the numbers of states, so that it is compiled once.
+    // Keep the states in a table and give the search only their numbers, so that it is compiled once for all models.
     let mut states = vec![initial.clone()];
     let mut numbers = FxHashMap::from_iter([(initial.clone(), 0u32)]);
-    decide(task, items.collect(), &mut |state, index| {
-        let act = act(index)?;
+
+    decide(task, items_to_order(task, operations), &mut |state, index| {
+        let act = act_of(&operations[index])?;
         let mut next = states[state as usize].clone();
         let answer = next.apply(act.op);
-        act.reply.is_none_or(|reply| *reply == answer).then(|| {
-            *numbers.entry(next).or_insert_with_key(|next| {
-                states.push(next.clone());
-                states.len() as u32 - 1
-            })
-        })
+        if act.reply.is_some_and(|reply| *reply != answer) {
+            return None;
+        }
+
+        let number = numbers.entry(next).or_insert_with_key(|next| {
+            states.push(next.clone());
+            states.len() as u32 - 1
+        });
+        Some(*number)
     })
+}
+
+/// Returns an operation with its reply, if that is known. A failed operation takes no part, and gives `None`.
+fn act_of<S: Model>(operation: &Operation<S>) -> Option<Act<'_, S>> {
+    let reply = match &operation.returned {
+        Some((_, Ending::Fail)) => return None,
+        Some((_, Ending::Ok(reply))) => Some(reply),
+        _ => None,
+    };
+    Some(Act { op: &operation.op, reply })
+}
+
+/// Lists the operations that the search must order. Leaves out those that change nothing and have no result.
+fn items_to_order<S: Model>(task: &Task<'_>, operations: &[Operation<S>]) -> Vec<Item> {
+    let mut items = Vec::new();
+    for (index, operation) in task.history.operations.iter().enumerate() {
+        let Some(act) = act_of(&operations[index]) else { continue };
+        let is_open = act.reply.is_none();
+        let is_inert = S::inert(act);
+        if is_inert && is_open {
+            continue;
+        }
+
+        // For serializability, treat each transaction as its own client, so that any order is allowed.
+        let client =
+            if task.level == Level::Sequential { operation.client as usize } else { index };
+        let key = operation.key as usize;
+        items.push(Item { index, client, key, is_inert, is_open, is_required: !is_open });
+    }
+    items
 }
 
 /// Searches each key with a small budget, and then all keys together.
@@ -179,49 +186,58 @@ impl Search {
 
     /// Searches depth-first for an order with all required operations. The budget counts new configurations.
     fn run(&mut self, task: &Task<'_>, step: Step<'_>, budget: &mut u64) -> Verdict {
-        // A configuration has the position of each thread, and then the state of each key.
+        // Start with all zeros. A configuration has the position in each thread (a list of operations that must keep
+        // their order), and then the state of each key.
         let start: Configuration = vec![0; self.threads.len() + self.keys].into();
-        // Large configurations fill the memory sooner, so the caller is asked more often.
-        let turn = (4_096 / (start.len() + 1)).max(1);
-        let mut path = vec![(self.moves(&start, step), start, 0)];
         let mut seen = FxHashSet::default();
 
+        // Check the caller's limits more often for large configurations, because they fill the memory sooner.
+        let check_every = (4_096 / (start.len() + 1)).max(1);
+
+        // Each level of the path has the untried moves, their configuration, and the number of its visit.
+        let mut path = vec![(self.moves(&start, step), start, 0)];
         while self.visits[self.best].ordered < self.required {
             // Take the next move, or go back if none is left.
             let Some((moves, from, parent)) = path.last_mut() else { return Verdict::Broken };
-            let Some((thread, state)) = moves.pop() else {
+            let Some((thread, new_state)) = moves.pop() else {
                 path.pop();
                 continue;
             };
 
-            // Make the move. A configuration that was reached before needs no second visit.
+            // Advance the thread. A move without a new state skips its operation.
             let item = self.threads[thread].items[from[thread] as usize];
             let mut next = from.clone();
             next[thread] += 1;
-            if let Some(state) = state {
+            let mut executed = None;
+            if let Some(state) = new_state {
                 next[self.threads.len() + item.key] = state;
-            }
-            if !seen.insert(next.clone()) {
-                continue;
+                executed = Some(item.index);
             }
 
-            let most = self.visits[self.best].ordered;
-            if *budget == 0 || ((seen.len() - 1) % turn == 0 && !(task.go_on)(most as u64)) {
+            let is_new = seen.insert(next.clone());
+            if !is_new {
+                continue;
+            }
+            let visit = seen.len();
+
+            // Give up if the budget is spent, or if the caller says so.
+            let most_ordered = self.visits[self.best].ordered;
+            if *budget == 0 {
+                return Verdict::Unknown;
+            }
+            let is_check_due = (visit - 1) % check_every == 0;
+            if is_check_due && !(task.go_on)(most_ordered as u64) {
                 return Verdict::Unknown;
             }
             *budget -= 1;
 
             // Record the visit. The one with the most required operations explains a failure.
             let ordered = self.visits[*parent].ordered + usize::from(item.is_required);
-            self.visits.push(Visit {
-                parent: *parent,
-                executed: state.and(Some(item.index)),
-                ordered,
-            });
-            if ordered > most {
-                self.best = seen.len();
+            self.visits.push(Visit { parent: *parent, executed, ordered });
+            if ordered > most_ordered {
+                self.best = visit;
             }
-            path.push((self.moves(&next, step), next, seen.len()));
+            path.push((self.moves(&next, step), next, visit));
         }
         Verdict::Holds
     }

@@ -2,7 +2,7 @@
 
 mod sweep;
 
-use super::{Finding, Task, eventual};
+use super::{Finding, Finds, Task, eventual};
 use crate::history::{History, NEVER, Operation, Status, Verb};
 use crate::search::machine::{Effect, search};
 use crate::value::Value;
@@ -44,11 +44,13 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let numbers = all.iter().map(number).collect::<Result<Vec<_>, _>>()?;
     let counter = Counter { all, initial: initial.into(), numbers: &numbers };
 
-    // A counter that only grows accepts no negative addition.
-    let shrinks = |operation: &&Operation| {
+    // Refuse a negative addition to a counter that only grows.
+    let subtracts = |operation: &&Operation| {
         operation.verb == Verb::Add && operation.value.int().is_some_and(|number| number < 0)
     };
-    if let Some(operation) = all.iter().find(shrinks).filter(|_| task.model == Model::GCounter) {
+    if task.model == Model::GCounter
+        && let Some(operation) = all.iter().find(subtracts)
+    {
         return Err(operation.expected("no negative number; --model pn-counter allows it"));
     }
 
@@ -56,22 +58,22 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         return Ok(eventual::counter::judge(task, counter));
     }
 
-    // A read outside of its bounds is a violation, but reads within them prove nothing.
-    if let Some(found) =
-        task.by_rules(false, &|indices| out_of_bounds(task.history, counter, indices))
-    {
+    // Look for a read that is too low or too high. If there is none, the history may still be wrong.
+    let check_bounds = |indices: &[usize]| out_of_bounds(task.history, counter, indices);
+    if let Some(found) = task.by_rules(Finds::OnlySome, &check_bounds) {
         return Ok(found);
     }
 
-    // Additions with an unknown result have a search of their own.
-    if all
+    // Use a special search if additions have an unknown result, because the general one is slow with them.
+    let has_timeouts = all
         .iter()
-        .any(|operation| operation.verb == Verb::Add && operation.status == Status::Unknown)
-        && let Some(found) = task.by_rules(true, &|indices| with_timeouts(task, counter, indices))
-    {
+        .any(|operation| operation.verb == Verb::Add && operation.status == Status::Unknown);
+    let check_timeouts = |indices: &[usize]| with_timeouts(task, counter, indices);
+    if has_timeouts && let Some(found) = task.by_rules(Finds::All, &check_timeouts) {
         return Ok(found);
     }
 
+    // Run the general search. Its state is a list with one number, the value of the counter.
     search(task, vec![initial], &mut |operation| {
         let number = number(operation)?;
         Ok(match operation.verb {
@@ -90,33 +92,53 @@ fn number(operation: &Operation) -> Result<i64, Error> {
     }
 }
 
-/// A read outside of what the additions allow: those that had finished before it, and any of those that overlap it.
-fn out_of_bounds(history: &History, counter: Counter<'_>, indices: &[usize]) -> Option<Finding> {
-    let all = counter.all;
+/// The sum of the positive additions, and that of the negative ones.
+#[derive(Clone, Copy, Default)]
+struct Totals {
+    positive: i128,
+    negative: i128,
+}
 
-    // The sums of the positive and of the negative additions.
-    let mut called = [0i128; 2];
-    let mut finished = [0i128; 2];
-    let mut at_call = rustc_hash::FxHashMap::default();
+impl Totals {
+    fn add(&mut self, amount: i128) {
+        if amount < 0 {
+            self.negative += amount;
+        } else {
+            self.positive += amount;
+        }
+    }
+}
+
+/// Finds a read outside of what the additions allow: those that had finished before it, and any that overlap it.
+fn out_of_bounds(history: &History, counter: Counter<'_>, indices: &[usize]) -> Option<Finding> {
+    let mut called = Totals::default();
+    let mut finished = Totals::default();
+    let mut running_reads = rustc_hash::FxHashMap::default();
     let mut last_read = None;
 
     for (place, index) in counter.events(indices) {
-        let operation = &all[index];
+        let operation = &counter.all[index];
         let number = counter.number(index);
-        match (operation.verb, place == operation.call) {
+        let is_call = place == operation.call;
+        match operation.verb {
             // An addition may take effect from its call on, and must have taken effect at its end.
-            (Verb::Add, true) => called[usize::from(number < 0)] += number,
-            (Verb::Add, false) => finished[usize::from(number < 0)] += number,
+            Verb::Add if is_call => called.add(number),
+            Verb::Add => finished.add(number),
 
-            // A read includes all that had finished before its call, and perhaps what was called before its end.
-            (_, true) => _ = at_call.insert(index, (finished, last_read)),
-            (_, false) => {
-                let (finished_before, earlier) = at_call.remove(&index)?;
-                let bounds = counter.initial + finished_before[0] + called[1]
-                    ..=counter.initial + called[0] + finished_before[1];
-                if !bounds.contains(&number) {
-                    let explain = |since| impossible(history, counter, indices, since, index);
-                    return explain(earlier).or_else(|| explain(None));
+            // A read starts. Remember what has finished so far, because the read must include it.
+            _ if is_call => {
+                running_reads.insert(index, (finished, last_read));
+            }
+
+            // A read ends. It may also include any addition that was called until now.
+            _ => {
+                let (finished_before, earlier_read) = running_reads.remove(&index)?;
+                let lowest = counter.initial + finished_before.positive + called.negative;
+                let highest = counter.initial + called.positive + finished_before.negative;
+                if number < lowest || number > highest {
+                    // Try to explain it from the earlier read on, which needs fewer additions.
+                    return explain_bound(history, counter, indices, earlier_read, index)
+                        .or_else(|| explain_bound(history, counter, indices, None, index));
                 }
                 last_read = Some(index);
             }
@@ -126,7 +148,7 @@ fn out_of_bounds(history: &History, counter: Counter<'_>, indices: &[usize]) -> 
 }
 
 /// Explains a read that the additions since an earlier read, or since the start, cannot give.
-fn impossible(
+fn explain_bound(
     history: &History,
     counter: Counter<'_>,
     indices: &[usize],
@@ -136,33 +158,48 @@ fn impossible(
     let all = counter.all;
 
     // Count from the earlier read, or from the start of the history.
-    let (start, from, to) = match since {
+    let (start_value, start_call, start_end) = match since {
         Some(earlier) => (counter.number(earlier), all[earlier].call, all[earlier].end),
         None => (counter.initial, 0, 0),
     };
-    let is_between = |at: &usize| {
-        all[*at].verb == Verb::Add && all[*at].ret() > from && all[*at].call < all[read].end
-    };
-    let is_certain = |at: usize| all[at].call > to && all[at].ret() < all[read].call;
 
-    // Try the lower bound, then the upper one. An uncertain addition counts only if it widens the bound.
-    [(1, "least"), (-1, "most")].into_iter().find_map(|(sign, side)| {
-        let counts = |at: &usize| is_certain(*at) || counter.number(*at) * sign < 0;
-        let adds: Vec<usize> = indices.iter().copied().filter(is_between).filter(counts).collect();
-        let bound = start + adds.iter().map(|at| counter.number(*at)).sum::<i128>();
+    // Try the lower bound, then the upper one. The sign turns the comparisons around for the upper one.
+    for (sign, side) in [(1, "least"), (-1, "most")] {
+        // Add up the additions that certainly lie between the start and the read. One that only may lie there counts
+        // if it widens the bound.
+        let mut bound = start_value;
+        let mut conflict = Vec::new();
+        for &index in indices {
+            let add = &all[index];
+            let may_be_between =
+                add.verb == Verb::Add && add.ret() > start_call && add.call < all[read].end;
+            let is_certain = add.call > start_end && add.ret() < all[read].call;
+            let widens_bound = counter.number(index) * sign < 0;
+            if may_be_between && (is_certain || widens_bound) {
+                bound += counter.number(index);
+                conflict.push(index);
+            }
+        }
 
-        let basis = since.map_or("all additions until then".into(), |at| {
-            format!("{} and the additions since then", history.cite(at))
-        });
+        let is_beyond_bound = (counter.number(read) - bound) * sign < 0;
+        if !is_beyond_bound {
+            continue;
+        }
+
+        let basis = match since {
+            Some(earlier) => format!("{} and the additions since then", history.cite(earlier)),
+            None => "all additions until then".into(),
+        };
         let why = format!("{} is impossible: {basis} give at {side} {bound}", history.cite(read));
-        let conflict = adds.into_iter().chain(since).chain([read]).collect();
-        ((counter.number(read) - bound) * sign < 0)
-            .then(|| Finding::anomaly("out-of-bounds", conflict, why))
-    })
+        conflict.extend(since);
+        conflict.push(read);
+        return Some(Finding::anomaly("out-of-bounds", conflict, why));
+    }
+    None
 }
 
-/// Judges a key with the sweep, and explains a violation. The general search would try all subsets of the additions
-/// with an unknown result.
+/// Judges a key with the search in [`sweep`], and returns `None` if it holds. The general search would try all subsets
+/// of the additions with an unknown result.
 fn with_timeouts(task: &Task<'_>, counter: Counter<'_>, indices: &[usize]) -> Option<Finding> {
     let all = counter.all;
     let (adds, mut reads): (Vec<usize>, Vec<usize>) =
@@ -173,7 +210,8 @@ fn with_timeouts(task: &Task<'_>, counter: Counter<'_>, indices: &[usize]) -> Op
         |reads: &[usize], widest| sweep::decide(task, counter, &[&adds, reads].concat(), widest);
     let width = match decide(&reads, usize::MAX) {
         (Verdict::Broken, width) => width,
-        (verdict, _) => return (verdict == Verdict::Unknown).then(|| Finding::undecided("")),
+        (Verdict::Unknown, _) => return Some(Finding::undecided("")),
+        _ => return None,
     };
 
     if task.options.no_explain || !task.level.is_real_time() {
@@ -182,10 +220,18 @@ fn with_timeouts(task: &Task<'_>, counter: Counter<'_>, indices: &[usize]) -> Op
 
     // Find a few reads that still conflict.
     let reads = shrink(reads, &mut |fewer| {
-        (!task.is_stopped()).then(|| decide(fewer, width).0 == Verdict::Broken)
+        if task.is_stopped() {
+            return None;
+        }
+        let (verdict, _) = decide(fewer, width);
+        Some(verdict == Verdict::Broken)
     });
+    explain_reads(task.history, &adds, &reads)
+}
 
-    // The conflict also has the finished additions between these reads.
+/// Explains reads that conflict. The conflict also has the finished additions between them.
+fn explain_reads(history: &History, adds: &[usize], reads: &[usize]) -> Option<Finding> {
+    let all = &history.operations;
     let first = *reads.first()?;
     let last = *reads.iter().max_by_key(|at| all[**at].end)?;
     let from = if reads.len() > 1 { all[first].call } else { 0 };
@@ -194,12 +240,13 @@ fn with_timeouts(task: &Task<'_>, counter: Counter<'_>, indices: &[usize]) -> Op
         .copied()
         .filter(|at| all[*at].is_ok() && all[*at].end > from && all[*at].call < all[last].end);
 
-    let why = match reads.len() {
-        1 => task.history.cite(last),
-        2 => format!("both {} and {}", task.history.cite(first), task.history.cite(reads[1])),
-        _ => format!("{} together with the other reads of the conflict", task.history.cite(last)),
+    let cited = match reads.len() {
+        1 => history.cite(last),
+        2 => format!("both {} and {}", history.cite(first), history.cite(reads[1])),
+        _ => format!("{} together with the other reads of the conflict", history.cite(last)),
     };
-    let why =
-        format!("no order explains {why}, whichever additions with an unknown result took effect");
+    let why = format!(
+        "no order explains {cited}, whichever additions with an unknown result took effect"
+    );
     Some(Finding::broken(between.chain(reads.iter().copied()).collect(), why))
 }

@@ -73,15 +73,18 @@ impl<'s> Sweep<'s> {
         divides: bool,
         width: usize,
     ) -> Self {
-        // Sort the additions with an unknown result into classes by their amount, the largest first. If additions may
-        // be divided, they all become multiples of one unit.
+        // Collect the amounts of the additions with an unknown result.
         let unknown =
             indices.iter().filter(|at| !counter.all[**at].is_ok()).map(|at| counter.number(*at));
-        let unit = divides.then(|| unknown.clone().fold(0, gcd));
-        let amounts = unknown
-            .filter(|amount| *amount != 0)
-            .map(|amount| unit.map_or(amount, |unit| unit * amount.signum()));
-        let mut amounts = Vec::from_iter(BTreeSet::from_iter(amounts));
+
+        // Keep each distinct amount once, the largest first. If additions may be divided, only one unit and its
+        // negative remain: the greatest common divisor of all amounts.
+        let unit = if divides { Some(unknown.clone().fold(0, gcd)) } else { None };
+        let distinct = unknown.filter(|amount| *amount != 0).map(|amount| match unit {
+            Some(unit) => unit * amount.signum(),
+            None => amount,
+        });
+        let mut amounts = Vec::from_iter(BTreeSet::from_iter(distinct));
         amounts.sort_by_key(|amount| Reverse(amount.abs()));
 
         let only_grows = indices
@@ -131,7 +134,8 @@ impl<'s> Sweep<'s> {
         Verdict::Holds
     }
 
-    /// The configurations in which this operation has taken effect, the cheapest first.
+    /// Advances the configurations in `front` until the operation `ending` has taken effect. Returns the results, the
+    /// cheapest first. A configuration is a possible value of the counter, with the operations that have led to it.
     fn pass(&mut self, front: Vec<Configuration>, ending: usize) -> Vec<Configuration> {
         let mut passed = Vec::new();
         let mut open = BinaryHeap::from_iter(front.into_iter().map(Reverse));
@@ -140,28 +144,28 @@ impl<'s> Sweep<'s> {
         let mut visits = 0;
 
         while let Some(Reverse(mut current)) = open.pop() {
-            // Stop at a limit. After that, an empty result proves no violation.
+            // Stop at a limit, and remember it: an empty result then proves no violation.
             visits += 1;
-            if passed.len() >= self.width
-                || visits > 64 * self.width
-                || !self.task.spend(self.running.len())
-            {
+            let is_full = passed.len() >= self.width || visits > 64 * self.width;
+            if is_full || !self.task.spend(self.running.len()) {
                 self.is_cut = true;
                 break;
             }
 
-            // Skip a configuration that cannot go on, or that an earlier one dominates.
-            if !self.finish_reads(&mut current) || !visited.admits(&current) {
+            // Skip a configuration that cannot go on, or that is no better than one that was visited.
+            let can_go_on = self.finish_reads(&mut current);
+            if !can_go_on || !visited.admits(&current) {
                 continue;
             }
 
+            // Let more operations take effect, unless the ending one is already among those that have (`early`).
             let mut next = Vec::new();
             match current.early.binary_search(&ending) {
                 Ok(_) => next.push(current),
                 Err(_) => self.successors(&current, ending, &mut next),
             }
 
-            // A successor in which the operation has taken effect is a result. The others are explored further.
+            // Keep each successor in which the operation has taken effect, and explore the others further.
             for mut successor in next {
                 let Ok(at) = successor.early.binary_search(&ending) else {
                     open.push(Reverse(successor));
@@ -223,7 +227,8 @@ impl<'s> Sweep<'s> {
         }
     }
 
-    /// Finds the ways to make up a gap with unused additions of this class and later ones.
+    /// Adds to `ways` each choice of unused additions that sums up to `gap`. A class has the additions of one amount.
+    /// This call chooses how many to take from `class`, and recurses for the later classes.
     fn fill(
         &mut self,
         chosen: Configuration,
@@ -238,30 +243,25 @@ impl<'s> Sweep<'s> {
         }
         let Some(&amount) = self.amounts.get(class) else { return };
 
-        // An amount and its opposite would cancel each other.
+        // Take nothing from this class if its opposite amount was just chosen, because they would cancel each other.
         let is_cancelled = class > 0
             && self.amounts[class - 1] == -amount
             && chosen.used[class - 1] > before.used[class - 1];
-        let left = if is_cancelled { 0 } else { self.called[class] - chosen.used[class] };
+        let available = if is_cancelled { 0 } else { self.called[class] - chosen.used[class] };
 
-        // The later classes can make up between `least` and `most`, counted in the direction of this amount.
-        let mut least = 0;
-        let mut most = 0;
-        for later in (class + 1..self.amounts.len()).filter(|later| self.amounts[*later] != -amount)
-        {
-            let total =
-                self.amounts[later] * (self.called[later] - chosen.used[later]) * amount.signum();
-            (least, most) = (least + total.min(0), most + total.max(0));
-        }
-
-        // This limits how many additions of this class can help. Try first the count that comes closest to the gap.
+        // Work out how many additions of this class leave a rest that the later classes can make up. Signs are turned
+        // so that this amount counts as positive.
+        let (least_later, most_later) = self.reach_after(class, &chosen);
         let wanted = gap * amount.signum();
         let size = amount.abs();
-        let low = (-(most - wanted).div_euclid(size)).max(1);
-        let high = (wanted - least).div_euclid(size).min(left);
-        let best = wanted.div_euclid(size).min(high);
+        let fewest = (-(most_later - wanted).div_euclid(size)).max(1); // Rounds up.
+        let most = (wanted - least_later).div_euclid(size).min(available);
 
-        for count in (low..=best).rev().chain([0]).chain((best + 1).max(low)..=high) {
+        // Try the count that comes closest to the gap first, then smaller ones, then none, and then larger ones.
+        let closest = wanted.div_euclid(size).min(most);
+        let smaller = (fewest..=closest).rev();
+        let larger = (closest + 1).max(fewest)..=most;
+        for count in smaller.chain([0]).chain(larger) {
             if *budget == 0 || !self.task.spend(self.amounts.len()) {
                 self.is_cut = true;
                 return;
@@ -272,6 +272,24 @@ impl<'s> Sweep<'s> {
             more.used[class] += count;
             self.fill(more, before, gap - count * amount, class + 1, budget, ways);
         }
+    }
+
+    /// Returns the least and the most that the unused additions of the classes after this one can add, counted in the
+    /// direction of its amount.
+    fn reach_after(&self, class: usize, chosen: &Configuration) -> (i128, i128) {
+        let amount = self.amounts[class];
+        let mut least = 0;
+        let mut most = 0;
+        for later in class + 1..self.amounts.len() {
+            if self.amounts[later] == -amount {
+                continue;
+            }
+            let unused = self.called[later] - chosen.used[later];
+            let total = self.amounts[later] * unused * amount.signum();
+            least += total.min(0);
+            most += total.max(0);
+        }
+        (least, most)
     }
 }
 

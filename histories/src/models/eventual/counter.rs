@@ -53,8 +53,8 @@ fn impossible_read(
     None
 }
 
-/// Checks that the final reads include all finished additions. Also counts the stale reads after the last addition,
-/// and how long they went on.
+/// Checks that the final reads include all finished additions, and returns `None` if they do. Also counts the stale
+/// reads after the last addition, and raises `latency` to how long they went on.
 fn converges(
     task: &Task<'_>,
     counter: Counter<'_>,
@@ -64,40 +64,42 @@ fn converges(
 ) -> Option<Finding> {
     let all = counter.all;
 
-    // A final value is the sum of all finished additions and of any with an unknown result.
+    // Compute the possible final values: the sum of all finished additions, plus any with an unknown result.
     let (certain, unknown): (Vec<usize>, Vec<usize>) =
         adds.iter().partition(|add| all[**add].is_ok());
     let sum = counter.initial + certain.iter().map(|add| counter.number(*add)).sum::<i128>();
-    let mut sums = Sums::new(sum, unknown.iter().map(|add| counter.number(*add)));
-    unknown.iter().try_for_each(|add| sums.add(task, counter.number(*add)))?;
-
-    // After the last addition, a read of any other value is stale.
-    let is_wrong =
-        |read: &&usize| all[**read].call > phases.quiet.0 && !sums.contains(counter.number(**read));
-    for read in phases.reads.iter().filter(is_wrong) {
-        *stale += 1;
-        *latency = (*latency).max(all[*read].times[0].abs_diff(phases.quiet.1));
+    let mut final_values = Sums::new(sum, unknown.iter().map(|add| counter.number(*add)));
+    for &add in &unknown {
+        final_values.add(task, counter.number(add))?;
     }
 
-    // Only a stale final read is a violation.
-    let Some(&read) = phases.finals.iter().find(is_wrong) else {
-        return (phases.finals.is_empty() && !adds.is_empty()).then(without_final_read);
+    // Count the stale reads: those of any other value that start after the last addition has ended.
+    let (quiet_place, quiet_time) = phases.quiet;
+    let is_stale = |read: &&usize| {
+        all[**read].call > quiet_place && !final_values.contains(counter.number(**read))
     };
-    let others = match unknown.len() {
-        0 => String::new(),
-        count => {
-            format!(", and no choice of the {count} with an unknown result makes up the difference")
-        }
-    };
-    let why = format!(
-        "{} is a final read, but the finished additions give {sum}{others}",
-        task.history.cite(read)
-    );
-    Some(Finding::anomaly(
-        "not-converged",
-        adds.iter().copied().filter(|add| counter.number(*add) != 0).chain([read]).collect(),
-        why,
-    ))
+    for &read in phases.reads.iter().filter(is_stale) {
+        let [call_time, _] = all[read].times;
+        *stale += 1;
+        *latency = (*latency).max(call_time.abs_diff(quiet_time));
+    }
+
+    if phases.finals.is_empty() && !adds.is_empty() {
+        return Some(without_final_read());
+    }
+
+    // Report a stale read only if it is a final one.
+    let &read = phases.finals.iter().find(is_stale)?;
+    let cited = task.history.cite(read);
+    let mut why = format!("{cited} is a final read, but the finished additions give {sum}");
+    if !unknown.is_empty() {
+        let count = unknown.len();
+        why += &format!(
+            ", and no choice of the {count} with an unknown result makes up the difference"
+        );
+    }
+    let nonzero_adds = adds.iter().copied().filter(|add| counter.number(*add) != 0);
+    Some(Finding::anomaly("not-converged", nonzero_adds.chain([read]).collect(), why))
 }
 
 /// The sums of all subsets of some numbers, as sorted ranges of multiples of their greatest common divisor.

@@ -20,42 +20,59 @@ struct Phases {
 }
 
 impl Phases {
-    /// The final reads are the marked ones. Without marks, a read is final if it is the last operation of its client,
-    /// and starts in the second half of the time between the last update and the last read.
+    /// Finds the end of the updates, the finished reads, and the final ones among them.
     fn of(history: &History, indices: &[usize]) -> Phases {
         let all = &history.operations;
+        let quiet = Self::end_of_updates(history, indices);
+        let mut reads =
+            Vec::from_iter(indices.iter().copied().filter(|at| all[*at].verb == Verb::Read));
+        let mut finals = Self::final_reads(history, indices, &reads, quiet);
 
-        // Find the end of the last update.
+        // Drop the failed reads only now, so that earlier reads do not take the place of failed final ones.
+        finals.retain(|at| all[*at].is_ok());
+        reads.retain(|at| all[*at].is_ok());
+        Phases { reads, quiet, finals }
+    }
+
+    /// Returns the position and the time at which the last update ended. One without an end counts with its call.
+    fn end_of_updates(history: &History, indices: &[usize]) -> (u32, i64) {
+        let all = &history.operations;
         let ended = |operation: &Operation| {
+            let [call_time, end_time] = operation.times;
             if operation.end == NEVER {
-                (operation.call, operation.times[0])
+                (operation.call, call_time)
             } else {
-                (operation.end, operation.times[1])
+                (operation.end, end_time)
             }
         };
         let updates =
             indices.iter().map(|at| &all[*at]).filter(|operation| operation.verb != Verb::Read);
         let start = indices.first().map_or(0, |at| all[*at].times[0]);
-        let quiet = updates.map(ended).max().unwrap_or((0, start));
+        updates.map(ended).max().unwrap_or((0, start))
+    }
 
-        let mut reads =
-            Vec::from_iter(indices.iter().copied().filter(|at| all[*at].verb == Verb::Read));
-        let mut finals = Vec::from_iter(reads.iter().copied().filter(|at| all[*at].call > quiet.0));
+    /// Selects the final reads: the marked ones. Without marks, a read is final if it is the last operation of its
+    /// client, and starts in the second half of the time between the last update and the last read.
+    fn final_reads(
+        history: &History,
+        indices: &[usize],
+        reads: &[usize],
+        (quiet_place, quiet_time): (u32, i64),
+    ) -> Vec<usize> {
+        let all = &history.operations;
+        let mut finals =
+            Vec::from_iter(reads.iter().copied().filter(|at| all[*at].call > quiet_place));
         if finals.iter().any(|at| all[*at].is_final) {
             finals.retain(|at| all[*at].is_final);
-        } else if let Some(last) = finals.last() {
-            let middle = quiet.1.midpoint(all[*last].times[0]);
-            let lasts: FxHashMap<u32, usize> =
+        } else if let Some(&last) = finals.last() {
+            let middle = quiet_time.midpoint(all[last].times[0]);
+            let last_of_client: FxHashMap<u32, usize> =
                 indices.iter().map(|at| (all[*at].client, *at)).collect();
-            let last = *last;
+            let ends_client = |at: usize| last_of_client[&all[at].client] == at;
             let is_late = |at: usize| !history.has_times || all[at].times[0] >= middle;
-            finals.retain(|at| *at == last || (lasts[&all[*at].client] == *at && is_late(*at)));
+            finals.retain(|at| *at == last || (ends_client(*at) && is_late(*at)));
         }
-
-        // If the final reads have failed, the earlier ones must not take their place.
-        finals.retain(|at| all[*at].is_ok());
-        reads.retain(|at| all[*at].is_ok());
-        Phases { reads, quiet, finals }
+        finals
     }
 }
 

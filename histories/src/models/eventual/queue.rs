@@ -40,9 +40,12 @@ fn one_queue(task: &Task<'_>, indices: &[usize], counts: &mut Counts) -> Finding
     let (enqueues, takers): (Vec<usize>, Vec<usize>) =
         indices.iter().partition(|at| all[**at].verb == Verb::Enqueue);
 
-    // Match each received value with its enqueues.
+    // Match each value that a taker (a dequeue or a drain) has received with its enqueues.
     let mut values = Deliveries::default();
-    enqueues.iter().for_each(|at| values.entry(&all[*at].value).or_default().0.push(*at));
+    for &enqueue in &enqueues {
+        let (enqueues_of_value, ..) = values.entry(&all[enqueue].value).or_default();
+        enqueues_of_value.push(enqueue);
+    }
     counts.elements += enqueues.len() as u64;
     let duplicate = match receive(task, &takers, &mut values, counts) {
         Ok(duplicate) => duplicate,
@@ -53,13 +56,15 @@ fn one_queue(task: &Task<'_>, indices: &[usize], counts: &mut Counts) -> Finding
         }
     };
 
-    // A dequeue with an unknown result may have taken one value, and such a drain any number.
-    let unknown = takers.iter().filter(|at| !all[**at].is_ok());
-    let unseen = unknown.fold(0, |sum: usize, at| {
-        sum.saturating_add(if all[*at].verb == Verb::Drain { usize::MAX } else { 1 })
-    });
+    // Count how many values may have left unseen. A dequeue with an unknown result may have taken one, and such a
+    // drain any number.
+    let mut unseen: usize = 0;
+    for &taker in takers.iter().filter(|at| !all[**at].is_ok()) {
+        let most = if all[taker].verb == Verb::Drain { usize::MAX } else { 1 };
+        unseen = unseen.saturating_add(most);
+    }
 
-    // Values are lost if more of them are missing after the last drain than those operations can have taken.
+    // Report a loss if more values than that are missing after the last drain.
     let drain = takers.iter().rfind(|at| all[**at].verb == Verb::Drain && all[**at].is_ok());
     if let Some(&drain) = drain {
         let lost = missing(history, &values, all[drain].call);
@@ -75,17 +80,20 @@ fn one_queue(task: &Task<'_>, indices: &[usize], counts: &mut Counts) -> Finding
         return Finding::anomaly("duplicate-element", vec![first, second], why);
     }
 
-    // Other values that were never received may still be in the queue, or may have been taken unseen.
+    // Give no verdict if other values were never received, because they may still be in the queue.
     let unreceived = missing(history, &values, u32::MAX);
     if unreceived.len() > unseen {
         return Finding::undecided(
             "some values were not received, and no `drain` after them shows whether they are lost",
         );
     }
+
     counts.possibly_lost += unreceived.len() as u64;
     let note =
         "a value was never received, but an operation with an unknown result can have taken it";
-    unreceived.iter().for_each(|at| task.notes.borrow_mut().add(note, all[*at].line));
+    for &enqueue in &unreceived {
+        task.notes.borrow_mut().add(note, all[enqueue].line);
+    }
     Finding::default()
 }
 
@@ -110,14 +118,19 @@ fn receive<'h>(
         };
 
         for value in taken {
-            // The first enqueue of the value must have started before this operation ended.
-            let known = values.get_mut(value).filter(|(at, ..)| all[at[0]].call < operation.end);
-            let Some((enqueues, received, last)) = known else { return Err((taker, value)) };
+            // Reject a value that was never enqueued, or only after this operation had ended.
+            let Some((enqueues, received, last_taker)) = values.get_mut(value) else {
+                return Err((taker, value));
+            };
+            if all[enqueues[0]].call >= operation.end {
+                return Err((taker, value));
+            }
 
+            // Count a duplicate if the value was received more often than it was enqueued.
             *received += 1;
             let is_duplicate = *received > enqueues.len();
             counts.duplicated += u64::from(is_duplicate);
-            let earlier = std::mem::replace(last, taker);
+            let earlier = std::mem::replace(last_taker, taker);
             if forbids_duplicates && is_duplicate {
                 duplicate.get_or_insert((earlier, taker));
             }

@@ -23,6 +23,16 @@ struct Element {
     is_lost: bool,
 }
 
+impl Element {
+    /// Records an operation that shows the element. The element is known from the first end of such an operation.
+    fn learn_from(&mut self, history: &History, index: usize) {
+        let all = &history.operations;
+        if self.known.is_none_or(|known| all[index].end < all[known].end) {
+            self.known = Some(index);
+        }
+    }
+}
+
 #[derive(Default)]
 struct Counts {
     elements: u64,
@@ -67,16 +77,24 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
 
 /// Judges the operations on one set.
 fn one_set(history: &History, indices: &[usize], counts: &mut Counts) -> Finding {
-    let all = &history.operations;
     let phases = Phases::of(history, indices);
+    let mut elements = added_elements(history, indices);
+    let wrong = follow_reads(history, &phases.reads, &mut elements);
+    let lost = lost(history, &phases, &mut elements);
+    let is_settled = count(history, &phases, &elements, counts);
 
-    // Collect the elements. Each is known from the first end of an operation that shows it.
+    // Report a wrong element in a read before a lost one.
+    match wrong.or(lost) {
+        Some(found) => found,
+        None if phases.finals.is_empty() && !is_settled => without_final_read(),
+        None => Finding::default(),
+    }
+}
+
+/// Collects the elements that the additions name.
+fn added_elements<'h>(history: &'h History, indices: &[usize]) -> FxHashMap<&'h Value, Element> {
+    let all = &history.operations;
     let mut elements = FxHashMap::<&Value, Element>::default();
-    let learn = |element: &mut Element, by: usize| {
-        if element.known.is_none_or(|known| all[by].end < all[known].end) {
-            element.known = Some(by);
-        }
-    };
     for &added in indices.iter().filter(|at| all[**at].verb == Verb::Add) {
         let new = Element {
             added,
@@ -89,49 +107,48 @@ fn one_set(history: &History, indices: &[usize], counts: &mut Counts) -> Finding
         let element = elements.entry(&all[added].value).or_insert(new);
         if all[added].is_ok() {
             element.is_acknowledged = true;
-            learn(element, added);
+            element.learn_from(history, added);
         }
     }
+    elements
+}
 
-    // Go through the reads from the last to the first, so that the earliest wrong one is reported.
+/// Records what the reads show about each element. Returns the earliest read with an element that it must not have.
+fn follow_reads<'h>(
+    history: &'h History,
+    reads: &[usize],
+    elements: &mut FxHashMap<&'h Value, Element>,
+) -> Option<Finding> {
+    let all = &history.operations;
+
+    // Go from the last read to the first, so that an earlier wrong read replaces a later one.
     let mut wrong = None;
-    for (later, &read) in phases.reads.iter().rev().enumerate() {
+    for (later_reads, &read) in reads.iter().rev().enumerate() {
         for value in all[read].value.items() {
             let Some(element) = elements.get_mut(value) else {
-                wrong = Some(("unexpected-element", read, value, ", which was not added", read));
+                wrong = Some(("unexpected-element", [read, read], value, ", which was not added"));
                 continue;
             };
-            if element.seen_by.replace(read) == Some(read) {
-                wrong = Some(("duplicate-element", read, value, " twice", read));
-            } else if all[read].end < all[element.added].call {
-                wrong = Some((
-                    "future-read",
-                    read,
-                    value,
-                    ", which was added only later",
-                    element.added,
-                ));
-            }
 
-            // The streak counts the last reads that all have the element.
-            element.streak += usize::from(element.streak == later);
-            learn(element, read);
+            if element.seen_by == Some(read) {
+                wrong = Some(("duplicate-element", [read, read], value, " twice"));
+            } else if all[read].end < all[element.added].call {
+                let conflict = [read, element.added];
+                wrong = Some(("future-read", conflict, value, ", which was added only later"));
+            }
+            element.seen_by = Some(read);
+
+            // Extend the element's streak if all later reads have it too.
+            if element.streak == later_reads {
+                element.streak += 1;
+            }
+            element.learn_from(history, read);
         }
     }
 
-    // A wrong element in a read is reported before a lost one.
-    let lost = lost(history, &phases, &mut elements);
-    let is_settled = count(history, &phases, &elements, counts);
-    match (wrong, lost) {
-        (Some((name, read, value, how, other)), _) => Finding::anomaly(
-            name,
-            vec![read, other],
-            format!("{} contains {value}{how}", history.cite(read)),
-        ),
-        (None, Some(lost)) => lost,
-        _ if phases.finals.is_empty() && !is_settled => without_final_read(),
-        _ => Finding::default(),
-    }
+    let (anomaly, [read, other], value, problem) = wrong?;
+    let why = format!("{} contains {value}{problem}", history.cite(read));
+    Some(Finding::anomaly(anomaly, vec![read, other], why))
 }
 
 /// Marks the elements that a final read lacks, and explains the oldest one.
@@ -174,28 +191,32 @@ fn count(
 
     for element in elements.values() {
         counts.elements += 1;
-        counts.only_read += u64::from(element.is_lost && !element.is_acknowledged);
+        if element.is_lost {
+            counts.lost += 1;
+            counts.only_read += u64::from(!element.is_acknowledged);
+            continue;
+        }
 
-        // The element was delayed if the last read that lacks it started after it was known.
-        let last_absent = phases.reads.iter().rev().nth(element.streak).map(|read| &all[*read]);
-        let delay = last_absent
-            .zip(element.known.map(|known| &all[known]))
-            .filter(|(read, known)| known.end < read.call);
+        // Find the last read that lacks the element: the one before its streak, the reads at the end that all have it.
+        // The element is stale if that read started after the element was known.
+        let mut stale_for = None;
+        if let Some(&read) = phases.reads.iter().rev().nth(element.streak)
+            && let Some(known) = element.known
+            && all[known].end < all[read].call
+        {
+            let [read_called, _] = all[read].times;
+            let [_, known_since] = all[known].times;
+            stale_for = Some(read_called.saturating_sub(known_since));
+            counts.stale += 1;
+        }
 
-        // A streak of 0 means that no read has shown the element for good.
-        match (element.streak, delay) {
-            _ if element.is_lost => counts.lost += 1,
-            (0, None) => counts.unread += 1,
-            (0, Some(_)) => {
-                counts.stale += 1;
-                is_settled = false;
-            }
-            (_, delay) => {
-                counts.stale += u64::from(delay.is_some());
-                let latency =
-                    delay.map_or(0, |(read, known)| read.times[0].saturating_sub(known.times[1]));
-                counts.latencies.push(latency.max(0) as u64);
-            }
+        // Record a latency only if the very last read has the element.
+        if element.streak > 0 {
+            counts.latencies.push(stale_for.unwrap_or(0).max(0) as u64);
+        } else if stale_for.is_some() {
+            is_settled = false;
+        } else {
+            counts.unread += 1;
         }
     }
     is_settled

@@ -6,7 +6,7 @@ mod unstored;
 
 use super::{Finding, Task};
 use crate::Error;
-use crate::history::{History, Status, Verb};
+use crate::history::{History, Operation, Status, Verb};
 use crate::value::Numbering;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeMap;
@@ -104,41 +104,26 @@ impl<'h> Logs<'h> {
         format!("offset {offset} of key {}", self.names.value(key).name())
     }
 
-    /// Checks that all operations agree on the message of each offset, and that it was sent.
+    /// Records the message at each offset. Checks that it was sent, and that it is not at too many offsets.
     fn fill_slots(&mut self) {
-        let history = self.history;
-        let mut offsets = FxHashMap::<(u32, u32), Vec<usize>>::default();
+        // For each key and message: the operations that first showed it at another offset.
+        let mut shown_by = FxHashMap::<(u32, u32), Vec<usize>>::default();
 
         for index in 0..self.steps.len() {
             let records = self.steps[index]
                 .iter()
                 .flat_map(|step| step.records().map(move |record| (record, step.is_poll())));
-            for (record @ Record { key, offset, message }, is_poll) in records.collect::<Vec<_>>() {
-                // The first operation that shows an offset fixes its message.
-                let is_new = !self.slots.contains_key(&(key, offset));
-                let slot = self.slots.entry((key, offset)).or_insert(Slot {
-                    message,
-                    shown_by: index,
-                    polled_by: None,
-                });
-                slot.polled_by = slot.polled_by.or(is_poll.then_some(index));
-                let first_message = slot.message;
-                let shown_by = slot.shown_by;
-                if first_message != message {
-                    self.report("inconsistent-offsets", &[shown_by, index], |logs| {
-                        let [first, second] = [shown_by, index].map(|at| history.cite(at));
-                        format!(
-                            "{first} and {second} show different messages at {}",
-                            logs.place(key, offset)
-                        )
-                    });
+            for (record, is_poll) in records.collect::<Vec<_>>() {
+                let Record { key, offset, message } = record;
+                let shown = shown_by.entry((key, message)).or_default();
+                if !self.slots.contains_key(&(key, offset)) {
+                    shown.push(index);
                 }
+                self.fill_slot(record, index, is_poll);
 
-                // A message may be at as many offsets as it was sent times.
-                let sent = self.check_sent(record, index);
-                let shown = offsets.entry((key, message)).or_default();
-                shown.extend(is_new.then_some(index));
-                if shown.len() > sent.max(1) {
+                // Report a message that is at more offsets than it was sent times.
+                let times_sent = self.check_sent(record, index);
+                if shown.len() > times_sent.max(1) {
                     self.report("duplicate", shown, |logs| {
                         let message = logs.names.value(message);
                         let place = logs.place(key, offset);
@@ -146,6 +131,24 @@ impl<'h> Logs<'h> {
                     });
                 }
             }
+        }
+    }
+
+    /// Records that an operation shows a message at an offset. It must agree with the first one that showed the offset.
+    fn fill_slot(&mut self, Record { key, offset, message }: Record, index: usize, is_poll: bool) {
+        let new = Slot { message, shown_by: index, polled_by: None };
+        let slot = self.slots.entry((key, offset)).or_insert(new);
+        if is_poll && slot.polled_by.is_none() {
+            slot.polled_by = Some(index);
+        }
+
+        if slot.message != message {
+            let conflict = [slot.shown_by, index];
+            self.report("inconsistent-offsets", &conflict, |logs| {
+                let [first, second] = conflict.map(|at| logs.history.cite(at));
+                let place = logs.place(key, offset);
+                format!("{first} and {second} show different messages at {place}")
+            });
         }
     }
 
@@ -177,24 +180,27 @@ impl<'h> Logs<'h> {
     /// others.
     fn unpolled(&mut self) -> (u64, u64) {
         let history = self.history;
-        let mut later = None;
+        let mut later_poll = None;
         let mut lost = 0;
         let mut unseen = 0;
-        let mut first = None;
+        let mut first_lost = None;
 
-        // Go through each log from its end. `later` is the nearest poll of a later offset.
+        // Go through each log from its end, and remember the nearest poll of a later offset.
         for (&(key, offset), slot) in self.slots.iter().rev() {
-            match (slot.polled_by, later) {
-                (Some(poll), _) => later = Some((key, poll)),
-                (None, Some((same, poll))) if same == key && self.is_missed(slot) => {
-                    lost += 1;
-                    first = Some((key, offset, slot.shown_by, poll));
-                }
-                _ => unseen += 1,
+            if let Some(poll) = slot.polled_by {
+                later_poll = Some((key, poll));
+            } else if let Some((polled_key, poll)) = later_poll
+                && polled_key == key
+                && self.is_missed(slot)
+            {
+                lost += 1;
+                first_lost = Some((key, offset, slot.shown_by, poll));
+            } else {
+                unseen += 1;
             }
         }
 
-        if let Some((key, offset, send, poll)) = first {
+        if let Some((key, offset, send, poll)) = first_lost {
             self.report("lost-write", &[send, poll], |logs| {
                 let place = logs.place(key, offset);
                 let [send, poll] = [send, poll].map(|at| history.cite(at));
@@ -216,46 +222,45 @@ impl<'h> Logs<'h> {
             let client = &mut clients[operation.client as usize];
             let steps = std::mem::take(&mut self.steps[index]);
 
-            // An assignment or a subscription starts the consumer afresh. A final one reads its logs again.
             if matches!(operation.verb, Verb::Assign | Verb::Subscribe) {
-                client.is_subscribed = operation.verb == Verb::Subscribe;
-                client.rereads = (operation.is_ok() && operation.is_final)
-                    .then_some(Rereading { assign: index, last_poll: None });
-                client.keys = operation
-                    .value
-                    .items()
-                    .iter()
-                    .map(|key| steps::log(key, &mut self.names))
-                    .collect();
+                client.choose_logs(operation, index, &mut self.names);
             }
 
-            // The position of a consumer can move in an operation that fails, and in a rebalance.
-            let moves = !operation.is_ok()
-                && (operation.verb != Verb::Send || steps.iter().any(Step::is_poll));
-            if moves || client.is_subscribed || operation.verb == Verb::Assign {
+            // Forget the polled offsets if the consumer's position may have moved. This can happen in an assignment,
+            // in a failed operation other than a plain send, and at any time during a subscription.
+            let is_plain_send = || operation.verb == Verb::Send && !steps.iter().any(Step::is_poll);
+            let has_failed = !operation.is_ok() && !is_plain_send();
+            if has_failed || client.is_subscribed || operation.verb == Verb::Assign {
                 client.polled.clear();
             }
 
-            // Compare each offset with the last one that this client has sent or polled in the same log.
             for step in &steps {
-                if *step == Step::Unstored {
-                    client.polled.clear();
-                }
-                let lasts = if step.is_poll() { &mut client.polled } else { &mut client.sent };
-                for Record { key, offset, .. } in step.records() {
-                    if let Some(before) = lasts.insert(key, (offset, index)) {
-                        self.check_order(key, before, (offset, index), step.is_poll());
-                    }
-                }
-
-                // A final reading has reached the end when its last poll is empty.
-                if let (Step::Poll(records), Some(rereads)) = (step, &mut client.rereads) {
-                    rereads.last_poll = (operation.is_ok() && records.is_empty()).then_some(index);
-                }
+                self.follow_step(client, step, index);
             }
         }
 
-        clients.iter().for_each(|client| self.check_reread(client));
+        for client in &clients {
+            self.check_reread(client);
+        }
+    }
+
+    /// Compares each offset of a step with the last one that its client has sent or polled in the same log.
+    fn follow_step(&mut self, client: &mut Client, step: &Step, index: usize) {
+        if *step == Step::Unstored {
+            client.polled.clear();
+        }
+        let last_offsets = if step.is_poll() { &mut client.polled } else { &mut client.sent };
+        for Record { key, offset, .. } in step.records() {
+            if let Some(before) = last_offsets.insert(key, (offset, index)) {
+                self.check_order(key, before, (offset, index), step.is_poll());
+            }
+        }
+
+        // Note whether a final reading has reached the end, which an empty poll shows.
+        if let (Step::Poll(records), Some(rereads)) = (step, &mut client.rereads) {
+            let is_at_end = self.history.operations[index].is_ok() && records.is_empty();
+            rereads.last_poll = is_at_end.then_some(index);
+        }
     }
 
     /// Checks an offset against the previous one of the same client and log. Each comes with the index of its
@@ -268,31 +273,29 @@ impl<'h> Logs<'h> {
         is_poll: bool,
     ) {
         let history = self.history;
-        let inside = if earlier == index { "int-" } else { "" };
-        let follows = |logs: &Self| {
+        let describe_order = |logs: &Self| {
             let source = if earlier == index { "it".into() } else { history.cite(earlier) };
-            format!(
-                "{} has {} after {source} had offset {before}",
-                history.cite(index),
-                logs.place(key, offset)
-            )
+            let place = logs.place(key, offset);
+            format!("{} has {place} after {source} had offset {before}", history.cite(index))
         };
 
-        // Offsets must rise.
+        // Mark the name of an anomaly as internal if both offsets are in one operation.
+        let prefix = if earlier == index { "int-" } else { "" };
+
+        // Report an offset that does not rise.
         if offset <= before {
-            let name = format!("{inside}nonmonotonic-{}", if is_poll { "poll" } else { "send" });
-            return self.report(&name, &[earlier, index], follows);
+            let name = format!("{prefix}nonmonotonic-{}", if is_poll { "poll" } else { "send" });
+            return self.report(&name, &[earlier, index], describe_order);
         }
 
-        // A poll must not skip an offset that is known to hold a message. A send may.
-        let skipped = self.slots.range((key, before + 1)..(key, offset)).next().filter(|_| is_poll);
-        if let Some((&(_, skipped), &Slot { shown_by, .. })) = skipped {
-            self.report(&format!("{inside}poll-skip"), &[earlier, index, shown_by], |logs| {
-                format!(
-                    "{}, but {} shows offset {skipped} between them",
-                    follows(logs),
-                    history.cite(shown_by)
-                )
+        // Report a poll that skips an offset that is known to hold a message. A send may skip offsets.
+        let mut between = self.slots.range((key, before + 1)..(key, offset));
+        if is_poll && let Some((&(_, skipped), slot)) = between.next() {
+            let shown_by = slot.shown_by;
+            self.report(&format!("{prefix}poll-skip"), &[earlier, index, shown_by], |logs| {
+                let order = describe_order(logs);
+                let witness = history.cite(shown_by);
+                format!("{order}, but {witness} shows offset {skipped} between them")
             });
         }
     }
@@ -325,6 +328,16 @@ struct Client {
     keys: FxHashSet<u32>,
     is_subscribed: bool,
     rereads: Option<Rereading>,
+}
+
+impl Client {
+    /// Starts the consumer afresh with an assignment or a subscription. A final one reads its logs again.
+    fn choose_logs(&mut self, operation: &Operation, index: usize, names: &mut Numbering) {
+        self.is_subscribed = operation.verb == Verb::Subscribe;
+        let rereads = operation.is_ok() && operation.is_final;
+        self.rereads = rereads.then_some(Rereading { assign: index, last_poll: None });
+        self.keys = operation.value.items().iter().map(|key| steps::log(key, names)).collect();
+    }
 }
 
 /// The final polls of a client.

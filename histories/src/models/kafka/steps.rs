@@ -44,7 +44,7 @@ impl Step {
     }
 }
 
-/// The sends and polls of an operation. Other operations have none.
+/// Reads the sends and polls of an operation. Other operations have none.
 pub fn steps(
     history: &History,
     operation: &Operation,
@@ -52,31 +52,33 @@ pub fn steps(
 ) -> Result<Vec<Step>, Error> {
     let key = history.keys.value(operation.key);
     let value = history.value(operation);
+    let expected = |form| operation.expected_of(&value, form);
 
-    // `form` is what the error expects if the value does not fit.
-    let (steps, form) = match operation.verb {
+    match operation.verb {
+        // An operation with a key is a single step.
         Verb::Send if !key.is_nil() => {
-            (send(operation, key, &value, names).map(|step| vec![step]), "[offset message]")
+            let step = send(operation, key, &value, names);
+            Ok(vec![step.ok_or_else(|| expected("[offset message]"))?])
         }
         Verb::Poll if !key.is_nil() => {
             let logs = [(key.clone(), value.clone().into_owned())];
-            (poll(operation, &logs, names).map(|step| vec![step]), "a list of [offset message]")
+            let step = poll(operation, &logs, names);
+            Ok(vec![step.ok_or_else(|| expected("a list of [offset message]"))?])
         }
+
+        // Otherwise the value is a list of steps. Only an operation that did not succeed may lack the list.
         Verb::Send | Verb::Poll | Verb::Txn => {
-            let is_list = matches!(*value, Value::List(_)) || !operation.is_ok();
-            let steps = value
-                .items()
-                .iter()
-                .map(|item| step(operation, item, names))
-                .collect::<Option<_>>();
-            (
-                steps.filter(|_| is_list),
-                "steps such as [send key [offset message]] and [poll {key [[offset message]]}]",
-            )
+            let form =
+                "steps such as [send key [offset message]] and [poll {key [[offset message]]}]";
+            let steps: Option<Vec<Step>> =
+                value.items().iter().map(|item| step(operation, item, names)).collect();
+            if operation.is_ok() && !matches!(*value, Value::List(_)) {
+                return Err(expected(form));
+            }
+            steps.ok_or_else(|| expected(form))
         }
-        _ => return Ok(Vec::new()),
-    };
-    steps.ok_or_else(|| operation.expected_of(&value, form))
+        _ => Ok(Vec::new()),
+    }
 }
 
 fn step(operation: &Operation, step: &Value, names: &mut Numbering) -> Option<Step> {

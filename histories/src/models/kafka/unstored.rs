@@ -26,8 +26,8 @@ impl History {
     }
 }
 
-/// The operations that lack a result, each with its counterpart that has it. The files agree on the order of each
-/// client's operations, but a log can interleave the clients differently, and can end early.
+/// Pairs each operation that lacks a result with its counterpart in the other file. Returns `None` if the files differ.
+/// They agree on the order of each client's operations, but a log can interleave clients differently, and end early.
 fn results<'o>(history: &History, other: &'o History) -> Option<Vec<(usize, &'o Operation)>> {
     let mut clients = history.clients.clone();
     let mut names = Numbering::default();
@@ -41,20 +41,17 @@ fn results<'o>(history: &History, other: &'o History) -> Option<Vec<(usize, &'o 
 
     let mut found = Vec::new();
     for (index, operation) in history.operations.iter().enumerate() {
-        let source = sources[operation.client as usize].pop().filter(|source| source.end != NEVER);
-        let Some(source) = source else { continue };
+        // Take the next operation of the same client. Skip it if the other file ends before it does.
+        let Some(source) = sources[operation.client as usize].pop() else { continue };
+        if source.end == NEVER {
+            continue;
+        }
 
-        // Both files must show the same operation, apart from the results that one of them lacks.
+        // Give up unless both files show the same operation.
         let ours = steps(history, operation, &mut names).ok()?;
         let theirs = steps(other, source, &mut names).ok()?;
-        let agree = |(ours, theirs): (&Step, &Step)| match (ours, theirs) {
-            (Step::Unstored, poll) | (poll, Step::Unstored) => poll.is_poll(),
-            (Step::Poll(ours), Step::Poll(theirs)) => ours.len() == theirs.len(),
-            _ => ours == theirs,
-        };
-        let is_alike = (operation.verb, operation.status, ours.len())
-            == (source.verb, source.status, theirs.len());
-        if !is_alike || !ours.iter().zip(&theirs).all(agree) {
+        let is_same_kind = operation.verb == source.verb && operation.status == source.status;
+        if !is_same_kind || !steps_agree(&ours, &theirs) {
             return None;
         }
 
@@ -63,4 +60,14 @@ fn results<'o>(history: &History, other: &'o History) -> Option<Vec<(usize, &'o 
         }
     }
     Some(found)
+}
+
+/// Whether two lists have the same steps, apart from the results of polls that one of them lacks.
+fn steps_agree(ours: &[Step], theirs: &[Step]) -> bool {
+    let agree = |pair: (&Step, &Step)| match pair {
+        (Step::Unstored, poll) | (poll, Step::Unstored) => poll.is_poll(),
+        (Step::Poll(ours), Step::Poll(theirs)) => ours.len() == theirs.len(),
+        (ours, theirs) => ours == theirs,
+    };
+    ours.len() == theirs.len() && ours.iter().zip(theirs).all(agree)
 }

@@ -6,27 +6,31 @@ use crate::models::Finding;
 use crate::value::Value;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// The history with dequeues instead of drains, and for each of its operations the index in the original.
+/// Replaces each drain by dequeues. Returns the new history, and for each of its operations the index in the original.
 pub fn expand(history: &History) -> (History, Vec<usize>) {
-    // A drain can take at most as many values as were enqueued.
+    // Count the enqueues of each key, because a drain can take at most that many values.
     let mut enqueued = vec![0; history.keys.values.len()];
-    let enqueues = history.operations.iter().filter(|operation| operation.verb == Verb::Enqueue);
-    enqueues.for_each(|operation| enqueued[operation.key as usize] += 1);
+    for operation in &history.operations {
+        if operation.verb == Verb::Enqueue {
+            enqueued[operation.key as usize] += 1;
+        }
+    }
 
     let mut operations = Vec::new();
     let mut origins = Vec::new();
     for (index, operation) in history.operations.iter().enumerate() {
-        let part =
+        let dequeue =
             |value: &Value| Operation { verb: Verb::Dequeue, value: value.clone(), ..*operation };
         match operation.verb {
+            // A finished drain takes each of its values, and then finds the queue empty.
             Verb::Drain if operation.is_ok() => {
-                operations.extend(operation.value.items().iter().chain([&Value::Nil]).map(part))
+                operations.extend(operation.value.items().iter().chain([&Value::Nil]).map(dequeue))
             }
+
+            // A drain with an unknown result may have taken all values, and a failed one has taken none.
             Verb::Drain if operation.ret() == NEVER => {
-                operations.extend(std::iter::repeat_n(
-                    part(&Value::Nil),
-                    enqueued[operation.key as usize],
-                ));
+                let most = enqueued[operation.key as usize];
+                operations.extend(std::iter::repeat_n(dequeue(&Value::Nil), most));
             }
             Verb::Drain => {}
             _ => operations.push(operation.clone()),
@@ -34,17 +38,26 @@ pub fn expand(history: &History) -> (History, Vec<usize>) {
         origins.resize(operations.len(), index);
     }
 
-    // The parts of a drain share its places. Number all calls and ends again, so that each has its own.
+    renumber(&mut operations);
+    (history.with_operations(operations), origins)
+}
+
+/// Numbers all calls and ends again, so that the parts of a drain no longer share their places.
+fn renumber(operations: &mut [Operation]) {
     let events = operations
         .iter()
         .enumerate()
         .flat_map(|(at, operation)| [(operation.call, at, false), (operation.end, at, true)]);
     let mut events: Vec<_> = events.filter(|(place, ..)| *place != NEVER).collect();
     events.sort_unstable();
+
     for ((_, at, is_end), place) in events.into_iter().zip(1..) {
-        *(if is_end { &mut operations[at].end } else { &mut operations[at].call }) = place;
+        if is_end {
+            operations[at].end = place;
+        } else {
+            operations[at].call = place;
+        }
     }
-    (history.with_operations(operations), origins)
 }
 
 /// A drain that lists a value before one that was certainly enqueued earlier. Repeated values do not count.

@@ -5,7 +5,7 @@
 
 mod drain;
 
-use super::{Finding, Task, eventual};
+use super::{Finding, Finds, Task, eventual};
 use crate::history::{History, NEVER, Status, Verb};
 use crate::search::machine::{Effect, search};
 use crate::value::{Numbering, Value};
@@ -15,23 +15,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 /// Judges a queue. A drain is replaced by dequeues first.
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
-    // Reject values that the model cannot interpret.
-    for operation in
-        task.history.operations.iter().filter(|operation| operation.status != Status::Fail)
-    {
-        match (operation.verb, &operation.value) {
-            (Verb::Enqueue, Value::Nil) => {
-                return Err(
-                    operation.expected("another one, because nil means that the queue is empty")
-                );
-            }
-            (Verb::Drain, Value::Nil | Value::List(_)) => {}
-            (Verb::Drain, _) if operation.is_ok() => {
-                return Err(operation.expected("a list of all values that it received"));
-            }
-            _ => {}
-        }
-    }
+    check_values(task.history)?;
 
     if task.level == Level::Eventual {
         return Ok(eventual::queue::judge(task));
@@ -40,24 +24,47 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         return without_drains(task);
     }
 
-    // The dequeues of a drain overlap, so the order within a drain needs a check of its own.
+    // Judge a copy of the history in which dequeues stand for the drains.
     let (history, origins) = drain::expand(task.history);
     let (notes, figures) = Default::default();
     let mut found = without_drains(&Task { history: &history, notes, figures, ..*task })?;
+
+    // Check the order within each drain separately, because its dequeues overlap.
+    let check_order = |indices: &[usize]| drain::reordered(task.history, indices);
     if found.verdict != Verdict::Broken
-        && let Some(found) =
-            task.by_rules(false, &|indices| drain::reordered(task.history, indices))
+        && let Some(reordered) = task.by_rules(Finds::OnlySome, &check_order)
     {
-        return Ok(found);
+        return Ok(reordered);
     }
 
-    // The report names the operations of the original history, each once.
-    for indices in [&mut found.conflict, &mut found.order] {
-        let mut met = FxHashSet::default();
-        *indices =
-            indices.iter().map(|at| origins[*at]).filter(|origin| met.insert(*origin)).collect();
-    }
+    found.conflict = to_originals(&found.conflict, &origins);
+    found.order = to_originals(&found.order, &origins);
     Ok(found)
+}
+
+/// Rejects values that the model cannot interpret.
+fn check_values(history: &History) -> Result<(), Error> {
+    for operation in &history.operations {
+        match (operation.verb, &operation.value) {
+            _ if operation.status == Status::Fail => {}
+            (Verb::Enqueue, Value::Nil) => {
+                let expected = "another one, because nil means that the queue is empty";
+                return Err(operation.expected(expected));
+            }
+            (Verb::Drain, Value::Nil | Value::List(_)) => {}
+            (Verb::Drain, _) if operation.is_ok() => {
+                return Err(operation.expected("a list of all values that it received"));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Translates operations of the expanded history to those of the original one, each once.
+fn to_originals(indices: &[usize], origins: &[usize]) -> Vec<usize> {
+    let mut seen = FxHashSet::default();
+    indices.iter().map(|at| origins[*at]).filter(|origin| seen.insert(*origin)).collect()
 }
 
 fn without_drains(task: &Task<'_>) -> Result<Finding, Error> {
@@ -66,7 +73,7 @@ fn without_drains(task: &Task<'_>) -> Result<Finding, Error> {
         all.filter(|operation| operation.verb == Verb::Enqueue && operation.status != Status::Fail);
     let mut values = FxHashSet::default();
     if enqueues.all(|operation| values.insert((operation.key, &operation.value)))
-        && let Some(found) = task.by_rules(true, &|indices| violation(task.history, indices))
+        && let Some(found) = task.by_rules(Finds::All, &|indices| violation(task.history, indices))
     {
         return Ok(found);
     }
@@ -103,14 +110,16 @@ fn violation(history: &History, indices: &[usize]) -> Option<Finding> {
     let (enqueues, dequeues): (Vec<usize>, Vec<usize>) =
         indices.iter().partition(|at| all[**at].verb == Verb::Enqueue);
 
+    // Find the dequeue of each value. This reports a value that leaves twice, or without having entered.
     let mut values: Passages<'_> =
         enqueues.iter().map(|at| (&all[*at].value, (*at, None))).collect();
     if let Some(found) = match_dequeues(history, &dequeues, &mut values) {
         return Some(found);
     }
-    let stays = stays(history, &enqueues, &dequeues, &values);
 
-    // A stay that ends before an earlier one shows nothing more than that one.
+    // Find the stays: the times for which each value is certainly in the queue. Drop a stay that lies within an earlier
+    // one, because it shows nothing more.
+    let stays = stays(history, &enqueues, &dequeues, &values);
     let mut longest: Vec<&Stay> = Vec::new();
     for stay in stays.iter().filter(|stay| stay.from < stay.until) {
         if longest.last().is_none_or(|last| last.until < stay.until) {
@@ -118,13 +127,20 @@ fn violation(history: &History, indices: &[usize]) -> Option<Finding> {
         }
     }
 
-    // While a value stays, no later value may leave, and no dequeue may find the queue empty.
+    // Look for a later value that leaves during a stay, and then for a dequeue that finds the queue empty during one.
     let mut empty = dequeues.iter().filter(|at| all[**at].is_ok() && all[**at].value.is_nil());
     let overtaken = stays.iter().find_map(|stay| overtakes(history, stay, &longest));
     let mut found =
         overtaken.or_else(|| empty.find_map(|at| never_empty(history, *at, &longest)))?;
 
-    // A value that no client received stays only because the dequeues with an unknown result took older ones.
+    add_older_values(history, &stays, &mut found);
+    Some(found)
+}
+
+/// Completes a conflict that blames a value that no client received. Such a value stays only because the dequeues with
+/// an unknown result took older ones.
+fn add_older_values(history: &History, stays: &[Stay], found: &mut Finding) {
+    let all = &history.operations;
     let unreceived = || stays.iter().filter(|stay| stay.dequeue.is_none_or(|at| !all[at].is_ok()));
     if let Some(blamed) = unreceived().rfind(|stay| found.conflict.contains(&stay.enqueue)) {
         let older = unreceived().filter(|stay| stay.from < blamed.from && stay.dequeue.is_some());
@@ -136,7 +152,6 @@ fn violation(history: &History, indices: &[usize]) -> Option<Finding> {
             found.conflict.dedup();
         }
     }
-    Some(found)
 }
 
 /// For each value: its enqueue, and the dequeue that returned it.
