@@ -6,6 +6,9 @@ use sim_core::{Cause, NodeId, NodeSet, Span, Time};
 
 type Turn<'a> = conduct::Turn<'a, Bully>;
 
+/// The index in `ROUNDS` of the first round of an election.
+const NEW_ELECTION: usize = 0;
+
 /// A node before its step.
 #[derive(Default)]
 pub struct Duties {
@@ -93,16 +96,16 @@ impl Duties {
             (Message::Ok, _) => self.stay(turn),
 
             // A higher node leads. Its message is outdated if a still higher one has won since.
-            (Message::Coordinator { epoch: new } | Message::Heartbeat { epoch: new }, before)
+            (Message::Coordinator { epoch: sent } | Message::Heartbeat { epoch: sent }, before)
                 if from > turn.me =>
             {
                 let follows_higher =
                     matches!(before, Some(Standing::Follows(leader)) if leader > from);
-                if follows_higher && new <= self.epoch {
+                if follows_higher && sent <= self.epoch {
                     return self.stay(turn);
                 }
-                let follows = (standing, epoch) == (Standing::Follows(from), new);
-                must("follow the leader", follows && turn.sets(Timer::Silence).is_some())
+                let follows_sender = standing == Standing::Follows(from) && epoch == sent;
+                must("follow the leader", follows_sender && turn.sets(Timer::Silence).is_some())
             }
 
             // A lower node runs an election or claims to lead. This node takes over, unless it is in an election.
@@ -148,72 +151,86 @@ impl Duties {
     fn original(&mut self, turn: &Turn<'_>) -> Due {
         let number = turn.node.reorganisation.number;
 
-        // The result is an index into `ROUNDS`. Round 0 starts a new election.
-        let next = match (turn.cause, self.request) {
-            (Cause::Boot | Cause::Timer(Timer::Silence | Timer::Coordinator), _) => 0,
+        // Choose the next round, as an index into `ROUNDS`.
+        let next_round = match *turn.cause {
+            Cause::Boot | Cause::Timer(Timer::Silence | Timer::Coordinator) => NEW_ELECTION,
 
             // Silent nodes count as down in the first two rounds. Later, silence makes the election fail.
-            (Cause::Timer(Timer::Answer), Some((Ask::AreYouThere, _))) => 1,
-            (Cause::Timer(Timer::Answer), Some((Ask::Halt, _))) => 2,
-            (Cause::Timer(Timer::Answer), _) => 0,
+            Cause::Timer(Timer::Answer) => match self.request {
+                Some((Ask::AreYouThere, _)) => NEW_ELECTION + 1,
+                Some((Ask::Halt, _)) => NEW_ELECTION + 2,
+                _ => NEW_ELECTION,
+            },
 
             // The leader's periodic check and the requests of others start no round.
-            (Cause::Timer(Timer::Heartbeat), _) => {
-                return must(
-                    "check all nodes",
-                    turn.broadcasts(&|sent| {
-                        *sent == Message::Ask { what: Ask::AreYouNormal, number }
-                    }),
-                );
+            Cause::Timer(Timer::Heartbeat) => {
+                let is_check = |sent: &_| *sent == Message::Ask { what: Ask::AreYouNormal, number };
+                return must("check all nodes", turn.broadcasts(&is_check));
             }
-            (&Cause::Message { from, message: &Message::Ask { what, number } }, _) => {
+            Cause::Message { from, message: &Message::Ask { what, number } } => {
                 return self.answer(from, what, number, turn);
             }
 
-            (
-                &Cause::Message { from, message: &Message::Answer { what, number, yes } },
-                request,
-            ) => {
-                let is_awaited = request == Some((what, number));
-                let is_checked = (what, number, self.standing)
-                    == (Ask::AreYouNormal, self.epoch, Some(Standing::Leads));
+            // A higher node is up, so this node's election ends.
+            Cause::Message { message: &Message::Answer { what, number, .. }, .. }
+                if what == Ask::AreYouThere && self.request == Some((what, number)) =>
+            {
+                self.request = None;
+                return must("wait for the higher node", turn.node.standing == Standing::Waits);
+            }
 
-                // A higher node is up, so this node's election ends.
-                if is_awaited && what == Ask::AreYouThere {
-                    self.request = None;
-                    return must("wait for the higher node", turn.node.standing == Standing::Waits);
-                }
-
-                if is_awaited && yes {
-                    self.open = self.open.without(NodeSet::of(from));
-                    self.up = self.up.or(NodeSet::of(from));
-                }
-
-                // A refusal starts a new election, and the last agreement starts the next round. Only the highest node
-                // may end the round of halts before its time is over.
-                let may_end_early = what != Ask::Halt || higher(turn).is_empty();
-                match ROUNDS.iter().position(|round| *round == what) {
-                    _ if !yes && (is_awaited || is_checked) => 0,
-                    Some(round) if is_awaited && self.open.is_empty() && may_end_early => round + 1,
-                    _ => return must("go on waiting", !turn.touches_timers()),
+            Cause::Message { from, message: &Message::Answer { what, number, yes } } => {
+                match self.count_answer(from, what, number, yes, turn) {
+                    Some(round) => round,
+                    None => return must("go on waiting", !turn.touches_timers()),
                 }
             }
             _ => return Ok(()),
         };
 
-        self.ask(next, number, turn)
+        self.start_round(next_round, number, turn)
     }
 
-    /// Starts the first round from this one on that has a node to ask.
-    fn ask(&mut self, round: usize, number: u64, turn: &Turn<'_>) -> Due {
-        if round == 0 {
-            (self.up, self.halted) = (NodeSet::default(), None);
+    /// Records an answer. Returns the round that the node must start because of it, if any.
+    fn count_answer(
+        &mut self,
+        from: NodeId,
+        what: Ask,
+        number: u64,
+        yes: bool,
+        turn: &Turn<'_>,
+    ) -> Option<usize> {
+        // A refusal starts a new election, if it answers the running round or the leader's periodic check.
+        let is_awaited = self.request == Some((what, number));
+        let leads = self.standing == Some(Standing::Leads);
+        let answers_check = leads && what == Ask::AreYouNormal && number == self.epoch;
+        if !yes && (is_awaited || answers_check) {
+            return Some(NEW_ELECTION);
+        }
+        if !is_awaited {
+            return None;
+        }
+
+        self.open = self.open.without(NodeSet::of(from));
+        self.up = self.up.or(NodeSet::of(from));
+
+        // The last agreement starts the next round. Only the highest node may end the round of halts before its time.
+        let may_end_early = what != Ask::Halt || higher(turn).is_empty();
+        let round = ROUNDS.iter().position(|round| *round == what)?;
+        if self.open.is_empty() && may_end_early { Some(round + 1) } else { None }
+    }
+
+    /// Checks that the node starts this round of its election, or the first later one that has a node to ask.
+    fn start_round(&mut self, round: usize, number: u64, turn: &Turn<'_>) -> Due {
+        if round == NEW_ELECTION {
+            self.up = NodeSet::default();
+            self.halted = None;
             number_by_clock(number, turn)?;
         }
 
-        // Each round goes to other nodes: the higher ones, the lower ones, and then twice those that have halted.
         self.request = None;
         for what in ROUNDS.into_iter().skip(round) {
+            // Choose who must answer: the higher nodes, the lower ones, and then twice those that have halted.
             self.open = match what {
                 Ask::AreYouThere => higher(turn),
                 Ask::Halt => {
@@ -222,23 +239,23 @@ impl Duties {
                 }
                 _ => self.up,
             };
-            if !self.open.is_empty() {
-                self.request = Some((what, number));
-                must(
-                    "start the next round of its election",
-                    tells(self.open, Message::Ask { what, number }, turn)
-                        && turn.sets(Timer::Answer).is_some(),
-                )?;
-                break;
+            if self.open.is_empty() {
+                continue;
             }
+
+            self.request = Some((what, number));
+            let asks_all = tells(self.open, Message::Ask { what, number }, turn);
+            must(
+                "start the next round of its election",
+                asks_all && turn.sets(Timer::Answer).is_some(),
+            )?;
+            break;
         }
 
-        // The node leads from the last round on.
-        let leads = matches!(self.request, None | Some((Ask::Ready, _)));
-        must(
-            "lead exactly when all have accepted it",
-            leads == (turn.node.standing == Standing::Leads),
-        )
+        // Check that the node leads from the last round on, and not before.
+        let must_lead = matches!(self.request, None | Some((Ask::Ready, _)));
+        let leads = turn.node.standing == Standing::Leads;
+        must("lead exactly when all have accepted it", leads == must_lead)
     }
 
     /// The original variant: checks a node's answer to a request.
@@ -248,7 +265,8 @@ impl Duties {
 
         // A higher node halts this one, unless a later election has already done so.
         if what == Ask::Halt && from > turn.me && election > self.halted {
-            (self.halted, self.request) = (election, None);
+            self.halted = election;
+            self.request = None;
             must("halt", standing == Standing::Waits && turn.sets(Timer::Coordinator).is_some())?;
         }
 
@@ -259,18 +277,15 @@ impl Duties {
             Ask::Ready => {
                 self.halted == election && turn.node.reorganisation.coordinator == Some(from)
             }
-            Ask::AreYouNormal => (standing, self.epoch) == (Standing::Follows(from), number),
+            Ask::AreYouNormal => standing == Standing::Follows(from) && self.epoch == number,
         };
 
-        must(
-            "restart its timer exactly for its own leader",
-            what != Ask::AreYouNormal || yes == turn.sets(Timer::Silence).is_some(),
-        )?;
-        turn.must_send(
-            if yes { "agree" } else { "refuse" },
-            from,
-            &Message::Answer { what, number, yes },
-        )
+        if what == Ask::AreYouNormal {
+            let restarts_timer = turn.sets(Timer::Silence).is_some();
+            must("restart its timer exactly for its own leader", restarts_timer == yes)?;
+        }
+        let duty = if yes { "agree" } else { "refuse" };
+        turn.must_send(duty, from, &Message::Answer { what, number, yes })
     }
 }
 

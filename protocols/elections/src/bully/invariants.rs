@@ -74,35 +74,32 @@ pub struct OneElectionAtATime {
 impl Invariant<Bully> for OneElectionAtATime {
     const PROPERTIES: &'static [&'static str] = &[ONE_ELECTION_AT_A_TIME.name];
 
+    /// Records which nodes run an election, and checks that no message makes such a node start another.
     fn check(&mut self, nodes: &Nodes<Bully>, step: &Step<'_, Bully>) -> Result<(), Violation> {
         if let Cause::Boot = step.cause {
             self.holding.remove(&step.machine);
         }
 
-        // Update the set, and learn whether the node ran an election before this step.
+        // Update the set. Both calls also show whether the node ran an election before this step.
         let standing = nodes.process(step.machine).map(Bully::standing);
-        let held = match standing {
+        let ran_election = match standing {
             Some(Standing::Asks | Standing::Waits) => !self.holding.insert(step.machine),
             _ => self.holding.remove(&step.machine),
         };
 
-        // Only a timeout may make such a node send ELECTION again.
-        let asks = step.kinds.any_of(Kinds::SENDS)
-            && step
-                .effects
-                .iter()
-                .any(|effect| matches!(effect, Effect::Send { message: Message::Election, .. }));
-        match (held, &step.cause) {
-            (true, Cause::Message { from, .. }) if asks => {
-                let why = format!(
-                    "{} started an election because of a message from {from}, but already had one \
-                     running",
-                    step.node
-                );
-                Err(ONE_ELECTION_AT_A_TIME.violation(why))
-            }
-            _ => Ok(()),
+        // Look only at messages, because a timeout may make such a node send ELECTION again.
+        let Cause::Message { from, .. } = &step.cause else { return Ok(()) };
+        let is_election =
+            |effect: &_| matches!(effect, &Effect::Send { message: Message::Election, .. });
+        if ran_election && step.kinds.any_of(Kinds::SENDS) && step.effects.iter().any(is_election) {
+            let why = format!(
+                "{} started an election because of a message from {from}, but already had one \
+                 running",
+                step.node
+            );
+            return Err(ONE_ELECTION_AT_A_TIME.violation(why));
         }
+        Ok(())
     }
 }
 

@@ -81,18 +81,19 @@ impl Bully {
 
     /// Handles an announcement or a heartbeat of a leader.
     pub(super) fn on_coordinator(&mut self, from: NodeId, epoch: u64, ctx: &mut Context<Self>) {
+        // The planted bug keeps ignoring a node that once failed to answer.
         if self.bugs.on(Bug::BullySkipDeadHighestForever) && self.silent.contains(&from) {
             return;
         }
 
-        // A node never follows a lower one.
+        // Never follow a lower node, which does not know that this one is up. If this node leads undisputed in an
+        // election that is at least as new, the sender has only missed the announcement, so send it again.
+        // Otherwise start an election, unless one is running.
         if from < self.id && !self.bugs.on(Bug::BullyAcceptLower) {
-            // The sender does not know that this node is up. If this node leads undisputed and its election
-            // is at least as new, the sender may only have missed the announcement, so it is sent again.
-            // Otherwise this node starts an election.
+            let is_in_election = matches!(self.standing, Standing::Asks | Standing::Waits);
             if self.leads_undisputed(ctx) && epoch <= self.epoch {
                 ctx.send(from, Message::Coordinator { epoch: self.epoch });
-            } else if !matches!(self.standing, Standing::Asks | Standing::Waits) {
+            } else if !is_in_election {
                 self.epoch = self.epoch.max(epoch);
                 self.hold_election(ctx);
             }
@@ -102,10 +103,10 @@ impl Bully {
         match self.standing {
             Standing::Follows(leader) if leader == from => {}
 
-            // If two announcements cross, the higher node's is valid.
+            // Ignore the sender if its announcement has crossed that of a higher node.
             Standing::Follows(leader) if leader > from && epoch <= self.epoch => return,
 
-            // The sender is the new leader. This ends an election or a leadership of this node.
+            // Follow the sender. This ends an election or a leadership of this node.
             _ => {
                 self.standing = Standing::Follows(from);
                 ctx.claim(Fact::Follows { epoch });

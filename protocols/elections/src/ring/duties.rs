@@ -80,45 +80,51 @@ impl Duties {
 
         match *turn.cause {
             Cause::Boot | Cause::Timer(Timer::Silence | Timer::Election) => self.begin(turn),
-            Cause::Timer(Timer::Heartbeat) => must(
-                "send heartbeats",
-                turn.broadcasts(&|sent| *sent == Message::Heartbeat { epoch }),
-            ),
+            Cause::Timer(Timer::Heartbeat) => {
+                let is_heartbeat = |sent: &_| *sent == Message::Heartbeat { epoch };
+                must("send heartbeats", turn.broadcasts(&is_heartbeat))
+            }
 
             // A lower leader must be replaced. A higher one is followed if it is the node's own, or was elected later.
-            Cause::Message { from, message: &Message::Heartbeat { epoch } } if !takes_part => {
+            Cause::Message { from, message: &Message::Heartbeat { epoch: sent } }
+                if !takes_part =>
+            {
                 if from < turn.me {
                     return self.begin(turn);
                 }
-                if epoch <= self.epoch && self.standing != Some(Standing::Follows(from)) {
+                let is_own_leader = self.standing == Some(Standing::Follows(from));
+                if !is_own_leader && sent <= self.epoch {
                     return Ok(());
                 }
                 let follows = standing == Standing::Follows(from);
                 must("follow the leader", follows && turn.sets(Timer::Silence).is_some())
             }
 
-            // Each message on the ring is acknowledged, but handled only once.
             Cause::Message { from, message: &Message::Pass { ref token, number } } => {
-                turn.must_send("acknowledge", from, &Message::Ack { number })?;
-                if self.received.contains(&(from, number)) {
-                    return must("ignore a copy", !turn.touches_timers());
-                }
-
-                // An older number may be a copy that this check has forgotten. It counts as new only if the node reacts
-                // to it.
-                let highest = self.highest.entry(from).or_default();
-                let is_surely_new = std::mem::replace(highest, number.max(*highest)) < number;
-                self.received.truncate(RECENT - 1);
-                self.received.push_front((from, number));
-                if is_surely_new || turn.touches_timers() {
-                    self.receive(token, turn)
-                } else {
-                    Ok(())
-                }
+                self.receive_once(from, token, number, turn)
             }
-
             _ => Ok(()),
         }
+    }
+
+    /// Checks that a node acknowledges each message on the ring, but handles it only once.
+    fn receive_once(&mut self, from: NodeId, token: &Token, number: u64, turn: &Turn<'_>) -> Due {
+        turn.must_send("acknowledge", from, &Message::Ack { number })?;
+        if self.received.contains(&(from, number)) {
+            return must("ignore a copy", !turn.touches_timers());
+        }
+
+        let highest = self.highest.entry(from).or_default();
+        let is_surely_new = number > *highest;
+        *highest = number.max(*highest);
+        self.received.truncate(RECENT - 1);
+        self.received.push_front((from, number));
+
+        // Let the node ignore an older number, because it may be a copy that this check has forgotten.
+        if !is_surely_new && !turn.touches_timers() {
+            return Ok(());
+        }
+        self.receive(token, turn)
     }
 
     fn begin(&self, turn: &Turn<'_>) -> Due {
@@ -139,36 +145,39 @@ impl Duties {
 
         match &token.says {
             // With lists, the first round collects the live nodes, and the second announces the highest.
-            Says::Up(before) => {
-                let continues = |passed: &Token| match &passed.says {
-                    Says::Up(list) => list.split_last() == Some((&me, before)) && takes_part,
+            Says::Up(collected) => {
+                let is_right = |passed: &Token| match &passed.says {
+                    Says::Up(list) => takes_part && list.split_last() == Some((&me, collected)),
                     Says::Leads { leader, list } => {
-                        list == before && list.iter().all(|node| node <= leader)
+                        list == collected && list.iter().all(|node| node <= leader)
                     }
                     _ => false,
                 };
                 must(
                     "add itself to the list, or announce its highest node",
-                    passes(turn, &continues),
+                    passes(turn, &is_right),
                 )
             }
             Says::Leads { leader, list } => {
-                self.learn(*leader, token, turn).and(forward(token, list.len(), turn))
+                self.learn(*leader, token, turn)?;
+                forward(token, list.len(), turn)
             }
 
             // With names, a higher name travels on, the node's own name wins, and a lower name is replaced.
             Says::Name(name) if *name > me => {
-                must("take part", takes_part).and(forward(token, turn.nodes.len(), turn))
+                must("take part", takes_part)?;
+                forward(token, turn.nodes.len(), turn)
             }
-            Says::Name(name) if *name == me => must(
-                "announce itself exactly while it takes part",
-                took_part == passes(turn, &|passed| passed.says == Says::Elected(me)),
-            ),
+            Says::Name(name) if *name == me => {
+                let announces = passes(turn, &|passed| passed.says == Says::Elected(me));
+                must("announce itself exactly while it takes part", announces == took_part)
+            }
             Says::Name(_) if !took_part => self.begin(turn),
 
             // The announcement goes around until it is back at the leader.
             Says::Elected(leader) if *leader != me => {
-                self.learn(*leader, token, turn).and(forward(token, turn.nodes.len(), turn))
+                self.learn(*leader, token, turn)?;
+                forward(token, turn.nodes.len(), turn)
             }
             Says::Name(_) | Says::Elected(_) => Ok(()),
         }
@@ -188,49 +197,46 @@ impl Duties {
         }
     }
 
-    /// Each message goes to one successor after the other, until one acknowledges it.
+    /// Checks that each message goes to one successor after the other, until one acknowledges it.
     fn pass_on(&mut self, turn: &Turn<'_>) -> Due {
         let ring = turn.node;
-
-        // An acknowledgement ends the wait for a message. A timeout sends it to the next successor, if one is left.
         match *turn.cause {
             Cause::Message { message: Message::Ack { number }, .. } => {
-                self.unacknowledged.retain(|_, (own, _)| own != number)
+                self.unacknowledged.retain(|_, (awaited, _)| awaited != number)
             }
-            Cause::Timer(Timer::Ack(place)) => match self.unacknowledged.remove(&place) {
-                Some((own, tried)) if tried < ring.successors.len() => {
-                    let next = ring.successors[tried];
-                    let is_same =
-                        |sent: &_| matches!(sent, Message::Pass { number, .. } if *number == own);
-                    self.unacknowledged.insert(place, (own, tried + 1));
-                    turn.expects(
-                        "try the next successor",
-                        next == turn.me || turn.sends(next, &is_same),
-                        format_args!("the same message to {next}"),
-                    )?;
-                }
-                Some(_) => {}
-                None => return Err("stop the timer of an acknowledged message"),
-            },
+            Cause::Timer(Timer::Ack(place)) => self.try_next_successor(place, turn)?,
             _ => {}
         }
 
-        // Each timer that the step sets belongs to a message in the outbox. Record the new ones.
+        // Record the messages that the step has sent. Each has a place in the outbox, and a timer for that place.
         for (timer, after) in turn.timers() {
             let Timer::Ack(place) = timer else { continue };
             let Some(Some(passed)) = ring.outbox.open.get(place as usize) else { continue };
-            let is_first = matches!(turn.cause, Cause::Boot);
-            must(
-                "use numbers that differ from those before its restart",
-                !is_first || passed.number > turn.now().0,
-            )?;
+            if matches!(turn.cause, Cause::Boot) {
+                let is_fresh = passed.number > turn.now().0;
+                must("use numbers that differ from those before its restart", is_fresh)?;
+            }
             self.unacknowledged.entry(place).or_insert((passed.number, 1));
             must("wait for `answer` before it skips a neighbour", after == ring.config.answer)?;
         }
 
-        must(
-            "keep a message until it is acknowledged",
-            ring.outbox.open.iter().flatten().count() == self.unacknowledged.len(),
+        let kept = ring.outbox.open.iter().flatten().count();
+        must("keep a message until it is acknowledged", kept == self.unacknowledged.len())
+    }
+
+    /// Checks that a timeout sends the message at this place of the outbox to the next successor, if one is left.
+    fn try_next_successor(&mut self, place: u32, turn: &Turn<'_>) -> Due {
+        let Some((awaited, tried)) = self.unacknowledged.remove(&place) else {
+            return Err("stop the timer of an acknowledged message");
+        };
+        let Some(&next) = turn.node.successors.get(tried) else { return Ok(()) };
+        self.unacknowledged.insert(place, (awaited, tried + 1));
+
+        let is_same = |sent: &_| matches!(sent, Message::Pass { number, .. } if *number == awaited);
+        turn.expects(
+            "try the next successor",
+            next == turn.me || turn.sends(next, &is_same),
+            format_args!("the same message to {next}"),
         )
     }
 }

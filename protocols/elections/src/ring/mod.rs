@@ -277,9 +277,9 @@ impl Ring {
         }
     }
 
-    /// A node is announced as the leader of an election. The latest election counts. A node that is higher
-    /// than the announced leader was left out of the election, so it starts a new one.
+    /// Handles the announcement of the leader of an election. The latest election counts.
     fn accept_leader(&mut self, leader: NodeId, epoch: u64, ctx: &mut Context<Self>) {
+        // Start a new election if this node is higher than the leader, because it was left out.
         if leader < self.id {
             if self.standing != Standing::TakesPart {
                 self.begin(ctx);
@@ -287,21 +287,21 @@ impl Ring {
             return;
         }
 
-        // Several elections may run at once. The later one wins, and within one election the higher leader.
+        // Ignore an outdated result. The later election wins, and within one election the higher leader.
         let known = (self.epoch, self.leads_or_follows().unwrap_or_default());
         if (epoch, leader) < known && !self.bugs.on(Bug::RingConcurrentNotDiscarded) {
             return;
         }
 
-        // The election is over for this node.
-        let new = if leader == self.id { Standing::Leads } else { Standing::Follows(leader) };
-        let is_news = self.standing != new || self.epoch != epoch;
-        self.standing = new;
+        // Take the result, which ends the election for this node.
+        let standing = if leader == self.id { Standing::Leads } else { Standing::Follows(leader) };
+        let is_news = self.standing != standing || self.epoch != epoch;
+        self.standing = standing;
         self.epoch = epoch;
         ctx.cancel_timer(Timer::Election);
 
         // A leader sends heartbeats.
-        if new == Standing::Leads {
+        if standing == Standing::Leads {
             ctx.cancel_timer(Timer::Silence);
             if is_news {
                 ctx.claim(Fact::Leads { epoch });

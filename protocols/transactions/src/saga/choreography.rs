@@ -54,15 +54,16 @@ impl<S: Sagas> Saga<S> {
             return ctx.refuse(saga, Some(first));
         }
 
-        // The first service knows a repeated request only by its step.
-        if self.origin.sagas.contains_key(&saga)
-            && self.design.step(1).is_some_and(|step| !step.idempotent || step.accepts_late)
-        {
+        // Run the step of a repeated request again if the scenario's design is weak: a step that is not idempotent,
+        // or that accepts late requests, does not recognise the repetition.
+        let is_repeated = self.origin.sagas.contains_key(&saga);
+        let is_weak = self.design.step(1).is_some_and(|step| !step.idempotent || step.accepts_late);
+        if is_repeated && is_weak {
             self.try_step(&Order { saga, op: op.clone(), step: 1, key: 0 }, ctx);
             self.publish(ctx);
         }
 
-        // A saga that has already started is answered if it has ended.
+        // Start no saga twice. If it has already ended, repeat its answer.
         match self.origin.sagas.get(&saga) {
             Some(Begun { outcome: Some(outcome), .. }) => {
                 return self.answer_again(saga, &op, *outcome, ctx);
@@ -71,15 +72,16 @@ impl<S: Sagas> Saga<S> {
             None => {}
         }
 
+        // Run the first step. If it cannot run yet, refuse the request, and stop waiting for a lock: the client may
+        // never try again.
         let order = Order { saga, op, step: 1, key: 0 };
-        if self.try_step(&order, ctx) == Verdict::NotNow {
-            // The saga has not started, and the client may not try again. Its wait for a lock therefore ends
-            // here.
+        let verdict = self.try_step(&order, ctx);
+        if verdict == Verdict::NotNow {
             self.stop_waiting(saga, ctx);
             return ctx.refuse(saga, None);
         }
 
-        // The step's event continues the saga, and the watchdog looks after it.
+        // Send the step's event, which continues the saga, and start the watchdog in case the saga hangs.
         self.record_start(saga, &order.op, ctx.now());
         self.publish(ctx);
         self.watch(ctx);

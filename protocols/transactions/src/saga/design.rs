@@ -100,7 +100,7 @@ impl Default for Listed {
 }
 
 impl AddedConfig for Listed {
-    /// The first mistake in the list of steps and how to correct it, if there is one.
+    /// Returns the first mistake in the list of steps and how to correct it, if there is one.
     fn complaint(&self) -> Option<String> {
         if !(1..=MOST_STEPS).contains(&self.steps.len()) {
             return Some(format!(
@@ -110,50 +110,49 @@ impl AddedConfig for Listed {
         }
 
         let plan = Outline::of(self);
-        let mut last = Kind::Compensatable;
-        let is_name = |name: &str| {
-            (1..=LONGEST_NAME).contains(&name.trim().chars().count())
-                && !name.contains(|c: char| c.is_control() || c == '@')
-        };
-
-        // Each step needs a name of its own, and the kinds must be in order: compensatable, the pivot, retriable.
-        for (place, (step, Step { kind, .. })) in
-            self.steps.iter().zip(plan.steps.clone()).enumerate()
-        {
-            let wrong = common::first_complaint(&[
-                (
-                    !is_name(&step.name) || !step.service.as_deref().is_none_or(is_name),
-                    "has no valid `name` or `service`; write 1 to 60 characters, without `@`",
-                ),
-                (
-                    plan.named(&step.name) != Some(place as u32 + 1),
-                    "has the name of an earlier step; rename one of them",
-                ),
-                (
-                    kind == Kind::Pivot && last > Kind::Compensatable,
-                    "is a second pivot, or follows a retriable step; make only the first step that cannot \
-                        be undone the pivot",
-                ),
-                (
-                    kind < last,
-                    "follows a step that cannot be undone; move it up, or write kind = \"retriable\"",
-                ),
-                (
-                    kind == Kind::Retriable && step.refusal > Chance::NEVER,
-                    "is retriable, so it cannot be refused; remove `refusal`, or move it before the pivot",
-                ),
-                (
-                    step.duration.to > LONGEST_STEP,
-                    "takes too long; write a `duration` of at most 10m",
-                ),
-            ]);
-            if let Some(wrong) = wrong {
-                return Some(format!("in `steps`, step {} ({:?}) {wrong}", place + 1, step.name));
+        let mut previous = Kind::Compensatable;
+        for (place, (step, Step { kind, .. })) in self.steps.iter().zip(&plan.steps).enumerate() {
+            let number = place as u32 + 1;
+            let is_name_taken = plan.named(&step.name) != Some(number);
+            if let Some(mistake) = step_mistake(step, is_name_taken, *kind, previous) {
+                return Some(format!("in `steps`, step {number} ({:?}) {mistake}", step.name));
             }
-            last = kind;
+            previous = *kind;
         }
         None
     }
+}
+
+/// Returns the first mistake in one step. The kinds must be in order: compensatable, the pivot, retriable.
+fn step_mistake(step: &OwnStep, is_name_taken: bool, kind: Kind, previous: Kind) -> Option<String> {
+    let has_valid_names = is_name(&step.name) && step.service.as_deref().is_none_or(is_name);
+    common::first_complaint(&[
+        (
+            !has_valid_names,
+            "has no valid `name` or `service`; write 1 to 60 characters, without `@`",
+        ),
+        (is_name_taken, "has the name of an earlier step; rename one of them"),
+        (
+            kind == Kind::Pivot && previous > Kind::Compensatable,
+            "is a second pivot, or follows a retriable step; make only the first step that cannot \
+             be undone the pivot",
+        ),
+        (
+            kind < previous,
+            "follows a step that cannot be undone; move it up, or write kind = \"retriable\"",
+        ),
+        (
+            kind == Kind::Retriable && step.refusal > Chance::NEVER,
+            "is retriable, so it cannot be refused; remove `refusal`, or move it before the pivot",
+        ),
+        (step.duration.to > LONGEST_STEP, "takes too long; write a `duration` of at most 10m"),
+    ])
+}
+
+/// Whether a text can name a step or a service.
+fn is_name(name: &str) -> bool {
+    (1..=LONGEST_NAME).contains(&name.trim().chars().count())
+        && !name.contains(|c: char| c.is_control() || c == '@')
 }
 
 /// The listed steps, with what follows from them.

@@ -80,16 +80,17 @@ impl<S: Sagas> Saga<S> {
 
     /// Runs a step that its fence row allows, or declines it. Steps after the pivot are never declined.
     fn run_step(&mut self, order: &Order<S>, ctx: &mut Context<Self>) -> Verdict {
-        // A passing failure writes nothing, and the request is repeated.
+        // Simulate a temporary failure. It writes nothing, and the request will be repeated.
         if ctx.rng().chance(self.config.hiccups) {
             return Verdict::NotNow;
         }
 
-        // If another saga has locked the data, the step waits or is declined.
+        // If another saga has locked the data, wait or decline the step.
         let can_decline = self.kind(order) < Kind::Retriable;
         if self.is_locked(order) {
             if self.config.locks == Locks::Wait || !can_decline {
-                if self.host.waiting.insert(order.saga) {
+                let starts_waiting = self.host.waiting.insert(order.saga);
+                if starts_waiting {
                     ctx.claim(Fact::Waits { transaction: number(order.saga) });
                 }
                 return Verdict::NotNow;
@@ -98,10 +99,11 @@ impl<S: Sagas> Saga<S> {
             return Verdict::Declined(Why::Busy);
         }
 
-        // The step checks the data in its own transaction, because other sagas may have changed it.
-        let rows = match self.bugs.on(Bug::StaleReadCheck) {
-            true => self.host.stale.front().unwrap_or(&self.host.rows),
-            false => &self.host.rows,
+        // Check the current data, because other sagas may have changed it. The planted bug reads an old copy instead.
+        let rows = if self.bugs.on(Bug::StaleReadCheck) {
+            self.host.stale.front().unwrap_or(&self.host.rows)
+        } else {
+            &self.host.rows
         };
         if can_decline && !rows.allows(&order.op, order.step) {
             self.commit(order, Act::Decline(Why::Refused), ctx);
@@ -112,7 +114,7 @@ impl<S: Sagas> Saga<S> {
         Verdict::Done
     }
 
-    /// C: undoes a step in one local transaction. If the step was not done, makes sure that it never will be.
+    /// Undoes a step in one local transaction. If the step was not done, makes sure that it never will be.
     pub(super) fn undo_step(
         &mut self,
         order: &Order<S>,
@@ -120,30 +122,34 @@ impl<S: Sagas> Saga<S> {
         ctx: &mut Context<Self>,
     ) -> Verdict {
         let row = self.host.fence.get(&(order.saga, order.step, order.key)).copied();
-        let runs_empty = self.bugs.on(Bug::EmptyCompensationRuns)
-            || self.bugs.on(Bug::CompensateIncludesFailedStep);
         let compensation = self.design.step(order.step).map(|step| step.compensation);
 
-        // The fence row may show that nothing is left to undo, or that the saga has passed its pivot.
+        // These planted bugs undo a step even if it was never done.
+        let undoes_anyway = self.bugs.on(Bug::EmptyCompensationRuns)
+            || self.bugs.on(Bug::CompensateIncludesFailedStep);
+
+        // Answer from the fence row, which records what became of the step, if nothing is left to undo. From the pivot
+        // on, a step that was done stays done.
         match row {
             Some(Row::Cancelled) if compensation == Some(Compensation::NotIdempotent) => {}
             Some(Row::Cancelled) => return Verdict::Undone,
-            Some(Row::Declined(_)) if !runs_empty => return Verdict::Undone,
+            Some(Row::Declined(_)) if !undoes_anyway => return Verdict::Undone,
             Some(Row::Tried) if self.kind(order) >= Kind::Pivot => return Verdict::TooLate,
             _ => {}
         }
 
-        // A passing failure writes nothing, and the request is repeated.
+        // Simulate a temporary failure. It writes nothing, and the request will be repeated.
         if ctx.rng().chance(self.config.hiccups) {
             return Verdict::NotNow;
         }
 
-        // A step that has not arrived is declined in advance, so that it does nothing if it arrives late.
-        let act = match row {
-            None if !runs_empty => Act::Decline(Why::Late),
-            _ if compensation == Some(Compensation::Missing) => Act::Skip(cause),
-            _ if compensation == Some(Compensation::NotNeeded) => Act::Skip(cause),
-            _ => Act::Undo(cause),
+        // Decline a step that has not arrived, so that it does nothing if it arrives late. Otherwise compensate it.
+        let act = if row.is_none() && !undoes_anyway {
+            Act::Decline(Why::Late)
+        } else if matches!(compensation, Some(Compensation::Missing | Compensation::NotNeeded)) {
+            Act::Skip(cause)
+        } else {
+            Act::Undo(cause)
         };
         self.commit(order, act, ctx);
         Verdict::Undone
@@ -175,7 +181,7 @@ impl<S: Sagas> Saga<S> {
 
     /// Runs one local transaction. The data, the fence row and the outbox row go to disk as one record.
     pub(super) fn commit(&mut self, order: &Order<S>, act: Act, ctx: &mut Context<Self>) {
-        // Only a weak design or a planted bug leaves a part out of the record.
+        // Decide whether the record lacks a part. Only a planted bug, or a weak step in the scenario, leaves one out.
         let lacks = match act {
             Act::Do if self.bugs.on(Bug::IdemRecordSeparateTxn) => Lacks::Fence,
             _ if self.bugs.on(Bug::DualWrite) => Lacks::Outbox,
@@ -195,7 +201,7 @@ impl<S: Sagas> Saga<S> {
             }
         }
 
-        // The transaction commits when the record is on disk.
+        // Commit the transaction by syncing its record. The planted bug writes the fence row only afterwards.
         ctx.append(Record::Local(local.clone()));
         ctx.sync();
         self.claim_local(&local, ctx);
@@ -203,13 +209,14 @@ impl<S: Sagas> Saga<S> {
             ctx.append(Record::Fence { saga, step, key });
         }
 
-        // The saga no longer waits for a lock here.
-        match act {
-            Act::Do if self.host.waiting.remove(&saga) => {
+        // End the saga's wait for a lock here. If the step was done, the saga has got the lock.
+        if matches!(act, Act::Do) {
+            let was_waiting = self.host.waiting.remove(&saga);
+            if was_waiting {
                 ctx.claim(Fact::Acquires { transaction: number(saga) });
             }
-            Act::Do => {}
-            _ => self.stop_waiting(saga, ctx),
+        } else {
+            self.stop_waiting(saga, ctx);
         }
     }
 
@@ -225,7 +232,7 @@ impl<S: Sagas> Saga<S> {
         let Local { number, saga, op, step, key, act, lacks } = local;
         let place = self.place(op, *step);
 
-        // The planted bug reads from one of these old copies.
+        // Keep the last three copies of the rows for the planted bug that reads old data.
         if self.bugs.on(Bug::StaleReadCheck) {
             self.host.stale.push_back(self.host.rows.clone());
             let excess = self.host.stale.len().saturating_sub(3);
@@ -233,7 +240,7 @@ impl<S: Sagas> Saga<S> {
         }
 
         match act {
-            // A step changes its row, and locks it if semantic locks are on.
+            // Run the step. Remember the saga as one of the last writers of its row, and lock the row if locks are on.
             Act::Do => {
                 self.host.rows.execute(op, *step);
                 if let Some(place) = place {
@@ -247,7 +254,7 @@ impl<S: Sagas> Saga<S> {
                 }
             }
 
-            // A compensation reverses the change, and releases the lock.
+            // Reverse the step, take the saga off the row's writers, and release its lock.
             Act::Undo(_) => {
                 self.host.rows.compensate(op, *step);
                 if let Some(place) = place {
@@ -262,7 +269,7 @@ impl<S: Sagas> Saga<S> {
             Act::Decline(_) | Act::Skip(_) => {}
         }
 
-        // The fence row records what became of the step.
+        // Record in the fence row what became of the step, so that a repeated request is recognised.
         if *lacks != Lacks::Fence {
             self.host.fence.insert((*saga, *step, *key), row_of(*act));
         }

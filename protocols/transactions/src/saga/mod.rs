@@ -309,7 +309,10 @@ impl<S: Sagas> Saga<S> {
             Message::Part { id, service, reply } => self.on_part(*id, *service, reply, ctx),
 
             // Fail-over, between the orchestrators and the store.
-            Message::Heartbeat { epoch } => self.on_epoch(*epoch, true, ctx),
+            Message::Heartbeat { epoch } => {
+                let is_sender_active = true;
+                self.on_epoch(*epoch, is_sender_active, ctx);
+            }
             Message::Acquire { epoch, life } => self.on_acquire(*epoch, (from, *life), ctx),
             Message::Acquired { epoch, life, log } => self.on_acquired(*epoch, *life, log, ctx),
             Message::Append { epoch, saga, at, entry } => {
@@ -324,8 +327,8 @@ impl<S: Sagas> Saga<S> {
     fn recall(&mut self, record: &Record<S>, ctx: &mut Context<Self>) {
         let now = ctx.now();
         match record {
-            // A service's local transaction. In a choreography, it also holds an event, and its first step starts a
-            // saga.
+            // Apply a local transaction again. In a choreography, also restore its event, and the saga that a first
+            // step has started.
             Record::Local(local) => {
                 self.apply_local(local);
                 if self.bugs.on(Bug::MarkForgottenAtBoot) {
@@ -344,17 +347,16 @@ impl<S: Sagas> Saga<S> {
             }
             Record::Confirmed { saga } => self.unmark(*saga),
 
-            // A choreographed saga has ended. If it completed, its locks are held until a later record frees them.
+            // Restore the end of a choreographed saga. If it completed, its locks are held until a later record.
             Record::Over { saga, outcome } => {
-                if let Some(op) = self.record_outcome(*saga, *outcome) {
-                    self.claim_outcome(*saga, *outcome, ctx);
-                    if *outcome == SagaEnding::Completed && self.config.locks != Locks::None {
-                        self.freeing.insert(*saga, self.marked_at(&op));
-                    }
+                let Some(op) = self.record_outcome(*saga, *outcome) else { return };
+                self.claim_outcome(*saga, *outcome, ctx);
+                if *outcome == SagaEnding::Completed && self.config.locks != Locks::None {
+                    self.freeing.insert(*saga, self.marked_at(&op));
                 }
             }
 
-            // What became of the events and of the locks.
+            // Restore what became of the events and of the locks.
             Record::Published { number } => {
                 self.forget_event(*number);
             }
@@ -363,14 +365,15 @@ impl<S: Sagas> Saga<S> {
                 self.freeing.remove(saga);
             }
 
-            // The saga log, at the store or at a single orchestrator, and the state of fail-over.
+            // Restore the saga log, at the store or at a single orchestrator, and the state of fail-over.
             Record::Logged { saga, entry } => match &mut self.store {
                 Some(store) => store.log.entry(*saga).or_default().push(entry.clone()),
                 None => self.take(*saga, entry, now),
             },
             Record::Epoch { epoch, holder, life } => {
                 if let Some(store) = &mut self.store {
-                    (store.epoch, store.holder) = (*epoch, Some((*holder, *life)));
+                    store.epoch = *epoch;
+                    store.holder = Some((*holder, *life));
                 }
             }
             Record::Boot { life } => {
@@ -383,34 +386,29 @@ impl<S: Sagas> Saga<S> {
 
     /// Starts to work after the disk was replayed.
     fn start_work(&mut self, ctx: &mut Context<Self>) {
+        // Resume the events, the watchdog and the releases of locks that the disk shows as unfinished.
         self.publish(ctx);
         self.watch(ctx);
-
-        // The whole disk has been read, so the node knows which locks are still to be released.
         self.release_again(ctx);
 
-        let is_first = self.id == NodeId(0);
-        match (&mut self.orchestrator, self.layout.store()) {
-            (None, _) => {}
-            // A single orchestrator continues its sagas at once.
-            (Some(orchestrator), None) => {
-                orchestrator.is_active = true;
-                ctx.claim(Fact::Leads { epoch: 1 });
-                self.continue_all(ctx);
-            }
-
-            // With fail-over, the first orchestrator asks the store for an epoch, and the other one stands by.
-            (Some(orchestrator), Some(_)) => {
-                // Each start needs its own number, so the number is on disk before any message is sent.
-                orchestrator.life += 1;
-                ctx.append(Record::Boot { life: orchestrator.life });
-                ctx.sync();
-                if is_first {
-                    return self.request_epoch(ctx);
-                }
-                ctx.claim(Fact::Follows { epoch: 0 });
-                ctx.set_timer(Timer::Takeover, self.config.takeover);
-            }
+        // A single orchestrator continues its sagas at once.
+        let Some(orchestrator) = &mut self.orchestrator else { return };
+        if self.layout.store().is_none() {
+            orchestrator.is_active = true;
+            ctx.claim(Fact::Leads { epoch: 1 });
+            return self.continue_all(ctx);
         }
+
+        // With fail-over, each start needs its own number, so sync the number before any message is sent.
+        orchestrator.life += 1;
+        ctx.append(Record::Boot { life: orchestrator.life });
+        ctx.sync();
+
+        // The first orchestrator asks the store for an epoch, and the other one stands by.
+        if self.id == NodeId(0) {
+            return self.request_epoch(ctx);
+        }
+        ctx.claim(Fact::Follows { epoch: 0 });
+        ctx.set_timer(Timer::Takeover, self.config.takeover);
     }
 }

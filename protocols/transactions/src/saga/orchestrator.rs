@@ -249,15 +249,15 @@ impl<S: Sagas> Saga<S> {
 
     /// Sends the request that follows from a saga's log.
     pub(super) fn continue_saga(&mut self, saga: SagaId, ctx: &mut Context<Self>) {
-        let per_attempt = self.bugs.on(Bug::IdemKeyPerAttempt);
-        let per_life = self.bugs.on(Bug::OrchestratorForgetsInflight);
+        let has_key_per_attempt = self.bugs.on(Bug::IdemKeyPerAttempt);
+        let has_key_per_start = self.bugs.on(Bug::OrchestratorForgetsInflight);
         let Some(orchestrator) = &mut self.orchestrator else { return };
         let born = orchestrator.born;
         let Some(progress) = orchestrator.sagas.get_mut(&saga) else { return };
         let steps = S::steps(&progress.op, self.layout.services);
 
         // Every attempt has the same idempotency key, so that the service recognises it. Only planted bugs change it.
-        let key = match (per_attempt, per_life) {
+        let key = match (has_key_per_attempt, has_key_per_start) {
             (true, _) => progress.attempts,
             (_, true) => born,
             _ => 0,
@@ -372,26 +372,27 @@ impl<S: Sagas> Saga<S> {
             return;
         }
 
-        // The store has not confirmed the last entry.
+        // Send the last log entry again if the store has not confirmed it.
         if let Some(entry) = progress.pending.clone() {
             return self.ask_store(saga, entry, ctx);
         }
 
-        // Only a step up to the pivot may be aborted. It may have been done, so its own compensation comes first.
-        let point = point_of_no_return(&S::steps(&progress.op, self.layout.services));
+        // Abort a step whose time or retries are used up, but only up to the pivot. The step may have been done, so its
+        // own compensation comes first.
+        let pivot = point_of_no_return(&S::steps(&progress.op, self.layout.services));
+        let is_overdue = now.since(progress.since) >= timeout;
         let is_exhausted = |step| self.design.is_exhausted(step, progress.attempts);
         match progress.stage {
-            Stage::Doing(step)
-                if step <= point
-                    && (now.since(progress.since) >= timeout || is_exhausted(step)) =>
-            {
+            Stage::Doing(step) if step <= pivot && (is_overdue || is_exhausted(step)) => {
                 self.log(saga, Entry::Aborting { step }, ctx);
             }
-            // With a limit on retries, it goes on without the answer.
+
+            // Go on without the answer if a later step or a compensation has used up its retries.
             Stage::Doing(step) if is_exhausted(step) => self.log(saga, Entry::Done { step }, ctx),
             Stage::Undoing(step) if is_exhausted(step) => {
                 self.log(saga, Entry::Undone { step }, ctx)
             }
+
             _ => self.continue_saga(saga, ctx),
         }
     }

@@ -94,29 +94,32 @@ impl<S: Sagas> Saga<S> {
     pub(super) fn redeliver(&mut self, ctx: &mut Context<Self>) {
         self.outbox.is_armed = false;
         let now = ctx.now();
-        let most = self.config.deliveries;
+        let max_deliveries = self.config.deliveries;
 
+        // Look only at the first event of each key, because the later ones wait for it.
         for number in self.outbox.heads() {
             let Some(row) = self.outbox.rows.get_mut(&number) else { continue };
             if row.sent == 0 || now.since(row.last) < self.config.redelivery {
                 continue;
             }
 
-            // A listed step may limit its retries. Its event is then dropped.
-            let next =
+            // Drop the event if the scenario limits the retries of the step that it triggers, and they are used up.
+            let next_step =
                 if row.event.what == What::Done { row.event.step + 1 } else { row.event.step - 1 };
-            if self.design.is_exhausted(next, row.sent.into()) {
+            if self.design.is_exhausted(next_step, row.sent.into()) {
                 self.forget_event(number);
                 ctx.append(Record::Published { number });
                 continue;
             }
 
-            if most > 0 && row.sent >= most {
+            // Set it aside after too many deliveries. Zero means no limit.
+            if max_deliveries > 0 && row.sent >= max_deliveries {
                 self.make_dead_letter(number, ctx);
                 continue;
             }
 
-            (row.sent, row.last) = (row.sent + 1, now);
+            row.sent += 1;
+            row.last = now;
             ctx.send(row.to, Message::Event(row.event.clone()));
         }
         self.publish(ctx);

@@ -1,6 +1,6 @@
 //! The service of a saga whose steps a scenario lists. Its data is how often each step has taken effect.
 
-use super::design::{Design, OwnStep};
+use super::design::{Design, Outline, OwnStep};
 use super::steps::{Kind, Sagas, Steps, Why};
 use super::{Bug, Config, Saga, Style};
 use checkers::client::{Paced, Sends, Workload};
@@ -221,17 +221,16 @@ impl Workload for Starter {
     }
 }
 
-/// Why these steps, which lead up to the pivot, never finish within their time limit. All promises would then hold only
-/// because each saga is undone.
-///
-/// Nodes check their limits only now and then, so steps that are a little late count only if no saga has completed.
+/// Explains why these steps, which lead up to the pivot, never finish within their time limit. All promises would then
+/// hold only because each saga is undone.
 fn never_in_time(config: &Config, steps: &[OwnStep], has_completed: bool) -> Option<String> {
+    // Nodes check a limit only once in a period. So allow two more periods if a saga has completed.
     let is_late = |takes: Span, limit: Span, period: Span| {
-        takes >= limit && !has_completed || takes > limit + period * 2
+        if has_completed { takes > limit + period * 2 } else { takes >= limit }
     };
 
     if config.style == Style::Choreographed {
-        // The watchdog starts after the first step.
+        // Add up the steps after the first one, because the watchdog starts only then.
         let takes = Span(steps.iter().skip(1).map(|step| step.duration.from.0).sum());
         let limit = config.watchdog;
         if !is_late(takes, limit, config.watch_every()) {
@@ -288,57 +287,63 @@ impl Invariant<Saga<Effects>> for Advice {
         };
 
         // If no saga can complete, the promises hold for the wrong reason, and no other note matters.
-        let point = super::steps::point_of_no_return(&plan.steps) as usize;
+        let up_to_pivot = &plan.listed[..super::steps::point_of_no_return(&plan.steps) as usize];
         let has_completed = outcome.counts.get("committed") > Some(&0);
-        if let Some(why) = never_in_time(config, &plan.listed[..point], has_completed) {
+        if let Some(why) = never_in_time(config, up_to_pivot, has_completed) {
             outcome.open_claims.push(Claim::open(Source::Evidence, "sagas can complete", &why));
             return;
         }
 
-        let times = || plan.listed[..point].iter().map(|step| step.duration.to.0);
-        let is_orchestrated = config.style == Style::Orchestrated;
-        let mut never_undone =
-            plan.listed.iter().zip(&plan.steps).filter(|(_, step)| step.kind >= Kind::Pivot);
-        let mut from_weak = plan.listed.iter().skip_while(|step| !step.compensation.is_weak());
-        let is_untested = from_weak.next().is_some()
-            && from_weak.all(|step| step.refusal == sim_core::Chance::NEVER);
+        note_untested(plan, outcome);
+        note_options(config, plan, up_to_pivot, outcome);
+    }
+}
 
-        for (applies, note) in [
-            // Weaknesses that the run did not test.
-            (
-                is_untested && outcome.counts.get("aborted") == Some(&0),
-                "a run undid no saga, so it did not test `compensation`; give a later step a `refusal`",
-            ),
-            (
-                outcome.verdict() == sim_core::outcome::Verdict::Holds
-                    && plan.listed.iter().any(|step| !step.idempotent),
-                "a run repeated no step with `idempotent = false`; to test that, add `network.loss`",
-            ),
-            // Options that have no effect, or that undo sagas.
-            (
-                never_undone.any(|(listed, _)| listed.compensation.is_weak()),
-                "`compensation` has no effect from the pivot on, because these steps are never undone",
-            ),
-            (
-                !is_orchestrated && !plan.listed[0].outbox,
-                "the `watchdog` of the first service undoes a saga whose first event is lost",
-            ),
-            (
-                is_orchestrated && times().any(|time| time >= config.step_timeout.0),
-                "a step can take longer than `step-timeout`, which undoes its saga",
-            ),
-            (
-                !is_orchestrated && times().skip(1).sum::<u64>() >= config.watchdog.0,
-                "the steps can take longer than `watchdog`, which undoes their saga",
-            ),
-            (
-                is_orchestrated && plan.listed.iter().any(|step| !step.outbox),
-                "`outbox` has no effect, because only choreographed sagas have events",
-            ),
-        ] {
-            if applies {
-                outcome.notes.add(note, None);
-            }
+/// Notes the weaknesses of a design that the run did not test.
+fn note_untested(plan: &Outline, outcome: &mut Outcome) {
+    // A weak compensation is tested only if a later step is refused, or if a saga is undone for another reason.
+    if let Some(weak) = plan.listed.iter().position(|step| step.compensation.is_weak()) {
+        let later = &plan.listed[weak + 1..];
+        let is_never_refused = later.iter().all(|step| step.refusal == sim_core::Chance::NEVER);
+        if is_never_refused && outcome.counts.get("aborted") == Some(&0) {
+            let note = "a run undid no saga, so it did not test `compensation`; give a later step a `refusal`";
+            outcome.notes.add(note, None);
+        }
+    }
+
+    let holds = outcome.verdict() == sim_core::outcome::Verdict::Holds;
+    if holds && plan.listed.iter().any(|step| !step.idempotent) {
+        let note =
+            "a run repeated no step with `idempotent = false`; to test that, add `network.loss`";
+        outcome.notes.add(note, None);
+    }
+}
+
+/// Notes the options that have no effect, or that undo sagas.
+fn note_options(config: &Config, plan: &Outline, up_to_pivot: &[OwnStep], outcome: &mut Outcome) {
+    let mut note = |text| outcome.notes.add(text, None);
+
+    let mut steps = plan.listed.iter().zip(&plan.steps);
+    if steps.any(|(listed, step)| step.kind >= Kind::Pivot && listed.compensation.is_weak()) {
+        note(
+            "`compensation` has no effect from the pivot on, because these steps are never undone",
+        );
+    }
+
+    let mut longest_times = up_to_pivot.iter().map(|step| step.duration.to.0);
+    if config.style == Style::Orchestrated {
+        if longest_times.any(|time| time >= config.step_timeout.0) {
+            note("a step can take longer than `step-timeout`, which undoes its saga");
+        }
+        if plan.listed.iter().any(|step| !step.outbox) {
+            note("`outbox` has no effect, because only choreographed sagas have events");
+        }
+    } else {
+        if !plan.listed[0].outbox {
+            note("the `watchdog` of the first service undoes a saga whose first event is lost");
+        }
+        if longest_times.skip(1).sum::<u64>() >= config.watchdog.0 {
+            note("the steps can take longer than `watchdog`, which undoes their saga");
         }
     }
 }

@@ -43,7 +43,7 @@ impl<S: Sagas> Protocol for Saga<S> {
         let design_for_times = design.clone();
         let design_for_hosts = design.clone();
 
-        // The duties assume that a service answers at once.
+        // Check the duties only for the built-in sagas. They assume that a service answers at once.
         let base = Description::<Self>::new();
         let base = if S::IS_LISTED { base } else { base.duties::<Duties>() };
 
@@ -88,11 +88,13 @@ impl<S: Sagas> Protocol for Saga<S> {
             .timeouts(&[("step-timeout", config.step_timeout)])
             .shortest_timer(shortest_retry.min(config.heartbeat).min(config.watch_every()))
             // The options and the planted bugs.
-            .validate(|options| match S::IS_LISTED && options.locks != Locks::None {
-                true => Some(
-                    "`locks` needs shared data, which listed steps do not have; remove it".into(),
-                ),
-                false => options.complaint(),
+            .validate(|options| {
+                if S::IS_LISTED && options.locks != Locks::None {
+                    let why =
+                        "`locks` needs shared data, which listed steps do not have; remove it";
+                    return Some(why.into());
+                }
+                options.complaint()
             })
             .warnings(|setup| setup.config.warnings())
             .bugs_where(|config| &mut config.bugs, S::shows)

@@ -15,9 +15,10 @@ impl<S: Sagas> Saga<S> {
 
         // An orchestrator shows its newest sagas, and the store only their number.
         if let Some(orchestrator) = &self.orchestrator {
-            let _ = match orchestrator.is_active {
-                true => write!(text, "orchestrates in epoch {}", orchestrator.epoch.max(1)),
-                false => write!(text, "standby"),
+            let _ = if orchestrator.is_active {
+                write!(text, "orchestrates in epoch {}", orchestrator.epoch.max(1))
+            } else {
+                write!(text, "standby")
             };
             for (saga, progress) in newest(&orchestrator.sagas, &mut text) {
                 let _ = match progress.stage {
@@ -34,12 +35,8 @@ impl<S: Sagas> Saga<S> {
         }
 
         // A host shows its newest steps, its data and its locks.
-        let _ = write!(
-            text,
-            "{} local transaction{}",
-            self.host.last,
-            if self.host.last == 1 { "" } else { "s" }
-        );
+        let plural = if self.host.last == 1 { "" } else { "s" };
+        let _ = write!(text, "{} local transaction{plural}", self.host.last);
         for ((saga, step, _), row) in newest(&self.host.fence, &mut text) {
             let (_, state) = step_state(*row, *step, &self.design);
             let _ = write!(text, ", {saga} step {step} {state}");

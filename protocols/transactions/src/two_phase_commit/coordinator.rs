@@ -323,7 +323,7 @@ impl Coordinator {
             return;
         };
 
-        // Only the first vote of a participant sets its stage.
+        // Count the vote, but let only the first one of a participant set its stage.
         let Some(site) = open.sites.get_mut(&from) else { return };
         open.yes_messages += u32::from(vote == Vote::Yes);
         if matches!(site.stage, Stage::Worked { .. }) {
@@ -335,7 +335,7 @@ impl Coordinator {
             Phase::Preparing => self.count(tx, vote, ctx),
             Phase::Decided { commits: true } => {}
             Phase::Decided { commits: false } => {
-                // Under presumed nothing, the participant has already received the decision.
+                // Answer a late yes with the abort. Under presumed nothing, all participants have received it already.
                 if vote == Vote::Yes && self.variant() != Variant::PresumedNothing {
                     ctx.send(from, Message::Decision { tx, commits: false });
                 }

@@ -10,42 +10,44 @@ use sim_core::{Fact, NodeId};
 use std::collections::BTreeMap;
 
 impl Coordinator {
-    /// Phase two after all have voted yes. The transaction commits when the COMMIT record is on disk.
+    /// Commits a transaction after all have voted yes. It is committed once the COMMIT record is on disk.
     pub(super) fn commit(&mut self, tx: Tx, ctx: &mut Ctx) {
         let Some(open) = self.open.get_mut(&tx) else { return };
-        open.phase = Phase::Decided { commits: true };
+        let commits = true;
+        open.phase = Phase::Decided { commits };
         open.due = ctx.now() + self.options.config.retry;
 
-        // Build the client's answer from what the participants have found.
+        // Build the client's answer from what the participants have found. Node 0 is the coordinator, so node 1 is
+        // participant 0.
         let Some(request) = open.request.clone() else { return };
         let found: BTreeMap<u32, Vec<Found>> =
             open.sites.iter().map(|(node, site)| (node.0 - 1, site.found.clone())).collect();
-        let sites = open.nodes(|site| site.stage == Stage::Voted(Vote::Yes));
         let reply = request.op.reply(ctx.nodes() - 1, &found);
+        let sites = open.nodes(|site| site.stage == Stage::Voted(Vote::Yes));
 
         // These planted bugs reveal the decision before it is on disk.
         if self.options.on(Bug::ReplyBeforeDecision) {
             ctx.reply(request.id, reply.clone());
         }
         if self.options.on(Bug::DecideBeforeForce) {
-            self.send_decision(tx, true, |_| true, ctx);
+            self.send_decision(tx, commits, |_| true, ctx);
         }
 
-        // This is the commit point. If no participant has voted yes, none is in doubt, and no record is needed.
+        // Sync the decision: this is the commit point. If no participant has voted yes, none needs the record.
         let answer = self.answer(&request, reply.clone());
         if !sites.is_empty() {
-            self.log(Record::Decision { tx, commits: true, sites, answer }, ctx);
+            self.log(Record::Decision { tx, commits, sites, answer }, ctx);
             ctx.sync();
         }
-        ctx.claim(Fact::Concludes { transaction: tx.0, commits: true });
+        ctx.claim(Fact::Concludes { transaction: tx.0, commits });
 
-        // Only now may the client and the participants learn the decision.
+        // Only now may the client and all participants learn the decision.
         ctx.reply(request.id, reply);
-        self.send_decision(tx, true, |_| true, ctx);
+        self.send_decision(tx, commits, |_| true, ctx);
 
         // Under presumed commit, a forgotten transaction counts as committed, so no acknowledgements are needed.
         match self.variant() {
-            Variant::PresumedCommit => self.end(tx, false, ctx),
+            Variant::PresumedCommit => self.forget(tx, ctx),
             _ => self.end_when_all_know(tx, ctx),
         }
     }
@@ -54,7 +56,8 @@ impl Coordinator {
     /// The others receive it when they vote yes or, if the time limit has passed, at once.
     pub(super) fn abort(&mut self, tx: Tx, reply: BankReply, is_late: bool, ctx: &mut Ctx) {
         let Some(open) = self.open.get_mut(&tx) else { return };
-        open.phase = Phase::Decided { commits: false };
+        let commits = false;
+        open.phase = Phase::Decided { commits };
         open.due = ctx.now() + self.options.config.retry;
 
         let Some(request) = open.request.clone() else { return };
@@ -65,26 +68,26 @@ impl Coordinator {
         match self.variant() {
             // The abort is on disk first, and is remembered until all have acknowledged it.
             Variant::PresumedNothing => {
-                self.log(Record::Decision { tx, commits: false, sites, answer }, ctx);
+                self.log(Record::Decision { tx, commits, sites, answer }, ctx);
                 ctx.sync();
-                ctx.claim(Fact::Concludes { transaction: tx.0, commits: false });
-                self.send_decision(tx, false, |_| true, ctx);
+                ctx.claim(Fact::Concludes { transaction: tx.0, commits });
+                self.send_decision(tx, commits, |_| true, ctx);
                 ctx.reply(request.id, reply);
                 self.end_when_all_know(tx, ctx);
             }
 
             // A forgotten transaction counts as aborted, so the coordinator forgets it at once.
             Variant::PresumedAbort => {
-                ctx.claim(Fact::Concludes { transaction: tx.0, commits: false });
-                self.send_decision(tx, false, in_doubt, ctx);
-                self.end(tx, false, ctx);
+                ctx.claim(Fact::Concludes { transaction: tx.0, commits });
+                self.send_decision(tx, commits, in_doubt, ctx);
+                self.forget(tx, ctx);
                 self.reply_durably(answer, ctx);
             }
 
             // A forgotten transaction would count as committed, so the coordinator waits until all know.
             Variant::PresumedCommit => {
-                ctx.claim(Fact::Concludes { transaction: tx.0, commits: false });
-                self.send_decision(tx, false, in_doubt, ctx);
+                ctx.claim(Fact::Concludes { transaction: tx.0, commits });
+                self.send_decision(tx, commits, in_doubt, ctx);
                 self.end_when_all_know(tx, ctx);
                 self.reply_durably(answer, ctx);
             }
@@ -145,7 +148,12 @@ impl Coordinator {
         self.end(tx, is_logged, ctx);
     }
 
-    /// Forgets a transaction.
+    /// Ends a transaction without an END record.
+    fn forget(&mut self, tx: Tx, ctx: &mut Ctx) {
+        self.end(tx, false, ctx);
+    }
+
+    /// Ends a transaction, and writes an END record if it `is_logged`.
     pub(super) fn end(&mut self, tx: Tx, is_logged: bool, ctx: &mut Ctx) {
         self.open.remove(&tx);
         if is_logged {

@@ -298,7 +298,7 @@ impl Participant {
         let vote = match self.branches.get(&tx).map(|branch| &branch.stage) {
             Some(Stage::Prepared { .. }) => Vote::Yes,
 
-            // The coordinator asks about the work that is still here. It decides the vote.
+            // Let the work decide the vote, if the coordinator asks about this start of the node (`life`).
             Some(Stage::Worked { writes, declined, .. }) if life == self.life => {
                 if *declined {
                     Vote::No { declined: true }
@@ -310,10 +310,11 @@ impl Participant {
                 }
             }
 
-            // The coordinator knows only the work from before a restart, whose locks were lost.
+            // Vote no if the coordinator knows only the work from before a restart, whose locks were lost.
             Some(_) => Vote::No { declined: false },
 
-            // The transaction has ended here, or a crash has lost it. A decided one needs no vote.
+            // The transaction has ended here, or a crash has lost it. Send no vote if it is decided, or so old that it
+            // is below the `floor`.
             None => match self.over.get(&tx) {
                 Some(Over::ReadOnly) => Vote::ReadOnly,
                 Some(Over::Concluded { .. }) => return,

@@ -63,8 +63,10 @@ impl Coordinator {
 
         for record in disk {
             match record {
+                // The list of participants opens a transaction that has no decision yet.
                 Record::Initiation { tx, sites } => {
-                    open.insert(*tx, (None, sites.clone()));
+                    let decision = None;
+                    open.insert(*tx, (decision, sites.clone()));
                 }
 
                 // A decision stays open until its END record. A presumed commit needs none.
@@ -155,18 +157,18 @@ impl Participant {
         let mut node = Participant::new(options, life);
         let in_doubt = node.replay(disk);
 
-        // The number of this start tells the coordinator that earlier work without a vote is lost.
+        // Sync the number of this start. It shows the coordinator that earlier work without a vote is lost.
         node.log(Record::Boot { life }, ctx);
         ctx.sync();
 
-        // The node may have crashed before it reported these outcomes.
+        // Report the known outcomes again, because the node may have crashed before it reported them.
         for (tx, over) in &node.over {
             if let Over::Concluded { commits } = *over {
                 ctx.claim(Fact::Concludes { transaction: tx.0, commits });
             }
         }
 
-        // A yes vote still binds the participant, so the transaction gets its locks back before any other one runs.
+        // Restore each transaction in doubt with its locks, before any other one runs: its yes vote still binds.
         for (tx, (peers, writes)) in in_doubt {
             if !node.options.on(Bug::LocksNotRebuilt) {
                 node.locks.seize(tx, locked_by(&writes));
@@ -194,11 +196,10 @@ impl Participant {
                     in_doubt.insert(*tx, (peers.clone(), writes.clone()));
                 }
 
-                // The changes are in the PREPARED record, and take effect with a commit.
+                // On a commit, apply the changes, which are in the PREPARED record.
                 Record::Outcome { tx, commits } => {
-                    if let Some((_, writes)) = in_doubt.remove(tx)
-                        && *commits
-                    {
+                    let prepared = in_doubt.remove(tx);
+                    if *commits && let Some((_, writes)) = prepared {
                         apply(&mut self.bank, &writes);
                     }
                     self.over.insert(*tx, Over::Concluded { commits: *commits });

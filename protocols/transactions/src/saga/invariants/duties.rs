@@ -2,7 +2,7 @@
 
 use crate::saga::orchestrator::{Orchestrator, Stage};
 use crate::saga::steps::point_of_no_return;
-use crate::saga::{Message, Record, Row, Saga, SagaId, Sagas, Timer, Verdict};
+use crate::saga::{Message, Order, Record, Row, Saga, SagaId, Sagas, Timer, Verdict};
 use common::conduct::{self, Due, must};
 use sim_core::{Cause, NodeId, Time, VecMap, VecSet};
 
@@ -65,59 +65,66 @@ fn release_locks<S: Sagas>(turn: &Turn<'_, S>) -> Due {
 /// Checks how a service or the store reacts to a message.
 fn serve<S: Sagas>(from: NodeId, message: &Message<S>, turn: &Turn<'_, S>) -> Due {
     let node = turn.node;
-    let answers = |is_right: &dyn Fn(&Message<S>) -> bool| {
-        must("answer as its state says", turn.sends(from, is_right))
-    };
+    let duty = "answer as its state says";
 
     match (message, &node.store) {
-        // A service answers every request.
+        // A service answers every request. It confirms a release only when the saga holds no more locks.
         (Message::Command(_) | Message::Compensate(_) | Message::Query { .. }, _) => {
-            answers(&|_| true)
+            must(duty, turn.sends(from, &|_| true))
         }
-        (Message::Release { saga }, _) => answers(&|_| node.marks().all(|holder| holder != *saga)),
+        (Message::Release { saga }, _) => {
+            let is_released = node.marks().all(|holder| holder != *saga);
+            must(duty, turn.sends(from, &|_| is_released))
+        }
 
         // An event that led to a transaction is acknowledged, and then leaves its sender's outbox.
         (Message::Event(event), _) if turn.records().next().is_some() => {
-            turn.must_send("answer as its state says", from, &Message::Ack { number: event.number })
+            turn.must_send(duty, from, &Message::Ack { number: event.number })
         }
-        (Message::Ack { number }, _) => must(
-            "remove the event",
-            !node.outbox.rows.contains_key(number) && !node.outbox.dead.contains_key(number),
-        ),
-
-        // The watchdog's inquiry ends a saga that has not reached this step, and otherwise follows the saga.
-        (Message::Inquiry(order), _) => {
-            let steps = S::steps(&order.op, node.layout.services);
-            let row = node.host.fence.get(&(order.saga, order.step, 0));
-            must(
-                "decline a step that has not run",
-                row.is_some() || order.step > point_of_no_return(&steps),
-            )?;
-            let goes_on = row == Some(&Row::Tried) && (order.step as usize) < steps.len();
-            must(
-                "forward the inquiry",
-                !goes_on
-                    || turn.sends(node.layout.owner(&steps, order.step + 1), &|sent| {
-                        matches!(sent, Message::Inquiry(_))
-                    }),
-            )
+        (Message::Ack { number }, _) => {
+            let outbox = &node.outbox;
+            let is_kept = outbox.rows.contains_key(number) || outbox.dead.contains_key(number);
+            must("remove the event", !is_kept)
         }
+        (Message::Inquiry(order), _) => follow_inquiry(order, turn),
 
-        // The store grants an epoch with its whole log, and accepts entries only in the newest epoch.
+        // The store grants an epoch together with its whole log. It refuses only if it has reached that epoch already.
         (&Message::Acquire { epoch, life }, Some(store)) => {
-            let holds = (store.epoch, store.holder) == (epoch, Some((from, life)));
-            answers(&|sent| match sent {
+            let is_granted = store.epoch == epoch && store.holder == Some((from, life));
+            let is_right = |sent: &Message<S>| match sent {
                 Message::Acquired { log, .. } => {
-                    holds && log.iter().map(|(saga, entries)| (saga, entries)).eq(&store.log)
+                    is_granted && log.iter().map(|(saga, entries)| (saga, entries)).eq(&store.log)
                 }
-                _ => !holds && store.epoch >= epoch,
-            })
+                _ => !is_granted && store.epoch >= epoch,
+            };
+            must(duty, turn.sends(from, &is_right))
         }
+
+        // The store confirms an entry exactly if it is of the newest epoch.
         (Message::Append { epoch, .. }, Some(store)) => {
-            answers(&|sent| matches!(sent, Message::Appended { .. }) == (*epoch == store.epoch))
+            let is_newest = *epoch == store.epoch;
+            let is_right =
+                |sent: &Message<S>| matches!(sent, Message::Appended { .. }) == is_newest;
+            must(duty, turn.sends(from, &is_right))
         }
         _ => Ok(()),
     }
+}
+
+/// Checks that the watchdog's inquiry ends a saga that has not reached this step, and otherwise follows the saga.
+fn follow_inquiry<S: Sagas>(order: &Order<S>, turn: &Turn<'_, S>) -> Due {
+    let node = turn.node;
+    let steps = S::steps(&order.op, node.layout.services);
+    let row = node.host.fence.get(&(order.saga, order.step, 0));
+    let is_settled = row.is_some() || order.step > point_of_no_return(&steps);
+    must("decline a step that has not run", is_settled)?;
+
+    let goes_on = row == Some(&Row::Tried) && (order.step as usize) < steps.len();
+    if !goes_on {
+        return Ok(());
+    }
+    let next = node.layout.owner(&steps, order.step + 1);
+    must("forward the inquiry", turn.sends(next, &|sent| matches!(sent, Message::Inquiry(_))))
 }
 
 /// The relay must send the oldest event for each receiver and key, and repeat it in time.
@@ -143,29 +150,28 @@ fn relay<S: Sagas>(turn: &Turn<'_, S>) -> Due {
 impl Duties {
     /// Checks one step of an orchestrator.
     fn orchestrate<S: Sagas>(&mut self, own: &Orchestrator<S>, turn: &Turn<'_, S>) -> Due {
-        // Each timer runs in the role that needs it. Only fail-over has heartbeats.
+        // Check the timers of fail-over, if there is a store: the active node sends heartbeats, and the other waits.
         let config = &turn.node.config;
         if turn.node.layout.store().is_some() {
-            must(
-                "time its heartbeats",
-                turn.keeps(Timer::Heartbeat, own.is_active, config.heartbeat),
-            )?;
-            must(
-                "wait for `takeover` exactly while it stands by",
-                turn.keeps(Timer::Takeover, !own.is_active, config.takeover),
-            )?;
+            let times_heartbeats = turn.keeps(Timer::Heartbeat, own.is_active, config.heartbeat);
+            must("time its heartbeats", times_heartbeats)?;
+            let times_takeover = turn.keeps(Timer::Takeover, !own.is_active, config.takeover);
+            must("wait for `takeover` exactly while it stands by", times_takeover)?;
         }
-        must(
-            "time its open sagas",
-            own.open.is_empty() || turn.keeps(Timer::Resend, true, config.resend),
-        )?;
 
-        let has_new_role = std::mem::replace(&mut self.was_active, own.is_active) != own.is_active;
+        let has_open_sagas = !own.open.is_empty();
+        if has_open_sagas {
+            must("time its open sagas", turn.keeps(Timer::Resend, has_open_sagas, config.resend))?;
+        }
+
+        // Forget the sagas when the node becomes active, or stops being so.
+        let has_new_role = self.was_active != own.is_active;
+        self.was_active = own.is_active;
         if has_new_role {
             self.open.clear();
         }
 
-        // A new role and the timer concern all open sagas. A request or a message concerns one.
+        // Check all open sagas after a new role or the timer, and one saga after a request or a message.
         match *turn.cause {
             Cause::Message { message: Message::Acquired { life, .. }, .. } if *life != own.life => {
                 must("ignore a grant from before its restart", !has_new_role)
@@ -186,7 +192,8 @@ impl Duties {
         own: &Orchestrator<S>,
         turn: &Turn<'_, S>,
     ) -> Due {
-        let (saga, answered) = match *message {
+        // Find the saga that the message concerns, and the stage of it that the message ends.
+        let (saga, ended_stage) = match *message {
             // A service's final answer ends a stage of its saga.
             Message::Reply { saga, step, verdict } if verdict != Verdict::NotNow => {
                 (saga, Some(Stage::Doing(step)))
@@ -197,20 +204,21 @@ impl Duties {
 
             // The store's confirmation counts only for the entry for which the saga waits.
             Message::Appended { epoch, saga, at } => {
-                let before = self.open.get(&saga).map_or(0, |(entries, _)| *entries);
-                let now = own.sagas.get(&saga).map_or(0, |progress| progress.entries);
-                let is_awaited = (epoch, at) == (own.epoch, before);
-                must(
-                    "continue exactly when its entry is in the log",
-                    !self.open.contains_key(&saga) || is_awaited == (now > before),
-                )?;
+                if let Some(&(entries_before, _)) = self.open.get(&saga) {
+                    let entries = own.sagas.get(&saga).map_or(0, |progress| progress.entries);
+                    let is_awaited = epoch == own.epoch && at == entries_before;
+                    let continues = entries > entries_before;
+                    must("continue exactly when its entry is in the log", continues == is_awaited)?;
+                }
                 (saga, None)
             }
 
             // These messages concern the orchestrator's role, and no saga.
             Message::Fenced { epoch, holder } => {
-                let is_vacant = !own.is_active && (epoch, holder) == (own.epoch, Some(turn.me));
-                must("replace its own earlier epoch", !is_vacant || own.wanted.is_some())?;
+                let is_own_epoch = epoch == own.epoch && holder == Some(turn.me);
+                if is_own_epoch && !own.is_active {
+                    must("replace its own earlier epoch", own.wanted.is_some())?;
+                }
                 return must("adopt the newer epoch", own.epoch >= epoch);
             }
             Message::Heartbeat { epoch } if epoch >= own.epoch => {
@@ -219,16 +227,15 @@ impl Duties {
             _ => return Ok(()),
         };
 
-        // The saga has left the stage that was answered, or waits for the store.
-        let progress = own.sagas.get(&saga);
-        must(
-            "log the answer",
-            progress.is_none_or(|saga| saga.pending.is_some() || Some(saga.stage) != answered),
-        )?;
+        // Check that the saga has left that stage, or waits for the store to confirm its log entry.
+        if let Some(progress) = own.sagas.get(&saga) {
+            let has_moved_on = Some(progress.stage) != ended_stage;
+            must("log the answer", has_moved_on || progress.pending.is_some())?;
+        }
         self.advance(saga, own, turn)
     }
 
-    /// A saga needs a message after each new log entry, and after each `resend` without one.
+    /// Checks that a saga gets a message after each new log entry, and after each `resend` without one.
     fn advance<S: Sagas>(&mut self, id: SagaId, own: &Orchestrator<S>, turn: &Turn<'_, S>) -> Due {
         let Some(progress) = own.sagas.get(&id) else { return Ok(()) };
         let config = &turn.node.config;
@@ -236,35 +243,38 @@ impl Duties {
 
         // A saga that has just ended, or whose client asks again, needs an answer.
         if let Stage::Over(_) = progress.stage {
-            let is_asked =
-                self.open.remove(&id).is_some() || matches!(turn.cause, Cause::Request(_));
-            return must("answer the client", !is_asked || turn.replies(id));
+            let has_just_ended = self.open.remove(&id).is_some();
+            let needs_answer = has_just_ended || matches!(turn.cause, Cause::Request(_));
+            return must("answer the client", !needs_answer || turn.replies(id));
         }
 
-        // After a new entry, the saga needs its next request.
+        // After a new log entry, the saga needs its next request, to a service or to the store.
         let unchanged = self.open.get(&id).filter(|(entries, _)| *entries == progress.entries);
-        let Some((_, since)) = unchanged else {
+        let Some(&(_, unchanged_since)) = unchanged else {
             self.open.insert(id, (progress.entries, now));
-            let continues = |sent: &Message<S>| match sent {
+            let is_request = |sent: &Message<S>| match sent {
                 Message::Command(order) | Message::Compensate(order) => order.saga == id,
-                _ => matches!(sent, Message::Append { saga, .. } if *saga == id),
+                Message::Append { saga, .. } => *saga == id,
+                _ => false,
             };
-            return must("continue a saga", turn.peers().any(|to| turn.sends(to, &continues)));
+            return must("continue a saga", turn.peers().any(|to| turn.sends(to, &is_request)));
         };
 
-        // Without a new entry, only the timer has duties: it repeats the request, or gives up a step up to the pivot.
+        // Without a new entry, only the timer has duties. It repeats an overdue request.
         if !matches!(turn.cause, Cause::Timer(_)) {
             return Ok(());
         }
-
         must("repeat a request after `resend`", now < progress.asked + config.resend)?;
-        let is_late = progress.asked == now
-            && progress.pending.is_none()
-            && now >= *since + config.step_timeout;
-        let pivot = || point_of_no_return(&S::steps(&progress.op, turn.node.layout.services));
-        must(
-            "undo a saga after `step-timeout`",
-            !matches!(progress.stage, Stage::Doing(step) if is_late && step <= pivot()),
-        )
+
+        // But it must not repeat a step whose time is over, unless the step is past the pivot and cannot be given up.
+        let has_repeated = progress.asked == now && progress.pending.is_none();
+        if has_repeated
+            && now >= unchanged_since + config.step_timeout
+            && let Stage::Doing(step) = progress.stage
+        {
+            let pivot = point_of_no_return(&S::steps(&progress.op, turn.node.layout.services));
+            return must("undo a saga after `step-timeout`", step > pivot);
+        }
+        Ok(())
     }
 }

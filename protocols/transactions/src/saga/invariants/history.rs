@@ -169,11 +169,14 @@ impl<S: Sagas> SagaHistories<S> {
     ) -> bool {
         let Some(saga) = saga_of(fact) else { return false };
 
-        // A service that sends too early lets a step be done before the beginning is on disk.
-        if matches!(fact, Fact::Begins { .. } | Fact::Does { .. }) && !self.by.contains_key(&saga) {
+        // Start the history at the saga's beginning, or at a step: a service that sends too early lets a step be done
+        // before the beginning is on disk.
+        let may_be_first = matches!(fact, Fact::Begins { .. } | Fact::Does { .. });
+        if may_be_first && !self.by.contains_key(&saga) {
             self.begin(nodes, step, saga);
         }
 
+        // Of a beginning, record only which node coordinates the saga.
         let Some(history) = self.by.get_mut(&saga) else { return false };
         if let Fact::Begins { .. } = fact {
             if !history.is_coordinated_by(step.node) {
@@ -182,6 +185,7 @@ impl<S: Sagas> SagaHistories<S> {
             return false;
         }
 
+        // Ignore a fact that a node repeats after its restart.
         if history.knows(step.node, fact) {
             return false;
         }
@@ -189,7 +193,9 @@ impl<S: Sagas> SagaHistories<S> {
         judge(history);
         let was_open = history.ended.is_none();
         history.take(step.node, fact, step.at);
-        self.open -= u64::from(was_open && history.ended.is_some());
+        if was_open && history.ended.is_some() {
+            self.open -= 1;
+        }
         true
     }
 

@@ -80,36 +80,37 @@ impl MessageIffState {
         to: NodeId,
         message: &Message<S>,
     ) -> bool {
-        let history = |saga| histories.get(number(saga));
-        let is = |saga, holds: &dyn Fn(&SagaHistory) -> bool| history(saga).is_some_and(holds);
-
         match message {
             // A verdict must match what the step's transactions have done.
             Message::Reply { saga, step, verdict }
-            | Message::Compensated { saga, step, verdict } => is(*saga, &|history| match verdict {
-                Verdict::Done | Verdict::TooLate => history.was_done(*step),
-                Verdict::Declined(_) | Verdict::Undone => {
-                    history.was_declined(*step) || history.is_cleared(*step)
+            | Message::Compensated { saga, step, verdict } => {
+                let Some(history) = histories.get(number(*saga)) else { return false };
+                match verdict {
+                    Verdict::Done | Verdict::TooLate => history.was_done(*step),
+                    Verdict::Declined(_) | Verdict::Undone => {
+                        history.was_declined(*step) || history.is_cleared(*step)
+                    }
+                    Verdict::NotNow => true,
                 }
-                Verdict::NotNow => true,
-            }),
+            }
 
             // The same holds for an event.
-            Message::Event(event) => is(event.saga, &|history| match event.what {
-                What::Done => history.was_done(event.step),
-                What::Failed(_) => history.was_declined(event.step),
-                What::Undone(_) => history.is_cleared(event.step),
-            }),
+            Message::Event(event) => {
+                let Some(history) = histories.get(number(event.saga)) else { return false };
+                match event.what {
+                    What::Done => history.was_done(event.step),
+                    What::Failed(_) => history.was_declined(event.step),
+                    What::Undone(_) => history.is_cleared(event.step),
+                }
+            }
 
-            // An acknowledgement says that its event was handled.
-            Message::Ack { number } => match self.events.get(&(to, *number)) {
-                Some(event) => is(event.saga, &|history| is_handled(event, history)),
-                // No event has this number.
-                None => false,
-            },
+            // An acknowledgement says that its event exists, and was handled.
+            Message::Ack { number: acknowledged } => {
+                let Some(event) = self.events.get(&(to, *acknowledged)) else { return false };
+                histories.get(number(event.saga)).is_some_and(|history| is_handled(event, history))
+            }
 
-            // Questions and orders claim nothing. Other checks examine semantic locks and the log in the
-            // store.
+            // Questions and orders claim nothing. Other checks examine semantic locks and the log in the store.
             _ => true,
         }
     }

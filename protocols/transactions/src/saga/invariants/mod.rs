@@ -24,8 +24,8 @@ use sim_core::context::Target;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Outcome;
 use sim_core::{
-    Answer, Claim, ClientStep, Effect, Evidence, FaultStep, Highlight, Invariant, Nodes, Property,
-    Safety, Step, Time, Violation,
+    Answer, Claim, ClientStep, Effect, Evidence, Fact, FaultStep, Highlight, Invariant, Nodes,
+    Property, Safety, Step, Time, Violation,
 };
 use truthful::TruthfulOutcomes;
 
@@ -62,50 +62,53 @@ impl<S: Sagas> Invariants<S> {
         effect: &Effect<Saga<S>>,
         report: &mut dyn FnMut(Violation),
     ) {
-        let histories = &mut self.histories;
         let node = step.node;
-
-        // The rules for a single saga judge a fact before it enters the history. A restart repeats old facts.
-        let is_new = match effect {
-            Effect::Claim(Claim { fact, .. }) => histories
-                .see(nodes, step, fact, |history| rules::judge(history, node, fact, report)),
-            _ => false,
-        };
-
-        let mut judge = |property: Property, result: Result<(), String>| {
-            if let Err(why) = result {
-                report(property.violation(why));
-            }
-        };
-
         match effect {
-            Effect::Claim(Claim { fact, .. }) => {
-                self.messages.claim(nodes, step, fact, is_new);
-                if let Some(process) = nodes.process(step.machine).filter(|_| is_new) {
-                    judge(TRUTHFUL_OUTCOMES, self.outcomes.change(fact));
-                    judge(MARKS_EXCLUDE, self.marks.see(histories, process, node, fact));
+            Effect::Claim(Claim { fact, .. }) => self.see_fact(nodes, step, fact, report),
+
+            // Compare the outcome that a client receives with the history.
+            Effect::Reply { id, answer: Answer::Done(reply) } => {
+                let Some(completed) = S::tells(reply) else { return };
+                if let Err(why) = self.outcomes.report(&self.histories, number(*id), completed) {
+                    report(TRUTHFUL_OUTCOMES.violation(why));
                 }
             }
 
-            // What a client or another node is told must match the history.
-            Effect::Reply { id, answer: Answer::Done(reply) } => {
-                if let Some(completed) = S::tells(reply) {
-                    judge(
-                        TRUTHFUL_OUTCOMES,
-                        self.outcomes.report(histories, number(*id), completed),
-                    );
-                }
-            }
+            // Do the same for a message to another node.
             Effect::Send { to: Target::One(to), message }
-                if !self.messages.is_true(histories, *to, message) =>
+                if !self.messages.is_true(&self.histories, *to, message) =>
             {
                 let why = format!(
                     "{node} sent {to} the message \"{message:?}\", but the transaction that it \
                      reports is not on disk"
                 );
-                judge(MESSAGE_IFF_STATE, Err(why));
+                report(MESSAGE_IFF_STATE.violation(why));
             }
             _ => {}
+        }
+    }
+
+    /// Adds a fact that a node reports to the histories. Checks it if it is new, because a restart repeats old facts.
+    fn see_fact(
+        &mut self,
+        nodes: &Nodes<Saga<S>>,
+        step: &Step<'_, Saga<S>>,
+        fact: &Fact,
+        report: &mut dyn FnMut(Violation),
+    ) {
+        let node = step.node;
+        let histories = &mut self.histories;
+        let is_new =
+            histories.see(nodes, step, fact, |history| rules::judge(history, node, fact, report));
+        self.messages.claim(nodes, step, fact, is_new);
+
+        if is_new && let Some(process) = nodes.process(step.machine) {
+            if let Err(why) = self.outcomes.change(fact) {
+                report(TRUTHFUL_OUTCOMES.violation(why));
+            }
+            if let Err(why) = self.marks.see(histories, process, node, fact) {
+                report(MARKS_EXCLUDE.violation(why));
+            }
         }
     }
 }
@@ -177,37 +180,52 @@ fn is_weak<S: Sagas>(nodes: &Nodes<Saga<S>>) -> bool {
     S::IS_LISTED && super::design::Design::of(nodes.added()).is_weak()
 }
 
-/// Everything that started before this time and should have ended: sagas (L1), events without acknowledgement
+/// Describes what started before this time and should have ended: sagas (L1), events without acknowledgement
 /// (L2), and semantic locks of sagas that have ended (L4).
 pub fn unfinished<S: Sagas>(
     safety: &Invariants<S>,
     nodes: &Nodes<Saga<S>>,
     before: Time,
 ) -> Vec<(&'static str, String)> {
-    let histories = &safety.histories;
-    let saga = histories.unended(before).map(|history| {
-        let still_done =
-            history.each().rev().find(|step| S::IS_LISTED && history.is_effective(*step));
-        let still_done = still_done
-            .map(|step| format!(", and {} was still done", history.step(step)))
-            .unwrap_or_default();
-        format!("saga {} had not ended{still_done}", history.name())
-    });
+    let mut found = Vec::new();
 
-    // A weak design does not promise that all events arrive.
-    let event = safety.messages.open(before).filter(|_| !is_weak(nodes));
-    let mark = nodes.live().find_map(|(machine, process)| {
-        let is_over = |saga: &super::SagaId| {
-            let history = histories.get(number(*saga));
-            history.and_then(|history| history.ended).is_some_and(|(_, at)| at < before)
-        };
+    // Report an open saga. If the scenario lists the steps, also name the last one that is still in effect.
+    if let Some(history) = safety.histories.unended(before) {
+        let mut why = format!("saga {} had not ended", history.name());
+        if S::IS_LISTED
+            && let Some(step) = history.each().rev().find(|step| history.is_effective(*step))
+        {
+            why += &format!(", and {} was still done", history.step(step));
+        }
+        found.push((SAGAS_END.name, why));
+    }
+
+    // Report an open event, unless the design is weak and so does not promise that all events arrive.
+    if let Some(why) = safety.messages.open(before)
+        && !is_weak(nodes)
+    {
+        found.push((OUTBOX_DRAINS.name, why));
+    }
+
+    if let Some(why) = leftover_lock(&safety.histories, nodes, before) {
+        found.push((LOCKS_RELEASED.name, why));
+    }
+    found
+}
+
+/// Describes a semantic lock that a node still holds for a saga that ended before this time.
+fn leftover_lock<S: Sagas>(
+    histories: &SagaHistories<S>,
+    nodes: &Nodes<Saga<S>>,
+    before: Time,
+) -> Option<String> {
+    let is_over = |saga: &super::SagaId| {
+        let history = histories.get(number(*saga));
+        history.and_then(|history| history.ended).is_some_and(|(_, at)| at < before)
+    };
+    nodes.live().find_map(|(machine, process)| {
         let saga = process.marks().find(is_over)?;
-        Some(format!(
-            "{} had not released the semantic lock of {saga}, a saga that had ended",
-            nodes.identity(machine)
-        ))
-    });
-
-    let found = [(SAGAS_END, saga), (OUTBOX_DRAINS, event), (LOCKS_RELEASED, mark)];
-    found.into_iter().filter_map(|(property, why)| Some((property.name, why?))).collect()
+        let node = nodes.identity(machine);
+        Some(format!("{node} had not released the semantic lock of {saga}, a saga that had ended"))
+    })
 }

@@ -40,30 +40,33 @@ impl Conservation {
         nodes: &Nodes<Saga<S>>,
         step: &Step<'_, Saga<S>>,
     ) -> Result<(), Violation> {
-        let mut ends = false;
+        // Record the node's last transaction on disk, and look for the end of a saga.
+        let mut ends_saga = false;
         for fact in step.facts() {
-            ends |= matches!(fact, Fact::Concludes { .. });
-            if let Fact::Does { local, .. }
-            | Fact::Undoes { local, .. }
-            | Fact::Declines { local, .. } = *fact
-            {
-                let claimed = self.claimed.entry(step.node).or_default();
-                *claimed = local.max(*claimed);
+            match *fact {
+                Fact::Concludes { .. } => ends_saga = true,
+                Fact::Does { local, .. }
+                | Fact::Undoes { local, .. }
+                | Fact::Declines { local, .. } => {
+                    let last = self.claimed.entry(step.node).or_default();
+                    *last = local.max(*last);
+                }
+                _ => {}
             }
         }
 
-        // The amounts need to add up only when the last open saga has ended.
-        if !ends || !histories.is_at_rest() {
+        // Add the amounts up only when the last open saga has ended, and all services have their data on disk.
+        if !ends_saga || !histories.is_at_rest() {
             return Ok(());
         }
         let services = self.services(nodes, step);
-        match (!services.is_empty()).then(|| S::imbalance(&services)).flatten() {
-            Some(why) => {
-                let why = format!("no saga is open, but the amounts do not add up: {why}");
-                Err(CONSERVATION.violation(why))
-            }
-            None => Ok(()),
+        if services.is_empty() {
+            return Ok(());
         }
+
+        let Some(imbalance) = S::imbalance(&services) else { return Ok(()) };
+        let why = format!("no saga is open, but the amounts do not add up: {imbalance}");
+        Err(CONSERVATION.violation(why))
     }
 }
 

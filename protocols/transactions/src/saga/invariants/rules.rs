@@ -37,6 +37,7 @@ struct Atomicity;
 impl Rule for Atomicity {
     const PROPERTY: Property = SAGA_ATOMICITY;
 
+    /// Checks that a saga ends with all steps done or all undone, and does not change afterwards.
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
         let name = history.name();
         match (*fact, history.ended) {
@@ -123,20 +124,19 @@ struct ReverseOrder;
 impl Rule for ReverseOrder {
     const PROPERTY: Property = REVERSE_ORDER;
 
+    /// Checks that steps are done in their order, and undone in the reverse order.
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
         let name = history.name();
         match *fact {
             // A step needs the one before it to be in effect.
             Fact::Does { step, .. } if step > 1 && !history.is_effective(step - 1) => {
                 let before = step - 1;
-                Err(match history.was_undone(before) {
-                    true => format!(
-                        "{node} did step {step} of saga {name} after step {before} was undone"
-                    ),
-                    false => format!(
-                        "{node} did step {step} of saga {name} before step {before} was done"
-                    ),
-                })
+                let when = if history.was_undone(before) {
+                    format!("after step {before} was undone")
+                } else {
+                    format!("before step {before} was done")
+                };
+                Err(format!("{node} did step {step} of saga {name} {when}"))
             }
 
             // A compensation needs all later steps to be undone.

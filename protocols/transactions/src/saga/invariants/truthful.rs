@@ -1,6 +1,6 @@
 //! S8: the outcome that a client receives is final and correct.
 
-use super::history::{SagaHistories, SagaHistory};
+use super::history::SagaHistories;
 use crate::saga::Sagas;
 use sim_core::Fact;
 use std::collections::BTreeMap;
@@ -17,15 +17,16 @@ fn words(completed: bool) -> &'static str {
 }
 
 impl TruthfulOutcomes {
-    /// A client receives the outcome of its saga.
+    /// Checks the outcome that a client receives for its saga.
     pub fn report<S: Sagas>(
         &mut self,
         histories: &SagaHistories<S>,
         saga: u64,
         completed: bool,
     ) -> Result<(), String> {
-        // A repeated answer must be the same.
-        if *self.reported.entry(saga).or_insert(completed) != completed {
+        // Remember the first answer, and check that a repeated one is the same.
+        let first_answer = *self.reported.entry(saga).or_insert(completed);
+        if first_answer != completed {
             let [first, second] = [!completed, completed].map(words);
             return Err(format!(
                 "a client received two outcomes for its saga: first {first}, then {second}"
@@ -39,13 +40,12 @@ impl TruthfulOutcomes {
             return Err("a client received an outcome for a saga that never started".to_owned());
         };
 
-        // The outcome must match both the saga's end and the state of its steps.
-        let as_reported =
-            |history: &SagaHistory| history.ended.is_some_and(|(how, _)| how == completed);
+        // Compare the outcome with both the saga's end and the state of its steps.
+        let end_agrees = history.ended.is_some_and(|(has_completed, _)| has_completed == completed);
         let steps_agree = history.each().all(|step| {
             if completed { history.is_effective(step) } else { !history.needs_undoing(step) }
         });
-        if steps_agree && as_reported(history) {
+        if steps_agree && end_agrees {
             return Ok(());
         }
         Err(format!(

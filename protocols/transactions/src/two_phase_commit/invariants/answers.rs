@@ -166,39 +166,34 @@ impl ToldTheTruth {
 
     /// Checks the answer that a client receives against what has happened to its request.
     fn reply(&mut self, id: RequestId, reply: &BankReply) -> Result<(), Violation> {
-        // A COMMIT record from before a restart counts, even if the coordinator crashed before it reported the commit.
-        let life = self.life;
-        let recovered = self.requests.get(&id).and_then(|fate| fate.written);
-        if let Some((tx, written)) = recovered
-            && written < life
-            && !denies(reply)
+        let is_failure = denies(reply);
+
+        // Count a COMMIT record from before a restart: the coordinator may have crashed before it reported the commit.
+        if !is_failure
+            && let Some((tx, written_in)) = self.requests.get(&id).and_then(|fate| fate.written)
+            && written_in < self.life
         {
             self.commit(tx)?;
         }
 
         let fate = self.requests.entry(id).or_default();
-        let denies = denies(reply);
-        fate.denied |= denies;
-        fate.confirmed |= !denies;
+        fate.denied |= is_failure;
+        fate.confirmed |= !is_failure;
 
-        // A success needs a commit, and a failure must not follow an execution.
-        let why = match (denies, fate.done) {
-            (false, _) if fate.committed => return Ok(()),
-            (true, Some(tx)) => {
-                format!(
-                    "the client of request {id} received a failure answer, but transaction {tx:?} \
-                     had executed the request"
-                )
-            }
-            (false, _) => {
-                format!(
-                    "the client of request {id} received a success answer, but no transaction had \
-                     committed for the request"
-                )
-            }
-            (true, None) => return Ok(()),
-        };
-        Err(TOLD_THE_TRUTH.violation(why))
+        // A failure must not follow an execution, and a success needs a commit.
+        if is_failure && let Some(tx) = fate.done {
+            return Err(TOLD_THE_TRUTH.violation(format!(
+                "the client of request {id} received a failure answer, but transaction {tx:?} \
+                 had executed the request"
+            )));
+        }
+        if !is_failure && !fate.committed {
+            return Err(TOLD_THE_TRUTH.violation(format!(
+                "the client of request {id} received a success answer, but no transaction had \
+                 committed for the request"
+            )));
+        }
+        Ok(())
     }
 }
 
@@ -217,14 +212,16 @@ impl Invariant<TwoPhaseCommit> for ToldTheTruth {
             return Ok(());
         }
 
+        // Count the coordinator's starts, to recognise records from before a crash.
         if let Cause::Boot = step.cause {
             self.life += 1;
         }
 
+        // Follow all effects even after a violation, and return the first one.
         let mut found = Ok(());
         for effect in step.effects {
             match effect {
-                // A written COMMIT record may survive a crash.
+                // Remember each COMMIT record, also in a checkpoint, because it may survive a crash.
                 Effect::Append {
                     record: Record::Decision { tx, commits: true, answer, .. },
                     ..
@@ -233,19 +230,20 @@ impl Invariant<TwoPhaseCommit> for ToldTheTruth {
                     fate.written = Some((*tx, self.life));
                 }
                 Effect::Rewrite { records, .. } => {
-                    records.iter().for_each(|record| self.keep(record))
+                    for record in records {
+                        self.keep(record);
+                    }
                 }
 
-                // The work shows which request a transaction serves, and whether it changes data.
+                // Learn from the work which request a transaction serves, and whether it changes data.
                 Effect::Send { message: Message::Work { tx, request, steps, .. }, .. } => {
-                    let changes = steps.iter().any(Work::writes);
-                    let known = self.works.of(*tx).get_or_insert((*request, false));
-                    known.1 |= changes;
-                    let reads = (!known.1).then_some(*tx);
+                    let (_, changes_data) = self.works.of(*tx).get_or_insert((*request, false));
+                    *changes_data |= steps.iter().any(Work::writes);
+                    let reads = if *changes_data { None } else { Some(*tx) };
                     self.requests.entry(*request).or_default().reads = reads;
                 }
 
-                // Commits and answers must agree, whichever comes first.
+                // Check that commits and answers agree, whichever comes first.
                 Effect::Claim(claim) => {
                     if let Fact::Concludes { transaction, commits: true } = claim.fact {
                         found = found.and(self.commit(Tx(transaction)));

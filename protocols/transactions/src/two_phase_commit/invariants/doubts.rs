@@ -55,18 +55,20 @@ impl Invariant<TwoPhaseCommit> for InDoubtLocks {
     const PROPERTIES: &'static [&'static str] = &[IN_DOUBT_LOCKS.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
+    /// Records which items each transaction in doubt protects, and checks each new lock against them.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let machine = step.machine;
         let Some(TwoPhaseCommit::Participant(node)) = nodes.process(machine) else { return Ok(()) };
 
         for fact in step.facts() {
             match *fact {
-                // A yes vote protects the items in the PREPARED record until the outcome is known.
+                // After a yes vote, protect the items in the PREPARED record until the outcome is known.
                 Fact::Votes { transaction, yes: true } => {
                     let tx = Tx(transaction);
-                    let log = nodes.durable(machine);
-                    let items = promised(log, tx).map(|writes| locked_by(writes).into_keys());
-                    let items = items.into_iter().flatten().collect();
+                    let items = match promised(nodes.durable(machine), tx) {
+                        Some(writes) => locked_by(writes).into_keys().collect(),
+                        None => VecSet::default(),
+                    };
                     self.doubts.entry((machine, tx)).or_insert(items);
                 }
                 Fact::Concludes { transaction, .. } => {
@@ -77,9 +79,9 @@ impl Invariant<TwoPhaseCommit> for InDoubtLocks {
                 Fact::Acquires { transaction } => {
                     let tx = Tx(transaction);
                     let items = node.locked(tx).into_iter().flatten().map(|(item, _)| item);
-                    let given = self.acquire(machine, tx, items);
-                    given
-                        .map_err(|why| IN_DOUBT_LOCKS.violation(format!("{} {why}", step.node)))?;
+                    if let Err(why) = self.acquire(machine, tx, items) {
+                        return Err(IN_DOUBT_LOCKS.violation(format!("{} {why}", step.node)));
+                    }
                 }
                 _ => {}
             }

@@ -41,39 +41,51 @@ fn is_timed(timer: Timer, due: Option<Time>, turn: &Turn<'_>) -> bool {
 impl Duties {
     /// Checks one step of the coordinator.
     fn coordinate(&mut self, node: &Coordinator, turn: &Turn<'_>) -> Due {
-        let config = &node.options.config;
-        let now = turn.now();
-        let is_retry = matches!(turn.cause, Cause::Timer(_));
-
         announce_records(turn)?;
 
-        // A transaction that enters a phase, or whose retry is due, needs new messages and a new time limit.
         self.open.retain(|tx, _| node.open.contains_key(tx));
         for (tx, open) in &node.open {
-            let before = self.open.get(tx).copied().filter(|(phase, ..)| *phase == open.phase);
-            if before.is_none_or(|(.., due)| is_retry && (due <= now || due != open.due)) {
-                let since = before.map_or(now, |(_, since, _)| since);
-                self.open.insert(*tx, (open.phase, since, now + config.retry));
-
-                must("wait for `retry`", open.due == now + config.retry)?;
-                let is_decided = matches!(open.phase, Phase::Decided { .. });
-                must(
-                    "give up after `give-up`",
-                    is_decided || now < open.give_up && open.give_up == since + config.give_up,
-                )?;
-                ask(*tx, open, turn)?;
-            }
+            self.follow_transaction(node, *tx, open, turn)?;
         }
 
-        must(
-            "time its retries",
-            is_timed(Timer::Retry, self.open.values().map(|(.., due)| *due).min(), turn),
-        )?;
+        let next_due = self.open.values().map(|(.., due)| *due).min();
+        must("time its retries", is_timed(Timer::Retry, next_due, turn))?;
 
         match *turn.cause {
             Cause::Message { from, message } => collect(node, from, message, turn),
             _ => Ok(()),
         }
+    }
+
+    /// Checks that a transaction gets new messages and a new time limit when it enters a phase, or its retry is due.
+    fn follow_transaction(
+        &mut self,
+        node: &Coordinator,
+        tx: Tx,
+        open: &Open,
+        turn: &Turn<'_>,
+    ) -> Due {
+        let config = &node.options.config;
+        let now = turn.now();
+
+        let mut phase_start = now;
+        if let Some(&(phase, since, due)) = self.open.get(&tx)
+            && phase == open.phase
+        {
+            let is_due = due <= now || due != open.due;
+            if !is_due || !matches!(turn.cause, Cause::Timer(_)) {
+                return Ok(());
+            }
+            phase_start = since;
+        }
+        self.open.insert(tx, (open.phase, phase_start, now + config.retry));
+
+        must("wait for `retry`", open.due == now + config.retry)?;
+        if !matches!(open.phase, Phase::Decided { .. }) {
+            let is_in_time = now < open.give_up && open.give_up == phase_start + config.give_up;
+            must("give up after `give-up`", is_in_time)?;
+        }
+        ask(tx, open, turn)
     }
 
     /// Checks one step of a participant.
@@ -111,43 +123,37 @@ impl Duties {
         let config = &node.options.config;
         let now = turn.now();
 
-        // Each stage has its own time limit. `due` is `None` if the stage is new.
-        let (timer, time) = match branch.stage {
+        // Look up when the stage was due before this step. Each stage has its own timer, so a new one has no entry.
+        let (timer, limit) = match branch.stage {
             Stage::Waiting => (Timer::Lock, config.lock_wait),
             Stage::Worked { .. } => (Timer::Idle, config.idle),
             Stage::Prepared { .. } => (Timer::Doubt, config.inquire),
         };
-        let due =
+        let was_due =
             self.branches.get(&tx).filter(|(before, _)| *before == timer).map(|(_, due)| *due);
-        let is_over = match *turn.cause {
-            Cause::Timer(rung) => {
-                rung == timer && due.is_some_and(|due| due <= now || due != branch.due)
-            }
-            _ => matches!(turn.cause, Cause::Boot),
+        let is_new_stage = was_due.is_none();
+
+        // Count the time as over after a restart, and when the timer finds the stage due or the node renews its limit.
+        let is_over = match (turn.cause, was_due) {
+            (Cause::Boot, _) => true,
+            (Cause::Timer(fired), Some(due)) if *fired == timer => due <= now || due != branch.due,
+            _ => false,
         };
-        if due.is_none() || is_over {
-            self.branches.insert(tx, (timer, now + time));
-            must("wait for the time in its options", branch.due == now + time)?;
+        if is_new_stage || is_over {
+            self.branches.insert(tx, (timer, now + limit));
+            must("wait for the time in its options", branch.due == now + limit)?;
         }
 
         match &branch.stage {
-            // A participant in doubt may only ask.
+            // After its yes vote, a participant may only ask for the outcome.
             Stage::Prepared { peers, .. } if is_over => {
-                let asks = |peer: &NodeId| {
-                    *peer == turn.me
-                        || turn.sends(*peer, &|sent| *sent == Message::PeerInquiry { tx })
-                };
-                must(
-                    "ask for the outcome",
-                    turn.sends(COORDINATOR, &|sent| *sent == Message::Inquiry { tx })
-                        && (!config.cooperative || peers.iter().all(asks)),
-                )
+                must("ask for the outcome", asks_for_outcome(node, tx, peers, turn))
             }
             Stage::Prepared { .. } => Ok(()),
 
             // Before its vote, it must make progress or give up.
             _ if is_over || tx < node.floor => Err("abort a transaction whose time is over"),
-            Stage::Worked { .. } if due.is_none() => {
+            Stage::Worked { .. } if is_new_stage => {
                 let is_report =
                     |sent: &_| matches!(sent, Message::Done { tx: of, .. } if *of == tx);
                 must("report its work", turn.sends(COORDINATOR, &is_report))
@@ -162,15 +168,15 @@ impl Duties {
     /// Checks how a participant reacts to a message.
     fn answer(&self, node: &Participant, from: NodeId, message: &Message, turn: &Turn<'_>) -> Due {
         match *message {
-            // Work needs an answer if it is done or has failed.
+            // Work needs an answer, unless it waits for locks or the transaction has gone beyond it.
             Message::Work { tx, .. } if tx >= node.floor => {
-                let is_due = matches!(
-                    (stage(node, tx), node.over.get(&tx)),
-                    (Some(Stage::Worked { .. }), _) | (None, None | Some(Over::Refused))
-                );
+                let needs_answer = match stage(node, tx) {
+                    Some(stage) => matches!(stage, Stage::Worked { .. }),
+                    None => matches!(node.over.get(&tx), None | Some(Over::Refused)),
+                };
                 let is_answer =
                     |sent: &_| matches!(sent, Message::Done { .. } | Message::Failed { .. });
-                must("answer", !is_due || turn.sends(from, &is_answer))
+                must("answer", !needs_answer || turn.sends(from, &is_answer))
             }
 
             Message::Prepare { tx, life, .. } => self.vote(node, from, tx, life, turn),
@@ -185,11 +191,10 @@ impl Duties {
 
                 let presumed =
                     if commits { Variant::PresumedCommit } else { Variant::PresumedAbort };
-                must(
-                    "acknowledge",
-                    node.options.config.variant == presumed
-                        || turn.sends(from, &|sent| *sent == Message::Ack { tx }),
-                )
+                if node.options.config.variant == presumed {
+                    return Ok(());
+                }
+                must("acknowledge", turn.sends(from, &|sent| *sent == Message::Ack { tx }))
             }
 
             // Cooperative termination.
@@ -317,6 +322,20 @@ fn ask(id: Tx, open: &Open, turn: &Turn<'_>) -> Due {
     )
 }
 
+/// Whether a participant in doubt asks the coordinator, and with cooperative termination also all its peers.
+fn asks_for_outcome(node: &Participant, tx: Tx, peers: &[NodeId], turn: &Turn<'_>) -> bool {
+    let is_asked = |peer: &NodeId| {
+        *peer == turn.me || turn.sends(*peer, &|sent| *sent == Message::PeerInquiry { tx })
+    };
+    turn.sends(COORDINATOR, &|sent| *sent == Message::Inquiry { tx })
+        && (!node.options.config.cooperative || peers.iter().all(is_asked))
+}
+
+/// Whether the coordinator sends a participant the end of a transaction.
+fn sends_outcome(to: NodeId, turn: &Turn<'_>) -> bool {
+    turn.sends(to, &|sent| matches!(sent, Message::Decision { .. } | Message::Rollback { .. }))
+}
+
 /// Checks how the coordinator reacts to a participant's message.
 fn collect(node: &Coordinator, from: NodeId, message: &Message, turn: &Turn<'_>) -> Due {
     use coordinator::Stage::{Acked, Asked, Voted, Worked};
@@ -331,40 +350,40 @@ fn collect(node: &Coordinator, from: NodeId, message: &Message, turn: &Turn<'_>)
     };
 
     // A participant that waits for a transaction that has ended must learn of the end.
-    let informs = || {
-        turn.sends(from, &|sent| {
-            matches!(sent, Message::Decision { .. } | Message::Rollback { .. })
-        })
-    };
     let Some(open) = node.open.get(&tx) else {
         let waits = matches!(
             message,
             Message::Done { .. } | Message::Vote { vote: Vote::Yes, .. } | Message::Inquiry { .. }
         );
-        return must("report the end of the transaction", !waits || informs());
+        return must("report the end of the transaction", !waits || sends_outcome(from, turn));
     };
 
     // If the transaction is still in the phase of the message, the coordinator must have recorded the message, and must
     // be waiting for another participant.
     let Some(stage) = open.sites.get(&from).map(|site| site.stage) else { return Ok(()) };
-    let any =
-        |holds: fn(coordinator::Stage) -> bool| open.sites.values().any(|site| holds(site.stage));
+    let mut stages = open.sites.values().map(|site| site.stage);
     match (message, open.phase) {
         (Message::Failed { .. }, Phase::Working)
         | (Message::Vote { vote: Vote::No { .. }, .. }, Phase::Preparing) => Err("abort"),
-        (&Message::Done { life, .. }, Phase::Working) => must(
-            "note the work, and prepare when all is done",
-            stage == Worked { life } && any(|other| other == Asked),
-        ),
-        (Message::Vote { .. }, Phase::Preparing) => must(
-            "count the vote, and decide after the last one",
-            matches!(stage, Voted(_)) && any(|other| matches!(other, Worked { .. })),
-        ),
-        (Message::Ack { .. }, Phase::Decided { .. }) => must(
-            "end after the last acknowledgement",
-            stage == Acked && any(|other| !matches!(other, Acked | Voted(Vote::ReadOnly))),
-        ),
-        (Message::Inquiry { .. }, Phase::Decided { .. }) => must("send the decision", informs()),
+        (&Message::Done { life, .. }, Phase::Working) => {
+            let awaits_work = stages.any(|other| other == Asked);
+            must(
+                "note the work, and prepare when all is done",
+                stage == Worked { life } && awaits_work,
+            )
+        }
+        (Message::Vote { .. }, Phase::Preparing) => {
+            let has_voted = matches!(stage, Voted(_));
+            let awaits_vote = stages.any(|other| matches!(other, Worked { .. }));
+            must("count the vote, and decide after the last one", has_voted && awaits_vote)
+        }
+        (Message::Ack { .. }, Phase::Decided { .. }) => {
+            let awaits_ack = stages.any(|other| !matches!(other, Acked | Voted(Vote::ReadOnly)));
+            must("end after the last acknowledgement", stage == Acked && awaits_ack)
+        }
+        (Message::Inquiry { .. }, Phase::Decided { .. }) => {
+            must("send the decision", sends_outcome(from, turn))
+        }
         _ => Ok(()),
     }
 }

@@ -65,7 +65,9 @@ impl Invariant<TwoPhaseCommit> for Votes {
         match step.cause {
             // A restart deletes the votes that the coordinator had only in memory.
             Cause::Boot if node == COORDINATOR => {
-                self.past.0.values_mut().for_each(|voting| voting.heard = NodeSet::default());
+                for voting in self.past.0.values_mut() {
+                    voting.heard = NodeSet::default();
+                }
             }
             Cause::Message { from, message: Message::Vote { tx, vote } }
                 if node == COORDINATOR
@@ -77,22 +79,22 @@ impl Invariant<TwoPhaseCommit> for Votes {
             _ => {}
         }
 
-        // A node that gets work is a participant. A read-only vote counts as consent.
+        // Record each node that gets work as a participant, and each read-only vote as its consent.
         for effect in step.effects {
-            if let Effect::Send { to: Target::One(to), message } = effect {
-                match message {
-                    Message::Work { tx, .. } => {
-                        self.undecided.insert(*tx);
-                        self.past.of(*tx).works.insert(*to);
-                    }
-                    Message::Vote { tx, vote: Vote::ReadOnly } => {
-                        self.past.of(*tx).consents.insert(node);
-                    }
-                    _ => {}
+            let Effect::Send { to: Target::One(to), message } = effect else { continue };
+            match message {
+                Message::Work { tx, .. } => {
+                    self.undecided.insert(*tx);
+                    self.past.of(*tx).works.insert(*to);
                 }
+                Message::Vote { tx, vote: Vote::ReadOnly } => {
+                    self.past.of(*tx).consents.insert(node);
+                }
+                _ => {}
             }
         }
 
+        // Stop counting votes for the transactions that the coordinator has decided.
         if let Some(TwoPhaseCommit::Coordinator(coordinator)) = nodes.process(step.machine) {
             self.undecided.retain(|tx| coordinator.is_undecided(*tx));
         }

@@ -112,11 +112,12 @@ impl WriteAhead {
                 Err(format!("acknowledged transaction {tx:?} before its outcome was on disk"))
             }
 
-            // Under presumed commit, a log without any record of the transaction also means that it committed.
-            Message::Decision { tx, commits: true } => {
-                let is_early = match presumes_commit {
-                    true => !self.ended.contains(&tx) && is_undecided(log, tx),
-                    false => !self.is_logged(log, tx, true),
+            // A commit needs its record. Under presumed commit, it is enough that the log does not show it undecided.
+            Message::Decision { tx, commits: commits @ true } => {
+                let is_early = if presumes_commit {
+                    !self.ended.contains(&tx) && is_undecided(log, tx)
+                } else {
+                    !self.is_logged(log, tx, commits)
                 };
                 if is_early {
                     return Err(format!(
@@ -127,9 +128,11 @@ impl WriteAhead {
             }
 
             // That presumption is safe only if the log knows every transaction on which participants vote.
-            Message::Prepare { tx, ref peers, .. }
-                if presumes_commit && !peers.is_empty() && !self.is_logged(log, tx, false) =>
-            {
+            Message::Prepare { tx, ref peers, .. } if presumes_commit && !peers.is_empty() => {
+                let commits = false; // Look for the list of participants, not for a COMMIT record.
+                if self.is_logged(log, tx, commits) {
+                    return Ok(());
+                }
                 Err(format!(
                     "asked for votes on transaction {tx:?} before the list of its participants was \
                      on disk"
@@ -165,15 +168,17 @@ impl Invariant<TwoPhaseCommit> for WriteAhead {
         let mut found = Ok(());
         for effect in step.effects {
             match effect {
-                // A slow disk may delay PREPARE until the transaction is decided. Then the message does no
-                // harm.
+                // Skip a PREPARE that a slow disk has delayed until after the decision, because it does no harm.
                 Effect::Send { message: Message::Prepare { tx, .. }, .. }
                     if !coordinator.is_some_and(|node| node.is_undecided(*tx)) => {}
+
+                // Check each message that depends on a record, and keep the first error.
                 Effect::Send { message, .. } if rests(message) => {
                     let variant = coordinator.map_or(Variant::default(), Coordinator::variant);
                     found = found.and(self.rests_on(log.clone(), message, variant));
                 }
 
+                // Remember the ended transactions, whose records a checkpoint may drop.
                 Effect::Claim(Claim { fact: Fact::Ends { transaction }, .. })
                     if step.node == COORDINATOR =>
                 {
@@ -191,10 +196,7 @@ impl Invariant<TwoPhaseCommit> for WriteAhead {
             self.ended.pop_first();
         }
 
-        found.map_err(|why: String| {
-            let why = format!("{} {why}", step.node);
-            WRITE_AHEAD.violation(why)
-        })
+        found.map_err(|why| WRITE_AHEAD.violation(format!("{} {why}", step.node)))
     }
 }
 
@@ -213,14 +215,35 @@ struct Ends {
     doubts: VecMap<NodeId, bool>,
 }
 
+impl ForgottenWhenAllKnow {
+    /// Checks that the coordinator may forget a transaction. A participant in doubt would get the presumed outcome.
+    fn check_end(&mut self, tx: Tx, node: NodeId, variant: Variant) -> Result<(), Violation> {
+        let ends = self.past.of(tx);
+        let presumed = variant == Variant::PresumedCommit;
+        if let Some(outcome) = ends.outcome
+            && outcome != presumed
+            && let Some((participant, _)) = ends.doubts.iter().find(|(_, knows)| !**knows)
+        {
+            let decision = super::super::show::outcome(outcome);
+            let why = format!(
+                "{node} forgot the {decision} of transaction {tx:?} while {participant} was still in \
+                 doubt"
+            );
+            return Err(FORGOTTEN_WHEN_ALL_KNOW.violation(why));
+        }
+        Ok(())
+    }
+}
+
 impl Invariant<TwoPhaseCommit> for ForgottenWhenAllKnow {
     const PROPERTIES: &'static [&'static str] = &[FORGOTTEN_WHEN_ALL_KNOW.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
+    /// Records which participants know each outcome, and checks this when the coordinator forgets a transaction.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         for fact in step.facts() {
             match *fact {
-                // Follow the decision, and which participants are in doubt.
+                // Record the decision, and for each participant that voted yes whether it knows the outcome.
                 Fact::Votes { transaction, yes: true } => {
                     self.past.of(Tx(transaction)).doubts.entry(step.node).or_insert(false);
                 }
@@ -231,27 +254,9 @@ impl Invariant<TwoPhaseCommit> for ForgottenWhenAllKnow {
                     self.past.of(Tx(transaction)).doubts.insert(step.node, true);
                 }
 
-                // When the coordinator forgets a transaction, a participant in doubt would get the presumed outcome.
                 Fact::Ends { transaction } => {
-                    let Some(TwoPhaseCommit::Coordinator(node)) = nodes.process(step.machine)
-                    else {
-                        continue;
-                    };
-
-                    let presumed = node.variant() == Variant::PresumedCommit;
-                    let ends = self.past.of(Tx(transaction));
-                    let ignorant = ends.doubts.iter().find(|(_, knows)| !**knows);
-                    if let (Some(outcome), Some((participant, _))) = (ends.outcome, ignorant)
-                        && outcome != presumed
-                    {
-                        let tx = Tx(transaction);
-                        let decision = super::super::show::outcome(outcome);
-                        let why = format!(
-                            "{} forgot the {decision} of transaction {tx:?} while {participant} was still in \
-                             doubt",
-                            step.node
-                        );
-                        return Err(FORGOTTEN_WHEN_ALL_KNOW.violation(why));
+                    if let Some(TwoPhaseCommit::Coordinator(node)) = nodes.process(step.machine) {
+                        self.check_end(Tx(transaction), step.node, node.variant())?;
                     }
                 }
                 _ => {}
