@@ -124,32 +124,36 @@ impl Archive {
     ) -> Result<Image, String> {
         let config = Config::read(&manifest.config["config"])?;
 
-        // The image needs a folder for each layer and one of its own. The lease keeps other commands from removing
-        // them.
+        // Take a lease on the image's own folder and on those of its layers, so that other commands do not remove them.
         let layers = self.cache.join("layers");
-        let folders =
+        let layer_folders =
             Vec::from_iter(manifest.layers.iter().map(|layer| layers.join(layer.content.hex())));
-        let own = self.cache.join("images").join(manifest.digest.hex());
-        let entries = Vec::from_iter(folders.iter().chain([&own]).cloned());
-        let lease = Lease::take(&self.cache, &entries)?;
+        let own_folder = self.cache.join("images").join(manifest.digest.hex());
+        let folders = Vec::from_iter(layer_folders.iter().chain([&own_folder]).cloned());
+        let lease = Lease::take(&self.cache, &folders)?;
 
-        // If the unpacking fails, the folders that it has added are discarded.
-        let new = Vec::from_iter(entries.iter().filter(|entry| !cache::has_index(entry)).cloned());
-        let index = cache::get(
-            &own,
-            &|folder| {
-                let has_layers = folders.iter().all(|layer| cache::has_index(layer));
-                Index::new(cache::read_index(folder).filter(|_| has_layers)?, &folders)
-            },
-            &|folder| {
-                let tree =
-                    self.merge(manifest, &folders, &format!("Unpacking {name}"), progress)?;
-                cache::write_index(folder, index::encode(&tree)?)
-            },
-        )
-        .inspect_err(|_| lease.discard(new))?;
+        // Load the index if the cache has it and all layers. Otherwise build it from the layers.
+        let load = |folder: &Path| {
+            if !layer_folders.iter().all(|layer| cache::has_index(layer)) {
+                return None;
+            }
+            Index::new(cache::read_index(folder)?, &layer_folders)
+        };
+        let build = |folder: &Path| {
+            let activity = format!("Unpacking {name}");
+            let tree = self.merge(manifest, &layer_folders, &activity, progress)?;
+            cache::write_index(folder, index::encode(&tree)?)
+        };
 
-        entries.iter().for_each(|entry| trim::touch(entry));
+        // If that fails, discard the folders that it has added.
+        let new =
+            Vec::from_iter(folders.iter().filter(|folder| !cache::has_index(folder)).cloned());
+        let index = cache::get(&own_folder, &load, &build).inspect_err(|_| lease.discard(new))?;
+
+        // Mark the folders as recently used.
+        for folder in &folders {
+            trim::touch(folder);
+        }
         Ok(Image { digest: manifest.digest.to_string(), config, index, _lease: lease })
     }
 

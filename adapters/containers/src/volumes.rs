@@ -127,7 +127,8 @@ fn order_of_start(users: &[User<'_>]) -> Vec<usize> {
     order
 }
 
-/// The mounts of one user, sorted by target. `earlier` has those of the users that start before it.
+/// Returns the mounts of one user (a service that runs), sorted by target. `earlier` has those of the users that start
+/// before it.
 fn mounts_of(user: usize, users: &[User<'_>], earlier: &[Placed]) -> Vec<Placed> {
     let (service, _, image) = users[user];
 
@@ -144,22 +145,22 @@ fn mounts_of(user: usize, users: &[User<'_>], earlier: &[Placed]) -> Vec<Placed>
         });
     }
 
-    // `volumes_from` copies the mounts of another service.
+    // Copy the host folders and named volumes of each service in `volumes_from`.
     for (name, is_read_only) in &service.volumes_from {
-        for Placed { mount, .. } in earlier
-            .iter()
-            .filter(|placed| users[placed.user].0.name == *name && placed.origin().is_some())
-        {
-            mounts
-                .push(Mount { is_read_only: mount.is_read_only || *is_read_only, ..mount.clone() });
+        for placed in earlier {
+            let (owner, ..) = users[placed.user];
+            if owner.name == *name && placed.origin().is_some() {
+                let is_read_only = placed.mount.is_read_only || *is_read_only;
+                mounts.push(Mount { is_read_only, ..placed.mount.clone() });
+            }
         }
     }
 
-    // If another service takes this one's volumes, the anonymous ones need names.
-    let is_lent =
-        users.iter().flat_map(|other| &other.0.volumes_from).any(|(name, _)| *name == service.name);
+    // Find out whether another service takes this one's volumes. The anonymous ones then need names.
+    let mut lenders = users.iter().flat_map(|(other, ..)| &other.volumes_from);
+    let is_lent = lenders.any(|(name, _)| *name == service.name);
 
-    // Of two mounts at one path, the later one counts.
+    // Add the service's own mounts. Of two mounts at one path, keep the later one.
     let mut by_target = BTreeMap::new();
     for mut mount in mounts.into_iter().chain(service.mounts.clone()) {
         if is_lent && mount.source == Source::Volume && mount.volume.is_none() {

@@ -10,7 +10,8 @@ pub(super) const LIST: &str = "COMPOSE_FILE";
 /// This many files exceed the budget of the reader, so the rest of a longer list does not matter.
 const MOST: usize = 10_000;
 
-/// A single file with a default name stands for Docker Compose without `-f`, so it can bring more files.
+/// Returns the files of a project. A single file with a default name stands for Docker Compose without `-f`, so it can
+/// bring more files.
 pub(super) fn select(
     reader: &mut Reader,
     mut named: Vec<PathBuf>,
@@ -23,7 +24,7 @@ pub(super) fn select(
         named.extend(default_names(&first, ".override.").into_iter().find(|path| path.is_file()));
     }
 
-    // `COMPOSE_FILE` matters only if it lists other files.
+    // Read the list in `COMPOSE_FILE`. It changes nothing if the user has named these files anyway.
     let value = |name| variables.get(name).map(String::as_str).filter(|value| !value.is_empty());
     let Some(list) = value(LIST) else { return Ok(named) };
     let listed = list.split(value("COMPOSE_PATH_SEPARATOR").unwrap_or(":"));
@@ -32,7 +33,7 @@ pub(super) fn select(
         return Ok(named);
     }
 
-    // It applies only without `-f`, and only if its list starts with the named file.
+    // Use the list only without `-f`, and only if it starts with the named file.
     let place = reader.list_place.clone().unwrap_or(Place { file: reader.shown(&first), line: 1 });
     if !is_default || listed[0] != first {
         let note = format!(
@@ -42,13 +43,13 @@ pub(super) fn select(
         return Ok(named);
     }
 
-    match listed[1..].iter().find(|path| !path.is_file()) {
-        Some(path) => Err(format!(
+    if let Some(path) = listed[1..].iter().find(|path| !path.is_file()) {
+        return Err(format!(
             "{place}: `{LIST}` names `{}`, which is not a file. Create the file, or correct the list",
             reader.shown(path)
-        )),
-        None => Ok(listed),
+        ));
     }
+    Ok(listed)
 }
 
 fn default_names(beside: &Path, infix: &str) -> [PathBuf; 4] {

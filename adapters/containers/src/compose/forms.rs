@@ -63,24 +63,28 @@ impl Scope<'_> {
     fn service(self, service: &mut Node) {
         for (key, node) in service.entries_mut() {
             match key.as_str() {
-                // A later file replaces these values, and does not merge them.
+                // Mark these values, so that they replace those of an earlier file and are not merged with them.
                 "command" | "entrypoint" => replaces(node),
-                "healthcheck" => node.find_mut("test").into_iter().for_each(replaces),
+                "healthcheck" => {
+                    if let Some(test) = node.find_mut("test") {
+                        replaces(test);
+                    }
+                }
                 "environment" => {
                     to_map(node, &variable);
-                    node.entries_mut().iter_mut().for_each(|(_, value)| replaces(value));
+                    for (_, value) in node.entries_mut() {
+                        replaces(value);
+                    }
                 }
 
-                // Lists of names become mappings, so that they merge by name.
-                "depends_on" => to_map(node, &|item| {
-                    Ok((
-                        name(item)?,
-                        item.with_fields(&[("condition", "service_started"), ("required", "true")]),
-                    ))
-                }),
+                // Turn lists of names into mappings, so that they merge by name.
+                "depends_on" => {
+                    let defaults = [("condition", "service_started"), ("required", "true")];
+                    to_map(node, &|item| Ok((name(item)?, item.with_fields(&defaults))));
+                }
                 "networks" => to_map(node, &|item| Ok((name(item)?, item.with(Value::Null)))),
 
-                // Mounts must be lists. They become mappings, so that they merge by target.
+                // Mounts must be lists. Turn them into mappings, so that they merge by target.
                 "volumes" | "configs" | "secrets"
                     if matches!(node.value, Value::Map(_) | Value::Text(_)) =>
                 {
@@ -92,7 +96,7 @@ impl Scope<'_> {
                 "configs" => to_map(node, &|item| file_mount(item, "")),
                 "secrets" => to_map(node, &|item| file_mount(item, "/run/secrets")),
 
-                // These keys become lists.
+                // Turn a single value or a mapping into a list.
                 "tmpfs" | "profiles" => node.value = Value::List(node.items().to_vec()),
                 "env_file" => {
                     node.value =
@@ -198,14 +202,16 @@ fn hosts(map: &Node) -> Value {
     Value::List(list)
 }
 
-/// The long form of a volume that is written as `TARGET` or `SOURCE:TARGET[:OPTIONS]`.
+/// Returns the long form of a volume that is written as `TARGET` or `SOURCE:TARGET[:OPTIONS]`.
 fn short_volume(item: &Node, text: &str) -> Result<Node, String> {
     let mut parts = Vec::from_iter(text.split(':'));
-    // The first colon of `C:\data:/data` belongs to the drive.
+
+    // Join the first two parts again in `C:\data:/data`, because that colon belongs to the drive.
     let has_drive =
         matches!(parts[..], [drive, _, target, ..] if drive.len() == 1 && target.starts_with('/'));
     if has_drive {
-        parts[0] = &text[..2 + parts.remove(1).len()];
+        let folder = parts.remove(1);
+        parts[0] = &text[.."C:".len() + folder.len()];
     }
 
     if parts.contains(&"") || parts.len() > 3 {
@@ -219,17 +225,16 @@ fn short_volume(item: &Node, text: &str) -> Result<Node, String> {
         return Ok(item.with_fields(&[("type", "volume"), ("target", text)]));
     };
 
-    // A source that looks like a path is a folder of the host.
-    let kind =
-        if has_drive || source.starts_with(['.', '/', '~', '\\']) { "bind" } else { "volume" };
-    let has = |wanted| options.iter().any(|list| list.split(',').any(|option| option == wanted));
+    // Treat a source that looks like a path as a folder of the host.
+    let is_path = has_drive || source.starts_with(['.', '/', '~', '\\']);
+    let options = Vec::from_iter(options.iter().flat_map(|list| list.split(',')));
     let mut long = item.with_fields(&[
-        ("type", kind),
+        ("type", if is_path { "bind" } else { "volume" }),
         ("source", source),
         ("target", target),
-        ("read_only", &has("ro").to_string()),
+        ("read_only", &options.contains(&"ro").to_string()),
     ]);
-    if has("nocopy")
+    if options.contains(&"nocopy")
         && let Value::Map(fields) = &mut long.value
     {
         fields.push(("volume".into(), item.with_fields(&[("nocopy", "true")])));

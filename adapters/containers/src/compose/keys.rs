@@ -134,16 +134,19 @@ pub(super) fn check_service(reader: &mut Reader, name: &str, service: &Node) {
         }
     }
 
-    // Some keys are refused with any value.
+    // Refuse the keys that cannot be followed with any value.
     for (keys, reason) in REFUSED {
-        keys.split(' ').for_each(|key| refuse(reader, name, service, key, reason));
+        for key in keys.split(' ') {
+            refuse(reader, name, service, key, reason);
+        }
     }
 
-    // Others are refused only with certain values.
+    // Refuse to share a namespace with the host or another container (`service:NAME`), or to have no network.
     for key in ["network_mode", "pid", "ipc"] {
         let Some(mode) = reader.text(service, key) else { continue };
-        if mode == "host" || mode.contains(':') || (key, mode.as_str()) == ("network_mode", "none")
-        {
+        let is_shared = mode == "host" || mode.contains(':');
+        let is_offline = key == "network_mode" && mode == "none";
+        if is_shared || is_offline {
             refuse(reader, name, service, key, "each service is a separate machine on one network");
         } else {
             reader.ignored.push(key.to_owned());
@@ -157,17 +160,12 @@ pub(super) fn check_service(reader: &mut Reader, name: &str, service: &Node) {
         }
     }
 
-    // A service may join networks, but may not choose its address.
+    // Let a service join networks, but refuse an address of its own choice.
     for (_, network) in entries(reader, service, "networks") {
         check(reader, network, "networks", &NETWORK);
         for key in ["ipv4_address", "ipv6_address", "link_local_ips"] {
-            refuse(
-                reader,
-                name,
-                network,
-                key,
-                "splitbrain assigns the addresses, and services must use host names",
-            );
+            let reason = "splitbrain assigns the addresses, and services must use host names";
+            refuse(reader, name, network, key, reason);
         }
     }
 }

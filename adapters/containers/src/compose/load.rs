@@ -48,21 +48,21 @@ pub(super) fn project(
     reader.folder.clone_from(&folder);
     let mut loader = Loader { reader, depth: 0, included: BTreeMap::new(), bases: Vec::new() };
 
-    // Files often mount `$PWD/data`. With an empty variable, that would be `/data` of the host.
+    // Read `.env`. Predefine `PWD`, because files often mount `$PWD/data`, which would otherwise be `/data`.
     let mut outer = Variables::new();
     outer.insert("PWD".to_owned(), folder.display().to_string());
     outer.extend(given.iter().cloned());
     let mut variables =
         loader.variables(Scope { folder: &folder, variables: &outer }, Vec::new())?;
 
-    // The variables can name further files.
+    // Parse the compose files, which the variables can add to. In the list of files that were read, move `.env` behind
+    // them.
     let paths = super::files::select(loader.reader, paths, &variables)?;
-    // In the list of files, the compose files come before `.env`.
     let dotenv = std::mem::take(&mut loader.reader.files);
     let documents = loader.parse(&paths)?;
     loader.reader.files.extend(dotenv);
 
-    // The name of the project is a variable too, so it is needed before the files are merged.
+    // Find the name of the project before merging the files, because they can use it as a variable.
     let name = loader.name(&documents, &variables)?;
     variables.insert(NAME.to_owned(), name.clone());
     let root = loader.combine(documents, Scope { folder: &folder, variables: &variables })?;
@@ -195,12 +195,13 @@ impl Loader<'_> {
         let mut root = documents[0].clone();
         for mut document in documents {
             self.prepare(&mut document, scope);
+            // Report unknown keys, and sections that are no mappings.
             keys::check(self.reader, &document, "", &keys::FILE);
             for section in SECTIONS {
                 keys::entries(self.reader, &document, section);
             }
 
-            // Included projects come first, because the services of this document may extend theirs.
+            // Import the included projects first, because the services of this document may extend theirs.
             for item in document.items_at("include") {
                 match self.nested(item, &mut |loader| loader.include(item, scope)) {
                     Ok(included) => Self::import(&mut root, included),
@@ -208,12 +209,11 @@ impl Loader<'_> {
                 }
             }
 
-            // Each service inherits from its base before it is merged with the earlier documents.
-            let original = self.extensible(&root, &document);
+            // Let each service inherit from its base before it is merged with the earlier documents.
+            let original = self.with_included(&root, &document);
             self.bases.clear();
-            for (_, service) in
-                document.find_mut("services").map(Node::entries_mut).unwrap_or_default()
-            {
+            let services = document.find_mut("services").map(Node::entries_mut);
+            for (_, service) in services.unwrap_or_default() {
                 *service = self.extended(service, &original, scope);
             }
 
@@ -224,12 +224,10 @@ impl Loader<'_> {
         Ok(root)
     }
 
-    /// A document with the included services of `root`, because its own services can extend those.
-    fn extensible(&mut self, root: &Node, document: &Node) -> Node {
-        let extends = document
-            .entries_at("services")
-            .iter()
-            .any(|(_, service)| service.get("extends").is_some());
+    /// Returns a document together with the included services of `root`, because its own services can extend those.
+    fn with_included(&mut self, root: &Node, document: &Node) -> Node {
+        let own = document.entries_at("services");
+        let extends = own.iter().any(|(_, service)| service.get("extends").is_some());
         if !extends || document.get("include").is_none() {
             return document.clone();
         }
@@ -237,30 +235,37 @@ impl Loader<'_> {
         let mut services = Vec::new();
         for (name, service) in root.entries_at("services") {
             let Some(variables) = self.included.get(name) else { continue };
-            let mut service = service.clone();
-
-            // The included service has inherited its keys already.
-            if let Some(Node { value: value @ Value::Map(_), .. }) = service.find_mut("extends") {
-                *value = Value::Null;
-            }
-
-            // Its variables without a value get those of its own project.
-            for (key, node) in
-                service.find_mut("environment").map(Node::entries_mut).unwrap_or_default()
-            {
-                if let (Value::Null, Some(value)) = (&node.value, variables.get(key)) {
-                    let charged = self.reader.budget.charge(value.len());
-                    node.value =
-                        charged.map_or_else(Value::Invalid, |()| Value::Text(value.clone()));
-                }
-            }
-            services.push((name.clone(), service));
+            services.push((name.clone(), Self::copy_as_base(self.reader, service, variables)));
         }
 
-        let mut all =
-            root.with(Value::Map(vec![("services".into(), root.with(Value::Map(services)))]));
+        let section = root.with(Value::Map(services));
+        let mut all = root.with(Value::Map(vec![("services".into(), section)]));
         all.merge(document.clone());
         all
+    }
+
+    /// Copies an included service, so that another one can extend it. `variables` are those of its own project.
+    fn copy_as_base(reader: &mut Reader, service: &Node, variables: &Variables) -> Node {
+        let mut service = service.clone();
+
+        // Remove `extends`, because the service has inherited its keys already.
+        if let Some(extends) = service.find_mut("extends")
+            && matches!(extends.value, Value::Map(_))
+        {
+            extends.value = Value::Null;
+        }
+
+        // Fill in the variables that have no value.
+        let environment = service.find_mut("environment").map(Node::entries_mut);
+        for (key, node) in environment.unwrap_or_default() {
+            if let (Value::Null, Some(value)) = (&node.value, variables.get(key)) {
+                node.value = match reader.budget.charge(value.len()) {
+                    Ok(()) => Value::Text(value.clone()),
+                    Err(error) => Value::Invalid(error),
+                };
+            }
+        }
+        service
     }
 
     /// Follows an `extends` or an `include`, unless that leads in a circle.

@@ -110,7 +110,7 @@ impl<'a> Mounts<'a> {
         Some(node)
     }
 
-    /// The source of an item of `volumes`, and its name if it is a named volume.
+    /// Returns the source of an item of `volumes`, and its name if it is a named volume. Reports an invalid item.
     fn volume(&mut self, service: &Service, item: &Node) -> Option<(Source, Option<String>)> {
         keys::check(self.reader, item, "volumes", &keys::MOUNT);
         if let Some(options) = item.get("volume") {
@@ -122,22 +122,24 @@ impl<'a> Mounts<'a> {
             ("tmpfs", _) => Some((Source::Memory, None)),
             ("volume", None) => Some((Source::Volume, None)),
 
-            // A named volume is defined at the top level. The mount may use only a folder in it.
-            ("volume", Some(name)) => {
-                let volume = self.definition("volume", &name, item, &keys::VOLUME)?;
-                let name = self.reader.text(volume, "name").unwrap_or(name);
+            // Look a named volume up at the top level. If the mount uses only a folder in it, add that to the name.
+            ("volume", Some(key)) => {
+                let volume = self.definition("volume", &key, item, &keys::VOLUME)?;
+                let name = self.reader.text(volume, "name").unwrap_or(key);
                 let path = crate::paths::clean(item.text_at("volume.subpath").unwrap_or_default());
                 let source = self.named(&service.name, &name, volume, &path)?;
-                Some((source, Some(name.replace('/', "-") + path.trim_end_matches('/'))))
+                let full_name = name.replace('/', "-") + path.trim_end_matches('/');
+                Some((source, Some(full_name)))
             }
 
-            ("bind", Some(path)) => Some((self.host(&service.name, item, Path::new(&path))?, None)),
+            // A bind mount needs a path on the host.
+            ("bind", Some(path)) => {
+                let source = self.host(&service.name, item, Path::new(&path))?;
+                Some((source, None))
+            }
             ("bind", None) => {
-                self.reader.expected(
-                    item.get("source").unwrap_or(item),
-                    "source",
-                    "`source: PATH` in a bind mount",
-                );
+                let place = item.get("source").unwrap_or(item);
+                self.reader.expected(place, "source", "`source: PATH` in a bind mount");
                 None
             }
 

@@ -24,17 +24,17 @@ pub(super) fn services(
         service.mounts = mounts.read(service, node);
     }
 
-    // Services that wait for each other would never start.
+    // Report services that wait for each other, because they would never start.
     let edges = connect(reader, model, &selected, without, &mut services);
     if let Some(cycle) = cycle(&edges) {
         let names = Vec::from_iter(cycle.iter().map(|at| services[*at].name.as_str())).join(" -> ");
-        let node = &selected[cycle[0]].1;
+        let (_, node) = selected[cycle[0]];
         let error =
             format!("the services wait for each other in a cycle: {names}. Remove one dependency");
         reader.error(node.get("depends_on").unwrap_or(node), &error);
     }
 
-    // The links of other services may have added an alias twice.
+    // Tidy the aliases, because the links of other services may have added one twice.
     for service in &mut services {
         service.aliases.retain(|alias| *alias != service.name && !alias.is_empty());
         service.aliases.sort();
@@ -83,7 +83,7 @@ fn connect(
     edges
 }
 
-/// The services that have an active profile or none, except those in `without`.
+/// Selects the services that have an active profile or none, except those in `without`.
 fn select<'a>(
     reader: &mut Reader,
     model: &'a Model,
@@ -92,46 +92,54 @@ fn select<'a>(
 ) -> Vec<&'a (String, Node)> {
     let section = model.root.get("services").unwrap_or(&model.root);
     let all = model.root.entries_at("services");
-    for name in without.iter().filter(|name| section.find(name).is_none()) {
-        reader.error(
-            section,
-            &format!("`server.without`: {}", keys::undefined("service", name, all)),
-        );
+    for name in without {
+        if section.find(name).is_none() {
+            let error = keys::undefined("service", name, all);
+            reader.error(section, &format!("`server.without`: {error}"));
+        }
+    }
+    for profile in profiles {
+        if !all.iter().any(|(_, node)| has_profile(node, profile)) {
+            let note = format!("no service has the profile `{profile}`. Check its spelling");
+            reader.note(&section.place, note);
+        }
     }
 
-    // The given profiles replace those of `COMPOSE_PROFILES`.
-    let mut active = profiles.to_vec();
-    if profiles.is_empty() {
-        // Without the variable, the profile with the empty name is active, as in Docker Compose.
-        let list = model.variables.get("COMPOSE_PROFILES").map_or("", String::as_str);
-        active.extend(list.split(',').map(|profile| profile.trim().to_owned()));
+    let active = active_profiles(model, profiles);
+    let mut selected = Vec::new();
+    for service @ (name, node) in all {
+        if without.contains(name) {
+            continue;
+        }
+        let is_always_on = reader.texts(node, "profiles").is_empty();
+        if is_always_on || active.iter().any(|profile| has_profile(node, profile)) {
+            selected.push(service);
+        }
     }
 
-    let has = |node: &Node, profile: &str| {
-        profile == "*" || node.items_at("profiles").iter().any(|item| item.text() == Some(profile))
-    };
-    for profile in profiles.iter().filter(|profile| !all.iter().any(|(_, node)| has(node, profile)))
-    {
-        reader.note(
-            &section.place,
-            format!("no service has the profile `{profile}`. Check its spelling"),
-        );
-    }
-
-    let selected = Vec::from_iter(all.iter().filter(|(name, node)| {
-        !without.contains(name)
-            && (reader.texts(node, "profiles").is_empty()
-                || active.iter().any(|profile| has(node, profile)))
-    }));
     if all.is_empty() {
         reader.error(section, "the project has no services. List them under `services:`");
     } else if selected.is_empty() {
-        reader.error(
-            section,
-            "no service is selected. Enable a profile, or shorten `server.without`",
-        );
+        let error = "no service is selected. Enable a profile, or shorten `server.without`";
+        reader.error(section, error);
     }
     selected
+}
+
+/// Returns the given profiles, or else those of `COMPOSE_PROFILES`.
+fn active_profiles(model: &Model, given: &[String]) -> Vec<String> {
+    if !given.is_empty() {
+        return given.to_vec();
+    }
+
+    // Without the variable, the profile with the empty name is active, as in Docker Compose.
+    let list = model.variables.get("COMPOSE_PROFILES").map_or("", String::as_str);
+    list.split(',').map(|profile| profile.trim().to_owned()).collect()
+}
+
+/// Whether a service has a profile. `*` matches every service.
+fn has_profile(service: &Node, profile: &str) -> bool {
+    profile == "*" || service.items_at("profiles").iter().any(|item| item.text() == Some(profile))
 }
 
 /// An item of `depends_on`, `links` or `volumes_from`.

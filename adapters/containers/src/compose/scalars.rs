@@ -10,7 +10,7 @@ pub(super) fn flag(text: &str) -> Option<bool> {
     }
 }
 
-/// A time such as `1m30s` or `0.5s`.
+/// Parses a time such as `1m30s` or `0.5s`.
 pub(super) fn duration(mut text: &str) -> Option<Duration> {
     if text == "0" {
         return Some(Duration::ZERO);
@@ -21,8 +21,8 @@ pub(super) fn duration(mut text: &str) -> Option<Duration> {
     let mut total = 0.0;
     loop {
         let (number, rest) = text.split_at(text.find(|c| !is_number(c))?);
-        let unit;
-        (unit, text) = rest.split_at(rest.find(is_number).unwrap_or(rest.len()));
+        let (unit, after) = rest.split_at(rest.find(is_number).unwrap_or(rest.len()));
+        text = after;
 
         let nanoseconds = match unit {
             "ns" => 1.0,
@@ -38,9 +38,11 @@ pub(super) fn duration(mut text: &str) -> Option<Duration> {
 
         total += number.parse::<f64>().ok()? * nanoseconds;
         if text.is_empty() {
-            return (total < i64::MAX as f64).then(|| Duration::from_nanos(total.round() as u64));
+            break;
         }
     }
+
+    if total < i64::MAX as f64 { Some(Duration::from_nanos(total.round() as u64)) } else { None }
 }
 
 /// The container's TCP ports in a text such as `127.0.0.1:8000-8001:80-81/tcp`.
@@ -68,11 +70,14 @@ pub(super) fn words(line: &str) -> Option<(Vec<String>, Option<char>)> {
     while let Some(next) = chars.next() {
         match (next, quote) {
             // A backslash escapes the next character, except in single quotes.
-            ('\\', None | Some('"')) => word.get_or_insert_default().push(match chars.next()? {
-                'n' => '\n',
-                't' => '\t',
-                other => other,
-            }),
+            ('\\', None | Some('"')) => {
+                let escaped = match chars.next()? {
+                    'n' => '\n',
+                    't' => '\t',
+                    other => other,
+                };
+                word.get_or_insert_default().push(escaped);
+            }
 
             // Quotes start a word, even an empty one.
             ('"' | '\'', None) => {
@@ -81,21 +86,36 @@ pub(super) fn words(line: &str) -> Option<(Vec<String>, Option<char>)> {
             }
             ('"' | '\'', Some(open)) if open == next => quote = None,
 
-            // Nothing runs a substitution, but it stays one word.
-            ('`' | '(', None) | ('`', Some('`')) | (')', Some('(')) => {
-                quote = quote.xor(Some(next));
+            // Keep a substitution in backticks or parentheses as one word, with its marks. Nothing runs it.
+            ('`' | '(', None) => {
+                quote = Some(next);
+                word.get_or_insert_default().push(next);
+            }
+            ('`', Some('`')) | (')', Some('(')) => {
+                quote = None;
                 word.get_or_insert_default().push(next);
             }
 
-            // A blank ends the word, and an operator the command. A number before `>` belongs to the operator.
+            // A blank ends the word.
             (' ' | '\t' | '\r' | '\n', None) => words.extend(word.take()),
+
+            // An operator ends the command. Drop a number before `>`, as in `2>`, because it belongs to the operator.
             (';' | '&' | '|' | '<' | '>', None) => {
-                words.extend(word.filter(|word| next != '>' || word.parse::<u32>().is_err()));
+                let is_number = word.as_ref().is_some_and(|word| word.parse::<u32>().is_ok());
+                let is_descriptor = next == '>' && is_number;
+                if !is_descriptor {
+                    words.extend(word);
+                }
                 return Some((words, Some(next)));
             }
             _ => word.get_or_insert_default().push(next),
         }
     }
+
+    // Reject a line that ends inside a quote.
+    if quote.is_some() {
+        return None;
+    }
     words.extend(word);
-    quote.is_none().then_some((words, None))
+    Some((words, None))
 }

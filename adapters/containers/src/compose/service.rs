@@ -12,23 +12,28 @@ use super::{Health, Restart, Service, Written, dotenv, forms, keys, scalars};
 const TIME: &str = "a time such as `500ms`, `10s` or `1m30s`";
 const NUMBER: &str = "a whole number, such as `3`";
 
-/// A service, still without its dependencies and mounts.
-pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) -> Service {
-    keys::check_service(reader, name, node);
+/// Checks that a service has a valid name, and an image or a build.
+fn check_name_and_image(reader: &mut Reader, name: &str, node: &Node) {
     if name.is_empty() || !name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c)) {
-        reader.error(
-            node,
-            &format!("`{name}` cannot name a service. Use letters, digits, `.`, `_` and `-`"),
-        );
+        let error =
+            format!("`{name}` cannot name a service. Use letters, digits, `.`, `_` and `-`");
+        reader.error(node, &error);
     }
 
-    // A service needs an image or a build. A service that is already invalid gets no second error.
-    let is_built = node.get("build").is_some();
+    // Give no second error to a service that is already invalid.
     let is_invalid = |node: &Node| matches!(node.value, Value::Invalid(_));
-    let is_reported = is_invalid(node) || node.get("extends").is_some_and(is_invalid);
-    if !is_built && !is_reported && node.get("image").is_none_or(Node::is_empty) {
+    if is_invalid(node) || node.get("extends").is_some_and(is_invalid) {
+        return;
+    }
+    if node.get("build").is_none() && node.get("image").is_none_or(Node::is_empty) {
         reader.error(node, &format!("service `{name}` has no image. Add `image: NAME`"));
     }
+}
+
+/// Reads a service, still without its dependencies and mounts.
+pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) -> Service {
+    keys::check_service(reader, name, node);
+    check_name_and_image(reader, name, node);
 
     let (restart, attempts) = restart(reader, node);
     let published = ports(reader, node, "ports");
@@ -40,7 +45,7 @@ pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) 
         name: name.to_owned(),
         place: node.place.to_string(),
         image: reader.text(node, "image").unwrap_or_else(|| format!("{}-{name}", model.name)),
-        is_built,
+        is_built: node.get("build").is_some(),
         // How its program starts.
         entrypoint: command(reader, node, "entrypoint"),
         command: command(reader, node, "command"),
@@ -108,52 +113,56 @@ fn written(reader: &Reader, service: &Node, key: &str) -> Option<String> {
     Some(words.join(" "))
 }
 
-/// The environment of a service: the variables of its `env_file`, overridden by those of `environment`.
+/// Reads the environment of a service: the variables of its `env_file`, overridden by those of `environment`.
 fn env(reader: &mut Reader, service: &Node, variables: &Variables) -> Vec<(String, String)> {
     let own = keys::entries(reader, service, "environment");
-    let mut outer = Variables::new();
-    outer.extend(
+    let mut own_values = Variables::new();
+    own_values.extend(
         own.iter().filter_map(|(name, node)| Some((name.clone(), node.text()?.to_owned()))),
     );
 
-    // The files can use the variables of the project, and then those of `environment`.
+    // Read the files first. They can use the variables of the project, and then those of `environment`.
     let mut env = Variables::new();
     for (_, item) in &forms::env_files(service) {
-        keys::check(reader, item, "env_file", &keys::ENV_FILE);
-        let is_raw = reader
-            .parse(item, "format", "`raw`", |format| (format == "raw").then_some(true))
-            .is_some();
-        let is_required = reader.flag(item, "required") != Some(false);
-        let Some(path) = reader.text(item, "path") else {
-            reader.expected(item.get("path").unwrap_or(item), "env_file", "`path: FILE`");
-            continue;
-        };
-
-        let path = Path::new(&path);
-        if (is_required || path.exists())
-            && let Err(error) = dotenv::read(reader, path, is_raw, &[variables, &outer], &mut env)
-        {
-            reader.error(item, &error);
-        }
+        read_env_file(reader, item, &[variables, &own_values], &mut env);
     }
 
-    // A variable without a value takes that of the project.
+    // Apply `environment`. A variable without a value takes that of the project.
     for (name, node) in own.into_iter().filter(|(name, _)| !name.is_empty()) {
         match (&node.value, variables.get(name)) {
             (Value::Text(value), _) | (Value::Null, Some(value)) => {
-                _ = env.insert(name.clone(), value.clone())
+                env.insert(name.clone(), value.clone());
             }
             (Value::Null, None) => {
                 env.remove(name);
-                reader.note(
-                    &node.place,
-                    format!("the variable `{name}` is not set, so it is left out. {WHERE_TO_SET}"),
-                );
+                let note =
+                    format!("the variable `{name}` is not set, so it is left out. {WHERE_TO_SET}");
+                reader.note(&node.place, note);
             }
             _ => reader.expected(node, name, "its value in quotes"),
         }
     }
     env.into_iter().collect()
+}
+
+/// Adds the variables of one item of `env_file` to `env`. Skips a missing file that is not required.
+fn read_env_file(reader: &mut Reader, item: &Node, outer: &[&Variables], env: &mut Variables) {
+    keys::check(reader, item, "env_file", &keys::ENV_FILE);
+    let is_raw =
+        reader.parse(item, "format", "`raw`", |format| (format == "raw").then_some(true)).is_some();
+    let is_required = reader.flag(item, "required") != Some(false);
+    let Some(path) = reader.text(item, "path") else {
+        reader.expected(item.get("path").unwrap_or(item), "env_file", "`path: FILE`");
+        return;
+    };
+
+    let path = Path::new(&path);
+    if !is_required && !path.exists() {
+        return;
+    }
+    if let Err(error) = dotenv::read(reader, path, is_raw, outer, env) {
+        reader.error(item, &error);
+    }
 }
 
 fn aliases(reader: &mut Reader, service: &Node) -> Vec<String> {

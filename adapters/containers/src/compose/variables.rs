@@ -51,7 +51,7 @@ impl Expansion<'_> {
         Ok(result + text)
     }
 
-    /// The value for the text between two braces.
+    /// Returns the value for the text between two braces, such as `NAME` or `NAME:-DEFAULT`.
     fn variable(&mut self, inner: &str, depth: usize) -> Result<String, String> {
         let invalid = || {
             let inner = inner.escape_debug();
@@ -60,7 +60,7 @@ impl Expansion<'_> {
             )
         };
 
-        // The name may be followed by an operator and a word.
+        // Look up the name, and count its value towards the limit on the size of a project.
         let (name, rest) = split_name(inner);
         if name.is_empty() {
             return Err(invalid());
@@ -68,6 +68,7 @@ impl Expansion<'_> {
         let value = self.sources.iter().find_map(|source| source.get(name));
         self.reader.budget.charge(value.map_or(0, String::len))?;
 
+        // Without an operator, use the value as it is.
         if rest.is_empty() {
             if value.is_none() {
                 self.reader.note(
@@ -78,10 +79,14 @@ impl Expansion<'_> {
             return Ok(value.cloned().unwrap_or_default());
         }
 
-        // After a colon, an empty value counts as not set. `-` gives a default, `+` a replacement, and `?` an error.
-        let value = value.filter(|value| !value.is_empty() || !rest.starts_with(':'));
-        let (operator, word) =
-            rest.strip_prefix(':').unwrap_or(rest).split_at_checked(1).ok_or_else(invalid)?;
+        // Split off the operator. With a colon before it, an empty value counts as not set.
+        let (rest, value) = match rest.strip_prefix(':') {
+            Some(rest) => (rest, value.filter(|value| !value.is_empty())),
+            None => (rest, value),
+        };
+        let (operator, word) = rest.split_at_checked(1).ok_or_else(invalid)?;
+
+        // Apply it: the word is a default after `-`, a replacement after `+`, and an error message after `?`.
         match (operator, value) {
             ("-" | "?", Some(value)) => Ok(value.clone()),
             ("-", None) | ("+", Some(_)) => self.text(word, depth + 1),

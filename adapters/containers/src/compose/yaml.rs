@@ -27,11 +27,14 @@ struct Builder<'a> {
 }
 
 impl Builder<'_> {
-    /// The next value, or `None` at the end of a list, a mapping or the file.
+    /// Reads the next value. Returns `None` at the end of a list, a mapping or the file.
     fn node(&mut self, depth: usize, is_key: bool) -> Result<Option<Node>, String> {
         let Some((event, line)) = self.events.next() else { return Ok(None) };
         let place = Place { file: self.file.clone(), line };
-        self.charge(&place, (64, 0), depth)?;
+
+        // Count the node towards the limits on size and depth, with a flat size and no children yet.
+        let (bytes, height) = (64, 0);
+        self.charge(&place, (bytes, height), depth)?;
 
         // Read the value. An alias is a copy of its anchor, which counts towards the limits again.
         let (value, anchor, tag) = match event {
@@ -51,38 +54,57 @@ impl Builder<'_> {
                 (if is_text { Value::Text(text) } else { plain(text) }, anchor, tag)
             }
 
-            Event::SequenceStart(anchor, tag) => {
-                let mut items = Vec::new();
-                while let Some(item) = self.node(depth + 1, false)? {
-                    items.push(item);
-                }
-                (Value::List(items), anchor, tag)
-            }
+            Event::SequenceStart(anchor, tag) => (self.list(depth + 1)?, anchor, tag),
             Event::MappingStart(anchor, tag) => (self.mapping(depth + 1)?, anchor, tag),
             _ => return Ok(None),
         };
 
-        // A tag of Compose says how the value is merged with earlier files.
-        let node = match tag.as_ref().filter(|tag| tag.handle == "!").map(|tag| tag.suffix.as_str())
-        {
-            None => Node { value, place, tag: Tag::Merge },
-            Some("override") => Node { value, place, tag: Tag::Override },
-            Some("reset") => Node { value: Value::Null, place, tag: Tag::Reset },
-            Some(unknown) => {
-                let error = format!(
-                    "unknown tag `!{unknown}`. Write `!reset` or `!override`, or quote the value"
-                );
-                Node { value: Value::Invalid(error), place, tag: Tag::Merge }
-            }
+        // Apply a tag of Compose, which starts with a single `!`.
+        let node = match tag {
+            Some(tag) if tag.handle == "!" => Self::tagged(value, place, &tag.suffix),
+            _ => Node { value, place, tag: Tag::Merge },
         };
 
-        // Keep a copy for later aliases.
+        // Keep a copy for later aliases. Anchors are numbered from 1, and 0 means that the value has none.
         if anchor > 0 {
             self.charge(&node.place, node.measure(), depth)?;
             self.anchors.resize(self.anchors.len().max(anchor + 1), None);
             self.anchors[anchor] = Some(node.clone());
         }
         Ok(Some(node))
+    }
+
+    /// Builds a node with a tag of Compose, which says how the value is merged with earlier files.
+    fn tagged(value: Value, place: Place, tag: &str) -> Node {
+        match tag {
+            "override" => Node { value, place, tag: Tag::Override },
+            "reset" => Node { value: Value::Null, place, tag: Tag::Reset },
+            unknown => {
+                let error = format!(
+                    "unknown tag `!{unknown}`. Write `!reset` or `!override`, or quote the value"
+                );
+                Node { value: Value::Invalid(error), place, tag: Tag::Merge }
+            }
+        }
+    }
+
+    /// Reads the items up to the end of a list.
+    fn list(&mut self, depth: usize) -> Result<Value, String> {
+        let mut items = Vec::new();
+        while let Some(item) = self.node(depth, false)? {
+            items.push(item);
+        }
+        Ok(Value::List(items))
+    }
+
+    /// Reads the next key of a mapping. It keeps its text, even if that looks like a number or `null`.
+    fn key(&mut self, depth: usize) -> Result<Option<Node>, String> {
+        self.node(depth, true)
+    }
+
+    /// Reads the value after a key.
+    fn value(&mut self, depth: usize) -> Result<Option<Node>, String> {
+        self.node(depth, false)
     }
 
     fn charge(
@@ -99,13 +121,13 @@ impl Builder<'_> {
         self.budget.charge(bytes).map_err(|error| format!("{place}: {error}"))
     }
 
-    /// The entries up to the end of a mapping, with those that it inherits through `<<`.
+    /// Reads the entries up to the end of a mapping, with those that it inherits through `<<`.
     fn mapping(&mut self, depth: usize) -> Result<Value, String> {
         let mut entries = Vec::new();
         let mut inherited = Vec::new();
 
-        while let Some(Node { value: key, place, .. }) = self.node(depth, true)? {
-            let (Value::Text(key), Some(node)) = (key, self.node(depth, false)?) else {
+        while let Some(Node { value: key, place, .. }) = self.key(depth)? {
+            let (Value::Text(key), Some(node)) = (key, self.value(depth)?) else {
                 return Err(format!(
                     "{place}: a key must be text. Quote values that start with a bracket"
                 ));
@@ -115,6 +137,7 @@ impl Builder<'_> {
                 continue;
             }
 
+            // `<<` names one mapping or several. Collect their entries.
             for item in node.items() {
                 let Value::Map(more) = &item.value else {
                     return Err(format!(
@@ -125,15 +148,16 @@ impl Builder<'_> {
             }
         }
 
-        // A repeated key is an error. But the mapping's own keys win over inherited ones, and earlier of these over
-        // later ones.
+        // Turn a repeated key of the mapping itself into an error.
         let mut entries = node::unique(entries, |first, later| {
             let error =
                 format!("this key is already in line {}. Remove one of them", first.place.line);
             *first = later.with(Value::Invalid(error));
         });
+
+        // Add the inherited entries. The first entry with a key wins, so the mapping's own ones do.
         entries.extend(inherited);
-        Ok(Value::Map(node::unique(entries, |_, _| {})))
+        Ok(Value::Map(node::unique(entries, |_first, _later| {})))
     }
 }
 

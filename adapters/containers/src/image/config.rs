@@ -35,14 +35,33 @@ impl Config {
     pub(super) fn read(config: &Value) -> Result<Config, String> {
         let text =
             |key: &str| config[key].as_str().filter(|text| !text.is_empty()).map(str::to_owned);
+        let name_and_value =
+            |text: &String| text.split_once('=').map(|(name, value)| (name.into(), value.into()));
+
+        // Keep only the TCP ports. The others do not parse as numbers.
         let port = |text: &String| text.trim_end_matches("/tcp").parse().ok();
         let mut ports = Vec::from_iter(texts(&config["ExposedPorts"]).iter().filter_map(port));
         ports.sort_unstable();
         ports.dedup();
-        let pair =
-            |text: &String| text.split_once('=').map(|(name, value)| (name.into(), value.into()));
 
-        // In a health check, the times are in nanoseconds, and zero means that a value is not set.
+        Ok(Config {
+            entrypoint: texts(&config["Entrypoint"]),
+            command: texts(&config["Cmd"]),
+            env: texts(&config["Env"]).iter().filter_map(name_and_value).collect(),
+            user: text("User"),
+            directory: text("WorkingDir"),
+            volumes: texts(&config["Volumes"])
+                .iter()
+                .map(|path| crate::paths::clean(path))
+                .collect(),
+            ports,
+            health: Self::read_health(config)?,
+            stop_signal: text("StopSignal"),
+        })
+    }
+
+    /// Reads the health check, if there is one. Its times are in nanoseconds, and zero means that a value is not set.
+    fn read_health(config: &Value) -> Result<Option<Health>, String> {
         let check = &config["Healthcheck"];
         let number = |key: &str| check[key].as_u64().filter(|number| *number > 0);
         let health = Health {
@@ -52,21 +71,7 @@ impl Config {
             start_period: number("StartPeriod").map(Duration::from_nanos),
             retries: number("Retries").map(|count| count.try_into().unwrap_or(u32::MAX)),
         };
-
-        Ok(Config {
-            entrypoint: texts(&config["Entrypoint"]),
-            command: texts(&config["Cmd"]),
-            env: texts(&config["Env"]).iter().filter_map(pair).collect(),
-            user: text("User"),
-            directory: text("WorkingDir"),
-            volumes: texts(&config["Volumes"])
-                .iter()
-                .map(|path| crate::paths::clean(path))
-                .collect(),
-            ports,
-            health: check.is_object().then_some(health),
-            stop_signal: text("StopSignal"),
-        })
+        Ok(check.is_object().then_some(health))
     }
 }
 

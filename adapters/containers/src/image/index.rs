@@ -35,24 +35,28 @@ fn slots(rows: usize) -> usize {
 
 /// Writes the index of a tree.
 pub(super) fn encode(tree: &Tree) -> Result<Vec<u8>, String> {
-    let mut rows = vec![("/".to_owned(), 0)];
-    let mut words = vec![0];
+    let mut rows = vec![("/".to_owned(), 0)]; // The path and the node of each row, starting with the root.
+    let mut words = vec![0]; // The first word becomes the number of rows.
     let mut texts = String::new();
     let mut encoded = 0;
-    let mut names = 0;
+    let mut path_bytes = 0;
 
     // Go through the tree breadth-first, so that the entries of a directory get adjacent rows.
-    while let Some((path, number)) = rows.get(encoded).cloned() {
-        let mut row = row_of(tree, number, &path, &mut texts);
+    while let Some((path, node)) = rows.get(encoded).cloned() {
+        let mut row = row_of(tree, node, &path, &mut texts);
         limits::NAMES.check(row[END])?;
 
+        // Queue the node's children, except for devices.
         row[FIRST_CHILD] = rows.len() as u64;
-        let children = tree.nodes[number].children.iter();
-        for (name, child) in children.filter(|(_, child)| tree.kind(**child) != DEVICE) {
-            let path = format!("{}/{name}", if encoded == 0 { "" } else { &path });
-            names += path.len() as u64;
-            limits::NAMES.check(names)?;
-            rows.push((path, *child));
+        let prefix = if encoded == 0 { "" } else { &path };
+        for (name, &child) in &tree.nodes[node].children {
+            if tree.kind(child) == DEVICE {
+                continue;
+            }
+            let child_path = format!("{prefix}/{name}");
+            path_bytes += child_path.len() as u64;
+            limits::NAMES.check(path_bytes)?;
+            rows.push((child_path, child));
             row[CHILDREN] += 1;
         }
         limits::ENTRIES.check(rows.len() as u64)?;
@@ -62,7 +66,16 @@ pub(super) fn encode(tree: &Tree) -> Result<Vec<u8>, String> {
     }
     words[0] = rows.len() as u64;
 
-    // The table finds a row by its path. A row whose slot is taken gets the next free one.
+    let mut bytes = Vec::new();
+    for word in words.iter().chain(&hash_table(&rows)) {
+        bytes.extend_from_slice(&word.to_le_bytes());
+    }
+    bytes.extend_from_slice(texts.as_bytes());
+    Ok(bytes)
+}
+
+/// Builds the table that finds a row by its path. A row whose slot is taken gets the next free one.
+fn hash_table(rows: &[(String, usize)]) -> Vec<u64> {
     let mut table = vec![0; slots(rows.len())];
     for (row, (path, _)) in rows.iter().enumerate() {
         let mut slot = checksum(path.as_bytes()) as usize % table.len();
@@ -71,13 +84,7 @@ pub(super) fn encode(tree: &Tree) -> Result<Vec<u8>, String> {
         }
         table[slot] = start(row) as u64;
     }
-
-    let mut bytes = Vec::new();
-    for word in words.iter().chain(&table) {
-        bytes.extend_from_slice(&word.to_le_bytes());
-    }
-    bytes.extend_from_slice(texts.as_bytes());
-    Ok(bytes)
+    table
 }
 
 /// The row of a node, still without its children. Appends its path and its target to `texts`.

@@ -59,23 +59,23 @@ pub(super) fn unpack(
     // Hash and count the bytes while they stream through, so that the layer is read only once.
     let mut packed = Sha256::new();
     let mut plain = Sha256::new();
-    let mut done = 0;
-    let mut size = 0;
+    let mut packed_size = 0;
+    let mut plain_size = 0;
     let mut on_packed = |bytes: &[u8]| {
         packed.update(bytes);
-        done += bytes.len() as u64;
-        progress(done);
+        packed_size += bytes.len() as u64;
+        progress(packed_size);
         Ok(())
     };
     let mut on_plain = |bytes: &[u8]| {
         if format != Format::Plain {
             plain.update(bytes);
         }
-        size += bytes.len() as u64;
-        limits::BYTES.check(size)
+        plain_size += bytes.len() as u64;
+        limits::BYTES.check(plain_size)
     };
 
-    // The digests also cover what follows the last entry.
+    // Extract the files, and then read on to the end, because the digests also cover what follows the last entry.
     let mut source = Watched(store.member(&layer.blob.name)?, &mut on_packed);
     let mut stream =
         BufReader::with_capacity(BUFFER, Watched(format.decode(&mut source), &mut on_plain));
@@ -83,65 +83,71 @@ pub(super) fn unpack(
     drain(&mut stream).map_err(unreadable)?;
     drop(stream);
 
-    // The index is written last, because it marks the folder as complete.
+    // Check the digests. Without compression, both cover the same bytes, which were hashed only once.
     let packed = Digest::finish(packed);
     let plain = Digest::finish(plain);
     if let Some(digest) = &layer.blob.digest {
         digest.check(&packed, "the layer")?;
     }
-    layer.content.check(
-        if format == Format::Plain { &packed } else { &plain },
-        "the content of the layer",
-    )?;
+    let content = if format == Format::Plain { &packed } else { &plain };
+    layer.content.check(content, "the content of the layer")?;
+
+    // Write the index last, because it marks the folder as complete.
     cache::write_index(folder, index.into_bytes())
 }
 
 /// Writes the contents of all files, and returns the text of the index.
 fn extract(stream: &mut dyn Read, folder: &Path) -> Result<String, String> {
-    // The tar reader keeps headers of any size in memory. This counts them; it is `None` during a content.
-    let header = Cell::new(Some(0));
+    // Limit the bytes of each header, because the tar reader keeps headers of any size in memory. The count is `None`
+    // while the content of a file is read.
+    let header_size = Cell::new(Some(0));
     let mut count = |bytes: &[u8]| {
-        header.set(header.get().map(|length| length + bytes.len() as u64));
-        limits::HEADER.check(header.get().unwrap_or(0))
+        header_size.set(header_size.get().map(|size| size + bytes.len() as u64));
+        limits::HEADER.check(header_size.get().unwrap_or(0))
     };
 
-    // Some tools omit the padding after the last file. The digest still detects a cut-off layer.
+    // Add the padding after the last file, which some tools omit. The digest still detects a cut-off layer.
     let mut stream = Watched(stream.chain(&[0; 1024][..]), &mut count);
     let mut archive = tar::Archive::new(&mut stream as &mut dyn Read);
     let mut index = String::new();
     let mut number = 0;
-    let mut total = 0_u64;
+    let mut total_size = 0_u64;
     let mut buffer = vec![0; BUFFER];
 
     for entry in archive.entries().map_err(unreadable)? {
         let mut entry = entry.map_err(unreadable)?;
         if let Some((change, pieces)) = describe(&mut entry)? {
-            // The index has seven fields for each change, and a zero byte ends each field.
-            let Change { path, link, mode, owner: [user, group], size, modified } = change;
-            if path.contains('\0') || link.contains('\0') {
-                return Err(damaged(&"a name contains a zero byte"));
-            }
-            index += &format!("{path}\0{link}\0{mode}\0{user}\0{group}\0{size}\0{modified}\0");
-
-            total = total.saturating_add(size);
-            limits::PATH.check(path.len().max(link.len()) as u64)?;
-            limits::NAMES.check(index.len() as u64)?;
-            limits::BYTES.check(total)?;
+            add_to_index(&change, &mut index)?;
+            total_size = total_size.saturating_add(change.size);
+            limits::BYTES.check(total_size)?;
             limits::ENTRIES.check(number + 1)?;
 
-            // The content of a file is stored under the number of its change.
-            if mode & KIND == FILE {
-                header.set(None);
-                write(&mut entry, &pieces, size, &folder.join(number.to_string()), &mut buffer)?;
+            // Store the content of a file under the number of its change.
+            if change.mode & KIND == FILE {
+                header_size.set(None);
+                let path = folder.join(number.to_string());
+                write(&mut entry, &pieces, change.size, &path, &mut buffer)?;
             }
             number += 1;
         }
-        header.set(Some(0));
+        header_size.set(Some(0));
     }
     Ok(index)
 }
 
-/// The change of an entry, with the position and the length of each piece of its content.
+/// Appends a change to the text of the index, as seven fields that each end with a zero byte.
+fn add_to_index(change: &Change, index: &mut String) -> Result<(), String> {
+    let Change { path, link, mode, owner: [user, group], size, modified } = change;
+    if path.contains('\0') || link.contains('\0') {
+        return Err(damaged(&"a name contains a zero byte"));
+    }
+    *index += &format!("{path}\0{link}\0{mode}\0{user}\0{group}\0{size}\0{modified}\0");
+
+    limits::PATH.check(path.len().max(link.len()) as u64)?;
+    limits::NAMES.check(index.len() as u64)
+}
+
+/// Returns the change that an entry makes, with the position and the length of each piece of its content.
 fn describe(
     entry: &mut tar::Entry<'_, &mut dyn Read>,
 ) -> Result<Option<(Change, Vec<u64>)>, String> {
@@ -163,22 +169,42 @@ fn describe(
     let mut change = Change {
         path,
         link: text(&entry.link_name_bytes().unwrap_or_default()),
-        mode: kind | header.mode().unwrap_or(0) & 0o7777,
+        mode: kind | (header.mode().unwrap_or(0) & 0o7777),
         owner: [header.uid().unwrap_or(0) as u32, header.gid().unwrap_or(0) as u32],
         size: entry.size(),
         modified: header.mtime().ok().filter(|time| i64::try_from(*time).is_ok()).unwrap_or(0),
     };
 
-    // Extended headers can override the time, and describe a sparse file.
+    let pieces = apply_extensions(entry, &mut change)?;
+
+    change.path = crate::paths::clean(&change.path);
+    change.size = match kind & KIND {
+        FILE => change.size,
+        LINK => change.link.len() as u64,
+        _ => 0,
+    };
+    Ok(Some((change, pieces)))
+}
+
+/// Applies the extended headers of an entry, which can override the time and describe a sparse file. Returns the
+/// position and the length of each piece of the content.
+fn apply_extensions(
+    entry: &mut tar::Entry<'_, &mut dyn Read>,
+    change: &mut Change,
+) -> Result<Vec<u64>, String> {
     let mut pieces = Vec::new();
-    let mut has_map = false;
-    for record in entry.pax_extensions().map_err(unreadable)?.into_iter().flatten().flatten() {
-        let value = text(record.value_bytes());
+    let mut has_map_in_content = false;
+    let records = entry.pax_extensions().map_err(unreadable)?.into_iter().flatten();
+    for record in records.filter_map(Result::ok) {
+        let value = String::from_utf8_lossy(record.value_bytes()).into_owned();
         match record.key().unwrap_or_default() {
-            "mtime" => change.modified = number(value.split('.').next().unwrap_or("")).unwrap_or(0),
+            "mtime" => {
+                let whole_seconds = value.split('.').next().unwrap_or("");
+                change.modified = number(whole_seconds).unwrap_or(0);
+            }
             "GNU.sparse.name" => change.path = value,
             "GNU.sparse.size" | "GNU.sparse.realsize" => change.size = number(&value)?,
-            "GNU.sparse.major" => has_map = value == "1",
+            "GNU.sparse.major" => has_map_in_content = value == "1",
             "GNU.sparse.map" | "GNU.sparse.offset" | "GNU.sparse.numbytes" => {
                 for part in value.split_terminator(',') {
                     pieces.push(number(part)?);
@@ -188,20 +214,14 @@ fn describe(
         }
     }
 
-    // Without a map, the content is one piece.
-    if has_map {
-        pieces = sparse_map(entry)?;
-    } else if pieces.is_empty() {
-        pieces = vec![0, entry.size()];
+    // Version 1 of the sparse format lists the pieces at the start of the content. A plain file is one piece.
+    if has_map_in_content {
+        return sparse_map(entry);
     }
-
-    change.path = crate::paths::clean(&change.path);
-    change.size = match kind & KIND {
-        FILE => change.size,
-        LINK => change.link.len() as u64,
-        _ => 0,
-    };
-    Ok(Some((change, pieces)))
+    if pieces.is_empty() {
+        return Ok(vec![0, entry.size()]);
+    }
+    Ok(pieces)
 }
 
 fn bad_map() -> String {
@@ -244,13 +264,17 @@ fn write(
     let mut file = File::create_new(path).map_err(unwritable)?;
     let mut written = 0;
 
-    for &[mut at, length] in pieces.as_chunks().0 {
+    let (pairs, _) = pieces.as_chunks();
+    for &[mut at, length] in pairs {
         let end = at.checked_add(length).filter(|end| *end <= size).ok_or_else(bad_map)?;
         while at < end {
             let part = &mut buffer[..(end - at).min(BUFFER as u64) as usize];
             source.read_exact(part).map_err(unreadable)?;
-            // Zeros become a hole. Comparing two slices is fast even without optimisation.
-            if part[0] != 0 || part[1..] != part[..part.len() - 1] {
+
+            // Leave a hole for a part of zeros: its first byte is 0, and each byte equals the next. Comparing two
+            // slices is fast even without optimisation.
+            let is_zeros = part[0] == 0 && part[1..] == part[..part.len() - 1];
+            if !is_zeros {
                 if at != written {
                     file.seek(SeekFrom::Start(at)).map_err(unwritable)?;
                 }
@@ -261,7 +285,7 @@ fn write(
         }
     }
 
-    // The file may end with a hole.
+    // Extend the file if it ends with a hole.
     if written != size {
         file.set_len(size).map_err(unwritable)?;
     }

@@ -85,14 +85,15 @@ fn items(list: &Value) -> &[Value] {
     list.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// All images of an archive. `stem` names those that have only a tag.
+/// Lists all images of an archive. `stem` names those that have only a tag.
 pub(super) fn list(store: &Store, stem: &str) -> Result<Vec<Listed>, String> {
-    let read = |name| {
-        if store.has(name) {
-            Blob::named(name).json(store).map(|(json, _)| json)
-        } else {
-            Ok(Value::Null)
+    // Read the two lists that an archive can have: that of the OCI layout, and Docker's own.
+    let read = |name| -> Result<Value, String> {
+        if !store.has(name) {
+            return Ok(Value::Null);
         }
+        let (json, _) = Blob::named(name).json(store)?;
+        Ok(json)
     };
     let index = read("index.json")?;
     let docker = read("manifest.json")?;
@@ -105,24 +106,12 @@ pub(super) fn list(store: &Store, stem: &str) -> Result<Vec<Listed>, String> {
         return Err(format!("this is not an archive of images: {cause}. {SAVE}"));
     }
 
-    // The OCI layout names its images in annotations. A name may be only a tag.
     let mut listed = Vec::new();
     for item in items(&index["manifests"]) {
-        let name = |key: &str| item["annotations"][key].as_str();
-        let names =
-            match (name("io.containerd.image.name"), name("org.opencontainers.image.ref.name")) {
-                (None, Some(tag)) if !tag.contains([':', '/']) => {
-                    vec![format!("{stem}:{tag}"), tag.to_owned()]
-                }
-                (Some(name), _) | (_, Some(name)) => vec![name.to_owned()],
-                (None, None) => Vec::new(),
-            };
-        let tags = names.iter().filter_map(|name| reference::tag(name)).collect();
-        let pin = names.iter().find_map(|name| Some(name.split_once('@')?.1.to_owned()));
-        listed.push(Listed { tags, pin, item: item.clone() });
+        listed.push(oci_image(item, stem));
     }
 
-    // Docker's own list has the tags. Each tag gets a copy of its item, so the copies count towards the limit.
+    // Add an image for each tag in Docker's own list. Each gets a copy of its item, so limit the size of the copies.
     let mut copied = 0;
     for item in items(&docker) {
         let tags = texts(&item["RepoTags"]);
@@ -137,6 +126,23 @@ pub(super) fn list(store: &Store, stem: &str) -> Result<Vec<Listed>, String> {
         }
     }
     Ok(listed)
+}
+
+/// Reads an item of `index.json`. The OCI layout names its images in annotations, and a name may be only a tag.
+fn oci_image(item: &Value, stem: &str) -> Listed {
+    let full_name = item["annotations"]["io.containerd.image.name"].as_str();
+    let ref_name = item["annotations"]["org.opencontainers.image.ref.name"].as_str();
+    let names = match (full_name, ref_name) {
+        (None, Some(tag)) if !tag.contains([':', '/']) => {
+            vec![format!("{stem}:{tag}"), tag.to_owned()]
+        }
+        (Some(name), _) | (_, Some(name)) => vec![name.to_owned()],
+        (None, None) => Vec::new(),
+    };
+
+    let tags = names.iter().filter_map(|name| reference::tag(name)).collect();
+    let pin = names.iter().find_map(|name| name.split_once('@')).map(|(_, pin)| pin.to_owned());
+    Listed { tags, pin, item: item.clone() }
 }
 
 /// The items that a name matches. The error is the other digest that the tag of a pinned name has.
@@ -160,7 +166,8 @@ pub(super) fn select<'a>(
     tagged.first().and_then(|image| image.other_digest(store, digest)).map_or(Ok(tagged), Err)
 }
 
-/// The manifest of an image for `linux/amd64`, in the variant that needs the fewest features of the processor.
+/// Finds the manifest of an image for `linux/amd64`. Prefers the variant with the lowest level, which needs the fewest
+/// features of the processor.
 pub(super) fn find(
     store: &Store,
     listed: &[Listed],
@@ -176,17 +183,26 @@ pub(super) fn find(
     let mut visited = 0;
     let mut best = None::<(u32, Manifest)>;
     while let Some(item) = search.open.pop() {
-        // `manifest.json` comes last. It repeats the images of `index.json`, without their variants.
-        if best.as_ref().is_some_and(|(level, _)| *level <= 1 || item["Config"].is_string()) {
-            break;
+        // Stop if no variant can be lower, or at an item of Docker's `manifest.json`. Those come last, and only repeat
+        // the images of `index.json` without their variants.
+        if let Some((best_level, _)) = &best {
+            let is_docker_item = item["Config"].is_string();
+            if *best_level <= 1 || is_docker_item {
+                break;
+            }
         }
         visited += 1;
         limits::MANIFESTS.check(visited + search.open.len() as u64)?;
 
-        // A lower variant replaces the best one so far only if the archive has all its layers.
+        // Keep the first image. Replace it by a lower variant only if the archive has all layers of that one.
         let Some((level, found)) = search.visit(store, &item)? else { continue };
-        let is_complete = || found.layers.iter().all(|layer| store.has(&layer.blob.name));
-        if best.as_ref().is_none_or(|(best_level, _)| level < *best_level && is_complete()) {
+        let is_better = match &best {
+            Some((best_level, _)) => {
+                level < *best_level && found.layers.iter().all(|layer| store.has(&layer.blob.name))
+            }
+            None => true,
+        };
+        if is_better {
             best = Some((level, found));
         }
     }

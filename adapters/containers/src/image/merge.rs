@@ -73,7 +73,7 @@ impl Tree {
         Ok(())
     }
 
-    /// Applies the whiteouts. They come first, because they only affect lower layers.
+    /// Applies the whiteouts of a layer: the entries whose names say that something of a lower layer is deleted.
     fn delete(&mut self, changes: &[Change]) {
         let whiteouts = changes.iter().map(|change| paths::split(&change.path));
         let whiteouts = Vec::from_iter(whiteouts.filter(|(_, name)| name.starts_with(WHITEOUT)));
@@ -86,20 +86,16 @@ impl Tree {
         listed.extend(changes.iter().map(|change| change.path.as_str()));
         let mut found = Vec::new();
         for (parent, name) in whiteouts {
-            // If this layer replaces a link, a whiteout must not follow the old link.
-            let mut path = parent;
-            let mut is_replaced = false;
-            while !path.is_empty() {
-                is_replaced |= listed.contains(path)
-                    && self.find(path).is_some_and(|node| self.kind(node) == LINK);
-                path = paths::split(path).0;
+            if self.crosses_replaced_link(parent, &listed) {
+                continue;
             }
-            if !is_replaced && let Some(directory) = self.directory(parent, false) {
+            let creates_missing = false;
+            if let Some(directory) = self.directory(parent, creates_missing) {
                 found.push((directory, name));
             }
         }
 
-        // An opaque whiteout empties its directory. Any other names one entry.
+        // Empty the whole directory for an opaque whiteout. For any other, remove the entry that it names.
         for (directory, name) in found {
             let children = &mut self.nodes[directory].children;
             if name == OPAQUE {
@@ -110,6 +106,17 @@ impl Tree {
         }
     }
 
+    /// Whether a path leads through a link that the layer replaces. A whiteout must not follow the old link.
+    fn crosses_replaced_link(&mut self, mut path: &str, listed: &BTreeSet<&str>) -> bool {
+        let mut is_replaced = false;
+        while !path.is_empty() {
+            is_replaced |= listed.contains(path)
+                && self.find(path).is_some_and(|node| self.kind(node) == LINK);
+            (path, _) = paths::split(path);
+        }
+        is_replaced
+    }
+
     /// Applies a change to an entry of a directory. A directory that exists keeps its entries.
     fn put(
         &mut self,
@@ -118,29 +125,36 @@ impl Tree {
         change: &Change,
         content: [usize; 2],
     ) -> Result<(), String> {
-        let old = || {
-            if name.is_empty() { Some(0) } else { self.nodes[parent].children.get(name).copied() }
-        };
+        // Find the entry that is there already. The empty name means the root, which is node 0.
+        let is_root = name.is_empty();
+        let old = if is_root { Some(0) } else { self.nodes[parent].children.get(name).copied() };
 
-        if change.mode & KIND == DIRECTORY
-            && let Some(old) = old().filter(|node| self.kind(*node) == DIRECTORY)
+        // If a directory stays a directory, change only its attributes.
+        let kind = change.mode & KIND;
+        if let Some(old) = old
+            && kind == DIRECTORY
+            && self.kind(old) == DIRECTORY
         {
-            // Only the attributes of the directory change.
             self.nodes[old].change = change.clone();
-        } else if name.is_empty() {
-            return Err(invalid("/", "is not a directory"));
-        } else if change.mode & KIND == HARD_LINK {
-            let node =
-                self.find(&paths::clean(&change.link)).filter(|node| self.kind(*node) != DIRECTORY);
-            let node = node.ok_or_else(|| {
-                invalid(&change.path, "is a hard link to a file that the image lacks")
-            })?;
-            self.nodes[parent].children.insert(name.to_owned(), node);
-        } else {
-            // Any other entry replaces what was there.
-            let node = Node { change: change.clone(), content, children: BTreeMap::new() };
-            self.add(parent, name.to_owned(), node);
+            return Ok(());
         }
+        if is_root {
+            return Err(invalid("/", "is not a directory"));
+        }
+
+        // Let a hard link share the node of its target.
+        if kind == HARD_LINK {
+            let target = self.find(&paths::clean(&change.link));
+            let Some(target) = target.filter(|node| self.kind(*node) != DIRECTORY) else {
+                return Err(invalid(&change.path, "is a hard link to a file that the image lacks"));
+            };
+            self.nodes[parent].children.insert(name.to_owned(), target);
+            return Ok(());
+        }
+
+        // Any other entry replaces what was there.
+        let node = Node { change: change.clone(), content, children: BTreeMap::new() };
+        self.add(parent, name.to_owned(), node);
         Ok(())
     }
 

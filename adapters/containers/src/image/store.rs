@@ -121,23 +121,23 @@ fn members(path: &Path) -> Result<BTreeMap<String, Member>, String> {
     file.rewind().map_err(cannot_open)?;
 
     // The tar reader keeps headers of any size in memory, so count the bytes that it reads for each entry.
-    let header = Cell::new(0);
+    let header_size = Cell::new(0);
     let mut count = |bytes: &[u8]| {
-        header.set(header.get() + bytes.len() as u64);
-        limits::HEADER.check(header.get())
+        header_size.set(header_size.get() + bytes.len() as u64);
+        limits::HEADER.check(header_size.get())
     };
     let mut archive = tar::Archive::new(Watched(file, &mut count));
     let mut members = BTreeMap::new();
-    let mut names = 0;
+    let mut name_bytes = 0;
 
     for entry in archive.entries_with_seek().map_err(unreadable)? {
         let entry = entry.map_err(unreadable)?;
-        header.set(0);
+        header_size.set(0);
         let name = paths::clean(&String::from_utf8_lossy(&entry.path_bytes()));
         let link =
             String::from_utf8_lossy(&entry.link_name_bytes().unwrap_or_default()).into_owned();
-        names += name.len() + link.len();
-        limits::NAMES.check(names as u64)?;
+        name_bytes += name.len() + link.len();
+        limits::NAMES.check(name_bytes as u64)?;
 
         // A link is stored with its target as a path from the top of the archive.
         let start = entry.raw_file_position();
@@ -159,7 +159,7 @@ fn members(path: &Path) -> Result<BTreeMap<String, Member>, String> {
     Ok(members)
 }
 
-/// A plain copy of a compressed archive.
+/// Returns the path of a plain copy of a compressed archive, which it keeps in the cache folder `entry`.
 fn decompressed(
     path: &Path,
     format: Format,
@@ -170,45 +170,60 @@ fn decompressed(
     let metadata = file.metadata().map_err(cannot_open)?;
     let total = metadata.len();
 
-    // Some build tools give all files the same time. But both formats usually end with a checksum.
+    // Stamp the copy, to see later whether it is complete and was made from this archive. Some build tools give all
+    // files the same time, so include the end of the archive, where both formats usually have a checksum.
     file.seek(SeekFrom::Start(total.saturating_sub(4096))).map_err(cannot_open)?;
     let end = Digest::of(&head(&mut file)?);
-    // The stamp shows whether a copy in the cache is complete, and was made from this archive.
     let stamp =
         |size: u64| format!("{total} {:?} {end} {size}", metadata.modified().ok()).into_bytes();
+
+    // Use the copy in the cache if its stamp matches. Otherwise make a new one.
     let load = |folder: &Path| {
         let copy = folder.join("tar");
-        (cache::read_index(folder)? == stamp(copy.metadata().ok()?.len())).then_some(copy)
+        let stored = cache::read_index(folder)?;
+        let size = copy.metadata().ok()?.len();
+        if stored == stamp(size) { Some(copy) } else { None }
     };
-
     let make = |folder: &Path| {
         let activity = format!("Decompressing {}", path.file_name().unwrap_or_default().display());
-        let mut done = 0;
-        let mut size = 0;
-        let mut report = |bytes: &[u8]| {
-            done += bytes.len() as u64;
-            progress(&activity, done, total);
-            Ok(())
-        };
-        let mut source = Watched(file, &mut report);
-        source.rewind().map_err(cannot_open)?;
-        let mut source = format.decode(&mut source);
-
-        // Check that the content is a tar file before anything is written.
-        let mut start = Vec::new();
-        source.by_ref().take(512).read_to_end(&mut start).map_err(unreadable)?;
-        check_start(&start)?;
-        let mut source = start.chain(source);
-
-        let unwritable = |error| cache::unwritable(folder, &error);
-        let mut copy = File::create(folder.join("tar")).map_err(unwritable)?;
-        let mut buffer = vec![0; BUFFER];
-        while let length @ 1.. = source.read(&mut buffer).map_err(unreadable)? {
-            size += length as u64;
-            limits::BYTES.check(size)?;
-            copy.write_all(&buffer[..length]).map_err(unwritable)?;
-        }
+        let size = decompress(file, format, folder, &|done| progress(&activity, done, total))?;
         cache::write_index(folder, stamp(size))
     };
     cache::get(entry, &load, &make)
+}
+
+/// Decompresses an archive into the file `tar` of a folder, and returns its size. `progress` gets the bytes read.
+fn decompress(
+    file: &File,
+    format: Format,
+    folder: &Path,
+    progress: &dyn Fn(u64),
+) -> Result<u64, String> {
+    let mut done = 0;
+    let mut report = |bytes: &[u8]| {
+        done += bytes.len() as u64;
+        progress(done);
+        Ok(())
+    };
+    let mut packed = Watched(file, &mut report);
+    packed.rewind().map_err(cannot_open)?;
+    let mut plain = format.decode(&mut packed);
+
+    // Check that the content is a tar file before anything is written.
+    let mut start = Vec::new();
+    plain.by_ref().take(512).read_to_end(&mut start).map_err(unreadable)?;
+    check_start(&start)?;
+    let mut source = start.chain(plain);
+
+    // Copy it, up to the limit on its size.
+    let unwritable = |error| cache::unwritable(folder, &error);
+    let mut copy = File::create(folder.join("tar")).map_err(unwritable)?;
+    let mut buffer = vec![0; BUFFER];
+    let mut size = 0;
+    while let length @ 1.. = source.read(&mut buffer).map_err(unreadable)? {
+        size += length as u64;
+        limits::BYTES.check(size)?;
+        copy.write_all(&buffer[..length]).map_err(unwritable)?;
+    }
+    Ok(size)
 }

@@ -46,34 +46,12 @@ impl Core<'_> {
     pub fn write(&self, path: &Path) -> io::Result<()> {
         let notes = self.notes();
         let mut segments = Vec::new();
-        let pages = File::open(format!("/proc/{}/pagemap", self.process.memory.0.0))?;
+        let pid = self.process.memory.0.0;
+        let pages = File::open(format!("/proc/{pid}/pagemap"))?;
         for mapping in &self.process.mappings {
             segments.extend(segments_of(mapping, &pages)?);
         }
-
-        // Lay the file out. The notes are one more segment, and the memory starts at the next page after them.
-        let count = u16::try_from(segments.len() + 1)
-            .map_err(|_| io::Error::other("it has too many mappings"))?;
-        let notes_at = HEADER + SEGMENT_HEADER * u64::from(count);
-        let start = (notes_at + notes.len() as u64).next_multiple_of(PAGE);
-
-        let mut head = header(count);
-        let mut offset = start;
-        head.extend(bytes(&[elf::PT_NOTE.into(), notes_at, 0, 0, notes.len() as u64, 0, 4]));
-        for Segment { addresses, stored, flags } in &segments {
-            head.extend([elf::PT_LOAD, *flags].map(u32::to_le_bytes).as_flattened());
-            head.extend(bytes(&[
-                offset,
-                addresses.start,
-                0,
-                *stored,
-                addresses.end - addresses.start,
-                PAGE,
-            ]));
-            offset += stored;
-        }
-        head.extend(notes);
-        head.resize(start as usize, 0);
+        let head = headers_and_notes(&segments, notes)?;
 
         // Copy the memory in batches.
         let mut file = File::create_new(path)?;
@@ -88,49 +66,41 @@ impl Core<'_> {
         Ok(())
     }
 
-    /// The notes of the core file, which describe the threads, the process and its mapped files.
+    /// Builds the notes of the core file, which describe the threads, the process and its mapped files.
     fn notes(&self) -> Vec<u8> {
         let mut all = Vec::new();
-        let mut add = |kind: u32, content: &[u8]| {
-            all.extend([5, content.len() as u32, kind].map(u32::to_le_bytes).as_flattened());
-            all.extend(b"CORE\0\0\0\0".iter().chain(content));
-            all.resize(all.len().next_multiple_of(4), 0);
-        };
 
-        // Each thread has its registers, and the details of the signal if there is one.
+        // Add the registers of each thread, and the details of the signal if there is one.
         for thread in self.threads {
-            let (_, real, registers) = self.machine.thread(thread.id);
-            add(NT_PRSTATUS, &status(thread.id, self.signal, &registers));
-            if let Some(info) = real.fault().filter(|_| self.signal != 0) {
-                add(elf::NT_SIGINFO, &info);
+            let (_, tracee, registers) = self.machine.thread(thread.id);
+            add_note(&mut all, NT_PRSTATUS, &status(thread.id, self.signal, &registers));
+            if let Some(info) = tracee.fault()
+                && self.signal != 0
+            {
+                add_note(&mut all, elf::NT_SIGINFO, &info);
             }
-            if let Some(numbers) = real.vector_registers() {
-                add(NT_FPREGSET, &numbers[..size_of::<libc::user_fpregs_struct>()]);
+            if let Some(numbers) = tracee.vector_registers() {
+                add_note(&mut all, NT_FPREGSET, &numbers[..size_of::<libc::user_fpregs_struct>()]);
             }
         }
 
-        add(NT_PRPSINFO, &self.summary());
-        add(NT_AUXV, &bytes(self.process.vector.as_flattened()));
+        add_note(&mut all, NT_PRPSINFO, &self.summary());
+        add_note(&mut all, NT_AUXV, &bytes(self.process.vector.as_flattened()));
+        add_note(&mut all, NT_FILE, &self.mapped_files());
+        all
+    }
 
-        // The debugger reads the code from the files, so list where each one is mapped.
+    /// Lists where each file is mapped, because the debugger reads the code from the files.
+    fn mapped_files(&self) -> Vec<u8> {
         let mut places = Vec::new();
         let mut names = Vec::new();
         for mapping in &self.process.mappings {
-            if let Some(real) = mapping.file() {
-                places.push([
-                    mapping.addresses.start,
-                    mapping.addresses.end,
-                    mapping.offset / PAGE,
-                ]);
-                let path = std::path::absolute((self.path_of)(real)).unwrap_or_default();
-                names.extend(path.as_os_str().as_encoded_bytes().iter().chain(&[0]));
-            }
+            let Some(real) = mapping.file() else { continue };
+            places.push([mapping.addresses.start, mapping.addresses.end, mapping.offset / PAGE]);
+            let path = std::path::absolute((self.path_of)(real)).unwrap_or_default();
+            names.extend(path.as_os_str().as_encoded_bytes().iter().chain(&[0]));
         }
-        add(
-            NT_FILE,
-            &[bytes(&[places.len() as u64, PAGE]), bytes(places.as_flattened()), names].concat(),
-        );
-        all
+        [bytes(&[places.len() as u64, PAGE]), bytes(places.as_flattened()), names].concat()
     }
 
     /// A `struct elf_prpsinfo`, with the id, the name and the command.
@@ -179,36 +149,82 @@ fn status(thread: i32, signal: i32, registers: &Registers) -> Vec<u8> {
     bytes(&parts.concat())
 }
 
+/// Builds the part of the file before the memory: its header, a header for each segment, and the notes.
+fn headers_and_notes(segments: &[Segment], notes: Vec<u8>) -> io::Result<Vec<u8>> {
+    // The notes are one more segment, and the memory starts at the next page after them.
+    let count = u16::try_from(segments.len() + 1)
+        .map_err(|_| io::Error::other("it has too many mappings"))?;
+    let notes_at = HEADER + SEGMENT_HEADER * u64::from(count);
+    let memory_at = (notes_at + notes.len() as u64).next_multiple_of(PAGE);
+
+    // After its type and flags, a segment's header has: the offset in the file, the virtual and the physical address,
+    // the sizes in the file and in memory, and the alignment.
+    let mut head = header(count);
+    head.extend(bytes(&[elf::PT_NOTE.into(), notes_at, 0, 0, notes.len() as u64, 0, 4]));
+    let mut offset = memory_at;
+    for Segment { addresses, stored, flags } in segments {
+        let size = addresses.end - addresses.start;
+        head.extend([elf::PT_LOAD, *flags].map(u32::to_le_bytes).as_flattened());
+        head.extend(bytes(&[offset, addresses.start, 0, *stored, size, PAGE]));
+        offset += stored;
+    }
+
+    head.extend(notes);
+    head.resize(memory_at as usize, 0);
+    Ok(head)
+}
+
+/// Appends a note: the sizes of its name and content, its kind, and then both of these, each padded to four bytes.
+fn add_note(notes: &mut Vec<u8>, kind: u32, content: &[u8]) {
+    let name_size = b"CORE\0".len() as u32;
+    notes.extend([name_size, content.len() as u32, kind].map(u32::to_le_bytes).as_flattened());
+    notes.extend(b"CORE\0\0\0\0".iter().chain(content));
+    notes.resize(notes.len().next_multiple_of(4), 0);
+}
+
+/// Translates the rights of a mapping into the flags of a segment.
+fn flags_of(mapping: &Mapping) -> u32 {
+    let mut flags = 0;
+    for (letter, flag) in [('r', elf::PF_R), ('w', elf::PF_W), ('x', elf::PF_X)] {
+        if mapping.access.contains(letter) {
+            flags |= flag;
+        }
+    }
+    flags
+}
+
 /// Splits a mapping into segments. Of each one, the file stores only the first `stored` bytes.
 fn segments_of(mapping: &Mapping, pages: &File) -> io::Result<Vec<Segment>> {
     let Range { start, end } = mapping.addresses;
-    let rights = [('r', elf::PF_R), ('w', elf::PF_W), ('x', elf::PF_X)];
-    let flags = rights
-        .iter()
-        .filter(|right| mapping.access.contains(right.0))
-        .map(|right| right.1)
-        .sum::<u32>();
+    let flags = flags_of(mapping);
     let segment = |addresses, stored| Segment { addresses, stored, flags };
+
+    // Store nothing of memory that cannot be read.
     if flags & elf::PF_R == 0 {
         return Ok(vec![segment(start..end, 0)]);
     }
 
     let used = used_parts(mapping, pages)?;
+    let is_code = flags & elf::PF_X != 0;
+    let is_unchanged = used.is_empty() && flags & elf::PF_W == 0;
     Ok(match mapping.source {
-        // Code comes from its file, and so without breakpoints. The first page identifies the file.
-        Source::File(_) if used.is_empty() && flags & elf::PF_W == 0 || flags & elf::PF_X != 0 => {
-            vec![segment(start..end, if mapping.offset == 0 { PAGE } else { 0 })]
+        // Let the debugger read these from their file, where code has no breakpoints. Store only the file's first page,
+        // which identifies it.
+        Source::File(_) if is_code || is_unchanged => {
+            let stored = if mapping.offset == 0 { PAGE } else { 0 };
+            vec![segment(start..end, stored)]
         }
+
+        // Store other files and small shared memory whole.
         Source::File(_) => vec![segment(start..end, end - start)],
         Source::Shared if end - start <= WHOLE => vec![segment(start..end, end - start)],
 
-        // Memory that may be shared gets a segment for each part in use.
-        // Its other pages need not be zero.
+        // Of other memory that may be shared, list only the parts in use, because its other pages need not be zero.
         Source::Shared | Source::Memory => {
             used.iter().map(|part| segment(part.clone(), part.end - part.start)).collect()
         }
 
-        // Unused pages are zero, so each segment stores one used part, and covers the hole after it.
+        // Unused private pages are zero, so let each segment store one used part, and cover the hole after it.
         Source::Anonymous => {
             let mut all = vec![segment(start..end, 0)];
             for part in used {

@@ -79,14 +79,14 @@ impl Cores {
         name: &str,
         signal: i32,
     ) -> Result<Vec<String>, String> {
+        // Collect the threads of the process. Put the current one first, because debuggers start there.
         let mut threads = machine.threads();
         threads.retain(|thread| thread.process == life.process);
-        // Debuggers start in the first thread.
         threads.sort_by_key(|thread| thread.id != machine.current());
         let process =
             Process::of(machine, threads.first().map_or(life.process, |thread| thread.id));
 
-        // If gdb would not find the libraries on the host, it gets a folder with links to them.
+        // If gdb would not find the libraries on the host, give it a folder with links to them.
         let mut command = vec!["gdb".to_owned()];
         let mut links = Vec::new();
         if sysroot::is_needed(&process) {
@@ -94,8 +94,9 @@ impl Cores {
             command.extend(["-iex".into(), sysroot::setting(&root, &process)]);
             links = sysroot::fill_for_core(&root, &process);
         }
-        let path_of = |real: &str| {
-            links.iter().find(|link| link.0 == real).map_or(real.into(), |link| link.1.clone())
+        let path_of = |real: &str| match links.iter().find(|(target, _)| *target == real) {
+            Some((_, link)) => link.clone(),
+            None => real.into(),
         };
 
         let path = self.path(life, name);
@@ -108,7 +109,11 @@ impl Cores {
         };
         core.write(&path).map_err(|why| format!("cannot write {}: {why}", path.display()))?;
 
-        command.push(process.program().map_or("--core".into(), |real| shown(&path_of(real))));
+        // Name the program and the core file. Without a program, gdb needs `--core` in its place.
+        command.push(match process.program() {
+            Some(real) => shown(&path_of(real)),
+            None => "--core".into(),
+        });
         command.push(shown(&path));
         Ok(command)
     }

@@ -19,39 +19,11 @@ struct Copy {
 
 /// Runs a command on a copy of a node, and returns its output between a heading and its result.
 pub fn run(scene: &dyn Scene, node: NodeId, at: Time, command: &str) -> Result<String, String> {
-    let mut disk = scene.disk(node).cloned().unwrap_or_default();
-    let now = scene.clock(node, at).0;
-
-    // Copy the machine if it runs. Otherwise start a spare one on a copy of its disk.
-    let mut live = None;
-    scene.with_machine(node, &mut |machine| {
-        if !machine.threads().is_empty() && machine.busy_thread().is_none() {
-            live = Some((
-                machine.inside().clocks(),
-                machine.snapshot().and_then(|saved| saved.restore()),
-            ));
-        }
-    });
-    let state = if live.is_some() { "" } else { " (it is down: the copy has only its disk)" };
-    let (clocks, machine) = match live {
-        Some((clocks, Some(machine))) => (clocks, machine),
-        Some(_) => {
-            return Err(format!(
-                "{node} cannot be copied while it starts or ends a process; try 1ms earlier"
-            ));
-        }
-        None => (
-            Clocks { now, wall: scene.surroundings().0 + now },
-            scene.spare_machine(node, &mut disk)?,
-        ),
-    };
-
-    let mut copy = Copy { machine, disk, clocks };
-    copy.wait_until(now);
-    // The command is not under test.
+    let (mut copy, is_up) = Copy::of(scene, node, at)?;
+    // Turn off the unusual behaviour that the kernel may choose, because the command is not under test.
     copy.machine.choose(&[]);
 
-    // An image may have no shell. The command is then split into words, and run directly.
+    // Run the command in a shell. If the image has none, split the command into words, and run it directly.
     let mut start =
         |words: &[String]| scene.spawn(node, &mut copy.machine, words).map(|job| copy.finish(job));
     let (mut output, mut result) = start(&[SHELL, "-c", command].map(String::from))?;
@@ -59,17 +31,57 @@ pub fn run(scene: &dyn Scene, node: NodeId, at: Time, command: &str) -> Result<S
         (output, result) = start(&Vec::from_iter(command.split_whitespace().map(String::from)))?;
     }
 
+    let state = if is_up { "" } else { " (it is down: the copy has only its disk)" };
     let end = if output.is_empty() || output.ends_with('\n') { "" } else { "\n" };
     Ok(format!("--- {node} at {}{state}\n{output}{end}--- the command {result}\n", at.short()))
 }
 
+/// Turns output into text. Replaces control characters, because bytes from a disk must not control the terminal.
+fn printable(output: &[u8]) -> String {
+    let is_hidden = |letter: char| letter.is_control() && !"\n\t".contains(letter);
+    String::from_utf8_lossy(output).replace("\r\n", "\n").replace(is_hidden, "\u{fffd}")
+}
+
 impl Copy {
+    /// Copies a node as it is at this time. Also returns whether it is up. If not, a spare machine gets its disk.
+    fn of(scene: &dyn Scene, node: NodeId, at: Time) -> Result<(Copy, bool), String> {
+        let mut disk = scene.disk(node).cloned().unwrap_or_default();
+        let Time(now) = scene.clock(node, at);
+
+        // Take a snapshot if the machine has threads, and none of them is busy.
+        let mut live = None;
+        scene.with_machine(node, &mut |machine| {
+            if !machine.threads().is_empty() && machine.busy_thread().is_none() {
+                let clocks = machine.inside().clocks();
+                live = Some((clocks, machine.snapshot().and_then(|saved| saved.restore())));
+            }
+        });
+
+        let is_up = live.is_some();
+        let (clocks, machine) = match live {
+            Some((clocks, Some(machine))) => (clocks, machine),
+            Some((_, None)) => {
+                return Err(format!(
+                    "{node} cannot be copied while it starts or ends a process; try 1ms earlier"
+                ));
+            }
+            None => {
+                let (wall_at_start, _) = scene.surroundings();
+                (Clocks { now, wall: wall_at_start + now }, scene.spare_machine(node, &mut disk)?)
+            }
+        };
+
+        let mut copy = Copy { machine, disk, clocks };
+        copy.wait_until(now);
+        Ok((copy, is_up))
+    }
+
     fn wait_until(&mut self, time: u64) {
         let waited = time.saturating_sub(self.clocks.now);
         self.clocks = Clocks { now: self.clocks.now + waited, wall: self.clocks.wall + waited };
     }
 
-    /// Returns the output of a job, and the rest of a sentence about its end.
+    /// Runs the copy until a job ends or reaches a limit. Returns its output, and the rest of a sentence about its end.
     fn finish(&mut self, job: Job) -> (String, String) {
         let mut output = Vec::new();
         let deadline = self.clocks.now + LONGEST.0;
@@ -77,7 +89,8 @@ impl Copy {
             // Give the copy a turn, and stop if the job has ended.
             let mut turn = self.machine.turn(self.clocks, &mut self.disk);
             output.append(turn.logs.entry(job).or_default());
-            match turn.exits.iter().find(|exit| exit.0 == job).map(|exit| &exit.1) {
+            let exit = turn.exits.iter().find(|(exited, _)| *exited == job);
+            match exit.map(|(_, end)| end) {
                 Some(End::Exited(code)) => break format!("exited with code {code}"),
                 Some(End::Crashed(why)) => break format!("ended, because {why}"),
                 _ if turn.end.is_some() => {
@@ -89,21 +102,21 @@ impl Copy {
                 _ => {}
             }
 
-            // Finish its syncs at once. Otherwise let the time pass until it wakes up.
+            // Finish its pending syncs at once, and give it another turn.
             let syncs = self.disk.finish_syncs();
-            syncs.iter().for_each(|sync| self.machine.synced(*sync));
+            for &sync in &syncs {
+                self.machine.synced(sync);
+            }
+            if !syncs.is_empty() {
+                continue;
+            }
+
+            // Otherwise let the time pass until it wakes up.
             match turn.wake {
-                _ if !syncs.is_empty() => {}
                 Some(time) if time < deadline => self.wait_until(time),
                 _ => break format!("did not end within {LONGEST}. The copy reaches no other node"),
             }
         };
-
-        // Bytes from a disk must not control the terminal.
-        let is_hidden = |letter: char| letter.is_control() && !"\n\t".contains(letter);
-        (
-            String::from_utf8_lossy(&output).replace("\r\n", "\n").replace(is_hidden, "\u{fffd}"),
-            result,
-        )
+        (printable(&output), result)
     }
 }

@@ -123,28 +123,13 @@ impl Session {
     /// Between two steps of the run: stops the followed process if gdb is due, the user interrupts, or the property
     /// fails.
     pub fn see_moment(&mut self, scene: &dyn Scene, history: &History) {
-        let mut known =
+        // Find the first followed process that has started and not yet ended. A life is its number in the history.
+        let mut started =
             self.route.lives.iter().copied().take_while(|life| *life < history.lives.len());
-        let Some(life) = known.find(|life| history.lives[*life].end > history.now()) else {
+        let Some(life) = started.find(|life| history.lives[*life].end > history.now()) else {
             return;
         };
-
-        // Find out whether to stop, and why.
-        let failure = self.route.failure.as_ref().filter(|failure| failure.0 == history.now());
-        let failure =
-            failure.map(|(_, property)| format!("is stopped, because \"{property}\" fails now"));
-        let is_due = self.is_due(history);
-        let (message, signal, earliest) =
-            match (self.connection().map(Connection::is_interrupted), failure) {
-                (None, _) if !is_due => return,
-                (_, Some(failure)) => (failure, Signal::SIGTRAP, self.request.end),
-                (Some(false), _) => return,
-                _ => (
-                    "is stopped".into(),
-                    Signal::SIGINT,
-                    *self.request.at.first().unwrap_or(&self.request.end),
-                ),
-            };
+        let Some((message, signal, earliest)) = self.reason_to_stop(history) else { return };
 
         // Stop in the first thread of the process.
         scene.with_machine(history.lives[life].node, &mut |machine| {
@@ -158,6 +143,28 @@ impl Session {
                 self.stop(place, place.signal(signal));
             }
         });
+    }
+
+    /// Decides whether to stop between two steps. Returns the message, the signal, and the earliest time to show.
+    fn reason_to_stop(&mut self, history: &History) -> Option<(String, Signal, Time)> {
+        let is_due = self.is_due(history);
+        let wants_stop = match self.connection() {
+            Some(connection) => connection.is_interrupted(),
+            None if is_due => true,
+            None => return None,
+        };
+
+        if let Some((moment, property)) = &self.route.failure
+            && *moment == history.now()
+        {
+            let message = format!("is stopped, because \"{property}\" fails now");
+            return Some((message, Signal::SIGTRAP, self.request.end));
+        }
+        if !wants_stop {
+            return None;
+        }
+        let earliest = *self.request.at.first().unwrap_or(&self.request.end);
+        Some(("is stopped".into(), Signal::SIGINT, earliest))
     }
 
     pub fn see_incident(&mut self, machine: Inside<'_>, number: usize, history: &History) {
@@ -189,13 +196,13 @@ impl Session {
 
     /// Runs the current thread up to a stop that it would also have without gdb.
     pub fn run(&mut self, machine: Inside<'_>, life: usize, history: &History) -> Stop {
+        // Run a process that gdb does not follow without any traps.
         let thread = machine.current();
-        let real = machine.thread(machine.current()).1;
+        let (_, real, _) = machine.thread(thread);
         if !self.route.lives.contains(&life) {
             return real.run();
         }
 
-        // gdb may be due to start here.
         let place = || Place {
             machine,
             history,
@@ -204,6 +211,7 @@ impl Session {
             registers: real.registers(),
             earliest: Time::ZERO,
         };
+        // Start gdb if its moment has come.
         if self.is_due(history) {
             place().say("is stopped");
             self.stop(place(), Reason::DoneStep);
@@ -211,7 +219,7 @@ impl Session {
 
         loop {
             // Report what gdb must know first, and then run to the next trap.
-            while let Some(reason) = self.pending(place()) {
+            while let Some(reason) = self.pending_stop(place()) {
                 self.stop(place(), reason);
             }
             self.last_thread = thread;
@@ -223,19 +231,20 @@ impl Session {
                     self.stop(place(), Reason::Watch { tid: tid(thread), kind, addr })
                 }
 
-                // The program has its own breakpoint at this place, so it must get the signal too.
+                // The scheduler has its own breakpoint at this place, so pass the signal on after gdb has seen it.
                 Hit::Shared(registers) => {
-                    self.stop(
-                        Place { registers: Some(*registers), ..place() },
-                        Reason::SwBreak(tid(thread)),
-                    );
+                    let place = Place { registers: Some(*registers), ..place() };
+                    self.stop(place, Reason::SwBreak(tid(thread)));
                     return Stop::Signal(libc::SIGTRAP);
                 }
 
-                Hit::Other(Stop::Signal(libc::SIGSTOP))
-                    if std::mem::take(&mut self.has_stopped) => {}
+                // Ignore the first timer tick after a stop in gdb, because it has measured the time of that stop.
+                Hit::Other(Stop::Signal(libc::SIGSTOP)) if self.has_stopped => {
+                    self.has_stopped = false;
+                }
+
+                // Forget the thread at a system call, which may be answered much later, just before it runs again.
                 Hit::Other(stop) => {
-                    // The call may be answered much later, just before this thread runs again.
                     self.last_thread = if stop == Stop::Call { 0 } else { thread };
                     return stop;
                 }
@@ -243,44 +252,39 @@ impl Session {
         }
     }
 
-    /// The stop that gdb must learn of before a thread runs, if there is one.
-    fn pending(&mut self, place: Place<'_>) -> Option<Reason<u64>> {
-        let is_new = std::mem::replace(&mut self.life, place.life) != place.life;
-        let last = self.last_thread;
+    /// Returns the stop that gdb must learn of before a thread runs, if there is one.
+    fn pending_stop(&mut self, place: Place<'_>) -> Option<Reason<u64>> {
+        let is_new_process = self.life != place.life;
+        self.life = place.life;
+        let last_thread = self.last_thread;
         let connection = self.connection()?;
         let (process, real, _) = place.machine.thread(place.thread);
+        let exists = |id| {
+            let threads = place.machine.threads();
+            threads.iter().any(|thread| thread.process == process && thread.id == id)
+        };
 
-        // The user may have pressed Ctrl-C.
+        // Stop if the user has pressed Ctrl-C.
         if connection.is_interrupted() {
             place.say("is stopped");
             return Some(place.signal(Signal::SIGINT));
         }
 
-        // A watched value may have changed since the last thread ran.
+        // Stop if a watched value has changed, and blame the thread that ran last. A new process has new values anyway.
         let traps: &mut Traps = connection.traps();
         let changed = traps.changed_watchpoint(real);
-        let exists = |id| {
-            place
-                .machine
-                .threads()
-                .iter()
-                .any(|thread| (thread.process, thread.id) == (process, id))
-        };
-        if is_new {
+        if is_new_process {
             place.say("takes the place of the one that has ended");
         } else if let Some((addr, kind)) = changed {
-            return Some(Reason::Watch {
-                tid: tid(if exists(last) { last } else { place.thread }),
-                kind,
-                addr,
-            });
+            let blamed = if exists(last_thread) { last_thread } else { place.thread };
+            return Some(Reason::Watch { tid: tid(blamed), kind, addr });
         }
 
-        // A single step ends when its thread has moved on or has ended, or when the process is a new one.
+        // Stop after a single step: when its thread has moved on or has ended, or when the process is a new one.
         let (stepping, from) = traps.step?;
         let is_over =
             if stepping == place.thread { place.registers?.rip != from } else { !exists(stepping) };
-        (is_over || is_new).then(|| place.signal(Signal::SIGTRAP))
+        if is_over || is_new_process { Some(place.signal(Signal::SIGTRAP)) } else { None }
     }
 
     /// After the run: waits until gdb has ended.

@@ -109,7 +109,8 @@ impl History {
         (self.lives[life].end, self.lives[life].next) = (self.now(), self.lives.len());
     }
 
-    /// Returns the life of the thread that is about to run.
+    /// Records the process of the thread that is about to run. Returns the number of its life: the time during which it
+    /// runs one program.
     pub(super) fn see_slice(&mut self, node: NodeId, machine: Inside<'_>) -> usize {
         let (process, thread, _) = machine.thread(machine.current());
         let executable = machine.executable(process);
@@ -122,7 +123,8 @@ impl History {
             let life = &mut self.lives[number];
             if life.executable == executable {
                 if life.arguments != arguments {
-                    (life.title, life.arguments) = (text(), arguments);
+                    life.title = text();
+                    life.arguments = arguments;
                 }
                 return number;
             }
@@ -131,18 +133,15 @@ impl History {
 
         // Otherwise a new life begins.
         self.alive.insert((node, process), self.lives.len());
-        let executable = executable.into();
-        let start = self.now();
-        let end = Moment::MAX;
         self.lives.push(Life {
             node,
             process,
-            executable,
+            executable: executable.into(),
             command: text(),
             title: text(),
             arguments,
-            start,
-            end,
+            start: self.now(),
+            end: Moment::MAX,
             next: usize::MAX,
         });
         self.lives.len() - 1

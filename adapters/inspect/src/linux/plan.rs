@@ -149,57 +149,63 @@ fn culprit(history: &History, node: NodeId, request: &Request) -> Option<usize> 
 /// Decides which processes of a node gdb follows, and where it stops first.
 fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, String> {
     let History { lives, incidents, .. } = history;
-    let fits = |life: &Life| {
-        life.node == node
-            && match &request.process {
-                Some(text) => {
-                    text.parse().map_or(life.title.contains(text), |id: i32| life.process == id)
-                }
-                None => true,
-            }
-    };
+    let fits = |life: &Life| life.node == node && is_requested(life, request);
 
-    // Unless a time is requested, gdb starts at the incident that has caused the violation.
-    let end = history.moment_at(request.end);
+    // Find the incident that has caused the violation. Unless a time is requested, gdb starts there.
     let incident =
         culprit(history, node, request).filter(|incident| fits(&lives[incidents[*incident].life]));
-    let culprit = incident.map(|incident| incidents[incident].life);
-    // Before the steps of that time, so that `0s` is before the first instruction.
-    let moment =
-        request.at.first().map_or(end, |time| history.moments.partition_point(|at| at < time));
-    if let Some((incident, life)) = incident.zip(culprit).filter(|_| request.at.is_empty()) {
-        return Ok(Route {
-            lives: successors(lives, life, &fits),
-            start: Start::Incident(incident),
-            failure: None,
-        });
+    if let Some(incident) = incident
+        && request.at.is_empty()
+    {
+        let followed = successors(lives, incidents[incident].life, &fits);
+        return Ok(Route { lives: followed, start: Start::Incident(incident), failure: None });
     }
 
-    // Otherwise choose among the processes that have not ended by then. Prefer the culprit, then one that is no
-    // wrapper, then the one that lives longest.
-    let left = Vec::from_iter(
+    // Otherwise start at the end, or before the steps of the requested time, so that `0s` is before all instructions.
+    let end = history.moment_at(request.end);
+    let moment = match request.at.first() {
+        Some(time) => history.moments.partition_point(|at| at < time),
+        None => end,
+    };
+
+    // Choose the main process among those that have not ended by then.
+    let blamed = incident.map(|incident| incidents[incident].life);
+    let candidates = Vec::from_iter(
         (0..lives.len()).filter(|life| fits(&lives[*life]) && lives[*life].end >= moment),
     );
-    let rank = |life: &usize| {
-        let Life { start, end, .. } = &lives[*life];
-        (
-            Some(*life) == culprit,
-            !is_wrapper(&lives[*life]),
-            history.time_after(*end) - history.time_after(*start),
-            Reverse(*life),
-        )
+    let main = choose_main(history, &candidates, blamed);
+    let main = main.ok_or_else(|| no_process(history, node, request))?;
+
+    // Follow the first chain of restarts that leads to it. A worker has the command line of its parent, but follows
+    // only the earlier workers.
+    let alike = candidates.iter().filter(|life| lives[**life].is_like(&lives[main]));
+    let mut chains = alike.map(|life| successors(lives, *life, &fits));
+    let followed = chains.find(|chain| chain.contains(&main)).unwrap_or(vec![main]);
+
+    // Also stop at the violation, unless an incident shows it.
+    let failure = match &request.property {
+        Some(property) if incident.is_none() => Some((end, property.clone())),
+        _ => None,
     };
-    let main =
-        left.iter().copied().max_by_key(rank).ok_or_else(|| no_process(history, node, request))?;
+    Ok(Route { lives: followed, start: Start::At(moment), failure })
+}
 
-    // A worker has the command line of its parent, but follows only the earlier workers.
-    let alike = left.iter().filter(|life| lives[**life].is_like(&lives[main]));
-    let followed =
-        alike.map(|life| successors(lives, *life, &fits)).find(|all| all.contains(&main));
+/// Whether a process is the requested one, by its id or by a part of its title. Without a request, any one is.
+fn is_requested(life: &Life, request: &Request) -> bool {
+    let Some(text) = &request.process else { return true };
+    match text.parse::<i32>() {
+        Ok(id) => life.process == id,
+        Err(_) => life.title.contains(text),
+    }
+}
 
-    let failure =
-        request.property.clone().filter(|_| culprit.is_none()).map(|property| (end, property));
-    Ok(Route { lives: followed.unwrap_or(vec![main]), start: Start::At(moment), failure })
+/// Prefers the blamed process, then one that is no wrapper, then the one that lives longest, then the earliest.
+fn choose_main(history: &History, candidates: &[usize], blamed: Option<usize>) -> Option<usize> {
+    candidates.iter().copied().max_by_key(|&number| {
+        let life = &history.lives[number];
+        let lifetime = history.time_after(life.end) - history.time_after(life.start);
+        (Some(number) == blamed, !is_wrapper(life), lifetime, Reverse(number))
+    })
 }
 
 /// A life, and each next one with the same command line that starts after its end.

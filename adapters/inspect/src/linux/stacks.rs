@@ -2,9 +2,10 @@
 
 mod module;
 
-use super::process::Process;
+use super::process::{Mapping, Process};
 use module::{Frame, Module};
 use native::probe::Inside;
+use std::rc::Rc;
 
 /// The most frames that are read, and the most of the user's functions that are shown.
 const DEEPEST: usize = 48;
@@ -68,39 +69,38 @@ pub fn describe(machine: Inside<'_>, thread: i32) -> String {
     if texts.is_empty() { String::new() } else { format!(", in {}", texts.join(" < ")) }
 }
 
-/// The functions on a stack, from the innermost one. They include those that the compiler has inlined.
+/// Returns the file of a mapping, its symbols, and the address within the file that corresponds to this one.
+fn locate(mapping: &Mapping, address: u64) -> Option<(&str, Rc<Module>, u64)> {
+    let path = mapping.file()?;
+    let module = Module::load(path)?;
+    let in_file = module.address_of(address - mapping.addresses.start + mapping.offset)?;
+    Some((path, module, in_file))
+}
+
+/// Lists the functions on a stack, from the innermost one. They include those that the compiler has inlined.
 fn functions(process: &Process, mut frame: Frame) -> Vec<Function> {
     let libraries = process.libraries();
     let mut all = Vec::new();
     for depth in 0..DEEPEST {
-        // A return address can already belong to the next line, or to the next function.
-        let address = frame.counter().wrapping_sub(u64::from(depth > 0));
+        // In a caller, go back one byte, because a return address can already belong to the next line or function.
+        let address = if depth == 0 { frame.counter() } else { frame.counter().wrapping_sub(1) };
+        let code = process.mapping_at(address).filter(|mapping| mapping.access.contains('x'));
 
-        // Find the file that has this code, and the address within it.
-        let mapping = process.mapping_at(address).filter(|mapping| mapping.access.contains('x'));
-        let found = mapping.and_then(|mapping| {
-            let real = mapping.file()?;
-            let module = Module::load(mapping.file()?)?;
-            Some((
-                real,
-                module.address_of(address - mapping.addresses.start + mapping.offset)?,
-                module,
-            ))
-        });
-
-        // Name the functions there, and go on to the caller. Code without a file has no rules for that.
-        let caller = match found {
-            Some((real, address, module)) => {
-                let file = libraries
-                    .iter()
-                    .find(|library| library.1 == real)
-                    .map_or(&process.executable, |library| &library.0);
-                for (name, source) in module.functions(address) {
-                    all.push(Function { name, source, place: (base(file).into(), address) });
+        let caller = match code.and_then(|mapping| locate(mapping, address)) {
+            // Name the functions at this address, and find the caller by the rules in their file.
+            Some((path, module, in_file)) => {
+                let library = libraries.iter().find(|(_, real)| *real == path);
+                let file = library.map_or(&process.executable, |(name, _)| name);
+                for (name, source) in module.functions(in_file) {
+                    all.push(Function { name, source, place: (base(file).into(), in_file) });
                 }
-                module.unwind(address, &frame, process.memory)
+                module.unwind(in_file, &frame, process.memory)
             }
-            None if mapping.is_some() => frame.by_frame_pointer(process.memory),
+
+            // Code without a file has no rules, so follow the frame pointer.
+            None if code.is_some() => frame.by_frame_pointer(process.memory),
+
+            // The thread has jumped to an address without code. Only the innermost frame can do that.
             None if depth == 0 => frame.before_bad_call(process.memory),
             None => None,
         };

@@ -90,12 +90,11 @@ impl Connection {
         let listener = UnixListener::bind(&socket)?;
         sysroot::fill(folder.path(), &stopped.process);
 
+        // Start gdb, and let it connect to the socket. Keep it from asking servers on the internet for symbols.
         let mut command = Command::new(request.gdb.as_deref().unwrap_or("gdb"));
-        // gdb would ask servers on the internet for symbols.
         command.env_remove("DEBUGINFOD_URLS").arg("-quiet");
-        for setting in
-            SETTINGS.into_iter().chain([&*sysroot::setting(folder.path(), &stopped.process)])
-        {
+        let sysroot = sysroot::setting(folder.path(), &stopped.process);
+        for setting in SETTINGS.into_iter().chain([sysroot.as_str()]) {
             command.args(["-iex", setting]);
         }
         command.args(["-ex", &format!("target remote {}", socket.display())]);

@@ -59,6 +59,27 @@ pub fn code_at(memory: Memory, address: u64) -> Vec<u8> {
     code
 }
 
+/// Returns the breakpoints that replace a single step over an instruction that would notice one. `None` for the others.
+fn breakpoints_for_step(memory: Memory, address: u64) -> Option<Vec<u64>> {
+    match &code_at(memory, address)[..] {
+        [0x0f, 0x05, ..] => Some(vec![address + 2]), // `syscall`
+        [0x9c | 0x9d, ..] => Some(vec![address + 1]), // `pushf` and `popf`
+        [INT3, ..] => Some(Vec::new()),
+        _ => None,
+    }
+}
+
+/// Writes `int3` to each readable address. Returns these addresses with the bytes that were there.
+fn set_breakpoints(memory: Memory, addresses: &[u64]) -> Vec<(u64, u8)> {
+    let replaced = Vec::from_iter(
+        addresses.iter().filter_map(|at| Some((*at, *code_at(memory, *at).first()?))),
+    );
+    for &(address, _) in &replaced {
+        memory.patch(Address(address), INT3);
+    }
+    replaced
+}
+
 impl Traps {
     /// False if the processor has no room for it.
     pub fn watch(&mut self, memory: Memory, watchpoint: (u64, WatchKind), length: u64) -> bool {
@@ -96,55 +117,50 @@ impl Traps {
 
     /// Runs a thread until it stops, or for one instruction if gdb steps it. Returns what it has hit.
     pub fn run(&mut self, id: i32, thread: Tracee) -> Hit {
-        let memory = Memory(thread);
-        let from = self.step.filter(|step| step.0 == id).map(|step| step.1);
-        if from.is_none() && self.is_locked && self.step.is_some() {
+        // Run the thread without traps if gdb steps another one, and expects no news of the rest.
+        let stepping_from = self.step.filter(|(stepping, _)| *stepping == id).map(|(_, at)| at);
+        let is_stepping = stepping_from.is_some();
+        if self.step.is_some() && !is_stepping && self.is_locked {
             return Hit::Other(thread.run());
         }
 
-        // Choose where to set breakpoints. None means a step of the processor instead. `syscall`, `pushf`, `popf` and
-        // `int3` would notice such a step.
-        let places = match from {
+        // Choose where to set breakpoints. `None` means that the processor takes a single step instead.
+        let memory = Memory(thread);
+        let places = match stepping_from {
+            Some(address) => breakpoints_for_step(memory, address),
             None => Some(self.loaded_breakpoints(memory)),
-            Some(at) => match &code_at(memory, at)[..] {
-                [0x0f, 0x05, ..] => Some(vec![at + 2]),
-                [0x9c | 0x9d, ..] => Some(vec![at + 1]),
-                [INT3, ..] => Some(Vec::new()),
-                _ => None,
-            },
         };
 
         // Set the traps, run the thread, and remove them again.
-        let old = Vec::from_iter(
-            places.iter().flatten().filter_map(|at| Some((*at, *code_at(memory, *at).first()?))),
-        );
-        old.iter().for_each(|(at, _)| memory.patch(Address(*at), INT3));
+        let replaced = set_breakpoints(memory, places.as_deref().unwrap_or_default());
         self.arm(thread);
         let stop = if places.is_some() { thread.run() } else { thread.step() };
         let watched = self.disarm(thread);
-        old.iter().for_each(|(at, byte)| memory.patch(Address(*at), *byte));
+        for &(address, byte) in &replaced {
+            memory.patch(Address(address), byte);
+        }
 
-        // Only SIGTRAP can come from one of our traps.
-        let Some(mut registers) =
-            thread.registers().filter(|_| stop == Stop::Signal(libc::SIGTRAP))
-        else {
+        // Find out which trap it has hit. Only SIGTRAP can come from one of ours.
+        let Some(mut registers) = thread.registers() else { return Hit::Other(stop) };
+        if stop != Stop::Signal(libc::SIGTRAP) {
             return Hit::Other(stop);
-        };
+        }
         if let Some((address, kind)) = watched {
             self.changed_watchpoint(thread);
             return Hit::Watchpoint(address, kind);
         }
+        if places.is_none() {
+            return Hit::Nothing;
+        }
 
-        // After a breakpoint, the thread stands one byte behind it. Move it back, unless the program has its own `int3`
-        // there.
+        // After a breakpoint, the thread stands one byte behind it. Move it back, unless an `int3` was there already.
         registers.rip = registers.rip.wrapping_sub(1);
-        match old.iter().find(|(at, _)| *at == registers.rip) {
-            _ if places.is_none() => Hit::Nothing,
-            Some((_, INT3)) if from.is_none() => Hit::Shared(registers.into()),
+        match replaced.iter().find(|(address, _)| *address == registers.rip) {
+            Some((_, INT3)) if !is_stepping => Hit::Shared(registers.into()),
             Some((_, INT3)) | None => Hit::Other(stop),
             Some(_) => {
                 thread.set_registers(&registers);
-                if from.is_none() { Hit::Breakpoint } else { Hit::Nothing }
+                if is_stepping { Hit::Nothing } else { Hit::Breakpoint }
             }
         }
     }

@@ -145,14 +145,19 @@ impl Module {
         all
     }
 
-    /// The caller of the function that has this frame at this address.
+    /// Returns the frame of the caller of the function that has this frame at this address.
     pub fn unwind(&self, address: u64, frame: &Frame, memory: Memory) -> Option<Frame> {
-        // Look up the rules for this address in `.eh_frame`. Without rules, follow the frame pointer.
+        let (rules_address, rules) = &self.rules;
+        let (index_address, index) = &self.index;
         let bases = gimli::BaseAddresses::default()
-            .set_eh_frame(self.rules.0)
-            .set_eh_frame_hdr(self.index.0);
-        let rules = gimli::EhFrame::new(&self.rules.1, LittleEndian);
-        let index = gimli::EhFrameHdr::new(&self.index.1, LittleEndian).parse(&bases, 8).ok();
+            .set_eh_frame(*rules_address)
+            .set_eh_frame_hdr(*index_address);
+        let rules = gimli::EhFrame::new(rules, LittleEndian);
+        let address_size = 8;
+        let index = gimli::EhFrameHdr::new(index, LittleEndian).parse(&bases, address_size).ok();
+
+        // Look up the unwinding rules for this address, through the index if there is one. Without rules, follow the
+        // frame pointer.
         let entry = match index.as_ref().and_then(|index| index.table()) {
             Some(table) => {
                 table.fde_for_address(&rules, &bases, address, gimli::EhFrame::cie_from_offset)
@@ -164,25 +169,24 @@ impl Module {
             return interrupted(frame, memory);
         }
 
-        // The rules give the top of the frame, which is the stack pointer of the caller.
+        // Compute the top of the frame (the CFA in DWARF), which is the stack pointer of the caller.
         let mut context = gimli::UnwindContext::new();
         let row = entry.unwind_info_for_address(&rules, &bases, &mut context, address).ok()?;
         let CfaRule::RegisterAndOffset { register, offset } = *row.cfa() else {
             return frame.by_frame_pointer(memory);
         };
-        let mut caller = *frame;
-        let top = frame.0.get(usize::from(register.0))?.wrapping_add_signed(offset);
-        (caller.0[STACK_POINTER], caller.0[COUNTER]) = (top, 0);
+        let Frame(mut registers) = *frame;
+        let top = registers.get(usize::from(register.0))?.wrapping_add_signed(offset);
+        registers[STACK_POINTER] = top;
+        registers[COUNTER] = 0;
 
-        // They also say where the other registers are saved, including the return address.
-        for (register, rule) in row.registers() {
-            if let (Some(value), RegisterRule::Offset(offset)) =
-                (caller.0.get_mut(usize::from(register.0)), rule)
-            {
-                [*value] = memory.words(Address(top.wrapping_add_signed(*offset))).ok()?;
-            }
+        // Restore the registers that the function has saved on the stack, including the return address.
+        for (gimli::Register(number), rule) in row.registers() {
+            let RegisterRule::Offset(offset) = rule else { continue };
+            let Some(value) = registers.get_mut(usize::from(*number)) else { continue };
+            [*value] = memory.words(Address(top.wrapping_add_signed(*offset))).ok()?;
         }
-        Some(caller)
+        Some(Frame(registers))
     }
 }
 
