@@ -5,7 +5,7 @@
 //! stopped.
 
 use super::service::{EtcdOp, EtcdReply, EtcdService};
-use super::store::{Change, Edit, Keys, StoreOp, StoreReply, StoreResult};
+use super::store::{Edit, Keys, StoreOp, StoreReply, StoreResult};
 use crate::properties::GAPLESS_WATCHES;
 use crate::properties::report::evidence;
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
@@ -55,7 +55,7 @@ impl ClientCheck<EtcdService> for Watches {
 
         // The results of other operations reveal more changes, which earlier answers must contain.
         for effect in act.effects {
-            let more = match effect {
+            let mistake = match effect {
                 ClientEffect::Invoke { id, op: EtcdOp::Store(op) } => {
                     self.calls.insert(*id, op.clone());
                     None
@@ -70,11 +70,13 @@ impl ClientCheck<EtcdService> for Watches {
                 },
                 _ => None,
             };
-            wrong = wrong.or(more);
+            wrong = wrong.or(mistake);
         }
 
         // Report only the first violation.
-        if let Some(why) = wrong.filter(|_| self.found.is_empty()) {
+        if let Some(why) = wrong
+            && self.found.is_empty()
+        {
             let violation = GAPLESS_WATCHES.violation(why);
             self.found.push(TimedViolation { violation, at: act.at, step: act.number });
         }
@@ -133,17 +135,21 @@ impl Watches {
         let after = *after;
         let until = reply.revision;
 
-        // An answer that continues what the client has seen moves it forward.
-        if let Some(seen) = self.seen.get_mut(&client).filter(|seen| after <= **seen) {
+        // Advance the revision that the client has seen, if the answer continues from there without a gap.
+        if let Some(seen) = self.seen.get_mut(&client)
+            && after <= *seen
+        {
             *seen = until.max(*seen);
         }
 
-        // The changes must be sorted, distinct, and within the revisions that the answer covers.
-        let place = |change: &Change| (change.revision, change.key.clone());
-        let places: VecSet<Place> = changes.iter().map(place).collect();
+        // Check that the changes are sorted, distinct and in range. A place is the revision and the key of a change.
+        let places: VecSet<Place> =
+            changes.iter().map(|change| (change.revision, change.key.clone())).collect();
         let is_sorted = changes.is_sorted_by_key(|change| change.revision);
-        let is_within = |(revision, _): &Place| *revision > after && *revision <= until;
-        if !is_sorted || places.len() != changes.len() || !places.iter().all(is_within) {
+        let is_distinct = places.len() == changes.len();
+        let is_in_range =
+            places.iter().all(|(revision, _)| *revision > after && *revision <= until);
+        if !is_sorted || !is_distinct || !is_in_range {
             return Some(format!(
                 "the watch of {client} reported changes twice, in the wrong order, or outside of the revisions from \
                  {} to {until}",
@@ -151,16 +157,17 @@ impl Watches {
             ));
         }
 
-        // The answer must contain all known changes.
+        // Look for a known change that the answer lacks, and keep the answer for changes that become known later.
         let answer = WatchAnswer { client, keys, after, until, places: places.clone() };
-        let known = self.changes.range((after + 1, String::new())..(until + 1, String::new()));
-        let lacks = known.into_iter().find_map(|place| answer.lacks(place));
+        let mut known = self.changes.range((after + 1, String::new())..(until + 1, String::new()));
+        let mut mistake = known.find_map(|place| answer.lacks(place));
         self.answers.insert((until, self.answers.len()), answer);
 
-        // Its changes are known from here on, so other answers must contain them, too.
-        let others: Vec<String> =
-            places.into_iter().filter_map(|place| self.learn(place)).collect();
-        lacks.or(others.into_iter().next())
+        // Learn the changes of this answer. This may show that an earlier answer lacks one of them.
+        for place in places {
+            mistake = mistake.or(self.learn(place));
+        }
+        mistake
     }
 }
 

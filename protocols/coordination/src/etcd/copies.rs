@@ -55,42 +55,43 @@ impl Copier {
 
     /// Draws the client's next operation. `seen` is the newest revision that it knows.
     fn draw(&self, seen: u64, ctx: &mut Context) -> StoreOp {
+        // Draw the kind of operation, and `pick`, a number that selects its keys and revisions.
         let key = |at: u64| format!("config/{}", at % u64::from(self.session.load().keys.max(1)));
-        let first = ctx.rng().below(1 << 20);
+        let pick = ctx.rng().below(1 << 20);
         let kind = ctx.rng().below(28);
 
-        // No value is written twice.
+        // Prepare the parts of a transaction. The value is unique, so that no value is written twice.
         let value = format!("{}.{}", ctx.id(), self.session.turns);
         let put = |key| Edit::Put { key, value: value.clone(), lease: 0 };
-        let txn = |when, then| StoreOp::Txn { when, then, get: key(first) };
+        let txn = |when, then| StoreOp::Txn { when, then, get: key(pick) };
 
         match kind {
-            // No client watches this key.
+            // Write a key that no client watches.
             0 => txn(Vec::new(), vec![put("configs".to_owned())]),
 
             // Write one or two keys unconditionally.
-            1..=5 => txn(Vec::new(), vec![put(key(first))]),
+            1..=5 => txn(Vec::new(), vec![put(key(pick))]),
             6..=9 if self.session.load().keys > 1 => {
-                txn(Vec::new(), vec![put(key(first)), put(key(first + 1))])
+                txn(Vec::new(), vec![put(key(pick)), put(key(pick + 1))])
             }
 
             // Write a key if it has not changed since the client copied it, or delete it.
             6..=13 => {
-                let changed = self.copy.get(&key(first)).map_or(0, |entry| entry.changed);
-                txn(vec![Compare::Changed(key(first), changed)], vec![put(key(first))])
+                let changed = self.copy.get(&key(pick)).map_or(0, |entry| entry.changed);
+                txn(vec![Compare::Changed(key(pick), changed)], vec![put(key(pick))])
             }
-            14 | 15 => txn(Vec::new(), vec![Edit::Delete(key(first))]),
+            14 | 15 => txn(Vec::new(), vec![Edit::Delete(key(pick))]),
 
             // Compact the store, or read at a past revision. Some revisions are deliberately in the future.
-            16 => StoreOp::Compact { revision: seen.saturating_sub(first % 5).max(1) },
-            17..=19 => StoreOp::Range { keys: all(), at: seen.saturating_sub(first % 10).max(1) },
-            20 => StoreOp::Range { keys: Keys::One(key(first)), at: seen + ctx.rng().below(3) },
-            21 if first.is_multiple_of(4) => StoreOp::Compact { revision: seen + 2 },
+            16 => StoreOp::Compact { revision: seen.saturating_sub(pick % 5).max(1) },
+            17..=19 => StoreOp::Range { keys: all(), at: seen.saturating_sub(pick % 10).max(1) },
+            20 => StoreOp::Range { keys: Keys::One(key(pick)), at: seen + ctx.rng().below(3) },
+            21 if pick.is_multiple_of(4) => StoreOp::Compact { revision: seen + 2 },
 
             // Write one key and delete another, if both were created when the copy says.
             21 | 22 => {
                 // The store refuses this if both keys are the same.
-                let keys = [key(first), key(first / 7)];
+                let keys = [key(pick), key(pick / 7)];
                 let when = keys.clone().map(|key| {
                     let created = self.copy.get(&key).map_or(0, |entry| entry.created);
                     Compare::Created(key, created)
@@ -105,7 +106,7 @@ impl Copier {
                 (Some(lease), 0) => StoreOp::Revoke { lease },
                 (Some(lease), 1 | 2) => StoreOp::KeepAlive { lease },
                 (Some(lease), _) => {
-                    txn(Vec::new(), vec![Edit::Put { key: key(first), value, lease }])
+                    txn(Vec::new(), vec![Edit::Put { key: key(pick), value, lease }])
                 }
             },
         }

@@ -40,25 +40,24 @@ struct Received {
 impl Copies {
     /// Applies an answer to a client's watch to the expected copy. `reacts` is whether the client acted in this step.
     fn receive(&mut self, client: NodeId, reply: &StoreReply, reacts: bool) {
-        let Some(copy) = self.copies.get_mut(&client).filter(|copy| !copy.is_compacted) else {
+        let Some(copy) = self.copies.get_mut(&client) else { return };
+        if copy.is_compacted {
             return;
-        };
+        }
 
         match &reply.result {
-            // The answer continues the copy. A deleted key has revision 0.
+            // Apply changes that continue the copy. A deleted key gets revision 0.
             StoreResult::Changes { after, changes }
                 if (*after..reply.revision).contains(&copy.revision) =>
             {
                 for change in changes {
-                    copy.changed.insert(
-                        change.key.clone(),
-                        change.entry.as_ref().map_or(0, |_| change.revision),
-                    );
+                    let revision = if change.entry.is_some() { change.revision } else { 0 };
+                    copy.changed.insert(change.key.clone(), revision);
                 }
                 copy.revision = reply.revision;
             }
 
-            // The answer starts after the end of the copy, so an earlier one was lost.
+            // Report a client that ignores a gap: the answer starts after the end of its copy, so one was lost.
             StoreResult::Changes { after, .. } if *after > copy.revision && !reacts => {
                 let why = format!(
                     "{client} did not open its watch again, although it had missed an answer"
@@ -66,7 +65,7 @@ impl Copies {
                 self.report.judge(GAPLESS_WATCHES, Some(why));
             }
 
-            // The store no longer has the changes that the copy lacks.
+            // Mark the copy as outdated if the store no longer has the changes that it lacks.
             &StoreResult::Compacted(gone) if gone > copy.revision => {
                 copy.is_compacted = true;
                 self.report.highlight("compacted watches", client, gone, |client, gone| {
@@ -117,17 +116,21 @@ impl ClientCheck<EtcdService> for Copies {
         }
         self.report.advance(act.at, act.number);
 
-        // A transaction shows how far the copies must get, and a watch brings changes to this client's copy.
-        if let (Some((_, id)), ClientCause::Answer(Answer::Done(EtcdReply::Store(reply)))) =
-            (act.answered, act.cause)
+        if let Some((_, id)) = act.answered
+            && let ClientCause::Answer(Answer::Done(EtcdReply::Store(reply))) = act.cause
         {
+            // Raise the revision that all copies must reach, for a change from before the faults had healed.
             if let StoreResult::Txn { entry: Some(entry), .. } = &reply.result
                 && act.at < self.healed
             {
                 self.goal = self.goal.max(entry.changed);
             }
-            if id.number > crate::session::watch::FIRST_DIRECT {
-                self.receive(act.client, reply, !act.effects.is_empty());
+
+            // Apply the answer to a watch to the expected copy of this client.
+            let is_watch = id.number > crate::session::watch::FIRST_DIRECT;
+            if is_watch {
+                let reacts = !act.effects.is_empty();
+                self.receive(act.client, reply, reacts);
             }
         }
 

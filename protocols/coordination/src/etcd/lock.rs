@@ -220,7 +220,7 @@ impl Worker {
 
     /// Handles the store's reply to one of the worker's operations.
     fn on_reply(&mut self, op: &StoreOp, reply: StoreReply, ctx: &mut Context) {
-        let Session { id, lapses, .. } = self.session;
+        let Session { id: own_lease, lapses, .. } = self.session;
         match (op, reply.result) {
             // With its new lease, the worker asks for the lock, unless it has waited too long.
             (StoreOp::Grant { .. }, StoreResult::Lease(lease)) => {
@@ -232,25 +232,34 @@ impl Worker {
                 self.try_lock(ctx);
             }
 
-            (StoreOp::KeepAlive { lease }, StoreResult::WasAlive(alive)) if id == Some(*lease) => {
-                match alive {
-                    true => self.session.renewed(self.session.load().expiry, ctx.now(), ctx),
-                    false if self.ignores_loss() => {}
-                    false => self.leave(ctx),
+            // Handle the answer to a renewal. A worker whose lease has ended leaves the lock.
+            (StoreOp::KeepAlive { lease }, StoreResult::WasAlive(was_alive))
+                if own_lease == Some(*lease) =>
+            {
+                if was_alive {
+                    self.session.renewed(self.session.load().expiry, ctx.now(), ctx);
+                } else if !self.ignores_loss() {
+                    self.leave(ctx);
                 }
             }
 
             // The worker has tried to create its key, and `entry` is what the key contains.
-            (StoreOp::Txn { .. }, StoreResult::Txn { entry, .. }) if self.is_own(op) => match entry
-            {
-                // The answer may have taken longer than the lease.
-                _ if ctx.now() >= lapses && !self.has(Bug::LeaseNotWatched) => self.leave(ctx),
-                Some(_) if self.mutex == Mutex::Queue => self.look(ctx),
-                // This also covers an earlier attempt whose answer was lost.
-                Some(entry) if Some(entry.lease) == id => self.enter(entry.created, ctx),
-                Some(_) => self.session.watch.start(Keys::One(KEY.into()), reply.revision, ctx),
-                None => self.leave(ctx),
-            },
+            (StoreOp::Txn { .. }, StoreResult::Txn { entry, .. }) if self.is_own(op) => {
+                // Give up if the answer took longer than the lease.
+                if ctx.now() >= lapses && !self.has(Bug::LeaseNotWatched) {
+                    return self.leave(ctx);
+                }
+                let Some(entry) = entry else { return self.leave(ctx) };
+
+                // List the queue, take the lock, or wait for its holder. The key may be from an earlier attempt.
+                if self.mutex == Mutex::Queue {
+                    self.look(ctx);
+                } else if Some(entry.lease) == own_lease {
+                    self.enter(entry.created, ctx);
+                } else {
+                    self.session.watch.start(Keys::One(KEY.into()), reply.revision, ctx);
+                }
+            }
 
             // The worker has listed the queue of the lock.
             (StoreOp::Range { .. }, StoreResult::Found(queue)) => {

@@ -60,23 +60,24 @@ impl StoreRules {
             return StoreResult::Refused(error);
         }
 
-        let now = self.revision();
+        let newest = self.revision();
         let gone = StoreResult::Compacted(self.compacted);
         match *op {
             // Reads and compactions need a revision that exists and is not compacted. A read at 0 means the newest.
-            StoreOp::Range { at, .. } | StoreOp::Compact { revision: at } if at > now => {
+            StoreOp::Range { at, .. } | StoreOp::Compact { revision: at } if at > newest => {
                 StoreResult::Future
             }
             StoreOp::Range { at, .. } if (1..self.compacted).contains(&at) => gone,
             StoreOp::Range { ref keys, at } => {
-                let all = self.journal.at(if at == 0 { now } else { at }).into_iter();
+                let all = self.journal.at(if at == 0 { newest } else { at }).into_iter();
                 StoreResult::Found(all.filter(|(key, _)| covers(keys, key)).collect())
             }
             StoreOp::Compact { revision } if self.has_compacted && revision <= self.compacted => {
                 gone
             }
             StoreOp::Compact { revision } => {
-                (self.compacted, self.has_compacted) = (revision, true);
+                self.compacted = revision;
+                self.has_compacted = true;
                 StoreResult::Done
             }
 
@@ -84,7 +85,7 @@ impl StoreRules {
             StoreOp::Txn { ref when, ref then, ref get } => {
                 let done = when.iter().all(|compare| self.holds(compare));
                 if done && !self.edit(then) {
-                    self.journal.roll_back(now);
+                    self.journal.roll_back(newest);
                     return StoreResult::Refused(StoreError::LeaseNotFound);
                 }
                 StoreResult::Txn { done, entry: self.journal.keys.get(get).cloned() }

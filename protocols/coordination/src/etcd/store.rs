@@ -274,18 +274,24 @@ impl Store {
                 self.leases.insert(self.granted, Lease { ttl: *ttl, renewals: 0 });
                 StoreResult::Lease(self.granted)
             }
-            StoreOp::KeepAlive { lease } => {
-                let lease = self.leases.get_mut(lease);
-                StoreResult::WasAlive(lease.map(|lease| lease.renewals += 1).is_some())
-            }
+            StoreOp::KeepAlive { lease } => match self.leases.get_mut(lease) {
+                Some(lease) => {
+                    lease.renewals += 1;
+                    StoreResult::WasAlive(true)
+                }
+                None => StoreResult::WasAlive(false),
+            },
             StoreOp::Revoke { lease } => StoreResult::WasAlive(self.end(*lease)),
 
             // A lease expires only if it was not renewed since the leader proposed this.
             StoreOp::Expire { lease, renewals } => {
-                let is_same = |lease: &Lease| lease.renewals == *renewals;
-                let is_due = self.leases.get(lease).is_some_and(is_same);
-                let ends = is_due || self.bugs.on(Bug::ExpireIgnoresRenewal);
-                StoreResult::WasAlive(ends && self.end(*lease))
+                let is_due =
+                    self.leases.get(lease).is_some_and(|lease| lease.renewals == *renewals);
+                if is_due || self.bugs.on(Bug::ExpireIgnoresRenewal) {
+                    StoreResult::WasAlive(self.end(*lease))
+                } else {
+                    StoreResult::WasAlive(false)
+                }
             }
 
             StoreOp::Compact { revision } => self.compact(*revision),
@@ -307,47 +313,57 @@ impl Store {
         self.leases.iter().map(expire).collect()
     }
 
-    /// The answer to a watch, if something has changed since the last one.
+    /// Returns the answer to a watch if something has changed since the last one, and advances the watch.
     pub fn news(&self, watch: &mut StoreOp) -> Option<StoreReply> {
         let StoreOp::Watch { keys, after, checked } = watch else { return None };
-        if self.revision <= *checked {
+        let revision = self.revision;
+        if revision <= *checked {
             // This includes replicas that have not caught up with the client yet.
             return None;
         }
 
-        // The watch ends if a compaction has removed changes that it has not seen.
-        let reply = |result| Some(StoreReply { revision: self.revision, result });
-        if let Some(compacted) = self.compacted.filter(|compacted| *checked + 1 < *compacted) {
-            (*after, *checked) = (self.revision, self.revision);
-            return reply(StoreResult::Compacted(compacted));
+        // End the watch if a compaction has removed changes that it has not seen.
+        if let Some(compacted) = self.compacted
+            && *checked + 1 < compacted
+        {
+            *after = revision;
+            *checked = revision;
+            return Some(StoreReply { revision, result: StoreResult::Compacted(compacted) });
         }
 
-        // Collect the new versions of the watched keys, in the order in which they were made.
+        // Look for changes in the revisions that the watch has not checked yet.
         let seen = *checked + u64::from(self.bugs.on(Bug::WatchSkipsRevision));
-        let changes = self.versions(self.index.changed_after(seen, keys).collect());
-        let changes = changes.flat_map(|(key, versions)| {
-            let new = versions.iter().rev().take_while(move |version| version.revision > seen);
-            new.map(move |version| (key, version))
-        });
-        let mut changes: Vec<(&String, &Version)> = changes.collect();
-        changes.compact_sort_by_key(|(_, version)| (version.revision, version.place));
+        let mut changes = self.changes_after(seen, keys);
+        if self.bugs.on(Bug::WatchSplitsTransaction) {
+            changes.dedup_by_key(|change| change.revision);
+        }
+        *checked = revision;
+        if changes.is_empty() {
+            return None;
+        }
+
+        // Answer for all revisions since the last answer.
+        let result = StoreResult::Changes { after: *after, changes };
+        *after = revision;
+        Some(StoreReply { revision, result })
+    }
+
+    /// Returns the changes of these keys after the revision `seen`, in the order in which they were made.
+    fn changes_after(&self, seen: u64, keys: &Keys) -> Vec<Change> {
+        let mut found: Vec<(&String, &Version)> = Vec::new();
+        for (key, versions) in self.versions(self.index.changed_after(seen, keys).collect()) {
+            for version in versions.iter().rev().take_while(|version| version.revision > seen) {
+                found.push((key, version));
+            }
+        }
+        found.compact_sort_by_key(|(_, version)| (version.revision, version.place));
 
         let change = |(key, version): (&String, &Version)| Change {
             revision: version.revision,
             key: key.clone(),
             entry: version.entry.clone(),
         };
-        let mut changes: Vec<Change> = changes.into_iter().map(change).collect();
-        if self.bugs.on(Bug::WatchSplitsTransaction) {
-            changes.dedup_by_key(|change| change.revision);
-        }
-
-        *checked = self.revision;
-        if changes.is_empty() {
-            return None;
-        }
-        let after = std::mem::replace(after, self.revision);
-        reply(StoreResult::Changes { after, changes })
+        found.into_iter().map(change).collect()
     }
 
     /// These keys with their versions.

@@ -331,15 +331,15 @@ impl Protocol for Redis {
             sentinels.is_some_and(|deployment| deployment.min_replicas_to_write > 0);
 
         // TILT mode and the correction of roles take up to a minute. Several elections in a row can fail.
-        let for_sentinels = sentinels.map_or(Span::ZERO, |options| {
+        let sentinel_recovery = sentinels.map_or(Span::ZERO, |options| {
             let election = options.failover_timeout * 2 + Span::secs(10);
             Span::secs(60) + election * 4 + options.repl_diskless_sync_delay * 2
         });
 
         // The lock is exclusive only under faults that can neither restart the primary nor start a failover.
-        let under =
+        let harmless_faults =
             [FaultKind::Duplicate, FaultKind::SlowDisk, FaultKind::FullDisk, FaultKind::ClockDrift];
-        exclusive_under::<Self>(&under)
+        exclusive_under::<Self>(&harmless_faults)
             .promise_if(sentinels.is_none(), CRASH_RECOVERY, &[FAILOVER_RULES])
             .promise(CRASH_RECOVERY, &[ONE_PRIMARY])
             .promise_if(sentinels.is_some(), CRASH_RECOVERY, &[SENTINEL_RULES])
@@ -368,7 +368,7 @@ impl Protocol for Redis {
             // The targets of faults, the times of a run, and the checks of the options.
             .roles(&[election_roles(), vec![("primary", Target::The(Role::Leader))]].concat())
             .can_make_progress(can_make_progress)
-            .recovery_time(move |_| config.down_after * 5 + Span::secs(10) + for_sentinels)
+            .recovery_time(move |_| config.down_after * 5 + Span::secs(10) + sentinel_recovery)
             .timeouts(&[("down-after", config.down_after)])
             .shortest_timer(Span(config.down_after.0 / 10))
             .validate(|options| {

@@ -178,14 +178,16 @@ impl<K: Kind> Worker<K> {
 
     /// Handles an input of the worker: an answer of a server, a timer, or the end of a request.
     fn on(&mut self, input: Input<'_, Lock<K>>, ctx: &mut Context<K>) {
-        // Answers to the open round of Redlock are counted here, and do not reach the session.
+        // Count an answer to the open round of Redlock, which asks all servers. It does not reach the session.
         if let Input::Answer(from, id, Answer::Done(reply)) = input
-            && let Some(round) = self.round.as_mut().filter(|round| round.id == id)
+            && let Some(round) = &mut self.round
+            && round.id == id
         {
             if let Some(reply) = round.count(from, reply) {
                 self.end_round(Some(reply), ctx);
             } else if round.timed_out(ctx.nodes()).is_some() {
-                // Rivals that keep their keys while they wait for a dead instance can block each other forever.
+                // Wait only a short time for the other answers. Rivals that keep their keys while they wait for a
+                // dead instance can block each other forever.
                 let waited = ctx.now() - self.session.asked;
                 let patience = (waited * 3).min(self.session.settings.timeout - waited);
                 self.session.set(Timer::Silence, patience, ctx);

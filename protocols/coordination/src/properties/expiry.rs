@@ -16,7 +16,7 @@ impl Expiry {
         self.0.get_mut(&session).into_iter().for_each(|(_, last)| *last = sent.max(*last));
     }
 
-    /// The log has executed a request that was sent or proposed at `report.now()`. The service then has these timeouts.
+    /// Judges the timeouts of the service after the log has executed a request that was sent at `report.now()`.
     pub fn see(
         &mut self,
         sender: NodeId,
@@ -24,21 +24,30 @@ impl Expiry {
         timeouts: &[Span],
         report: &mut Report,
     ) {
-        // After a renewal, the service must have one timeout for each open session, with the right length.
         if let Some(session) = leases.renewed.take() {
             self.0.insert(session, (sender, report.now()));
-            let expiries = || leases.open.values().map(|(expiry, _)| expiry);
-            let why = || {
-                let right = list(&mut expiries());
-                let actual = list(&mut timeouts.iter());
-                format!(
-                    "the open sessions must expire after [{right}], but the service has the timeouts [{actual}]"
-                )
-            };
-            report.judge(TIMELY_EXPIRY, expiries().ne(timeouts).then(why));
+            Self::judge_timeouts(leases, timeouts, report);
         }
+        if let Some((session, expiry)) = leases.expired.take() {
+            self.judge_expiry(session, expiry, report);
+        }
+    }
 
-        let Some((session, expiry)) = leases.expired.take() else { return };
+    /// Judges that the service has one timeout for each open session, with the right length.
+    fn judge_timeouts(leases: &Leases, timeouts: &[Span], report: &mut Report) {
+        let expiries = || leases.open.values().map(|(expiry, _)| expiry);
+        let why = || {
+            let right = list(&mut expiries());
+            let actual = list(&mut timeouts.iter());
+            format!(
+                "the open sessions must expire after [{right}], but the service has the timeouts [{actual}]"
+            )
+        };
+        report.judge(TIMELY_EXPIRY, expiries().ne(timeouts).then(why));
+    }
+
+    /// Judges that a session has not expired too early after its last renewal.
+    fn judge_expiry(&self, session: u64, expiry: Span, report: &mut Report) {
         let Some(&(client, renewed)) = self.0.get(&session) else { return };
         report.highlight("expired sessions", client, session, |client, session| {
             format!("session {session} of {client} expires")

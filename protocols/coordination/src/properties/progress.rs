@@ -234,10 +234,11 @@ impl<S: SessionOps> ClientCheck<S> for Workers<S> {
     /// Counts the attempts, the turns and the completed work of a worker.
     fn see(&mut self, act: &ClientAct<'_, S>) {
         let progress = &mut self.progress;
-        let is_random = self.goal == Goal::Answers;
-        if act.client.index() >= progress.workers.len() {
+        let is_worker = act.client.index() < progress.workers.len();
+        if !is_worker {
             return;
         }
+        let is_random = self.goal == Goal::Answers;
 
         // Each step of a candidate counts as an attempt. Workers with a lock must also keep their sessions.
         progress.sessions.report.set_time(act.at);
@@ -258,7 +259,13 @@ impl<S: SessionOps> ClientCheck<S> for Workers<S> {
                 ClientEffect::Ask { request, .. } if S::is_watch(&request.op) => {
                     progress.attempt(act.client)
                 }
-                ClientEffect::Return { id, ending } if self.last_calls.remove(id) => {
+
+                // End the turn with its last call. The work is complete if this call has succeeded.
+                ClientEffect::Return { id, ending } => {
+                    let ends_turn = self.last_calls.remove(id);
+                    if !ends_turn {
+                        continue;
+                    }
                     progress.end_turn(act.client);
                     if matches!(ending, Ending::Ok(reply) if S::status(reply) != Status::Outdated) {
                         progress.complete(act.client);

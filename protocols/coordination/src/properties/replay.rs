@@ -127,10 +127,10 @@ impl<S: Service> Replay<S> {
         self.report.judge(WATCHES_FIRE, (!is_served).then(why));
     }
 
-    /// Executes the operations on the specification in the order of the log, and judges answers and expiries on the
-    /// way.
-    /// Returns false if the order does not explain the replies. `linearizable` judges this.
+    /// Executes the operations on the specification (`oracle`) in the order of the log, and judges answers and expiries
+    /// on the way. Returns false if the order does not explain the replies, which `linearizable` judges.
     fn replay(&mut self, oracle: &mut dyn Oracle<S>, order: &[&Operation<S>]) -> bool {
+        // Sort the answers that clients received into those that name a revision, and the others.
         let (mut named, mut others) = in_turn(&self.receipts);
         let mut witnessed = self.delivery.by_witness(self.report.now());
         let mut service = S::default();
@@ -148,18 +148,21 @@ impl<S: Service> Replay<S> {
                 self.judge_answer(oracle, receipt);
             }
 
-            let right = oracle.execute(&operation.op);
+            // Execute the operation, and give up if the client got another reply.
+            let expected = oracle.execute(&operation.op);
             let ended = match &operation.returned {
-                Some((_, Ending::Ok(reply))) if *reply != right => return false,
+                Some((_, Ending::Ok(reply))) if *reply != expected => return false,
                 Some((at, _)) => *at,
                 None => operation.invoked,
             };
 
-            // The real service shows which timeouts it has at this point of the log.
+            // Execute it on the real service too, to learn which timeouts that has at this point of the log.
             service.apply(&operation.op);
             let timeouts: Vec<Span> = service.timeouts().iter().map(|timeout| timeout.1).collect();
             self.report.advance(operation.invoked, step_at(&self.steps, operation.invoked));
-            // A fault can keep the leader from learning of a renewal that bypassed the log.
+
+            // Judge an expiry. Count a renewal that bypassed the log only before the first fault, because a fault can
+            // keep the leader from learning of it.
             if let Some((session, _)) = oracle.leases().expired
                 && let Some(&sent) = self.confirmed.get(&session)
                 && self.delivery.delay.is_some()
@@ -169,7 +172,7 @@ impl<S: Service> Replay<S> {
             }
             expiry.see(operation.id.client, oracle.leases(), &timeouts, &mut self.report);
 
-            // This operation may prove that a watch had to fire.
+            // Judge the watches that this operation is a witness of: its end proves that they had to fire.
             for watch in witnessed.remove(&operation.id).unwrap_or_default() {
                 self.report.advance(ended, step_at(&self.steps, ended));
                 self.judge_delivery(oracle, watch);
@@ -241,10 +244,11 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
             }
         }
 
-        // A renewal that a server confirmed before the first fault must delay the expiry of its session.
-        if let (ClientCause::Answer(Answer::Done(_)), Some((_, id))) = (act.cause, act.answered)
-            && let Some(&(_, session, sent)) =
-                self.renewals.get(&act.client).filter(|last| last.0 == id)
+        // Keep a renewal that a server confirmed before the first fault. It must delay the expiry of its session.
+        if let ClientCause::Answer(Answer::Done(_)) = act.cause
+            && let Some((_, id)) = act.answered
+            && let Some(&(renewal, session, sent)) = self.renewals.get(&act.client)
+            && renewal == id
             && at < self.first_fault
         {
             self.confirmed.insert(session, sent);
@@ -261,15 +265,18 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
                     self.note_watch(act, *to, request)
                 }
 
-                // A call can be the witness of a watch.
+                // Record the times of calls. A call that ends after a change can prove that a watch had to fire.
                 ClientEffect::Invoke { id, op } if !S::is_read(op) => {
                     self.delivery.call(*id, at);
                     self.steps.push((at, step));
                 }
                 ClientEffect::Return { id, ending } => {
-                    let server = act.answered.filter(|_| matches!(ending, Ending::Ok(_)));
+                    let server = match (act.answered, ending) {
+                        (Some((server, _)), Ending::Ok(_)) => Some(server),
+                        _ => None,
+                    };
                     self.lacks_order |= server.is_some();
-                    self.delivery.end(*id, server.map(|(server, _)| server), at);
+                    self.delivery.end(*id, server, at);
                     self.steps.push((at, step));
                 }
                 _ => {}

@@ -116,7 +116,8 @@ impl Sessions {
         if let (ClientCause::Answer(Answer::Done(reply)), Some((_, id))) = (act.cause, act.answered)
         {
             let connection = self.clients.entry(act.client).or_default();
-            if connection.direct.take_if(|renewal| *renewal == id).is_some() {
+            if connection.direct == Some(id) {
+                connection.direct = None;
                 self.end(id, S::status(reply));
             }
         }

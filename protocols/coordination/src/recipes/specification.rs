@@ -36,17 +36,19 @@ impl CallRules {
 
     /// Executes a call on the specification, and returns the result that the service must give.
     fn result(&mut self, call: &Call) -> CallResult {
-        // In ZooKeeper, each request renews its session, and fails if the session has ended.
+        // Renew the session, and fail if it has ended. In ZooKeeper (`is_tree`), each request does this.
         let renews = self.is_tree || matches!(call, Call::Renew(_));
-        if let Call::Renew(id)
-        | Call::Close(id)
-        | Call::Get(id, _)
-        | Call::List(id, _)
-        | Call::Edit(id, _) = *call
-            && renews
-            && !self.sessions.renew(id)
+        if renews
+            && let Call::Renew(id)
+            | Call::Close(id)
+            | Call::Get(id, _)
+            | Call::List(id, _)
+            | Call::Edit(id, _) = *call
         {
-            return CallResult::Expired;
+            let is_open = self.sessions.renew(id);
+            if !is_open {
+                return CallResult::Expired;
+            }
         }
 
         // Only reads go on after this match.
@@ -87,6 +89,7 @@ impl CallRules {
 
     /// Executes the edits of one call as a transaction.
     fn edit(&mut self, session: u64, edits: &[Edit]) -> CallResult {
+        // Make sure that the folder of each written key exists.
         for edit in edits {
             if let Edit::Create(key, _) | Edit::Ephemeral(key, _) | Edit::Put(key, _) = edit {
                 self.use_folder(session, folder_of(key));

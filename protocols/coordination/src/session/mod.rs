@@ -196,7 +196,11 @@ impl<S: Service, L: Clone> Session<S, L> {
 
         // An answer or a timer may have ended a call.
         let Some(Ended { id, op, ending }) = ended else { return SessionEvent::Nothing };
-        SessionEvent::Ended(id, op, if let Ending::Ok(reply) = ending { Some(reply) } else { None })
+        let reply = match ending {
+            Ending::Ok(reply) => Some(reply),
+            _ => None,
+        };
+        SessionEvent::Ended(id, op, reply)
     }
 
     /// Only the counters survive a crash. They stand for the random ids of a real client.

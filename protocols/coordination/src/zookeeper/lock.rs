@@ -278,8 +278,11 @@ impl Worker {
 
     /// Handles the end of a request, and sends the next one. `reply` is `None` if the result is unknown.
     fn on_end(&mut self, op: ZooKeeperOp, reply: Option<ZooKeeperReply>, ctx: &mut Context) {
-        let reply = if let Some(ZooKeeperReply::Tree(reply)) = reply { Some(reply) } else { None };
-        let Session { id, token, .. } = self.session;
+        let reply = match reply {
+            Some(ZooKeeperReply::Tree(reply)) => Some(reply),
+            _ => None,
+        };
+        let Session { id: current_session, token, .. } = self.session;
 
         match op {
             // The payment ends the turn, whatever its result.
@@ -302,13 +305,16 @@ impl Worker {
             }
 
             // Each answer in the current session renews it, unless it says that the session has expired.
-            ZooKeeperOp::Tree(TreeOp::Ask { session, what }) if id == Some(session) => {
+            ZooKeeperOp::Tree(TreeOp::Ask { session, what })
+                if current_session == Some(session) =>
+            {
                 self.busy = false;
                 match reply {
                     Some(reply) if reply.result != TreeResult::SessionExpired => {
                         self.session.renewed(self.session.load().expiry, ctx.now(), ctx);
                         self.on_reply(&what, &reply, ctx);
                     }
+                    // The session has expired. Only a planted bug or a careless application goes on without it.
                     Some(_) if self.has(Bug::SuspensionIgnored) && token.is_some() => {}
                     Some(_) if self.session.goes_on() => {}
                     Some(_) => return self.lose(ctx),

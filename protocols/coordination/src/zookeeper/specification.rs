@@ -133,7 +133,8 @@ impl TreeRules {
         match edit.clone() {
             Edit::Check { path, version } => {
                 require_valid(&path)?;
-                self.node(&path, Some(version)).map(|_| path)
+                self.node(&path, Some(version))?;
+                Ok(path)
             }
 
             Edit::Set { path, data, version } => {
@@ -155,15 +156,18 @@ impl TreeRules {
 
             Edit::Create { mut path, data, ephemeral, sequential } => {
                 require(path.contains('/'), Refusal::BadPath)?;
-                let parent = self.node(split(&path).0, None)?;
-                // A sequential node is numbered by the children that its parent has ever had.
-                path.extend(sequential.then(|| format!("{:010}", parent.creates)));
+                let (parent_path, _) = split(&path);
+                let parent = self.node(parent_path, None)?;
+                // Number a sequential node by the children that its parent has ever had.
+                if sequential {
+                    path += &format!("{:010}", parent.creates);
+                }
                 require_valid(&path)?;
                 require(parent.owner == 0, Refusal::EphemeralParent)?;
                 require(self.node(&path, None).is_err(), Refusal::NodeExists)?;
 
                 let [created, changed, listed] = [next; 3];
-                let owner = session * u64::from(ephemeral);
+                let owner = if ephemeral { session } else { 0 };
                 let node = Node { data, version: 0, created, changed, listed, creates: 0, owner };
                 self.set_child(&path, Some(node));
                 Ok(path)

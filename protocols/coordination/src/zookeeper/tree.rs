@@ -400,8 +400,8 @@ impl Tree {
             Edit::Set { path, data, version } => {
                 validate(path)?;
                 let zxid = self.zxid;
-                let ignores = self.bugs.on(Bug::VersionNotChecked);
-                let node = self.find(path, version.filter(|_| !ignores))?;
+                let version = if self.bugs.on(Bug::VersionNotChecked) { None } else { *version };
+                let node = self.find(path, version)?;
 
                 // A change of the data fires the watches on this node.
                 node.data = data.clone();
@@ -437,25 +437,28 @@ impl Tree {
     ) -> Result<String, Refusal> {
         let parent = parent(path).ok_or(Refusal::BadPath)?;
         let zxid = self.zxid;
-        let above = self.nodes.get(parent).ok_or(Refusal::NoNode)?;
+        let parent_node = self.nodes.get(parent).ok_or(Refusal::NoNode)?;
 
         // A sequential node is numbered by the children that its parent has ever had.
-        let suffix = if sequential { format!("{:010}", above.creates) } else { String::new() };
+        let suffix =
+            if sequential { format!("{:010}", parent_node.creates) } else { String::new() };
         let path = format!("{path}{suffix}");
         validate(&path)?;
-        if above.owner != 0 {
+        if parent_node.owner != 0 {
             return Err(Refusal::EphemeralParent);
         }
         if self.nodes.contains_key(&path) {
             return Err(Refusal::NodeExists);
         }
 
-        if let Some(above) = self.nodes.get_mut(parent) {
-            above.creates = above.creates.wrapping_add(1);
+        // Count the child at its parent, and fire the watches.
+        if let Some(parent_node) = self.nodes.get_mut(parent) {
+            parent_node.creates = parent_node.creates.wrapping_add(1);
         }
         self.change_list(&path, Event::Created);
 
-        // A watch on the children of an earlier node with this path must fire.
+        // Store the node. `listed` starts at this zxid, so that a watch on the children of an earlier node with this
+        // path fires.
         let [created, changed, listed] = [zxid; 3];
         let node =
             Node { data: data.to_owned(), created, changed, listed, owner, ..Node::default() };

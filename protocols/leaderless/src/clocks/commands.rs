@@ -114,14 +114,16 @@ impl Invariant<Clocks> for Commands {
 
         // The vector clock counts the node's events, and the version vector only its updates.
         let before = std::mem::replace(&mut owed.last, last.clone());
-        let is_counted = last.vector.get(me) == before.vector.get(me) + u64::from(is_event)
-            && last.version.get(me) == before.version.get(me) + u64::from(is_update);
-        EVENTS_COUNTED.require(is_counted, || {
+        let counts_events = last.vector.get(me) == before.vector.get(me) + u64::from(is_event);
+        let counts_updates = last.version.get(me) == before.version.get(me) + u64::from(is_update);
+        EVENTS_COUNTED.require(counts_events && counts_updates, || {
             format!("{me} miscounts its own events: ({last:?}) follows ({before:?})")
         })?;
-        EVENTS_COUNTED.require(appended(step).eq(is_event.then_some(last)), || {
-            format!("{me} does not store each event once")
-        })?;
+
+        // The step must store the new clocks after an event, and nothing otherwise.
+        let due = if is_event { Some(last) } else { None };
+        EVENTS_COUNTED
+            .require(appended(step).eq(due), || format!("{me} does not store each event once"))?;
 
         owed.check_sent(nodes, step)
     }

@@ -163,14 +163,10 @@ impl Config {
         self.combination_complaint()
     }
 
-    /// The first options that contradict each other, and how to correct them.
+    /// Returns the first options that contradict each other, and how to correct them.
     fn combination_complaint(&self) -> Option<String> {
         let changes = &self.ring_changes;
-        let moves = !self.ring_changes.is_empty();
-        let repeats = changes.iter().enumerate().any(|(at, change)| {
-            let last = changes[..at].iter().rfind(|earlier| earlier.node() == change.node());
-            last.is_some_and(|last| last.join.is_some() == change.join.is_some())
-        });
+        let moves = !changes.is_empty();
 
         common::first_complaint(&[
             // Sessions.
@@ -202,8 +198,20 @@ impl Config {
                 !changes.is_sorted_by_key(|change| change.at),
                 "ring-changes are out of order; write the earliest first",
             ),
-            (repeats, "a node joins or leaves twice in a row; remove one of these ring-changes"),
+            (
+                self.repeats_ring_change(),
+                "a node joins or leaves twice in a row; remove one of these ring-changes",
+            ),
         ])
+    }
+
+    /// Whether a node joins the ring twice in a row, or leaves it twice in a row.
+    fn repeats_ring_change(&self) -> bool {
+        let changes = &self.ring_changes;
+        changes.iter().enumerate().any(|(at, change)| {
+            let last = changes[..at].iter().rfind(|earlier| earlier.node() == change.node());
+            last.is_some_and(|last| last.join.is_some() == change.join.is_some())
+        })
     }
 
     /// Whether coordinators keep hints.
@@ -255,18 +263,19 @@ impl Config {
         !self.auto_bootstrap && self.ring_changes.iter().any(|change| change.join.is_some())
     }
 
-    /// The options that a cluster of this size lowers, and those that have no effect.
+    /// Returns warnings about the options that a cluster of this size lowers, and those that have no effect.
     pub fn warnings(&self, nodes: u32) -> Vec<SettingWarning> {
         // N, R and W cannot be larger than the smallest ring.
         let least = self.smallest_ring(nodes);
         let group = if least == nodes { "cluster" } else { "smallest ring" };
         let small =
             format!("the {group} has only {least} node{}", if least == 1 { "" } else { "s" });
-        let lowered = [("n", self.n), ("r", self.r), ("w", self.w)]
-            .into_iter()
-            .filter(|(_, value)| *value > least);
-        let mut all: Vec<_> =
-            lowered.map(|(key, _)| SettingWarning::changed(key, least, &small)).collect();
+        let mut all = Vec::new();
+        for (key, value) in [("n", self.n), ("r", self.r), ("w", self.w)] {
+            if value > least {
+                all.push(SettingWarning::changed(key, least, &small));
+            }
+        }
 
         // `rings` leaves out the changes that this cluster cannot make.
         let asked = self.ring_changes.len();

@@ -53,14 +53,17 @@ impl Protocol for Dynamo {
     /// Declares the promises, limits and measures of the store for these options.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
-        let siblings = config.conflicts == Conflicts::Siblings;
-        let keeps = config.tombstones == Tombstones::Keep;
-        let streams = !config.joins_empty();
+        let has_siblings = config.conflicts == Conflicts::Siblings;
+        let keeps_tombstones = config.tombstones == Tombstones::Keep;
+        let streams_data = !config.joins_empty();
 
         // With strict quorums and R + W > N, each read meets each acknowledged write.
-        let overlap =
-            siblings && keeps && streams && !config.sloppy && config.r + config.w > config.n;
-        let writes_back = overlap && config.read_repair == ReadRepair::Blocking;
+        let quorums_overlap = has_siblings
+            && keeps_tombstones
+            && streams_data
+            && !config.sloppy
+            && config.r + config.w > config.n;
+        let writes_back = quorums_overlap && config.read_repair == ReadRepair::Blocking;
         let repairs_reads = config.read_repair != ReadRepair::Off;
 
         Description::<Self>::new()
@@ -70,10 +73,10 @@ impl Protocol for Dynamo {
             .durable("the stage of the ring", |a, b| a.stage == b.stage)
             .durable("its counter", |a, b| a.counter == b.counter)
             // What clients can rely on depends on the quorums, the sessions and the handling of conflicts.
-            .promise_if(siblings && streams, CRASH_RECOVERY, &[NO_LOST_WRITE])
+            .promise_if(has_siblings && streams_data, CRASH_RECOVERY, &[NO_LOST_WRITE])
             .promise(CRASH_RECOVERY, &[TRUE_SIBLINGS])
-            .promise_if(overlap, CRASH_RECOVERY, &[FRESH_READS])
-            .promise_if(overlap || config.sessions, CRASH_RECOVERY, &[READ_YOUR_WRITES])
+            .promise_if(quorums_overlap, CRASH_RECOVERY, &[FRESH_READS])
+            .promise_if(quorums_overlap || config.sessions, CRASH_RECOVERY, &[READ_YOUR_WRITES])
             .promise_if(writes_back || config.sessions, CRASH_RECOVERY, &[MONOTONIC_READS])
             // Each mechanism that is on must work.
             .promise_if(config.anti_entropy, CRASH_RECOVERY, &[REPLICAS_CONVERGE])
@@ -82,8 +85,12 @@ impl Protocol for Dynamo {
             .promise_if(repairs_reads, CRASH_RECOVERY, &[READS_REPAIR])
             .promise(CRASH_RECOVERY, &[BACKGROUND_WORK])
             .promise_if(config.has_hints(), CRASH_RECOVERY, &[HINTS_KEPT])
-            .promise_if(!keeps, CRASH_RECOVERY, &[TOMBSTONES_KEPT])
-            .promise_if(config.checks_quorums() && streams, CRASH_RECOVERY, &[WRITES_ON_QUORUM])
+            .promise_if(!keeps_tombstones, CRASH_RECOVERY, &[TOMBSTONES_KEPT])
+            .promise_if(
+                config.checks_quorums() && streams_data,
+                CRASH_RECOVERY,
+                &[WRITES_ON_QUORUM],
+            )
             .promise_if(!config.ring_changes.is_empty(), CRASH_RECOVERY, &[RING_CHANGES_END])
             .promise(CRASH_RECOVERY, &[LIVE_AGAIN])
             .deadlines(
@@ -95,8 +102,8 @@ impl Protocol for Dynamo {
             )
             // A property applies only if the options and the load use what it is about.
             .without(&[CATCH_UP])
-            .only_if(siblings, &[TRUE_SIBLINGS])
-            .only_if(!keeps, &[TOMBSTONES_KEPT])
+            .only_if(has_siblings, &[TRUE_SIBLINGS])
+            .only_if(!keeps_tombstones, &[TOMBSTONES_KEPT])
             .only_if(repairs_reads, &[READS_REPAIR])
             .only_if(config.has_hints(), &[HINTS_KEPT])
             .only_if(config.checks_quorums(), &[WRITES_ON_QUORUM])

@@ -91,9 +91,14 @@ impl Dynamo {
 
         // While the ring changes, a write also goes to the new replica, and needs one more answer.
         let mut replicas = self.replicas(key);
-        let pending = self.pending(key).filter(|_| !is_read);
+        let pending = match self.pending(key) {
+            Some(replica) if !is_read => Some(replica),
+            _ => None,
+        };
         replicas.extend(pending);
         let quorum = self.quorum(&phase) + usize::from(pending.is_some());
+
+        // Draw the seats: one for each replica, filled by the node that is asked in its place.
         let mut seats = self.draw_seats(&replicas, ctx);
 
         // A coordinator that takes part has the first seat, and answers for it at once.

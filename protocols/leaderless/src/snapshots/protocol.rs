@@ -33,14 +33,14 @@ impl Protocol for ChandyLamport {
         let config = options.config;
 
         // The algorithm does not tolerate crashes.
-        let mut under = CRASH_RECOVERY.to_vec();
-        under.retain(|kind| !kind.is_crash() && *kind != FaultKind::Restart);
+        let mut faults = CRASH_RECOVERY.to_vec();
+        faults.retain(|kind| !kind.is_crash() && *kind != FaultKind::Restart);
 
         Description::<Self>::new()
             // Snapshots are right only if the channels keep the order of their messages.
-            .promise_if(config.fifo, &under, &[CONSISTENT_CUT, CHANNEL_STATES, SNAPSHOT_TOTAL])
-            .promise_if(config.fifo, &under, &[NO_PHANTOM_DEADLOCK, DEADLOCK_DETECTED])
-            .promise(&under, &[SNAPSHOT_ENDS, RELIABLE_CHANNELS, APPLICATION_RUNS])
+            .promise_if(config.fifo, &faults, &[CONSISTENT_CUT, CHANNEL_STATES, SNAPSHOT_TOTAL])
+            .promise_if(config.fifo, &faults, &[NO_PHANTOM_DEADLOCK, DEADLOCK_DETECTED])
+            .promise(&faults, &[SNAPSHOT_ENDS, RELIABLE_CHANNELS, APPLICATION_RUNS])
             .deadline(SNAPSHOT_ENDS, |(.., wire), _, healed| wire.unfinished(healed))
             // These properties do not apply, or only with some applications.
             .without(&[CATCH_UP, LIVE_AGAIN])

@@ -149,7 +149,8 @@ impl Catalog {
                 return reply;
             }
             Call::Renew(id) => match self.sessions.get_mut(&id) {
-                Some(session) => session.renewals += u64::from(!self.bugs.on(Bug::TtlNotReset)),
+                Some(_) if self.bugs.on(Bug::TtlNotReset) => {}
+                Some(session) => session.renewals += 1,
                 None => return Reply::NoSession,
             },
             Call::Destroy(id) | Call::Close(id) => self.invalidate(id, self.store.newest() + 1),
@@ -208,16 +209,16 @@ impl Catalog {
         match update {
             // The health of nodes and instances.
             Update::NodeFailed(node) => {
-                self.store.check_node(*node, self.failed.insert(*node), index)
+                let has_changed = self.failed.insert(*node);
+                self.store.check_node(*node, has_changed, index);
             }
             Update::NodeAlive(node) => {
-                self.store.check_node(*node, self.failed.remove(node), index)
+                let has_changed = self.failed.remove(node);
+                self.store.check_node(*node, has_changed, index);
             }
             Update::Services(node, all) => {
-                self.registries.insert(
-                    *node,
-                    all.iter().map(|(instance, (_, passes))| (*instance, *passes)).collect(),
-                );
+                let checks = all.iter().map(|(instance, (_, passes))| (*instance, *passes));
+                self.registries.insert(*node, checks.collect());
                 self.store.register(*node, all, index);
             }
             Update::Instances(node, registry) => {
@@ -230,6 +231,8 @@ impl Catalog {
             {
                 self.invalidate(*id, index);
             }
+
+            // The lock-delay after the end of this session is over.
             Update::EndDelay(id) => {
                 self.store.delays.retain(|_, (by, _)| by != id);
                 if matches!(self.lock, Lock::Delayed(by, _) if by == *id) {
@@ -245,7 +248,11 @@ impl Catalog {
             Update::Expire(..) | Update::CopyRules(_) => {}
         }
 
-        // A session ends as soon as one of its checks fails.
+        self.end_failed_sessions(index);
+    }
+
+    /// Ends each session of which a check fails.
+    fn end_failed_sessions(&mut self, index: u64) {
         while !self.bugs.on(Bug::SessionIgnoresCheck)
             && let Some((id, _)) =
                 self.sessions.iter().find(|(_, session)| !self.supports(&session.terms))

@@ -38,7 +38,9 @@ pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
 fn add_ignored(setup: &Setup<'_, Agent>, all: &mut Vec<SettingWarning>) {
     let config = setup.config;
     let mut ignore = |is_ignored: bool, keys: &[&str], why: &str| {
-        all.extend(keys.iter().filter(|_| is_ignored).map(|key| SettingWarning::ignored(key, why)));
+        if is_ignored {
+            all.extend(keys.iter().map(|key| SettingWarning::ignored(key, why)));
+        }
     };
     let load = setup.clients.map(|clients| &clients.load);
     let locks = load.is_some_and(|load| load.locks);
@@ -46,15 +48,15 @@ fn add_ignored(setup: &Setup<'_, Agent>, all: &mut Vec<SettingWarning>) {
     let usage = setup.added.get::<Usage>();
 
     // Sessions and the lock.
-    let of_sessions = [
+    let session_options = [
         "consul.session-checks",
         "consul.session-ttl",
         "consul.lock-delay",
         "consul.lock-delay-restarts",
     ];
-    let of_locks = ["consul.renew", "consul.holder-timeout", "clients.work"];
-    ignore(!locks && usage.edits != Edits::Random, &of_sessions, "no client takes the lock");
-    ignore(!locks, &of_locks, "no client takes the lock");
+    let lock_options = ["consul.renew", "consul.holder-timeout", "clients.work"];
+    ignore(!locks && usage.edits != Edits::Random, &session_options, "no client takes the lock");
+    ignore(!locks, &lock_options, "no client takes the lock");
     ignore(
         config.session_ttl.is_none(),
         &["consul.session-ttl-min"],
@@ -62,9 +64,9 @@ fn add_ignored(setup: &Setup<'_, Agent>, all: &mut Vec<SettingWarning>) {
     );
 
     // Lookups, keys and blocking queries.
-    let of_remote = ["clients.remote", "clients.failover"];
+    let remote_options = ["clients.remote", "clients.failover"];
     ignore(!lookups && !usage.makes_calls(), &["consul.reads"], "no client looks up instances");
-    ignore(!lookups, &of_remote, "no client looks up instances");
+    ignore(!lookups, &remote_options, "no client looks up instances");
     ignore(
         !lookups && usage.watch != Watch::Service,
         &["consul.services"],
@@ -79,7 +81,7 @@ fn add_ignored(setup: &Setup<'_, Agent>, all: &mut Vec<SettingWarning>) {
         &["consul.wan", "consul.wan-gossip-interval", "consul.wan-gossip-to-the-dead"],
         "there is only one data center",
     );
-    ignore(lookups && config.datacenters == 1, &of_remote, "there is only one data center");
+    ignore(lookups && config.datacenters == 1, &remote_options, "there is only one data center");
     let are_all_remote = lookups && load.is_some_and(|load| load.remote == Chance::percent(100));
     ignore(
         are_all_remote && config.datacenters > 1,
@@ -93,9 +95,9 @@ fn add_ignored(setup: &Setup<'_, Agent>, all: &mut Vec<SettingWarning>) {
         &["consul.check", "consul.check-interval", "consul.rules"],
         "there are no clients",
     );
-    let of_turns = ["clients.think", "clients.interval", "clients.operations"];
+    let turn_options = ["clients.think", "clients.interval", "clients.operations"];
     let has_turns = locks || lookups || usage.makes_calls();
-    ignore(!has_turns, &of_turns, "clients neither look up instances nor take the lock");
+    ignore(!has_turns, &turn_options, "clients neither look up instances nor take the lock");
     let has_interval = setup.clients.is_some_and(|clients| clients.interval.is_some());
     ignore(has_interval && has_turns, &["clients.think"], "the interval sets the pauses");
     ignore(true, &[".operations"], "the applications of Consul choose their own calls");

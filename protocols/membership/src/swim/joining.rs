@@ -52,7 +52,8 @@ impl Swim {
             }
         }
 
-        // The first members know each other. Any other node starts with an empty list.
+        // Build the first list. Founders, which are members from the start, know each other until their first change.
+        // Any other node knows none.
         let is_founder = |node| churn.of(node).next().is_none_or(|first| first.leave.is_some());
         let is_in = last_change.is_none() && is_founder(ctx.id());
         let entry = |node| (node, if is_in && is_founder(node) { FIRST } else { Belief::UNKNOWN });
@@ -61,6 +62,7 @@ impl Swim {
         let Churn { retry_join, leave_delay, .. } = *churn;
         swim.agenda = Some(Agenda { coming, retry_join, leave_delay });
 
+        // Join again after an earlier join, start as a founder, or stay outside. Then wait for the next change.
         match last_change {
             Some(Phase::Joining(seed)) => swim.enter(seed, ctx),
             _ if is_in => swim.start(ctx),

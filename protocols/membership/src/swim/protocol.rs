@@ -43,9 +43,9 @@ impl Protocol for Swim {
         let has_changes = !churn.changes.is_empty();
 
         // Each member follows the rules of the protocol. Joins and leaves have promises of their own.
-        let conduct =
+        let member_rules =
             [TIMELY_VERDICTS, PROBE_PACE, PROBES_ANSWERED, UPDATES_SPREAD, LISTS_EXCHANGED];
-        let mut promised = [LIST_PROMISES, conduct].concat();
+        let mut promised = [LIST_PROMISES, member_rules].concat();
         if has_changes {
             promised.extend([PLANNED_CHANGES, TRUTHFUL_LEAVES, JOINS_SPREAD, LEAVES_SPREAD]);
         }

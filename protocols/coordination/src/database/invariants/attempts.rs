@@ -56,7 +56,7 @@ impl Attempts {
     }
 
     /// Updates what is known of an open transaction, and judges its abort, its wait and its timer.
-    fn follow(
+    fn judge_transaction(
         &self,
         (age, open): (Age, &Transaction),
         known: &mut Open,
@@ -64,36 +64,34 @@ impl Attempts {
         config: &Config,
     ) -> Result<(), &'static str> {
         let before = *known;
-        known.waits_since = open.is_waiting.then(|| before.waits_since.unwrap_or(now));
+        known.waits_since =
+            if open.is_waiting { Some(before.waits_since.unwrap_or(now)) } else { None };
 
-        // A new attempt means that the last one was aborted. This needs a reason.
+        // Judge the abort that came before a new attempt. It needs a reason.
         if open.attempt != before.attempt {
             known.attempt = open.attempt;
             known.aborts = before.aborts + 1;
-            require(
-                self.may_abort(age, before, has_detected, now, config),
-                "was aborted without a reason",
-            )?;
+            let has_reason = self.may_abort(age, before, has_detected, now, config);
+            require(has_reason, "was aborted without a reason")?;
 
-            // The longest pause doubles with each of the first six aborts.
+            // Check the pause before the new attempt. Its maximum doubles with each of the first six aborts.
             let longest = config.back_off * (1 << before.aborts.min(6));
+            let shortest = longest.0 / 4;
             let pause = open.due - now;
-            require(
-                (longest.0 / 4..=longest.0).contains(&pause.0),
-                "got a wrong pause after its abort",
-            )?;
+            let is_in_range = (shortest..=longest.0).contains(&pause.0);
+            require(is_in_range, "got a wrong pause after its abort")?;
         }
 
-        // With the strategy `timeout`, each wait for a lock must end in time.
-        let gives_up = open.is_waiting && config.deadlocks == Deadlocks::Timeout;
-        require(
-            !gives_up || open.due <= now + config.lock_timeout,
-            "waits longer than the lock timeout",
-        )?;
+        // Check that a wait for a lock ends in time, if the strategy is `timeout`.
+        let waits_with_timeout = open.is_waiting && config.deadlocks == Deadlocks::Timeout;
+        if waits_with_timeout {
+            require(open.due <= now + config.lock_timeout, "waits longer than the lock timeout")?;
+        }
 
-        // Only a transaction that waits without a timeout can do without a timer.
-        let continues = self.wakes.is_some_and(|at| at <= open.due);
-        require(continues || open.is_waiting && !gives_up, "has no timer for its next step")
+        // Check that a timer wakes the transaction, unless it waits for a lock without a timeout.
+        let has_timer = self.wakes.is_some_and(|at| at <= open.due);
+        let waits_for_grant = open.is_waiting && !waits_with_timeout;
+        require(has_timer || waits_for_grant, "has no timer for its next step")
     }
 
     /// Follows all open transactions, and compares them with those after the last step. `writers` is the number of
@@ -105,7 +103,7 @@ impl Attempts {
         has_detected: bool,
         now: Time,
     ) -> (Option<(RequestId, &'static str)>, Vec<RequestId>) {
-        let mut all = Vec::with_capacity(database.open.len());
+        let mut still_open = Vec::with_capacity(database.open.len());
         let mut wrong = None;
         let mut gone = Vec::new();
 
@@ -117,31 +115,42 @@ impl Attempts {
             }
             let id = open.request.id;
             let before = earlier.next_if(|(old_age, _)| *old_age == age).map(|(_, before)| *before);
-            gone.extend(before.map(|before| before.id).filter(|old_id| *old_id != id));
+            if let Some(before) = before
+                && before.id != id
+            {
+                gone.push(before.id);
+            }
 
-            // Judge the change since the last step.
+            // Judge the change since the last step, and keep only the first mistake.
             let Transaction { attempt, aborts, .. } = *open;
             let mut known =
                 before.unwrap_or(Open { id, attempt, aborts, writers, waits_since: None });
-            let judged =
-                self.follow((age, open), &mut known, (has_detected, now), &database.config);
-            wrong = wrong.or(judged.err().map(|mistake| (id, mistake)));
+            let judged = self.judge_transaction(
+                (age, open),
+                &mut known,
+                (has_detected, now),
+                &database.config,
+            );
+            if let Err(mistake) = judged {
+                wrong.get_or_insert((id, mistake));
+            }
 
-            // Only later writers can justify the abort of a new optimistic attempt.
-            if before.is_none_or(|before| before.attempt != attempt) {
+            // Note the number of writers at the start of an attempt, because only later ones can justify its abort.
+            let is_new_attempt = before.is_none_or(|before| before.attempt != attempt);
+            if is_new_attempt {
                 known.writers = writers;
                 self.count += 1;
             }
-            all.push((age, known));
+            still_open.push((age, known));
         }
         gone.extend(earlier.map(|(_, younger)| younger.id));
 
-        self.open = all;
+        self.open = still_open;
         (wrong, gone)
     }
 
     /// Returns the transactions that commit in this step.
-    fn effects(&mut self, step: &Step<'_>, now: Time) -> Vec<RequestId> {
+    fn record_effects(&mut self, step: &Step<'_>, now: Time) -> Vec<RequestId> {
         let mut committed = Vec::new();
         for effect in step.effects {
             match effect {
@@ -182,25 +191,30 @@ impl Invariant<Database> for Attempts {
             _ => {}
         }
 
+        // Record the effects of the step, and judge each transaction that is still open.
         let now = nodes.clock(step.machine, step.at);
-        let writers = self.writers;
-        let committed = self.effects(step, now);
+        let earlier_writers = self.writers;
+        let committed = self.record_effects(step, now);
         let has_detected = matches!(step.cause, Cause::Timer(Timer::Detect));
-        let (mut wrong, gone) = self.follow_all(database, writers, has_detected, now);
+        let (mut wrong, gone) = self.follow_all(database, earlier_writers, has_detected, now);
 
-        // The server repeats a transaction until it commits, so only a commit can end it.
+        // Look for a transaction that is gone without a commit. The server must repeat each one until it commits.
         if let Some(id) = gone.into_iter().rfind(|id| !committed.contains(id)) {
             wrong = Some((id, "lost its place without a commit"));
         }
 
-        // Answers may wait for the disk. After that, each commit must have its answer.
+        // Look for a commit without an answer, unless answers may still wait for the disk.
         if !nodes.waits_for_disk(step.machine) {
-            let unanswered = self.unanswered.keys().next();
-            wrong = wrong.or(unanswered.map(|id| (*id, "committed without a complete answer")));
+            if let Some(id) = self.unanswered.keys().next() {
+                wrong.get_or_insert((*id, "committed without a complete answer"));
+            }
             self.unanswered.clear();
         }
 
-        wrong.map_or(Ok(()), |(id, mistake)| Err(RETRY_RULES.violation(format!("{id} {mistake}"))))
+        match wrong {
+            Some((id, mistake)) => Err(RETRY_RULES.violation(format!("{id} {mistake}"))),
+            None => Ok(()),
+        }
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

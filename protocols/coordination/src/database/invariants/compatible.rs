@@ -26,26 +26,33 @@ impl Invariant<Database> for CompatibleLocks {
             self.earlier += self.granted;
         }
 
-        // Only a new grant can create a conflict.
-        if std::mem::replace(&mut self.granted, database.locks.granted) == self.granted {
+        // Skip a step that granted no lock, because only a new grant can create a conflict.
+        if self.granted == database.locks.granted {
             return Ok(());
         }
+        self.granted = database.locks.granted;
 
+        // Collect the shared and exclusive locks. They are sorted: first those that cover many rows, then row locks.
         let held: Vec<_> = database.locks.held().filter(|(.., mode)| *mode >= Mode::S).collect();
-        // The locks are sorted, and those of rows come last.
-        let larger = held.partition_point(|(locked, ..)| !matches!(locked, Resource::Row(_)));
+        let first_row_lock =
+            held.partition_point(|(locked, ..)| !matches!(locked, Resource::Row(_)));
+        let coarse_locks = &held[..first_row_lock];
 
-        // No other transaction may lock a row that an exclusive lock covers.
-        for &(resource, writer, _) in held.iter().filter(|(.., mode)| *mode == Mode::X) {
-            // The candidates are all larger locks, and the locks of the rows inside this resource.
+        for &(resource, writer, mode) in &held {
+            if mode != Mode::X {
+                continue;
+            }
+
+            // Find the row locks inside this exclusive lock.
             let rows = resource.rows();
-            let inside =
-                &held[held.partition_point(|(locked, ..)| *locked < Resource::Row(rows.start))..];
-            let inside = inside.iter().take_while(|(locked, ..)| *locked < Resource::Row(rows.end));
-            let overlap = held[..larger].iter().chain(inside).find(|(locked, rival, _)| {
+            let start = held.partition_point(|(locked, ..)| *locked < Resource::Row(rows.start));
+            let row_locks =
+                held[start..].iter().take_while(|(locked, ..)| *locked < Resource::Row(rows.end));
+
+            // Report a lock of another transaction that covers one of these rows.
+            let overlap = coarse_locks.iter().chain(row_locks).find(|(locked, rival, _)| {
                 *rival != writer && locked.rows().start < rows.end && rows.start < locked.rows().end
             });
-
             if let Some(&(locked, rival, _)) = overlap {
                 let [writer, rival] = [writer, rival].map(|age| database.name(age));
                 let why = format!(

@@ -163,10 +163,12 @@ impl<P: KeyServer> Invariant<P> for Answers {
         let server = self.servers.entry(step.node).or_default();
         let copy = process.holder().map(|(owner, expiry)| (owner, expiry, None));
 
-        // A fault that waits for an effect is shown before the step, but occurs after the node has read its clock.
-        // So the time that the node reads in such a step is not known.
-        let jumps = server.last_jump == Some(step.at);
-        server.waiting.extend(jumps.then_some(Event::ClockJump));
+        // Queue a jump of the clock both before and after the command of this step, because their order is not known:
+        // a fault that waits for an effect is shown before the step, but occurs after the node has read its clock.
+        let clock_jumps = server.last_jump == Some(step.at);
+        if clock_jumps {
+            server.waiting.push_back(Event::ClockJump);
+        }
 
         // Queue what the cause of the step does to the key.
         let withheld = process.withheld();
@@ -193,23 +195,30 @@ impl<P: KeyServer> Invariant<P> for Answers {
             }
             _ => {}
         }
-        server.waiting.extend(jumps.then_some(Event::ClockJump));
-
-        // Judge the answers that the server sends.
-        for effect in step.effects {
-            if let Effect::Reply { id, answer } = effect {
-                self.count += u64::from(matches!(answer, Answer::Done(_)));
-                wrong = wrong.or(match withheld {
-                    Some(_) => server.send_withheld(*id, answer),
-                    None => server.answer(answer),
-                });
-            }
+        if clock_jumps {
+            server.waiting.push_back(Event::ClockJump);
         }
 
-        // The server has ignored the commands that are left.
-        while !nodes.waits_for_disk(step.machine) && server.next_command().is_some() {}
+        // Judge the answers that the server sends, and keep the first mistake.
+        for effect in step.effects {
+            let Effect::Reply { id, answer } = effect else { continue };
+            self.count += u64::from(matches!(answer, Answer::Done(_)));
+            let mistake = match withheld {
+                Some(_) => server.send_withheld(*id, answer),
+                None => server.answer(answer),
+            };
+            wrong = wrong.or(mistake);
+        }
 
-        wrong.map_or(Ok(()), |mistake| Err(KEY_RULES.violation(format!("{} {mistake}", step.node))))
+        // Drop the commands that are left. Unless its answers wait for the disk, the server has ignored them.
+        if !nodes.waits_for_disk(step.machine) {
+            while server.next_command().is_some() {}
+        }
+
+        match wrong {
+            Some(mistake) => Err(KEY_RULES.violation(format!("{} {mistake}", step.node))),
+            None => Ok(()),
+        }
     }
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {

@@ -110,14 +110,16 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
         self.holders.lock = LOCK;
         self.holders.advance(act.at, act.number);
 
-        // The step in which the client called the operation that is answered here, and that may grant it the lock.
+        // Find the step in which the client called the operation that is answered here. It may grant the lock.
         let asked = act.answered.and_then(|(_, id)| self.open.get(&id).copied());
 
         for effect in act.effects {
             match effect {
                 ClientEffect::Invoke { id, op } => {
                     self.open.insert(*id, act.number);
-                    if let Some(waits) = self.waits.as_mut().filter(|_| (self.asks)(op)) {
+                    if let Some(waits) = &mut self.waits
+                        && (self.asks)(op)
+                    {
                         waits.ask(act.client, act.at);
                     }
                 }
@@ -127,21 +129,26 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
                 ClientEffect::Claim(Fact::Enters { token, .. }) => {
                     self.holders.enter(act.client, *token, asked);
                     self.progress.enter(act.client, act.at);
-                    self.waits.iter_mut().for_each(|waits| waits.enter(act.client, act.at));
+                    if let Some(waits) = &mut self.waits {
+                        waits.enter(act.client, act.at);
+                    }
                 }
                 ClientEffect::Claim(Fact::Leaves { .. }) => self.holders.leave(act.client),
 
-                // The database decides on a payment. A repeated answer is no new write.
+                // Record the database's decision on a payment. Skip a repeated answer, which is no new write.
                 ClientEffect::Reply { id, reply } => {
-                    if let ClientCause::Request(request) = act.cause
-                        && let Some((pay, paid)) = S::payment(&request.op).zip((self.paid)(reply))
-                        && self.answers.insert(*id, paid.clone()).as_ref() != Some(paid)
-                    {
-                        let accepted = matches!(paid, Paid::Made(_));
-                        self.holders.write(id.client, pay.token, accepted);
-                        if accepted {
-                            self.progress.finish(id.client);
-                        }
+                    let ClientCause::Request(request) = act.cause else { continue };
+                    let Some(pay) = S::payment(&request.op) else { continue };
+                    let Some(paid) = (self.paid)(reply) else { continue };
+                    let earlier = self.answers.insert(*id, paid.clone());
+                    if earlier.as_ref() == Some(paid) {
+                        continue;
+                    }
+
+                    let accepted = matches!(paid, Paid::Made(_));
+                    self.holders.write(id.client, pay.token, accepted);
+                    if accepted {
+                        self.progress.finish(id.client);
                     }
                 }
                 _ => {}

@@ -40,44 +40,55 @@ impl Progress {
         let guests = clients.written.iter().flatten().filter(|client| client.is_guest()).count();
         let workers = settings.clients.saturating_sub(guests as u32 + 1);
 
-        // A request goes to the leader, to its followers and their disks, and back. It can wait for all other clients.
+        // Estimate the time of a request. It takes four hops and two syncs: to the leader, to its followers and back.
+        // It can also wait for all other clients, and for a timeout if the network loses messages.
         let queue = settings.costs.message * (u64::from(workers) * u64::from(settings.nodes));
         let sending = network.bandwidth.map_or(0, |rate| Span::secs(256).0 / rate.max(1));
-        let trip =
-            (network.longest_delay() + Span(sending)) * 4 + settings.costs.sync.to * 2 + queue;
+        let hop = network.longest_delay() + Span(sending);
+        let trip = hop * 4 + settings.costs.sync.to * 2 + queue;
         let loss = Chance(network.loss.0 + network.corrupt.0);
-        let request = if loss.0 == 0 { trip } else { trip + clients.timeout };
+        let is_lossless = loss.0 == 0;
+        let request = if is_lossless { trip } else { trip + clients.timeout };
 
-        // A renewal has almost two thirds of the expiry. Long work needs many renewals in a row.
-        let spare = Span(expiry.0 / 5 * 3);
-        let renewals = work.0 / (expiry.0 / 3).max(1) + 1;
-        let attempts = (spare.0.saturating_sub(trip.0) / clients.timeout.0.max(1) + 1).min(8);
-
-        // The lock lapses if all attempts of a renewal are lost. This must not be likely for a whole turn.
-        let lapses_in_billion = (0..attempts).fold(1_000_000_000, |risk, _| {
-            risk * (u64::from(loss.0) * 3).min(1_000_000_000) / 1_000_000_000
-        });
-        let is_possible = trip < spare
-            && trip < clients.timeout * 2
-            && loss <= Chance::percent(10)
-            && lapses_in_billion.saturating_mul(renewals) <= 500_000_000;
-
-        // A round waits for an old lock to expire. With a queue, each worker then has a turn.
+        // Estimate a round: an old lock expires, and then one worker has a turn, or each worker if there is a queue.
         let turn = work + request * 4;
-        let round = expiry + clients.think.to + turn * if is_fair { workers.into() } else { 1 };
-        let endless =
-            if clients.operations == 0 && clients.until == Time::NEVER { workers } else { 0 };
+        let turns_per_round = if is_fair { u64::from(workers) } else { 1 };
+        let round = expiry + clients.think.to + turn * turns_per_round;
+        let rounds = if is_lossless { 4 } else { 20 };
+
+        // Workers without a limit on their turns always wait for the lock.
+        let is_endless = clients.operations == 0 && clients.until == Time::NEVER;
+        let always_waiting = if is_endless { workers } else { 0 };
 
         Progress {
-            time: (round * if loss.0 == 0 { 4 } else { 20 }).in_tenths(),
-            is_possible,
+            time: (round * rounds).in_tenths(),
+            is_possible: Self::can_keep_lock(expiry, work, trip, clients.timeout, loss),
             shortest_wait: request * 4,
             is_fair,
             healed: clients.persists_from,
             database: NodeId::client(workers),
-            waiting: (0..endless).map(NodeId::client).collect(),
+            waiting: (0..always_waiting).map(NodeId::client).collect(),
             ..Progress::default()
         }
+    }
+
+    /// Whether a holder is likely to keep its lock until its work is done. `trip` is the time of one request.
+    fn can_keep_lock(expiry: Span, work: Span, trip: Span, timeout: Span, loss: Chance) -> bool {
+        const BILLION: u64 = 1_000_000_000;
+
+        // A renewal has almost two thirds of the expiry. Long work needs many renewals in a row.
+        let spare = Span(expiry.0 / 5 * 3);
+        let renewals = work.0 / (expiry.0 / 3).max(1) + 1;
+        let attempts = (spare.0.saturating_sub(trip.0) / timeout.0.max(1) + 1).min(8);
+
+        // The lock lapses if all attempts of a renewal are lost. This must not be likely for a whole turn.
+        let losses_in_billion = (u64::from(loss.0) * 3).min(BILLION);
+        let lapses_in_billion =
+            (0..attempts).fold(BILLION, |risk, _| risk * losses_in_billion / BILLION);
+        trip < spare
+            && trip < timeout * 2
+            && loss <= Chance::percent(10)
+            && lapses_in_billion.saturating_mul(renewals) <= BILLION / 2
     }
 
     /// Says whether a client will try until it gets the lock. Clients without a limit of operations do from the start.

@@ -72,46 +72,54 @@ impl WorkerCheck {
         let now = act.at;
         let mut judged = if is_stalled { Ok(()) } else { self.waited_until(now) };
 
-        if let (Some((from, id)), ClientCause::Answer(Answer::Done(reply))) =
-            (act.answered, act.cause)
+        // Count the answer of a server.
+        if let Some((from, id)) = act.answered
+            && let ClientCause::Answer(Answer::Done(reply)) = act.cause
         {
-            self.answer(from, id, matches!(reply, Reply::Yes(_)), now, K::INDEPENDENT);
+            let agrees = matches!(reply, Reply::Yes(_));
+            self.answer(from, id, agrees, now, K::INDEPENDENT);
         }
 
-        // Judge what the worker does in this step.
+        // Judge what the worker does in this step. `and` keeps the first mistake.
         for effect in act.effects {
             match effect {
                 ClientEffect::Invoke { id, op } => judged = judged.and(self.call(*id, op, now)),
-
-                // Note a release, and the servers that the open request went to.
                 ClientEffect::Ask { to, request } => {
-                    self.has_key &=
-                        self.owner.is_none_or(|own| request.op != Op::Lock(Command::Release(own)));
-                    if let Some(asked) = self.asked.as_mut().filter(|asked| asked.id == request.id)
-                    {
-                        asked.servers.insert(*to);
-                    }
+                    self.note_request(*to, request.id, &request.op)
                 }
-
                 ClientEffect::Return { id, .. } => {
                     judged = judged.and(self.end(*id, act.answered.is_some(), now))
                 }
-
-                // The worker may enter only once for a grant, and only while the grant is valid.
-                ClientEffect::Claim(Fact::Enters { .. }) => {
-                    let is_new = self.holds_since.replace(now).is_none();
-                    let wrong = "took the lock without a valid grant";
-                    judged =
-                        judged.and(require(is_new && now < self.valid_until, VALID_GRANT, wrong));
-                }
+                ClientEffect::Claim(Fact::Enters { .. }) => judged = judged.and(self.enter(now)),
                 ClientEffect::Claim(Fact::Leaves { .. }) => {
-                    (self.holds_since, self.payment, self.asked) = (None, None, None);
+                    self.holds_since = None;
+                    self.payment = None;
+                    self.asked = None;
                 }
                 _ => {}
             }
         }
 
         judged.and(self.after_step(now))
+    }
+
+    /// Notes a release of the worker's key, and the servers that the open request went to.
+    fn note_request(&mut self, to: NodeId, id: RequestId, op: &Op) {
+        if self.owner.is_some_and(|own| *op == Op::Lock(Command::Release(own))) {
+            self.has_key = false;
+        }
+        if let Some(asked) = &mut self.asked
+            && asked.id == id
+        {
+            asked.servers.insert(to);
+        }
+    }
+
+    /// Judges that the worker takes the lock only once for a grant, and only while the grant is valid.
+    fn enter(&mut self, now: Time) -> Judged {
+        let is_valid = self.holds_since.is_none() && now < self.valid_until;
+        self.holds_since = Some(now);
+        require(is_valid, VALID_GRANT, "took the lock without a valid grant")
     }
 
     fn waited_until(&self, now: Time) -> Judged {
@@ -159,7 +167,9 @@ impl WorkerCheck {
 
             // Each attempt needs a new owner's name, or it could be mistaken for an earlier one.
             Op::Lock(Command::Take(owner, expiry)) => {
-                let is_new = self.owner.replace(owner) < Some(owner) && owner.0 == id.client;
+                let (named_client, ..) = owner;
+                let is_new = self.owner < Some(owner) && named_client == id.client;
+                self.owner = Some(owner);
                 self.asked = asked;
                 self.take = Some(id);
                 self.has_key = true;

@@ -37,11 +37,11 @@ impl Protocol for Node {
         // A switch that really cuts the power also stops a leader that is too slow to notice the end of its lease.
         let cuts_power =
             switch.as_ref().is_some_and(|switch| switch.false_success == Chance::NEVER);
-        let answers = switch.is_none_or(|switch| switch.switch_ignores == Chance::NEVER);
+        let always_answers = switch.is_none_or(|switch| switch.switch_ignores == Chance::NEVER);
 
         // Without such a switch, the lease is exclusive only under faults that do not delay a leader.
-        let mut in_time = CRASH_RECOVERY.to_vec();
-        in_time.retain(|kind| !matches!(kind, FaultKind::Pause | FaultKind::SlowNode));
+        let mut faults_without_delay = CRASH_RECOVERY.to_vec();
+        faults_without_delay.retain(|kind| !matches!(kind, FaultKind::Pause | FaultKind::SlowNode));
 
         Description::<Self>::new()
             .durable("its last grant", |a, b| match (a, b) {
@@ -50,8 +50,8 @@ impl Protocol for Node {
             })
             // The promises depend on the power switch and on fencing.
             .promise_if(cuts_power, CRASH_RECOVERY, &[EXCLUSIVE, POWERED_OFF_FIRST])
-            .promise_if(!cuts_power, &in_time, &[EXCLUSIVE])
-            .promise_if(answers, CRASH_RECOVERY, &[WRITES_AGAIN])
+            .promise_if(!cuts_power, &faults_without_delay, &[EXCLUSIVE])
+            .promise_if(always_answers, CRASH_RECOVERY, &[WRITES_AGAIN])
             .promise(CRASH_RECOVERY, &[GRANTOR_RULES, COVERED])
             .promise_if(config.fencing == Fencing::Token, CRASH_RECOVERY, &[FENCED])
             .max_drift(config.drift_ppm, &[EXCLUSIVE])

@@ -30,41 +30,39 @@ struct Seen {
     /// The messages that it must send as soon as its disk allows.
     owed: Vec<(Target, Message)>,
     /// The highest epochs of the views and the votes that it has sent. A restart must not forget them.
-    announced: (u64, u64),
+    announced_view: u64,
+    announced_vote: u64,
 }
 
 impl Seen {
     /// Predicts what the cause of a step does to the node, and compares this with its state after the step.
-    fn step(&mut self, redis: &Redis, step: &Step<'_, Redis>, now: Time, nodes: usize) -> Judged {
+    fn judge_state(
+        &mut self,
+        redis: &Redis,
+        step: &Step<'_, Redis>,
+        now: Time,
+        nodes: usize,
+    ) -> Judged {
         let is_primary = self.view.primary == step.node;
-        let misses = !is_primary && now >= self.heard + redis.down_after;
+        let misses_primary = !is_primary && now >= self.heard + redis.down_after;
 
         match step.cause {
-            // After a restart, the node must still know all that it has announced.
-            Cause::Boot => {
-                let Redis { view, voted, .. } = *redis;
-                *self =
-                    Seen { view, voted, heard: now, announced: self.announced, ..Seen::default() };
-                let remembers = view.epoch >= self.announced.0 && voted >= self.announced.1;
-                require(remembers, "forgot its primary or its vote in a restart")?;
-            }
+            Cause::Boot => self.restart(redis, now)?,
 
             // Only the primary executes commands, and it must replicate each change.
             Cause::Request(_) if !is_primary => {
                 require(redis.key.version() == self.version, "executed a command as a replica")?;
             }
             Cause::Request(_) => {
-                let agrees = |effect: &Effect<Redis>| {
+                let has_agreed = step.effects.iter().any(|effect| {
                     matches!(
                         effect,
                         Effect::Reply { answer: Answer::Done(super::Reply::Yes(_)), .. }
                     )
-                };
-                if step.effects.iter().any(agrees) {
-                    require(
-                        redis.key.version() > self.version,
-                        "did not count a change of the key",
-                    )?;
+                });
+                if has_agreed {
+                    let has_counted = redis.key.version() > self.version;
+                    require(has_counted, "did not count a change of the key")?;
                     self.owe_key(redis, now);
                 }
             }
@@ -72,14 +70,16 @@ impl Seen {
             // The primary sends its key as a heartbeat. A replica that misses it starts an election.
             Cause::Timer(()) if is_primary => self.owe_key(redis, now),
             Cause::Timer(()) => {
-                if misses && self.voted_at.is_none_or(|at| (now - at).0 >= redis.down_after.0 / 2) {
+                let voted_recently = |at: Time| (now - at).0 < redis.down_after.0 / 2;
+                if misses_primary && !self.voted_at.is_some_and(voted_recently) {
                     self.vote(step.node, self.voted + 1, now);
                     self.owed.push((Target::Peers, Message::IsDown(self.voted)));
                 }
             }
 
+            // A node that also misses the primary votes for the first candidate of a new epoch.
             Cause::Message { from, message: &Message::IsDown(epoch) }
-                if misses && epoch > self.voted =>
+                if misses_primary && epoch > self.voted =>
             {
                 self.vote(from, epoch, now);
             }
@@ -97,13 +97,22 @@ impl Seen {
         require(redis.voted == self.voted, "did not vote in the current epoch")
     }
 
+    /// Starts anew from the node's state, and judges that it still knows all that it has announced.
+    fn restart(&mut self, redis: &Redis, now: Time) -> Judged {
+        let Redis { view, voted, .. } = *redis;
+        let Seen { announced_view, announced_vote, .. } = *self;
+        *self = Seen { view, voted, heard: now, announced_view, announced_vote, ..Seen::default() };
+        let remembers = view.epoch >= announced_view && voted >= announced_vote;
+        require(remembers, "forgot its primary or its vote in a restart")
+    }
+
     /// The primary must send its key to the replicas.
     fn owe_key(&mut self, redis: &Redis, now: Time) {
         self.owed.push((Target::Peers, Message::Replicate(self.view, now, redis.key.clone())));
     }
 
-    /// Judges what the node did with a message, and notes the answer that it owes. `step` handles the votes that it
-    /// gives.
+    /// Judges what the node did with a message, and notes the answer that it owes. `judge_state` handles the votes
+    /// that it gives.
     fn receive(
         &mut self,
         redis: &Redis,
@@ -163,27 +172,21 @@ impl Seen {
     }
 
     /// Judges the timers, messages and refusals of a step.
-    fn effects(&mut self, redis: &Redis, step: &Step<'_, Redis>, waits_for_disk: bool) -> Judged {
+    fn judge_effects(
+        &mut self,
+        redis: &Redis,
+        step: &Step<'_, Redis>,
+        waits_for_disk: bool,
+    ) -> Judged {
         // A start and each tick must set the timer for the next tick.
-        let mut ticks = !matches!(step.cause, Cause::Boot | Cause::Timer(()));
+        let needs_timer = matches!(step.cause, Cause::Boot | Cause::Timer(()));
+        let mut has_timer = false;
         for effect in step.effects {
             match effect {
-                Effect::SetTimer { after, .. } => ticks |= *after * 2 <= redis.down_after,
+                Effect::SetTimer { after, .. } => has_timer |= *after * 2 <= redis.down_after,
+                Effect::Send { to, message } => self.note_sent(to, message),
 
-                // A message is no longer owed when it is sent, and a restart must not forget its epoch.
-                Effect::Send { to, message } => {
-                    self.owed.retain(|owed| (&owed.0, &owed.1) != (to, message));
-                    match *message {
-                        Message::Replicate(view, ..) | Message::Promote(view) => {
-                            self.announced.0 = view.epoch
-                        }
-                        Message::IsDown(epoch) | Message::Vote(epoch, _) => {
-                            self.announced.1 = epoch
-                        }
-                        Message::Packet(_) => {}
-                    }
-                }
-
+                // A refusal must name the primary.
                 Effect::Reply { answer: Answer::Refused(hint), .. }
                     if matches!(step.cause, Cause::Request(_)) =>
                 {
@@ -195,7 +198,7 @@ impl Seen {
                 _ => {}
             }
         }
-        require(ticks, "did not schedule its next heartbeat or check in time")?;
+        require(has_timer || !needs_timer, "did not schedule its next heartbeat or check in time")?;
 
         // Each owed message must be sent by now, unless it waits for the disk.
         if waits_for_disk {
@@ -207,6 +210,18 @@ impl Seen {
             Some(Message::IsDown(_)) => Err("did not ask for votes"),
             Some(Message::Vote(..)) => Err("did not send its vote with its number of changes"),
             Some(Message::Promote(_)) => Err("did not announce the primary"),
+        }
+    }
+
+    /// Notes that a message is no longer owed, and that a restart must not forget its epoch.
+    fn note_sent(&mut self, to: &Target, message: &Message) {
+        self.owed.retain(|(owed_to, owed)| owed_to != to || owed != message);
+        match *message {
+            Message::Replicate(view, ..) | Message::Promote(view) => {
+                self.announced_view = view.epoch
+            }
+            Message::IsDown(epoch) | Message::Vote(epoch, _) => self.announced_vote = epoch,
+            Message::Packet(_) => {}
         }
     }
 }
@@ -282,8 +297,10 @@ impl Invariant<Redis> for Failover {
         }
 
         // Judge the node's new state, and then what it sends.
-        let judged = seen.step(redis, step, nodes.clock(step.machine, step.at), nodes.len());
-        let judged = judged.and(seen.effects(redis, step, nodes.waits_for_disk(step.machine)));
+        let now = nodes.clock(step.machine, step.at);
+        let state = seen.judge_state(redis, step, now, nodes.len());
+        let effects = seen.judge_effects(redis, step, nodes.waits_for_disk(step.machine));
+        let judged = state.and(effects);
         judged.map_err(|mistake| FAILOVER_RULES.violation(format!("{} {mistake}", step.node)))
     }
 

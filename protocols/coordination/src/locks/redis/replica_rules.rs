@@ -101,10 +101,10 @@ impl Invariant<Redis> for ReplicaRules {
 
     /// Follows the replication of each grant, and judges the commands that a server executes and confirms.
     fn check(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Result<(), Violation> {
-        let server = nodes.process(step.machine).and_then(Redis::server);
-        let Some((server, options)) = server.zip(with_sentinels(nodes.added())) else {
+        let Some(server) = nodes.process(step.machine).and_then(Redis::server) else {
             return Ok(());
         };
+        let Some(options) = with_sentinels(nodes.added()) else { return Ok(()) };
         let me = step.node;
         let now = nodes.clock(step.machine, step.at);
         let layout = options.layout(nodes.len() as u32);
@@ -123,8 +123,10 @@ impl Invariant<Redis> for ReplicaRules {
             // At the start of a run, the replicas are already in sync.
             Cause::Boot => {
                 *seen = Seen::default();
-                for replica in (1..layout.servers).filter(|_| step.at == Time::ZERO) {
-                    seen.heard.insert(NodeId(replica), now);
+                if step.at == Time::ZERO {
+                    for replica in 1..layout.servers {
+                        seen.heard.insert(NodeId(replica), now);
+                    }
                 }
             }
             Cause::Message { from, message: Message::Packet(Packet::Ack { .. }) } => {
@@ -146,7 +148,10 @@ impl Invariant<Redis> for ReplicaRules {
             _ => {}
         }
 
-        self.judge_replies(step, layout).or(violation).map_or(Ok(()), Err)
+        match self.judge_replies(step, layout).or(violation) {
+            Some(violation) => Err(violation),
+            None => Ok(()),
+        }
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

@@ -354,21 +354,7 @@ impl Sentinel {
                 }
             }
 
-            // Another sentinel asks for an opinion, and with an epoch also for a vote. This sentinel votes even if
-            // it does not miss the primary itself.
-            Packet::IsDown { primary, epoch } => {
-                let is_same = primary == self.view.primary;
-                let epoch = epoch.filter(|_| is_same);
-                if let Some(epoch) = epoch.filter(|epoch| *epoch >= self.epoch)
-                    && (epoch > self.voted || self.bugs.on(Bug::VotesTwice))
-                {
-                    self.give_vote(epoch, from, ctx);
-                }
-
-                let is_down = is_same && self.misses_primary() && now >= self.tilt_ends;
-                let vote = epoch.and(self.vote).map(|sentinel| (self.voted, sentinel));
-                Packet::Opinion { primary, is_down, vote }.send(from, ctx);
-            }
+            Packet::IsDown { primary, epoch } => self.on_is_down(from, primary, epoch, ctx),
 
             // An opinion without a vote does not erase an earlier vote.
             Packet::Opinion { primary, is_down, vote } if primary == self.view.primary => {
@@ -379,9 +365,34 @@ impl Sentinel {
         }
     }
 
-    /// A server that should be a replica has reported its role. A command that was lost is sent again, as TCP would.
+    /// Answers a sentinel that asks whether `primary` is down. With an epoch, it also asks for a vote.
+    fn on_is_down(
+        &mut self,
+        from: NodeId,
+        primary: NodeId,
+        epoch: Option<u64>,
+        ctx: &mut Context<Redis>,
+    ) {
+        let is_same = primary == self.view.primary;
+
+        // Vote once in each epoch, even if this sentinel does not miss the primary itself.
+        let mut vote = None;
+        if is_same && let Some(epoch) = epoch {
+            let may_vote =
+                epoch >= self.epoch && (epoch > self.voted || self.bugs.on(Bug::VotesTwice));
+            if may_vote {
+                self.give_vote(epoch, from, ctx);
+            }
+            vote = self.vote.map(|sentinel| (self.voted, sentinel));
+        }
+
+        let is_down = is_same && self.misses_primary() && ctx.now() >= self.tilt_ends;
+        Packet::Opinion { primary, is_down, vote }.send(from, ctx);
+    }
+
+    /// Handles the role that a server reports which should be a replica. A primary reports that it follows itself.
+    /// A command that was lost is sent again, as TCP would.
     fn on_status(&mut self, node: NodeId, follows: NodeId, ctx: &mut Context<Redis>) {
-        let now = ctx.now();
         let primary = self.view.primary;
         match &mut self.phase {
             // A failover waits until the selected replica reports that it is a primary.
@@ -398,23 +409,28 @@ impl Sentinel {
                 Packet::ReplicaOf(primary).send(node, ctx)
             }
 
-            // In all other cases, a server with a wrong role is corrected, if the primary looks healthy.
-            _ if follows == primary || follows == node && self.bugs.on(Bug::OldPrimaryStays) => {}
-            _ => {
-                // The server may follow a newer configuration, which a hello would bring in this time.
-                let wait = if follows == node { HELLO_PERIOD * 4 } else { self.failover_timeout };
-                let server = &self.servers[node.index()];
-                let own = self.primary();
-                let is_sane = !own.is_down
-                    && own.follows == primary
-                    && !is_older(own.last_info, INFO_PERIOD * 2, now);
-                if is_sane
-                    && is_older(server.went_down, wait, now)
-                    && now - server.follows_since > wait
-                {
-                    Packet::ReplicaOf(primary).send(node, ctx);
-                }
-            }
+            // In all other cases, correct a server with a wrong role.
+            _ if follows == primary => {}
+            _ if follows == node && self.bugs.on(Bug::OldPrimaryStays) => {}
+            _ => self.correct_role(node, follows, ctx),
+        }
+    }
+
+    /// Orders a server with a wrong role to follow the primary, if the primary looks healthy.
+    fn correct_role(&self, node: NodeId, follows: NodeId, ctx: &mut Context<Redis>) {
+        let now = ctx.now();
+        let primary = self.view.primary;
+        let contact = self.primary();
+        let is_healthy = !contact.is_down
+            && contact.follows == primary
+            && !is_older(contact.last_info, INFO_PERIOD * 2, now);
+
+        // Wait first, because the server may follow a newer configuration, which a hello would bring in this time.
+        let wait = if follows == node { HELLO_PERIOD * 4 } else { self.failover_timeout };
+        let server = &self.servers[node.index()];
+        if is_healthy && is_older(server.went_down, wait, now) && now - server.follows_since > wait
+        {
+            Packet::ReplicaOf(primary).send(node, ctx);
         }
     }
 

@@ -83,15 +83,19 @@ impl Seen {
             require(has_won, "led a failover without the votes of a majority and a quorum")?;
         }
 
-        // It must select the replica with the most changes, among those that have answered recently.
+        // Check the choice of a replica: no other one that has answered recently may have reported more changes.
         let Phase::Selected(replica) = sentinel.phase else { return Ok(()) };
-        let &(.., selected) =
-            self.infos.get(&replica).ok_or("selected a replica that it did not know")?;
-        let is_up =
-            |node| self.pongs.get(node).is_some_and(|at| now - *at <= RECENT.min(down_after));
-        let mut rivals = self.infos.iter().filter(|(node, _)| **node != primary && is_up(*node));
-        let is_best = rivals.all(|(_, &(at, _, offset))| now - at > RECENT || offset <= selected);
-        require(is_best, "selected a replica although another one had reported more changes")
+        let Some(&(.., selected_offset)) = self.infos.get(&replica) else {
+            return Err("selected a replica that it did not know");
+        };
+        for (node, &(reported, _, offset)) in self.infos.iter() {
+            let is_up = self.pongs.get(node).is_some_and(|at| now - *at <= RECENT.min(down_after));
+            let is_rival = *node != primary && is_up && now - reported <= RECENT;
+            if is_rival && offset > selected_offset {
+                return Err("selected a replica although another one had reported more changes");
+            }
+        }
+        Ok(())
     }
 }
 
@@ -108,9 +112,8 @@ impl SentinelRules {
     /// Follows what a sentinel receives, and judges each decision that it makes in this step.
     fn judge(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Judged {
         let Some(redis) = nodes.process(step.machine) else { return Ok(()) };
-        let Some((sentinel, options)) = redis.sentinel().zip(with_sentinels(nodes.added())) else {
-            return Ok(());
-        };
+        let Some(sentinel) = redis.sentinel() else { return Ok(()) };
+        let Some(options) = with_sentinels(nodes.added()) else { return Ok(()) };
         let me = step.node;
         let now = nodes.clock(step.machine, step.at);
 
@@ -123,26 +126,35 @@ impl SentinelRules {
             }
             _ => {}
         }
-        if std::mem::replace(&mut seen.epoch, sentinel.view.epoch) != sentinel.view.epoch {
+        if seen.epoch != sentinel.view.epoch {
+            seen.epoch = sentinel.view.epoch;
             seen.infos.clear();
         }
 
-        // The sentinel has just decided that the primary is down.
+        // Judge a new decision that the primary is down.
         let mut judged = Ok(());
-        let missed_before = std::mem::replace(&mut seen.missed, sentinel.misses_primary());
+        let missed_before = seen.missed;
+        seen.missed = sentinel.misses_primary();
         if seen.missed && !missed_before {
             self.decisions += 1;
             judged = seen.judge_down(sentinel.view.primary, redis.down_after, now);
         }
 
-        // It has entered another phase.
+        // Judge the start of another phase of a failover. The first phase after a restart is no decision.
         if seen.phase.as_ref() != Some(&sentinel.phase) {
             let layout = options.layout(nodes.len() as u32);
             judged = judged.and(seen.judge_phase(sentinel, layout, redis.down_after, now));
-            self.decisions += u64::from(seen.phase.replace(sentinel.phase.clone()).is_some());
+            self.decisions += u64::from(seen.phase.is_some());
+            seen.phase = Some(sentinel.phase.clone());
         }
 
-        // It has one vote in each epoch. A request for votes is a vote for itself.
+        judged.and(self.judge_votes(step))
+    }
+
+    /// Judges that a sentinel has one vote in each epoch. A request for votes is a vote for itself.
+    fn judge_votes(&mut self, step: &Step<'_, Redis>) -> Judged {
+        let me = step.node;
+        let mut judged = Ok(());
         for effect in step.effects {
             let Effect::Send { message: Message::Packet(packet), .. } = effect else { continue };
             let (epoch, elected) = match *packet {

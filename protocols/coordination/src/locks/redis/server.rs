@@ -63,7 +63,8 @@ pub struct Server {
 }
 
 impl Server {
-    /// Only the configuration file survives a restart. At the start of a run, the replicas are already in sync.
+    /// Starts a server from its configuration file, which alone survives a restart. At the start of a run, the
+    /// replicas are already in sync.
     pub fn boot(options: &Deployment, disk: &[Record], ctx: &mut Context<Redis>) -> Server {
         let layout = options.layout(ctx.nodes());
         let is_first = ctx.now() == Time::ZERO;
@@ -117,6 +118,8 @@ impl Server {
 
     /// Executes a command of a client. Returns false if the server refuses it.
     pub fn execute(&mut self, id: RequestId, command: &Command, ctx: &mut Context<Redis>) -> bool {
+        // Refuse the command unless this is a primary with enough replicas, which the client can find: the sentinels
+        // announce it, or the client is connected already.
         self.result = None;
         let is_found = self.announced.primary == self.me || self.clients.contains(&id.client);
         if !self.is_primary() || !is_found || !self.has_good_replicas(ctx.now()) {
@@ -141,9 +144,10 @@ impl Server {
         }
 
         // Send a change to the replicas.
-        for (replica, _) in self.links.iter().filter(|(_, link)| link.is_online && offset > before)
-        {
-            self.data(None).send(*replica, ctx);
+        if offset > before {
+            for (replica, _) in self.links.iter().filter(|(_, link)| link.is_online) {
+                self.data(None).send(*replica, ctx);
+            }
         }
         true
     }

@@ -74,23 +74,22 @@ impl Check for Backlog {
         match seen {
             Observation::Call(Call::Edit(_, edits)) => judge_edits(client, edits, run, report),
 
-            // A conflict means that an earlier attempt has added the item.
+            // Count an item that a producer has added. A conflict means that an earlier attempt has added it.
             Observation::Result(
                 Call::Edit(_, edits),
                 _,
                 result @ (CallResult::Done | CallResult::Conflict),
             ) => {
-                if let [Edit::Create(..), ..] = &edits[..]
-                    && run.session(client).is_some()
-                {
+                let adds_item = matches!(edits.first(), Some(Edit::Create(..)));
+                if adds_item && run.session(client).is_some() {
                     self.add(client, run);
                 }
                 run.progress.attempt(client);
 
                 // A consumer has completed its work when the item is removed.
-                if *result == CallResult::Done
-                    && matches!(edits.last(), Some(Edit::Delete(key)) if key.starts_with(ITEM))
-                {
+                let removes_item =
+                    matches!(edits.last(), Some(Edit::Delete(key)) if key.starts_with(ITEM));
+                if removes_item && *result == CallResult::Done {
                     run.progress.complete(client);
                 }
             }
@@ -98,7 +97,8 @@ impl Check for Backlog {
             // An item may be processed again after its consumer has failed.
             Observation::Note(Note::Processes(name)) => {
                 self.waiting.remove(name);
-                if !self.processed.insert(name.clone()) {
+                let is_first = self.processed.insert(name.clone());
+                if !is_first {
                     report.highlight("repeated items", client, 0, |client, _| {
                         format!(
                             "{client} processes an item that was processed before, but not removed"

@@ -42,7 +42,8 @@ impl Check for Barrier {
             // A member that has finished or lost its session no longer keeps the others from leaving.
             Note::Finishes(_) | Note::LosesSession => {
                 self.busy.remove(&client);
-                if !self.working.remove(&client) && *note != Note::LosesSession {
+                let had_started = self.working.remove(&client);
+                if !had_started && *note != Note::LosesSession {
                     let why = format!(
                         "{client} finished round {round} without having started it in this session"
                     );

@@ -21,6 +21,32 @@ pub struct Config {
 }
 
 impl Config {
+    /// Judges the values that a client uses, and measures how their version spreads.
+    fn see_use(&mut self, client: NodeId, values: &[String], run: &mut Run, report: &mut Report) {
+        report.judge(WHOLE_CONFIG, self.mistake(client, values));
+        let Some(version) = values.first() else { return };
+
+        // In a staged release, only the canary may get a harmful version.
+        let is_canary = client.index() == 1;
+        if run.load.staged && !is_canary && version.ends_with(HARMFUL) {
+            let why = format!("{client} used \"{version}\", which only the canary may get");
+            report.judge(SAFE_ROLLOUT, Some(why));
+        }
+
+        // Only a change of the client's version counts for the measures.
+        let previous = self.used.insert(client, version.clone());
+        if previous.as_ref() == Some(version) {
+            return;
+        }
+        report.complete(true);
+        run.progress.complete(client);
+        report.count("harmed-clients", version.ends_with(HARMFUL));
+        report.peak("versions-together", VecSet::from_iter(self.used.values()).len());
+        if let Some(published) = self.published.get(version) {
+            report.time_since("rollout-time", *published);
+        }
+    }
+
     /// The subscribers that do not use their one of these versions.
     fn behind<'a>(
         &self,
@@ -74,30 +100,12 @@ impl Check for Config {
             Observation::Result(Call::List(_, folder), _, CallResult::Found(_, keys))
                 if folder.starts_with(FOLDER) =>
             {
-                self.read.extend(keys.first().map(|host| (client, host.value.clone())));
-            }
-
-            // A client uses a configuration. In a staged release, only the canary may get a harmful one.
-            Observation::Note(Note::Uses(values)) => {
-                report.judge(WHOLE_CONFIG, self.mistake(client, values));
-                let Some(version) = values.first() else { return };
-                if run.load.staged && client.index() != 1 && version.ends_with(HARMFUL) {
-                    let why = format!("{client} used \"{version}\", which only the canary may get");
-                    report.judge(SAFE_ROLLOUT, Some(why));
-                }
-
-                // Only a change of the client's version counts for the measures.
-                if self.used.insert(client, version.clone()).as_ref() == Some(version) {
-                    return;
-                }
-                report.complete(true);
-                run.progress.complete(client);
-                report.count("harmed-clients", version.ends_with(HARMFUL));
-                report.peak("versions-together", VecSet::from_iter(self.used.values()).len());
-                if let Some(published) = self.published.get(version) {
-                    report.time_since("rollout-time", *published);
+                if let Some(host) = keys.first() {
+                    self.read.insert(client, host.value.clone());
                 }
             }
+
+            Observation::Note(Note::Uses(values)) => self.see_use(client, values, run, report),
             _ => {}
         }
     }

@@ -39,26 +39,7 @@ impl Check for Group {
             Observation::Call(Call::Edit(_, edits)) => {
                 let [Edit::Create(_, text) | Edit::Put(_, text)] = &edits[..] else { return };
                 run.progress.attempt(client);
-                if self.views.get(&client) == Some(text) {
-                    let why = format!("{client} published the current view again");
-                    report.judge(TRUE_VIEWS, Some(why));
-                }
-
-                // The view must name the members that the client has read, and the client must be one of them.
-                let view =
-                    if text.starts_with(VIEW) { Some(text) } else { self.views.get(&client) };
-                let named: VecSet<&str> =
-                    view.iter().flat_map(|view| view.split(' ').skip(1)).collect();
-                let read: VecSet<&str> =
-                    run.last_read(client).iter().map(|entry| &*entry.value).collect();
-                let is_true = named == read && named.contains(&*client.to_string());
-                let why = || {
-                    let [named, read] = [named, read].map(|names| Vec::from_iter(names).join(" "));
-                    format!(
-                        "{client} published \"{text}\" for the members [{named}], and had read the members [{read}]"
-                    )
-                };
-                report.judge(TRUE_VIEWS, (!is_true).then(why));
+                self.judge_publication(client, text, run, report);
             }
             _ => {}
         }
@@ -92,40 +73,64 @@ impl Group {
         }
     }
 
+    /// Judges the view in which a member publishes a message, or the new view that it publishes.
+    fn judge_publication(&self, client: NodeId, text: &String, run: &Run, report: &mut Report) {
+        if self.views.get(&client) == Some(text) {
+            let why = format!("{client} published the current view again");
+            report.judge(TRUE_VIEWS, Some(why));
+        }
+
+        // The view must name the members that the client has read, and the client must be one of them.
+        let view = if text.starts_with(VIEW) { Some(text) } else { self.views.get(&client) };
+        let named: VecSet<&str> = view.iter().flat_map(|view| view.split(' ').skip(1)).collect();
+        let read: VecSet<&str> = run.last_read(client).iter().map(|entry| &*entry.value).collect();
+        let is_true = named == read && named.contains(&*client.to_string());
+        let why = || {
+            let [named, read] = [named, read].map(|names| Vec::from_iter(names).join(" "));
+            format!(
+                "{client} published \"{text}\" for the members [{named}], and had read the members [{read}]"
+            )
+        };
+        report.judge(TRUE_VIEWS, (!is_true).then(why));
+    }
+
     /// Compares what a member delivers with the same place of the common sequence.
     fn deliver(&mut self, client: NodeId, text: &String, report: &mut Report) {
-        let place = self.delivered.entry(client).or_default();
-        let wrong = match self.sequence.get(*place) {
-            // Another member has delivered this place of the sequence before.
-            Some((first, member)) => {
-                let why = || {
-                    format!(
-                        "{client} delivered \"{text}\" where {member} had delivered \"{first}\""
-                    )
-                };
-                (first != text).then(why)
-            }
+        let delivered = self.delivered.entry(client).or_default();
+        let place = *delivered;
+        *delivered += 1;
 
-            // This member is the first, so it extends the sequence.
-            None => {
-                let is_view = text.starts_with(VIEW);
-                report.count("view-changes", is_view);
-                if is_view {
-                    let names = text.split(" c").filter_map(|number| number.parse::<u32>().ok());
-                    let members = names.map(|number| NodeId::client(number - 1)).collect();
-                    report.highlight_members(
-                        &std::mem::replace(&mut self.members, members),
-                        &self.members,
-                    );
-                }
-                self.sequence.push((text.clone(), client));
-                let is_copy = !is_view && !self.messages.insert(text.clone());
-                is_copy.then(|| format!("{client} delivered \"{text}\" twice"))
-            }
+        // The first member that reaches a place extends the sequence. All others must deliver the same text.
+        let wrong = match self.sequence.get(place) {
+            None => self.extend_sequence(client, text, report),
+            Some((first, _)) if first == text => None,
+            Some((first, member)) => Some(format!(
+                "{client} delivered \"{text}\" where {member} had delivered \"{first}\""
+            )),
         };
-
-        *place += 1;
         report.complete(!text.starts_with(VIEW));
         report.judge(SAME_MESSAGES, wrong);
+    }
+
+    /// Adds a message or a view to the common sequence. Returns the mistake if the message is in it already.
+    fn extend_sequence(
+        &mut self,
+        client: NodeId,
+        text: &str,
+        report: &mut Report,
+    ) -> Option<String> {
+        let is_view = text.starts_with(VIEW);
+        report.count("view-changes", is_view);
+        self.sequence.push((text.to_owned(), client));
+
+        if is_view {
+            let numbers = text.split(" c").filter_map(|number| number.parse::<u32>().ok());
+            let members = numbers.map(|number| NodeId::client(number - 1)).collect();
+            report.highlight_members(&self.members, &members);
+            self.members = members;
+            return None;
+        }
+        let is_new = self.messages.insert(text.to_owned());
+        if is_new { None } else { Some(format!("{client} delivered \"{text}\" twice")) }
     }
 }

@@ -22,6 +22,45 @@ struct Instance {
     checks_after_faults: u32,
 }
 
+impl Health {
+    /// Counts a health check that the registrar `client` sends to the instance `to`.
+    fn see_probe(&mut self, client: NodeId, to: NodeId, run: &Run, report: &mut Report) {
+        let instance = self.0.entry(to).or_default();
+        let missed = instance.unanswered;
+        instance.unanswered += 1;
+        instance.registrar = client;
+        instance.checks_after_faults += u32::from(run.progress.has_healed());
+        instance.has_failed |= missed >= MISSES;
+
+        // A registrar that is not busy with a request must have removed an instance that missed too many.
+        let Some(session) = run.session(client) else { return };
+        let is_listed =
+            run.last_read(client).iter().any(|entry| owners(&entry.key) == Some((to, session)));
+        let is_idle = run.progress.sessions.clients[&client].calls == 0;
+        let why = || {
+            format!("{client} kept {to} registered after {missed} health checks without an answer")
+        };
+        report.judge(HEALTH_CHECKED, (missed > MISSES && is_listed && is_idle).then(why));
+    }
+
+    /// Judges that a registrar removes only a failed instance. A registration clears an earlier failure.
+    fn see_edit(&mut self, client: NodeId, edit: &Edit, report: &mut Report) {
+        let (Edit::Delete(key) | Edit::Create(key, _) | Edit::Ephemeral(key, _)) = edit else {
+            return;
+        };
+        let Some((name, _)) = owners(key) else { return };
+        let instance = self.0.entry(name).or_default();
+
+        if let Edit::Delete(_) = edit {
+            let why =
+                || format!("{client} removed {name}, which had not missed {MISSES} health checks");
+            report.judge(HEALTH_CHECKED, (!instance.has_failed).then(why));
+        } else {
+            instance.has_failed = instance.unanswered > MISSES;
+        }
+    }
+}
+
 impl Check for Health {
     /// Counts the health checks of each instance, and judges when its registrar removes it.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
@@ -29,50 +68,10 @@ impl Check for Health {
             Observation::Heard(from, Note::Healthy) => {
                 self.0.entry(from).or_default().unanswered = 0
             }
-
-            // A registrar sends a health check.
-            Observation::Sent(to, Note::Probe) => {
-                let instance = self.0.entry(to).or_default();
-                let missed = instance.unanswered;
-                instance.unanswered += 1;
-                instance.registrar = client;
-                instance.checks_after_faults += u32::from(run.progress.has_healed());
-                instance.has_failed |= missed >= MISSES;
-
-                // If it is not busy with a request, it must have removed an instance that missed too many.
-                let Some(session) = run.session(client) else { return };
-                let is_listed = run
-                    .last_read(client)
-                    .iter()
-                    .any(|entry| owners(&entry.key) == Some((to, session)));
-                let is_idle = run.progress.sessions.clients[&client].calls == 0;
-                let why = || {
-                    format!(
-                        "{client} kept {to} registered after {missed} health checks without an answer"
-                    )
-                };
-                report.judge(HEALTH_CHECKED, (missed > MISSES && is_listed && is_idle).then(why));
-            }
-
-            // A registrar may remove only a failed instance. A registration clears an earlier failure.
+            Observation::Sent(to, Note::Probe) => self.see_probe(client, to, run, report),
             Observation::Call(Call::Edit(_, edits)) => {
                 for edit in edits {
-                    let (Edit::Delete(key) | Edit::Create(key, _) | Edit::Ephemeral(key, _)) = edit
-                    else {
-                        continue;
-                    };
-                    let Some((name, _)) = owners(key) else { continue };
-                    let instance = self.0.entry(name).or_default();
-                    if let Edit::Delete(_) = edit {
-                        let why = || {
-                            format!(
-                                "{client} removed {name}, which had not missed {MISSES} health checks"
-                            )
-                        };
-                        report.judge(HEALTH_CHECKED, (!instance.has_failed).then(why));
-                    } else {
-                        instance.has_failed = instance.unanswered > MISSES;
-                    }
+                    self.see_edit(client, edit, report);
                 }
             }
             _ => {}

@@ -36,6 +36,20 @@ impl<C: Coordinator> Default for Holding<C> {
 }
 
 impl<C: Coordinator> Holding<C> {
+    /// Follows a reader, which reports its access in notes.
+    fn see_note(&mut self, client: NodeId, note: &Note) {
+        // The load decides whether access is exclusive, whatever the client calls it.
+        let is_shared = self.recipe == Some(Recipe::SharedLock);
+        let is_exclusive = matches!(self.recipe, Some(Recipe::Lock | Recipe::ReentrantLock));
+        match note {
+            Note::Shares(_) if is_shared => self.enter(client, true),
+            Note::Releases if is_shared => _ = self.holders.remove(&client),
+            Note::Shares(_) if is_exclusive => self.lock.holders.enter(client, 0, None),
+            Note::Releases if is_exclusive => self.lock.holders.leave(client),
+            _ => {}
+        }
+    }
+
     fn enter(&mut self, client: NodeId, reads: bool) {
         self.holders.insert(client, reads);
         self.reads += u64::from(reads);
@@ -60,31 +74,21 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Holding<C> {
         for effect in act.effects {
             match effect {
                 ClientEffect::Claim(Fact::Enters { .. }) => self.enter(act.client, false),
-                ClientEffect::Claim(Fact::Leaves { .. }) => drop(self.holders.remove(&act.client)),
-
-                // Readers report their access in notes.
-                ClientEffect::Ask { request, .. } => match (&request.op, self.recipe) {
-                    (Op::Note(Note::Shares(_)), Some(Recipe::SharedLock)) => {
-                        self.enter(act.client, true)
+                ClientEffect::Claim(Fact::Leaves { .. }) => _ = self.holders.remove(&act.client),
+                ClientEffect::Ask { request, .. } => {
+                    if let Op::Note(note) = &request.op {
+                        self.see_note(act.client, note);
                     }
-                    (Op::Note(Note::Releases), Some(Recipe::SharedLock)) => {
-                        _ = self.holders.remove(&act.client)
-                    }
-                    // The load decides whether access is exclusive, whatever the client calls it.
-                    (Op::Note(note), Some(Recipe::Lock | Recipe::ReentrantLock)) => match note {
-                        Note::Shares(_) => self.lock.holders.enter(act.client, 0, None),
-                        Note::Releases => self.lock.holders.leave(act.client),
-                        _ => {}
-                    },
-                    _ => {}
-                },
+                }
 
                 // A task is a write with a fencing token. A repeated answer is no new write.
                 ClientEffect::Reply { id, reply: Reply::Task(next) } => {
-                    if let ClientCause::Request(request) = act.cause
-                        && let Op::Task(Task { number: Some(_), token: Some(token) }) = request.op
-                        && self.tasks.insert(*id)
-                    {
+                    let ClientCause::Request(request) = act.cause else { continue };
+                    let Op::Task(Task { number: Some(_), token: Some(token) }) = request.op else {
+                        continue;
+                    };
+                    let is_new = self.tasks.insert(*id);
+                    if is_new {
                         self.lock.holders.write(id.client, token, next.is_some());
                     }
                 }

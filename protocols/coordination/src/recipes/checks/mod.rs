@@ -239,13 +239,13 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
             (ClientCause::Answer(Answer::Done(Reply::Call(result))), Some((_, id)))
                 if id.number < FIRST_RENEWAL =>
             {
-                let reads = |effect: &_| {
+                let reads_again = act.effects.iter().any(|effect| {
                     matches!(
                         effect,
                         ClientEffect::Invoke { op: Op::Call(Call::List(..) | Call::Get(..)), .. }
                     )
-                };
-                self.notify(id, result, act.effects.iter().any(reads))
+                });
+                self.notify(id, result, reads_again)
             }
             (ClientCause::Request(Request { id, op: Op::Note(note), .. }), _) => {
                 self.show(act.client, Observation::Heard(id.client, note))

@@ -62,7 +62,12 @@ impl Check for Once {
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         match seen {
             // Tasks have consecutive numbers, so a higher number means that one was skipped.
-            Observation::Task(number, request) if self.requests.insert(request) => {
+            Observation::Task(number, request) => {
+                let is_new_request = self.requests.insert(request);
+                if !is_new_request {
+                    return;
+                }
+
                 let next = self.completed.len() as u64;
                 if number > next {
                     let why = format!(
@@ -83,11 +88,14 @@ impl Check for Once {
                 }
             }
             Observation::Result(Call::Edit(_, edits), _, CallResult::Done) => {
-                edits.iter().for_each(|edit| self.edited(edit, client, run, report));
+                for edit in edits {
+                    self.edited(edit, client, run, report);
+                }
             }
 
             Observation::Note(Note::Processes(name)) => {
-                report.count("done-twice", !self.processed.insert(name.clone()))
+                let is_first = self.processed.insert(name.clone());
+                report.count("done-twice", !is_first);
             }
 
             // An item that was removed before it was processed is lost when its consumer fails.

@@ -39,11 +39,14 @@ pub fn applies(
     property: &str,
 ) -> bool {
     let is = |recipe| load.recipe == recipe;
-    let only_reads = is(Recipe::SharedLock) && !load.uses_tokens();
     let has_tokens = load.uses_tokens();
+    let only_reads = is(Recipe::SharedLock) && !has_tokens;
+    let has_readers = is(Recipe::SharedLock) && load.readers.0 > 0;
+    let has_permits = is(Recipe::Semaphore) || is(Recipe::RateLimit);
+
+    // The last client is no worker, so it takes three clients for one worker to wait for another.
     let waits = count > 2;
     let watches = !is(Recipe::RateLimit) && !only_reads && waits;
-    let has_permits = is(Recipe::Semaphore) || is(Recipe::RateLimit);
 
     // Each row has some properties, and whether this load promises them.
     let rows: &[(&[Property], bool)] = &[
@@ -56,7 +59,7 @@ pub fn applies(
         (&[NO_HERD], (has_tokens || is(Recipe::Semaphore)) && waits),
         (&[NO_ORPHANS], has_tokens || only_reads || is(Recipe::Semaphore)),
         (&[WITHIN_LIMIT], has_permits || is(Recipe::Queue)),
-        (&[NO_NEEDLESS_WAIT], has_permits || is(Recipe::SharedLock) && load.readers.0 > 0),
+        (&[NO_NEEDLESS_WAIT], has_permits || has_readers),
         // The guarantees of single recipes.
         (&[EACH_ONCE], is(Recipe::Election) || is(Recipe::Orders) || is(Recipe::Queue)),
         (&[ALL_TOGETHER], is(Recipe::Barrier)),

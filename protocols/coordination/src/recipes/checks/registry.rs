@@ -61,36 +61,54 @@ impl Registry {
         run: &Run,
         report: &mut Report,
     ) {
-        // The list must not contain an entry whose session had ended before the request.
-        let dead = keys.iter().find_map(|entry| {
-            let (_, session) = owners(&entry.key)?;
-            let end = self.closed.get(&session).filter(|end| **end < asked)?.short();
-            Some(format!("{client} found {}, whose session had ended by {end}", entry.key))
-        });
-        report.judge(NO_DEAD_ENTRIES, dead);
+        report.judge(NO_DEAD_ENTRIES, self.find_dead_entry(client, asked, keys));
 
-        if revision > self.listed.0 {
-            let (_, old) = std::mem::replace(&mut self.listed, (revision, instances(keys)));
-            report.highlight_members(&old, &self.listed.1);
+        // Keep the newest list that any client has read.
+        let (newest_revision, newest) = &mut self.listed;
+        if revision > *newest_revision {
+            let listed = instances(keys);
+            report.highlight_members(newest, &listed);
+            *newest_revision = revision;
+            *newest = listed;
         }
 
-        // After the faults, `progress` requires that the chooser sees each instance in its true state once.
+        // Note the instances that the choosing client sees in their true state. After the faults, `progress` requires
+        // this once for each instance.
         let [chooser, _] = chooser_and_caller(run);
         if client == chooser && run.progress.has_healed() {
             let listed = instances(keys);
-            let right =
-                expected(run).filter(|(instance, is_up)| listed.contains(instance) == *is_up);
-            self.settled.extend(right.map(|(instance, _)| instance));
+            for (instance, is_up) in expected(run) {
+                if listed.contains(&instance) == is_up {
+                    self.settled.insert(instance);
+                }
+            }
         }
 
         // Measure how long each paused instance stayed in the registry.
         self.paused.retain(|paused, since| {
-            let is_listed = self.listed.1.contains(paused);
+            let is_listed = newest.contains(paused);
             if !is_listed {
                 report.time_since("removal-time", *since);
             }
             is_listed
         });
+    }
+
+    /// Describes an entry of a list whose session had ended before the client asked for the list.
+    fn find_dead_entry(&self, client: NodeId, asked: Time, keys: &[Entry]) -> Option<String> {
+        for entry in keys {
+            if let Some((_, session)) = owners(&entry.key)
+                && let Some(&end) = self.closed.get(&session)
+                && end < asked
+            {
+                let end = end.short();
+                return Some(format!(
+                    "{client} found {}, whose session had ended by {end}",
+                    entry.key
+                ));
+            }
+        }
+        None
     }
 
     /// Measures a call that has ended. It has succeeded only if the caller says so and its answer has arrived.

@@ -47,9 +47,11 @@ impl Check for Rollout {
     /// Follows each version from its trial to its release or its rollback.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         match seen {
+            // Judge a version that the publisher sends, to the canary alone or `for_all` clients.
             Observation::Call(call) => {
                 let Some((version, for_all)) = published(call) else { return };
-                let wrong = self.publish(version, for_all && run.load.staged);
+                let is_promotion = for_all && run.load.staged;
+                let wrong = self.publish(version, is_promotion);
                 let why = wrong.map(|how| format!("{client} published \"{version}\" {how}"));
                 report.judge(SAFE_ROLLOUT, why);
             }
@@ -58,14 +60,16 @@ impl Check for Rollout {
             Observation::Result(call, _, CallResult::Done) => {
                 let Some((version, for_all)) = published(call) else { return };
                 let old = self.stored[usize::from(for_all)].replace(version.clone());
-                let number =
-                    version.split(' ').next().and_then(|word| word.parse().ok()).unwrap_or(0);
                 if old.as_ref() == Some(version) {
                     return;
                 }
-
                 run.progress.complete(client);
-                if old.is_some_and(|old| old.ends_with(HARMFUL)) && *version == self.good {
+
+                // Show a rollback or a release in the story. The first word of a version is its number.
+                let number =
+                    version.split(' ').next().and_then(|word| word.parse().ok()).unwrap_or(0);
+                let was_harmful = old.is_some_and(|old| old.ends_with(HARMFUL));
+                if was_harmful && *version == self.good {
                     report.highlight("roll-backs", client, number, |client, number| {
                         format!("{client} rolls a harmful configuration back to version {number}")
                     });

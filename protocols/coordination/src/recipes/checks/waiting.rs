@@ -61,11 +61,14 @@ fn judge_wait(client: NodeId, until: &Until, is_reader: bool, run: &Run, report:
 impl Check for Waiting {
     /// Follows a client through the queue of the lock: it joins, lists the queue, waits, wakes up and enters.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
-        let (own, is_reader) =
-            self.keys.get(&client).map_or(("", false), |(key, is_reader)| (key, *is_reader));
+        let (own_key, is_reader) = match self.keys.get(&client) {
+            Some((key, is_reader)) => (key.as_str(), *is_reader),
+            None => ("", false),
+        };
         let read = run.last_read(client);
 
         match seen {
+            // Note the key with which the client joins the queue.
             Observation::Call(Call::Edit(session, edits)) => {
                 if let [Edit::Ephemeral(key, mode)] = &edits[..] {
                     self.sessions.insert(key.clone(), *session);
@@ -75,9 +78,11 @@ impl Check for Waiting {
 
             // The revision that created the client's key is its place in the queue. Each place is good for one turn.
             Observation::Claim(Fact::Enters { .. }) => {
-                let Some(place) = find(read, own).map(|own| own.created) else { return };
+                let Some(entry) = find(read, own_key) else { return };
+                let place = entry.created;
                 self.queue.enter(client, place, report);
-                if self.places.insert(client, place) == Some(place) {
+                let last_place = self.places.insert(client, place);
+                if last_place == Some(place) {
                     let why = format!("{client} took another turn without releasing the lock");
                     report.judge(FIRST_COME, Some(why));
                 }
@@ -95,6 +100,7 @@ impl Check for Waiting {
                 self.queue.wake(client, &permit, report);
             }
 
+            // `no-needless-wait`: judge a wait, and count a shared access as a case without a violation.
             Observation::Watch(until) => judge_wait(client, until, is_reader, run, report),
             Observation::Note(Note::Shares(_)) => report.judge(NO_NEEDLESS_WAIT, None),
 

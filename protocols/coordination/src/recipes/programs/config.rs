@@ -38,7 +38,7 @@ enum Stage {
 impl Publisher {
     /// Advances the release of a version to its next stage, and sends the request of this stage.
     pub fn on(&mut self, event: Event<'_>, api: &mut Api<'_>) {
-        let first = if api.load.staged { CANARY } else { FOLDER };
+        let trial_folder = if api.load.staged { CANARY } else { FOLDER };
 
         match (self.stage.clone(), event) {
             (_, Event::Lost) => return,
@@ -56,7 +56,7 @@ impl Publisher {
 
                 // Roll a harmful version back. In a staged release, a good one then goes to all clients.
                 if report.value.ends_with(HARMFUL) {
-                    self.stage = Stage::Concluding(first);
+                    self.stage = Stage::Concluding(trial_folder);
                 } else {
                     self.good = version;
                     self.stage =
@@ -68,9 +68,10 @@ impl Publisher {
             _ => {}
         }
 
+        // Send the request of the stage.
         match &self.stage {
             Stage::Resting => api.rest(),
-            Stage::Trying(version) => publish(first, version, api),
+            Stage::Trying(version) => publish(trial_folder, version, api),
             Stage::Waiting(_) => api.get(REPORT),
             Stage::Concluding(folder) => publish(folder, &self.good, api),
         }
@@ -114,11 +115,11 @@ impl Subscriber {
         let is_canary = api.me.index() == 1;
         let folder = if is_canary && api.load.staged { CANARY } else { FOLDER };
 
+        // Plan the next poll. The first one comes at a random time, so that clients do not poll in step.
         if matches!(event, Event::Connected | Event::Tick) && api.load.updates != Updates::Push {
             let period = api.load.period;
-            // Clients do not poll in step.
-            let first = api.rng.within(Default::default(), period);
-            api.tick(if matches!(event, Event::Tick) { period } else { first });
+            let first_wait = api.rng.within(Default::default(), period);
+            api.tick(if matches!(event, Event::Tick) { period } else { first_wait });
         }
 
         match event {

@@ -61,19 +61,7 @@ impl Mutex {
 
     /// Advances the lock by an event. Returns the event if it does not concern the lock.
     pub fn on<'a>(&mut self, event: Event<'a>, api: &mut Api<'_>) -> Progress<'a> {
-        // The queue lock is shared with ZooKeeper's workers, and takes its planted bugs as flags.
-        let bugs = LockBugs {
-            create_retried_blindly: api.has(Bug::CreateRetriedBlindly),
-            release_not_repeated: false,
-            watches_holder: api.has(Bug::WatchesHolder),
-            // Of the bugs that choose the watched key, only the first counts.
-            sorts_by_name: api.has(Bug::SortsByName) && !api.has(Bug::WatchesHolder),
-            reader_checks_neighbour: api.has(Bug::ReaderChecksNeighbour)
-                && !api.has(Bug::SortsByName),
-            enters_without_check: api.has(Bug::EntersWithoutCheck),
-            own_key_not_checked: api.has(Bug::OwnKeyNotChecked),
-        };
-
+        let bugs = Self::planted_bugs(api);
         match (&self.stage, event) {
             (_, Event::Lost) => {
                 *self = Mutex::default();
@@ -81,11 +69,13 @@ impl Mutex {
             }
 
             // The creation or deletion of the client's key has ended. A conflict means that the key exists already.
-            (Stage::Joining | Stage::Releasing, Event::Unknown) => self.stage.on_edit(false, bugs),
-            (Stage::Joining | Stage::Releasing, Event::Done) => self.stage.on_edit(true, bugs),
-            (Stage::Joining, Event::Conflict) => self.stage.on_edit(true, bugs),
+            (Stage::Joining | Stage::Releasing, Event::Unknown | Event::Done)
+            | (Stage::Joining, Event::Conflict) => {
+                let is_known = !matches!(event, Event::Unknown);
+                self.stage.on_edit(is_known, bugs);
+            }
 
-            // Only two readers do not conflict with each other.
+            // Find the client's place in the queue. Only two readers do not conflict with each other.
             (Stage::Listing(_), Event::Found(queue)) => {
                 let places = queue.iter().map(|Entry { key, value, created, .. }| {
                     let conflicts = !self.is_reader || value != READER;
@@ -104,6 +94,21 @@ impl Mutex {
         }
 
         self.proceed(api)
+    }
+
+    /// Returns the planted bugs as flags for the queue lock, which is shared with ZooKeeper's workers.
+    fn planted_bugs(api: &Api<'_>) -> LockBugs {
+        LockBugs {
+            create_retried_blindly: api.has(Bug::CreateRetriedBlindly),
+            release_not_repeated: false,
+            watches_holder: api.has(Bug::WatchesHolder),
+            // Of the bugs that choose the watched key, only the first counts.
+            sorts_by_name: api.has(Bug::SortsByName) && !api.has(Bug::WatchesHolder),
+            reader_checks_neighbour: api.has(Bug::ReaderChecksNeighbour)
+                && !api.has(Bug::SortsByName),
+            enters_without_check: api.has(Bug::EntersWithoutCheck),
+            own_key_not_checked: api.has(Bug::OwnKeyNotChecked),
+        }
     }
 
     /// Sends the request of this stage.

@@ -75,15 +75,19 @@ impl Consumer {
 
     /// Decides the consumer's next step from a listing of the items and the claims.
     fn on_queue(&mut self, keys: &[Entry], api: &mut Api<'_>) {
+        // The claim of an item is a key with the same number, whose value is the session of its consumer.
         let claim_key = |item: &Entry| item.key.replacen("item", "claim", 1);
-        let claim = |item: &Entry| {
+        let find_claim = |item: &Entry| {
             let key = claim_key(item);
             keys.iter().find(|entry| entry.key == key)
         };
 
         // Process an item that this session has claimed.
-        let mut claimed = items(keys).filter_map(|item| Some((item, claim(item)?)));
-        if let Some((item, own)) = claimed.find(|(_, claim)| claim.number(0) == api.session) {
+        for item in items(keys) {
+            let Some(own) = find_claim(item) else { continue };
+            if own.number(0) != api.session {
+                continue;
+            }
             let removal = vec![
                 own.unchanged(),
                 Edit::Delete(own.key.clone()),
@@ -93,7 +97,7 @@ impl Consumer {
         }
 
         // Otherwise claim the oldest free item, or wait for one.
-        match items(keys).find(|item| claim(item).is_none()) {
+        match items(keys).find(|item| find_claim(item).is_none()) {
             None => api.watch(Until::Children(FOLDER.to_owned())),
             Some(item) if api.has(Bug::TakesWithoutClaim) => {
                 self.process(item, vec![Edit::Delete(item.key.clone())], api)

@@ -115,18 +115,19 @@ impl Registrar {
         // Register the healthy instances that are missing, and remove those that have failed.
         let Some(registered) = &self.registered else { return };
         let create = if api.has(Bug::PersistentEntry) { Edit::Create } else { Edit::Ephemeral };
-        let edits = self.unanswered.iter().filter_map(|(index, unanswered)| {
+        let mut edits = Vec::new();
+        for (index, unanswered) in self.unanswered.iter() {
             let key = format!("{FOLDER}/{}.{}", NodeId::client(*index), api.session);
-            match (*unanswered <= MISSES, registered.contains(index)) {
-                (true, false) => {
-                    Some(create(key, format!("client {} session {}", index + 1, api.session)))
-                }
-                (false, true) => Some(Edit::Delete(key)),
-                _ => None,
+            let is_healthy = *unanswered <= MISSES;
+            let is_registered = registered.contains(index);
+            if is_healthy && !is_registered {
+                edits.push(create(key, format!("client {} session {}", index + 1, api.session)));
+            } else if !is_healthy && is_registered {
+                edits.push(Edit::Delete(key));
             }
-        });
+        }
 
-        let edits: Vec<Edit> = edits.collect();
+        // Send the edits, and make no others until the next listing.
         if !edits.is_empty() {
             self.registered = None;
             api.edit(edits);

@@ -30,6 +30,43 @@ fn number(name: &str, part: usize) -> Option<u64> {
     name.split('-').nth(part)?.parse().ok()
 }
 
+impl Queue {
+    /// Shows the check a list of the queue, and notes the client's place: the highest one of its session.
+    fn see_list(&mut self, client: NodeId, names: &[String]) {
+        // Sort the names, so that a violation names the earlier of two places first.
+        let mut names = names.to_vec();
+        names.compact_sort_by(String::cmp);
+        let owned = names.iter().filter_map(|name| Some((number(name, 0)?, name)));
+
+        let session = self.sessions.clients[&client].session;
+        let highest = self.places.entry(client).or_default();
+        for (owner, name) in owned.clone() {
+            let is_own = session.is_some_and(|(own, _)| own == owner);
+            if is_own && let Some(place) = number(name, 1) {
+                *highest = place.max(*highest);
+            }
+        }
+        self.check.list(owned, &mut self.report);
+    }
+
+    /// Shows the check that a client woke up, and judges whether it reacts.
+    fn see_notification(&mut self, act: &ClientAct<'_, ZooKeeperService>, path: &str) {
+        let client = act.client;
+        self.check.wake(client, path, &mut self.report);
+
+        // An idle client must react. Otherwise its next ping would hide that it ignores notifications.
+        let is_idle = self.sessions.clients[&client].calls == 0;
+        let reacts = act
+            .effects
+            .iter()
+            .any(|effect| matches!(effect, ClientEffect::Ask { .. } | ClientEffect::Claim(_)));
+        if is_idle && !reacts {
+            let why = format!("{client} was notified about {path}, and did not read the queue");
+            self.report.judge(WATCHES_FIRE, Some(why));
+        }
+    }
+}
+
 impl ClientCheck<ZooKeeperService> for Queue {
     fn configure(&mut self, added: &sim_core::Added) {
         self.sessions.configure(added);
@@ -40,43 +77,19 @@ impl ClientCheck<ZooKeeperService> for Queue {
     }
     /// Shows the check each list of the queue that a client reads, each notification, and each entry into the lock.
     fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
-        let Queue { check, sessions, places, lacks_lock: false, report } = self else { return };
-        sessions.see(act);
-        let session = sessions.clients[&act.client].session;
-        let place = places.entry(act.client).or_default();
-        report.advance(act.at, act.number);
+        if self.lacks_lock {
+            return;
+        }
+        self.sessions.see(act);
+        self.places.entry(act.client).or_default();
+        self.report.advance(act.at, act.number);
 
         if let ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply))) = act.cause {
             match &reply.result {
-                TreeResult::Children(names) => {
-                    // A violation names the earlier of two places first.
-                    let mut names = names.clone();
-                    names.compact_sort_by(String::cmp);
-
-                    // The client's place is the highest one of its session.
-                    let all = names.iter().filter_map(|name| Some((number(name, 0)?, name)));
-                    let own = all
-                        .clone()
-                        .filter(|(owner, _)| session.is_some_and(|(own, _)| own == *owner));
-                    *place = own.filter_map(|(_, name)| number(name, 1)).fold(*place, u64::max);
-                    check.list(all, report);
-                }
-
+                TreeResult::Children(names) => self.see_list(act.client, names),
                 // A client ignores what it no longer waits for.
                 TreeResult::Event { path, .. } if !act.effects.is_empty() => {
-                    check.wake(act.client, path, report);
-
-                    // An idle client must react. Otherwise its next ping would hide that it ignores notifications.
-                    let acts = |effect: &_| {
-                        matches!(effect, ClientEffect::Ask { .. } | ClientEffect::Claim(_))
-                    };
-                    if sessions.clients[&act.client].calls == 0 && !act.effects.iter().any(acts) {
-                        let why = format!(
-                            "{} was notified about {path}, and did not read the queue",
-                            act.client
-                        );
-                        report.judge(WATCHES_FIRE, Some(why));
-                    }
+                    self.see_notification(act, path)
                 }
                 _ => {}
             }
@@ -84,7 +97,7 @@ impl ClientCheck<ZooKeeperService> for Queue {
 
         for effect in act.effects {
             if let ClientEffect::Claim(Fact::Enters { .. }) = effect {
-                check.enter(act.client, *place, report);
+                self.check.enter(act.client, self.places[&act.client], &mut self.report);
             }
         }
     }

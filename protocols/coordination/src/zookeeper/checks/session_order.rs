@@ -23,31 +23,45 @@ pub struct SessionOrder {
     found: Vec<TimedViolation>,
 }
 
+impl SessionOrder {
+    /// Measures the lag of a read, and reports the first one that went back in time. `zxid` is that of its reply.
+    fn judge_read(
+        &mut self,
+        act: &ClientAct<'_, ZooKeeperService>,
+        node: NodeId,
+        id: RequestId,
+        zxid: u64,
+    ) {
+        let Some(&(seen, sent)) = self.reads.get(&id) else { return };
+
+        // The lag is the time for which a newer zxid had been known when the read was sent.
+        let first_newer = self.known.partition_point(|(known, _)| *known <= zxid);
+        let lag = self.known.get(first_newer).map_or(0, |(_, at)| sent.since(*at).0);
+        self.lags.push(lag);
+
+        if zxid < seen && self.found.is_empty() {
+            let why = format!(
+                "{} had seen zxid {seen}, and then read the older state {zxid} at {node}",
+                act.client
+            );
+            let violation = SESSION_ORDER.violation(why);
+            self.found.push(TimedViolation { violation, at: act.at, step: act.number });
+        }
+    }
+}
+
 impl ClientCheck<ZooKeeperService> for SessionOrder {
     /// Checks that no read is older than what its client had seen, and measures how old reads are.
     fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
-        if let (Some((node, id)), ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply)))) =
-            (act.answered, act.cause)
+        if let Some((node, id)) = act.answered
+            && let ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply))) = act.cause
         {
-            // The lag of a read is the time for which a newer zxid had been known when the read was sent.
-            let read = self.reads.get(&id);
-            let newer = self.known.get(self.known.partition_point(|(zxid, _)| *zxid <= reply.zxid));
-            self.lags.extend(read.map(|(_, sent)| newer.map_or(0, |(_, at)| sent.since(*at).0)));
+            self.judge_read(act, node, id, reply.zxid);
+
+            // Remember the highest zxid that any client has seen, and that this client has seen.
             if self.known.last().is_none_or(|(zxid, _)| *zxid < reply.zxid) {
                 self.known.push((reply.zxid, act.at));
             }
-
-            // Report the first read that went back in time.
-            let late = read.filter(|(seen, _)| reply.zxid < *seen);
-            if let Some((seen, _)) = late.filter(|_| self.found.is_empty()) {
-                let why = format!(
-                    "{} had seen zxid {seen}, and then read the older state {} at {node}",
-                    act.client, reply.zxid
-                );
-                let violation = SESSION_ORDER.violation(why);
-                self.found.push(TimedViolation { violation, at: act.at, step: act.number });
-            }
-
             let seen = self.seen.entry(act.client).or_default();
             *seen = reply.zxid.max(*seen);
         }

@@ -68,10 +68,11 @@ impl Duties {
             }
         }
 
-        // An open duty is a violation, unless its message may still wait for the disk.
-        let Some((duty, to)) = open.pop_if(|_| !nodes.waits_for_disk(step.machine)) else {
+        // Report a duty that is still open, unless its message may still wait for the disk.
+        if open.is_empty() || nodes.waits_for_disk(step.machine) {
             return Ok(());
-        };
+        }
+        let Some((duty, to)) = open.pop() else { return Ok(()) };
         let to = if to.len() > 1 { format!("any of {to}") } else { to.to_string() };
         let task = match duty {
             Duty::Handle(id) => format!("handle the request {id}"),

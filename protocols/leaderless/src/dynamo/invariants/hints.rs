@@ -126,6 +126,7 @@ impl Hints {
             }
         }
 
+        // Note the nodes that each round asks.
         for (to, message) in sent(step) {
             if let Message::Write { round, .. } = message
                 && let Some(write) = self.writes.get_mut(&(machine, *round))
@@ -136,9 +137,9 @@ impl Hints {
 
         // A round has ended when the node no longer has it.
         let mut ended = Vec::new();
-        for (at, id) in Vec::from_iter(self.writes.keys().copied()) {
-            if at == machine && !node.rounds.contains_key(&id) {
-                ended.extend(self.writes.remove(&(at, id)));
+        for (coordinator, id) in Vec::from_iter(self.writes.keys().copied()) {
+            if coordinator == machine && !node.rounds.contains_key(&id) {
+                ended.extend(self.writes.remove(&(coordinator, id)));
             }
         }
         ended
@@ -182,10 +183,13 @@ impl Hints {
             let is_delivered = hinted
                 .iter()
                 .all(|write| known.lineage.first_lacking(*key, &theirs, &write.siblings).is_none());
-            let times = wall.zip(hinted.last().and_then(|last| last.written));
-            let has_expired = node.config.tombstones == Tombstones::Expire
-                && times
-                    .is_none_or(|(now, written)| now.since(written) >= node.config.tombstone_grace);
+            let mut has_expired = node.config.tombstones == Tombstones::Expire;
+            // Check the age of the newest write only if both of its times are known.
+            if let Some(now) = wall
+                && let Some(written) = hinted.last().and_then(|last| last.written)
+            {
+                has_expired &= now.since(written) >= node.config.tombstone_grace;
+            }
 
             self.replayed += u64::from(is_delivered);
             HINTS_KEPT.require(is_delivered || has_expired, || {

@@ -44,6 +44,7 @@ impl Membership {
         nodes: &Nodes,
         step: &Step<'_>,
     ) -> Result<(), Violation> {
+        // Read the options at the first step.
         if self.w == 0 {
             self.w = node.config.w as usize;
             self.rings = node.rings.clone();
@@ -59,7 +60,7 @@ impl Membership {
             self.ended.push(step.at);
         }
 
-        // With other rings in use, any key can have other replicas.
+        // Check the keys whose copies have changed. With other rings in use, check all: any can have other replicas.
         let rings = self.rings_in_use();
         let keys = if rings == before {
             changes.iter().map(|change| change.key).collect()
@@ -69,7 +70,10 @@ impl Membership {
         for &key in &keys {
             self.replicas.insert(key, rings.map(|ring| known.placement.after(ring, key, node)));
         }
-        keys.into_iter().try_for_each(|key| self.check_key(known, key))
+        for key in keys {
+            self.check_key(known, key)?;
+        }
+        Ok(())
     }
 
     fn check_key(&self, Known { lineage, copies, .. }: &Known, key: Key) -> Result<(), Violation> {

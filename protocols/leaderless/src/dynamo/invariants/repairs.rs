@@ -96,7 +96,8 @@ impl Repairs {
         }
     }
 
-    /// Opens a gap for each of these versions that the replica lacks.
+    /// Opens a gap, which records a missing version, for each of these versions that the replica lacks. `substitute` is
+    /// a node that holds them for the replica.
     fn open(
         &mut self,
         key: Key,
@@ -108,64 +109,78 @@ impl Repairs {
         let gaps = self.gaps.entry((key, replica)).or_default();
         let own = self.copies.at(key, replica.0);
         for version in versions {
-            if !gaps.contains_key(&version.id) && self.lineage.covers(&own, &version) {
+            let is_known_gap = gaps.contains_key(&version.id);
+            if !is_known_gap && self.lineage.covers(&own, &version) {
                 continue;
             }
             let gap = gaps.entry(version.id).or_insert_with(|| {
                 self.opened.push(at);
                 Gap { version, since: at, substitutes: NodeSet::default() }
             });
-            gap.substitutes = gap.substitutes.or(substitute.into_iter().collect());
+            if let Some(substitute) = substitute {
+                gap.substitutes.insert(substitute);
+            }
         }
 
-        // A purged tombstone need not spread. A value that it deleted must, for as long as a node still has it.
+        // Drop the gap of a purged tombstone, which need not spread. Keep that of a value that it deleted, for as long
+        // as a node still has this value.
         gaps.retain(|id, gap| {
             if !self.lineage.is_gone(key, &gap.version) {
                 return true;
             }
             gap.substitutes = NodeSet::default();
-            !gap.version.value.items().is_empty()
-                && self.copies.ids(key, NodeSet::default()).contains(id)
+            let is_value = !gap.version.value.items().is_empty();
+            is_value && self.copies.ids(key, NodeSet::default()).contains(id)
         });
     }
 
-    /// Updates what a replica lacks, after any node has changed its copy.
+    /// Updates the gaps of a replica, which are the versions that it lacks, after any node has changed its copy.
     fn follow(&mut self, replica: NodeId, change: &Change, step: &Step<'_, Dynamo>) {
         let Change { key, old, new } = change;
-        let gaps = self.gaps.entry((*key, replica)).or_default();
-
         if matches!(step.cause, Cause::Boot) {
-            // The crash has undone what was not synced. A version that no node has any more need not spread.
-            let copies: Vec<_> = self.copies.of(*key).map(|copy| &copy.siblings).collect();
-            let lacking = lacking(&self.lineage, gaps, &copies);
-            gaps.retain(|id, _| !lacking.contains(id));
-            gaps.values_mut()
-                .for_each(|gap| gap.substitutes = gap.substitutes.without(NodeSet::of(step.node)));
+            self.drop_lost_gaps(*key, replica, step.node);
+        }
+        let is_own_copy = replica == step.node;
+        if is_own_copy {
+            self.close_gaps(replica, change, step.at);
         }
 
-        // A change of the replica's own copy closes gaps.
-        let mut versions: Vec<&Rc<Version>> = new.siblings.iter().collect();
-        if replica == step.node {
-            let lacking = lacking(&self.lineage, gaps, &[&new.siblings]);
-            gaps.retain(|id, gap| {
-                let is_closed = !lacking.contains(id);
-                if let Some((healed, repaired)) = &mut self.healing
-                    && is_closed
-                    && gap.since <= *healed
-                {
-                    *repaired = step.at;
-                }
-                !is_closed
-            });
-
-            // If the replica has lost a version, it may lack anything that another node has.
-            if old.siblings.iter().any(|version| !self.lineage.covers(&new.siblings, version)) {
-                versions = self.copies.of(*key).flat_map(|copy| copy.siblings.iter()).collect();
-            }
-        }
-
+        // The replica needs the new versions. If it has lost one itself, it may lack anything that another node has.
+        let is_lost = |version: &Rc<Version>| !self.lineage.covers(&new.siblings, version);
+        let versions = if is_own_copy && old.siblings.iter().any(is_lost) {
+            self.copies.of(*key).flat_map(|copy| copy.siblings.iter()).cloned().collect()
+        } else {
+            new.siblings.iter().cloned().collect()
+        };
         let substitute = new.hints.contains(replica).then_some(step.node);
-        self.open(*key, replica, versions.into_iter().cloned().collect(), substitute, step.at);
+        self.open(*key, replica, versions, substitute, step.at);
+    }
+
+    /// Drops the gaps whose versions no node has any more, after a crash has undone what a node had not synced.
+    fn drop_lost_gaps(&mut self, key: Key, replica: NodeId, restarted: NodeId) {
+        let gaps = self.gaps.entry((key, replica)).or_default();
+        let copies: Vec<_> = self.copies.of(key).map(|copy| &copy.siblings).collect();
+        let lost = lacking(&self.lineage, gaps, &copies);
+        gaps.retain(|id, _| !lost.contains(id));
+        for gap in gaps.values_mut() {
+            gap.substitutes = gap.substitutes.without(NodeSet::of(restarted));
+        }
+    }
+
+    /// Closes the gaps that the replica's new copy fills, and notes when one from before the healing was repaired.
+    fn close_gaps(&mut self, replica: NodeId, change: &Change, at: Time) {
+        let gaps = self.gaps.entry((change.key, replica)).or_default();
+        let still_lacking = lacking(&self.lineage, gaps, &[&change.new.siblings]);
+        gaps.retain(|id, gap| {
+            let is_closed = !still_lacking.contains(id);
+            if let Some((healed, repaired)) = &mut self.healing
+                && is_closed
+                && gap.since <= *healed
+            {
+                *repaired = at;
+            }
+            !is_closed
+        });
     }
 
     fn gaps_until(&self, time: Time) -> impl Iterator<Item = (Key, NodeId, &Gap)> {

@@ -101,40 +101,43 @@ impl Watched {
         if needs_substitute { Some(all.without(silent)) } else { (!self.is_decided).then_some(all) }
     }
 
-    /// Checks a round that is still open.
+    /// Checks a round that is still open. `holds_messages` is whether the node's messages wait for its disk.
     fn check(&self, node: &Dynamo, holds_messages: bool) -> Result<(), Violation> {
         let Watched { key, quorum, width, .. } = *self;
         let me = node.me;
 
-        // The coordinator must ask the right number of nodes. After a timeout, it may ask more.
+        // The coordinator must ask `width` nodes. After a timeout, it may ask more.
         let asked = self.asked.len();
-        QUORUM_ROUNDS.require(
-            holds_messages || asked == width || asked > width && self.timeouts > 0,
-            || format!("{me} asked {asked} nodes about {key:?} instead of {width}"),
-        )?;
+        let has_timed_out = self.timeouts > 0;
+        let is_right_number = if has_timed_out { asked >= width } else { asked == width };
+        QUORUM_ROUNDS.require(holds_messages || is_right_number, || {
+            format!("{me} asked {asked} nodes about {key:?} instead of {width}")
+        })?;
 
-        // It must prefer the replicas that are not silent.
+        // Only a sloppy quorum may ask a substitute, which is a node that is no replica of the key.
         let is_allowed = node.config.sloppy || self.asked.without(self.replicas).is_empty();
         QUORUM_ROUNDS.require(is_allowed, || {
             format!("{me} used a substitute for {key:?}, although quorums are strict")
         })?;
-        // A substitute that has read for an add also writes, even if the replicas are back by then.
+
+        // The coordinator must prefer the replicas that are not silent. But a substitute that has read for an add also
+        // writes, even if the replicas are back by then.
         let is_substitute = !self.replicas.contains(me) && self.asked.contains(me);
-        let may_pass_over = self.timeouts > 0 || is_substitute || self.healthy.len() < width;
-        QUORUM_ROUNDS
-            .require(may_pass_over || self.asked.without(self.healthy).is_empty(), || {
-                format!("{me} passed over a replica of {key:?} that was not silent")
-            })?;
+        let may_pass_over = has_timed_out || is_substitute || self.healthy.len() < width;
+        let asks_only_healthy = self.asked.without(self.healthy).is_empty();
+        QUORUM_ROUNDS.require(may_pass_over || asks_only_healthy, || {
+            format!("{me} passed over a replica of {key:?} that was not silent")
+        })?;
 
         // The round is decided exactly when it has its quorum. Only a read in a session may wait for more answers.
         let answers = self.answers.len();
         QUORUM_ROUNDS.require(!self.is_decided || answers >= quorum, || {
             format!("{me} accepted {answers} answers about {key:?} as a quorum of {quorum}")
         })?;
-        QUORUM_ROUNDS.require(
-            self.is_decided || answers < quorum || self.is_read && node.config.sessions,
-            || format!("{me} waits for more than its quorum of {quorum} answers about {key:?}"),
-        )?;
+        let may_wait_longer = self.is_read && node.config.sessions;
+        QUORUM_ROUNDS.require(self.is_decided || answers < quorum || may_wait_longer, || {
+            format!("{me} waits for more than its quorum of {quorum} answers about {key:?}")
+        })?;
 
         QUORUM_ROUNDS.require(self.timeouts < TIMEOUTS, || {
             format!("{me} still asks about {key:?} after {TIMEOUTS} timeouts")
@@ -192,6 +195,8 @@ impl Rounds {
     fn on_end(&mut self, round: &Watched, node: &Dynamo, step: &Step<'_>) -> Result<(), Violation> {
         let me = step.node;
         let key = round.key;
+
+        // A round may end only after a timeout, or with all of its answers.
         QUORUM_ROUNDS.require(round.timeouts > 0 || round.answers.len() >= round.width, || {
             format!("{me} stopped waiting for answers about {key:?} before the timeout")
         })?;
@@ -208,9 +213,10 @@ impl Rounds {
                 .any(|found| self.lineage.first_lacking(key, copy, found).is_some())
         };
 
-        for (replica, answer) in
-            round.answers.iter().filter(|(replica, _)| round.replicas.contains(**replica))
-        {
+        for (replica, answer) in round.answers.iter() {
+            if !round.replicas.contains(*replica) {
+                continue;
+            }
             if *replica == me {
                 READS_REPAIR.require(!is_outdated(&copy(node, key).siblings), || {
                     format!("{me} did not repair its own copy of {key:?} after a read")
@@ -241,11 +247,10 @@ impl Invariant<Dynamo> for Rounds {
         for (id, round) in &node.rounds {
             let watched = coordinator.rounds.entry(*id).or_insert_with(|| {
                 self.rounds += 1;
+                let key = round.request.op.key;
                 let replicas = match round.phase {
-                    Phase::Read => self.placement.replicas(round.request.op.key, node),
-                    Phase::Write(_) => {
-                        self.placement.writers(round.request.op.key, node, node.stage)
-                    }
+                    Phase::Read => self.placement.replicas(key, node),
+                    Phase::Write(_) => self.placement.writers(key, node, node.stage),
                 };
                 Watched::new(round, replicas, node, nodes.clock(step.machine, step.at))
             });
@@ -259,6 +264,7 @@ impl Invariant<Dynamo> for Rounds {
             coordinator.has_timer = after <= node.config.timeout;
         }
 
+        // Judge the open rounds, and then those that have ended. Keep the first violation.
         let ended = coordinator.take_ended(node);
         let is_timed = coordinator.has_timer || coordinator.rounds.is_empty();
         let mut verdict = coordinator
@@ -271,7 +277,11 @@ impl Invariant<Dynamo> for Rounds {
 
         // Retries and repairs must be sent as soon as the disk allows.
         let retried = self.retries.check(QUORUM_ROUNDS, nodes, step);
-        self.repairs.check(READS_REPAIR, nodes, step).and(retried).and(verdict)?;
+        self.repairs.check(READS_REPAIR, nodes, step)?;
+        retried?;
+        verdict?;
+
+        // Open rounds need the timer that ends them.
         QUORUM_ROUNDS
             .require(is_timed, || format!("{} waits for answers without its timeout", step.node))
     }

@@ -71,12 +71,13 @@ impl Routing {
         let me = step.node;
         let id = request.id;
 
-        // Only a replica can coordinate a write with version vectors. Other nodes pass the request on.
+        // Find the nodes that the request may be passed to, unless this node coordinates it. Only a replica can
+        // coordinate a write with version vectors.
         let replicas = self.placement.replicas(request.op.key, node);
-        let needs_dot =
+        let needs_replica =
             node.config.conflicts == Conflicts::Siblings && request.op.action != Action::Get;
-        let coordinates =
-            replicas.contains(me) || node.config.coordinator == Coordinator::Any && !needs_dot;
+        let any_coordinates = node.config.coordinator == Coordinator::Any && !needs_replica;
+        let coordinates = replicas.contains(me) || any_coordinates;
         let next = if coordinates { NodeSet::default() } else { replicas.without(silent) };
 
         // A repeated request must not start a second round.
@@ -87,17 +88,21 @@ impl Routing {
             .count();
         REQUESTS_ROUTED
             .require(rounds <= 1, || format!("{me} coordinates {id} twice at the same time"))?;
+
+        // Expect an answer or a forwarded request, unless the node is coordinating it.
         if rounds == 0 || !next.is_empty() {
             self.duties.add(step, Duty::Handle(id), next);
         }
 
         // A node may refuse only a request that it cannot coordinate or pass on.
-        let refuses = |effect: &Effect<Dynamo>| {
-            matches!(effect, Effect::Reply { answer: Answer::Refused(_), .. })
-        };
+        let refuses = step
+            .effects
+            .iter()
+            .any(|effect| matches!(effect, Effect::Reply { answer: Answer::Refused(_), .. }));
         let is_misdirected = matches!(step.cause, Cause::Message { .. }) && node.rings.len() > 1;
-        let may_refuse = !coordinates && (is_misdirected || !node.config.sloppy && next.is_empty());
-        REQUESTS_ROUTED.require(may_refuse || !step.effects.iter().any(refuses), || {
+        let has_no_route = !node.config.sloppy && next.is_empty();
+        let may_refuse = !coordinates && (is_misdirected || has_no_route);
+        REQUESTS_ROUTED.require(may_refuse || !refuses, || {
             format!("{me} refused {id}, although a node could coordinate it")
         })
     }

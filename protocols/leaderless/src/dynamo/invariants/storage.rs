@@ -33,23 +33,27 @@ impl Storage {
         self.changes += 1;
         self.check_hints(change, replicas, me, at)?;
 
-        VERSIONS_STORED.require(
-            node.config.conflicts == Conflicts::Siblings || new.siblings.iter().count() <= 1,
-            || format!("{me} keeps siblings of {key:?}, although the last write wins"),
-        )?;
+        // If the last write wins, a copy has at most one version.
+        let allows_siblings = node.config.conflicts == Conflicts::Siblings;
+        VERSIONS_STORED.require(allows_siblings || new.siblings.iter().count() <= 1, || {
+            format!("{me} keeps siblings of {key:?}, although the last write wins")
+        })?;
 
         // A replica, or a substitute that still has a hint, must keep what it had.
         if self.placement.so_far(*key, node).contains(me) || !new.hints.is_empty() {
             return self.check_has(*key, &old.siblings, node);
         }
 
-        // Any other node must store nothing new. It may keep a copy only for the sake of its own counter.
-        VERSIONS_STORED.require(
-            self.lineage.first_lacking(*key, &old.siblings, &new.siblings).is_none(),
-            || format!("{me} stores {key:?} without a hint, but its replicas are {replicas}"),
-        )?;
+        // Any other node must store nothing new.
+        let has_nothing_new =
+            self.lineage.first_lacking(*key, &old.siblings, &new.siblings).is_none();
+        VERSIONS_STORED.require(has_nothing_new, || {
+            format!("{me} stores {key:?} without a hint, but its replicas are {replicas}")
+        })?;
+
+        // It may keep a copy only if this contains its own counter of versions.
         let has_counter = new.siblings.iter().any(|version| match &version.stamp {
-            Stamp::Causal { dot, past } => dot.0 == me || past.get(me) > 0,
+            Stamp::Causal { dot: (writer, _), past } => *writer == me || past.get(me) > 0,
             Stamp::Wall { .. } => false,
         });
         VERSIONS_STORED.require(has_counter || new.siblings.iter().next().is_none(), || {

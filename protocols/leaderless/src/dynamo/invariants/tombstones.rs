@@ -42,50 +42,100 @@ impl Purges {
         nodes: &Nodes,
         step: &Step<'_>,
     ) -> Result<(), Violation> {
-        let me = step.node;
-        let rule = node.config.tombstones;
-        let grace = node.config.tombstone_grace;
-
-        // The grace of a tombstone starts by the wall clock of its coordinator, or when all replicas have it.
-        let wall = (known.jumped != Some(step.at)).then(|| nodes.wall_clock(step.machine, step.at));
-        for (_, version) in
-            written(nodes, step).into_iter().filter(|(_, version)| is_tombstone(version))
-        {
-            self.deleted.entry(version.id).or_insert(wall);
+        // Note when the grace of each new tombstone starts: by the wall clock of its coordinator, or when all replicas
+        // have it. The wall clock is not known in a step in which it jumps.
+        let has_jumped = known.jumped == Some(step.at);
+        let wall = if has_jumped { None } else { Some(nodes.wall_clock(step.machine, step.at)) };
+        for (_, version) in written(nodes, step) {
+            if is_tombstone(version) {
+                self.deleted.entry(version.id).or_insert(wall);
+            }
         }
         self.note_changes(known, changes, node, nodes, step);
 
-        // Whether a version is a tombstone whose grace is over. None if the clocks do not show it.
-        let is_old = |version: &Version| match rule {
-            _ if !is_tombstone(version) => Some(false),
+        self.check_purges(changes, node, wall, nodes, step)?;
+        self.check_expired(node, wall, nodes, step)
+    }
+
+    /// Returns whether a version is a tombstone whose grace is over, or `None` if the clocks do not show it.
+    fn is_old(
+        &self,
+        version: &Version,
+        node: &Dynamo,
+        wall: Option<Time>,
+        nodes: &Nodes,
+        step: &Step<'_>,
+    ) -> Option<bool> {
+        if !is_tombstone(version) {
+            return Some(false);
+        }
+        let grace = node.config.tombstone_grace;
+        match node.config.tombstones {
             Tombstones::Keep => Some(false),
-            Tombstones::Expire => Some(wall?.since((*self.deleted.get(&version.id)?)?) >= grace),
+            Tombstones::Expire => {
+                let deleted = self.deleted.get(&version.id).copied().flatten()?;
+                Some(wall?.since(deleted) >= grace)
+            }
             Tombstones::Reap => Some(self.complete.get(&version.id).is_some_and(|clocks| {
                 nodes.clock(step.machine, step.at).since(clocks[step.machine as usize]) >= grace
             })),
-        };
+        }
+    }
 
-        // A purge needs a copy without hints that has only old tombstones.
+    /// Judges that a node purges only copies without hints that have only old tombstones.
+    fn check_purges(
+        &mut self,
+        changes: &[Change],
+        node: &Dynamo,
+        wall: Option<Time>,
+        nodes: &Nodes,
+        step: &Step<'_>,
+    ) -> Result<(), Violation> {
+        let me = step.node;
+        let rule = node.config.tombstones;
+        let grace = node.config.tombstone_grace;
         for (key, tombstones) in purged(step) {
             self.purges += 1;
             self.story.push(step.at, (me, key));
+
             let old = changes.iter().find(|change| change.key == key).map(|change| &change.old);
-            let is_due = old.is_some_and(|old| old.siblings == *tombstones && old.hints.is_empty())
-                && tombstones.iter().all(|version| is_old(version) != Some(false));
+            let is_whole_copy =
+                old.is_some_and(|old| old.siblings == *tombstones && old.hints.is_empty());
+            let is_due = is_whole_copy
+                && tombstones
+                    .iter()
+                    .all(|version| self.is_old(version, node, wall, nodes, step) != Some(false));
             TOMBSTONES_KEPT.require(is_due, || {
                 let place = if rule == Tombstones::Reap { " with it on all replicas" } else { "" };
                 format!("{me} removed {key:?} = {tombstones:?} before its grace of {grace} had passed{place}")
             })?;
         }
+        Ok(())
+    }
 
-        // Each repair interval must remove such copies if tombstones expire.
-        if rule == Tombstones::Expire && matches!(step.cause, Cause::Timer(Timer::Repair)) {
-            for (key, stored) in node.data.iter().filter(|(_, stored)| stored.hints.is_empty()) {
-                let may_stay = stored.siblings.iter().any(|version| is_old(version) != Some(true));
-                TOMBSTONES_KEPT.require(may_stay, || {
-                    format!("{me} keeps the tombstone of {key:?} after its grace of {grace}")
-                })?;
-            }
+    /// Judges that each repair interval removes such copies, if tombstones expire.
+    fn check_expired(
+        &self,
+        node: &Dynamo,
+        wall: Option<Time>,
+        nodes: &Nodes,
+        step: &Step<'_>,
+    ) -> Result<(), Violation> {
+        let is_interval = matches!(step.cause, Cause::Timer(Timer::Repair));
+        if node.config.tombstones != Tombstones::Expire || !is_interval {
+            return Ok(());
+        }
+
+        let me = step.node;
+        let grace = node.config.tombstone_grace;
+        for (key, stored) in node.data.iter().filter(|(_, stored)| stored.hints.is_empty()) {
+            let may_stay = stored
+                .siblings
+                .iter()
+                .any(|version| self.is_old(version, node, wall, nodes, step) != Some(true));
+            TOMBSTONES_KEPT.require(may_stay, || {
+                format!("{me} keeps the tombstone of {key:?} after its grace of {grace}")
+            })?;
         }
         Ok(())
     }

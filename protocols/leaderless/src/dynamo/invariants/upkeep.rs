@@ -35,6 +35,27 @@ fn digest_of(siblings: &Siblings) -> u64 {
 }
 
 impl Upkeep {
+    /// Judges that a message belongs to a kind of repair that is on, and notes a turn of anti-entropy.
+    fn check_is_enabled(
+        &mut self,
+        to: NodeId,
+        message: &Message,
+        node: &Dynamo,
+        step: &Step<'_>,
+    ) -> Result<(), Violation> {
+        let Dynamo { me, config, .. } = node;
+        let is_allowed = match message {
+            Message::Hashes(_) => {
+                self.waited.remove(&(step.machine, to));
+                config.anti_entropy
+            }
+            Message::Repair(_) => config.anti_entropy || config.read_repair != ReadRepair::Off,
+            _ => true,
+        };
+        BACKGROUND_WORK
+            .require(is_allowed, || format!("{me} uses a kind of repair that is switched off"))
+    }
+
     /// Follows the length of a node's log, and judges its compactions.
     fn check_log(
         &mut self,
@@ -120,10 +141,13 @@ impl Upkeep {
         match message {
             // If the two nodes have the same versions of their common keys, their trees must have the same root.
             Message::Hashes(hashes) => {
+                // Only the first message of an exchange has the root, which is node 1 of the tree.
                 let [(1, root)] = hashes[..] else { return Ok(()) };
                 let digest = common.fold(0, |all, (_, stored)| all ^ digest_of(&stored.siblings));
-                let last = self.roots.insert(pair, (digest, root));
-                let is_same = last.is_none_or(|last| last.0 != digest || last.1 == root);
+                let is_same = match self.roots.insert(pair, (digest, root)) {
+                    Some((last_digest, last_root)) if last_digest == digest => last_root == root,
+                    _ => true,
+                };
                 BACKGROUND_WORK.require(is_same, || {
                     format!("{me} and {to} have different Merkle trees for the same versions")
                 })?;
@@ -131,6 +155,7 @@ impl Upkeep {
 
             // The message must have exactly the common keys that belong to its leaves.
             Message::Leaves { leaves, copies } => {
+                // The top bits of a key's hash select its leaf, and the numbers of the leaves start at 2^depth.
                 let leaf = |key| (1 << depth) + (ring::hash(key) >> (64 - depth)) as u32;
                 BACKGROUND_WORK.require(
                     common.all(|(key, _)| copies.contains_key(key) == leaves.contains(&leaf(*key))),
@@ -166,9 +191,10 @@ impl Upkeep {
 
             // The node must send its own copy of each key that differs.
             Message::Leaves { copies, .. } => {
-                for (key, _) in
-                    copies.iter().filter(|(key, theirs)| copy(node, **key).siblings != **theirs)
-                {
+                for (key, theirs) in copies {
+                    if copy(node, *key).siblings == *theirs {
+                        continue;
+                    }
                     // While the ring changes, the two can disagree about their common keys.
                     let replicas = self.placement.replicas(*key, node);
                     if replicas.contains(from) && replicas.contains(step.node) {
@@ -212,23 +238,14 @@ impl Invariant<Dynamo> for Upkeep {
                 .require(is_planned, || format!("{me} plans no repair within the next interval"))?;
         }
 
-        // A message that has waited for a sync may be older than the copies, so it is not compared with them.
+        // Judge what the node sends. A message that has waited for a sync may be older than the copies, so it is not
+        // compared with them.
         for (to, message) in sent(step) {
             if !matches!(step.cause, Cause::Synced) {
                 self.check_exchange(to, message, node)?;
             }
 
-            let is_allowed = match message {
-                Message::Hashes(_) => {
-                    self.waited.remove(&(step.machine, to));
-                    config.anti_entropy
-                }
-                Message::Repair(_) => config.anti_entropy || config.read_repair != ReadRepair::Off,
-                _ => true,
-            };
-            BACKGROUND_WORK.require(is_allowed, || {
-                format!("{me} uses a kind of repair that is switched off")
-            })?;
+            self.check_is_enabled(to, message, node, step)?;
         }
 
         self.duties.check(BACKGROUND_WORK, nodes, step)

@@ -113,7 +113,8 @@ impl Invariant<Dynamo> for Values {
         }
 
         for (key, version) in written(nodes, step) {
-            if self.versions.insert((key, version.id), version.clone()).is_some() {
+            let is_known = self.versions.insert((key, version.id), version.clone()).is_some();
+            if is_known {
                 continue;
             }
 
@@ -129,7 +130,8 @@ impl Invariant<Dynamo> for Values {
             if self.jumped == Some(step.at) {
                 continue;
             }
-            let offset = millis as i64 - (nodes.clock(step.machine, step.at).0 / 1_000_000) as i64;
+            let clock_millis = nodes.clock(step.machine, step.at).0 / 1_000_000;
+            let offset = millis as i64 - clock_millis as i64;
             let first = *self.offsets.entry(step.machine).or_insert(offset);
             VALID_VALUES.require(first.abs_diff(offset) <= 1, || {
                 format!(

@@ -80,29 +80,39 @@ impl Account {
             link.next_out += 1;
             link.unacknowledged.insert(*number);
 
-            // A node asks for one lock at a time, and grants its own only to an applicant and only while it is free.
+            // A note is a message of the application, and must follow its rules.
             let Payload::Note(note) = payload else { continue };
             link.notes_out += 1;
-            let is_allowed = match note {
-                Note::Transfer(amount) => {
-                    self.spent += amount;
-                    application == Application::Money
-                }
-                Note::Request => {
-                    self.waits_for.replace(to).is_none()
-                        && (application == Application::Locks || to > me)
-                }
-                Note::Grant => {
-                    let has_asked = self.applicants.contains(to);
-                    self.applicants = self.applicants.without(NodeSet::of(to));
-                    has_asked && self.waits_for.is_none()
-                }
-            };
+            let is_allowed = self.send_note(application, note, me, to);
             APPLICATION_RUNS.require(is_allowed && to != me, || {
                 format!("{me} sent {packet:?} to {to} against the rules of the application")
             })?;
         }
         Ok(())
+    }
+
+    /// Applies a note that the node sends. Returns whether the rules of the application allow it.
+    fn send_note(&mut self, application: Application, note: &Note, me: NodeId, to: NodeId) -> bool {
+        match note {
+            Note::Transfer(amount) => {
+                self.spent += amount;
+                application == Application::Money
+            }
+
+            // A node asks for one lock at a time. With ordered locks, it asks only higher nodes.
+            Note::Request => {
+                let was_waiting = self.waits_for.is_some();
+                self.waits_for = Some(to);
+                !was_waiting && (application == Application::Locks || to > me)
+            }
+
+            // It grants its own lock only to an applicant, and only while it waits for none itself.
+            Note::Grant => {
+                let has_asked = self.applicants.contains(to);
+                self.applicants = self.applicants.without(NodeSet::of(to));
+                has_asked && self.waits_for.is_none()
+            }
+        }
     }
 
     /// The state of the node `me` must follow from the notes that it has sent and received.
@@ -155,9 +165,10 @@ impl Invariant<ChandyLamport> for Channels {
             // The application must send something in each of its steps, unless it may have nothing to do.
             Cause::Timer(Timer::Step) => {
                 self.ledger.count(APPLICATION_RUNS);
-                let may_rest = config.application == Application::OrderedLocks && me.0 > 0
-                    || account.waits_for.is_some()
-                    || state.balance == 0;
+                let is_first_node = me == NodeId(0);
+                let may_lack_work =
+                    config.application == Application::OrderedLocks && !is_first_node;
+                let may_rest = may_lack_work || account.waits_for.is_some() || state.balance == 0;
                 APPLICATION_RUNS.require(may_rest || sent(step).next().is_some(), || {
                     format!("the application of {me} skipped a step")
                 })?;
@@ -165,16 +176,18 @@ impl Invariant<ChandyLamport> for Channels {
             _ => {}
         }
 
+        // Count what the node sends, and compare its state with the result.
         account.send(config.application, step)?;
         account.check_state(state, me)?;
 
         // The application must plan its next step.
         if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Step)) {
             let pauses = config.think.from..=config.think.to;
-            APPLICATION_RUNS.require(
-                timer_set(step, Timer::Step).is_some_and(|after| pauses.contains(&after)),
-                || format!("the application of {me} plans no step after its pause"),
-            )?;
+            let is_planned =
+                timer_set(step, Timer::Step).is_some_and(|after| pauses.contains(&after));
+            APPLICATION_RUNS.require(is_planned, || {
+                format!("the application of {me} plans no step after its pause")
+            })?;
         }
         Ok(())
     }

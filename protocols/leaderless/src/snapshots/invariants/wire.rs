@@ -113,8 +113,12 @@ impl Invariant<ChandyLamport> for Wire {
 
     /// Records what a node sends into its channels, and judges each snapshot that it completes.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
-        self.has_restarted |= matches!(step.cause, Cause::Boot) && !self.booted.insert(step.node);
+        if matches!(step.cause, Cause::Boot) {
+            let is_first_start = self.booted.insert(step.node);
+            self.has_restarted |= !is_first_start;
+        }
 
+        // Record each new packet in its channel.
         for (to, message) in sent(step) {
             let Packet::Data(number, payload) = message else { continue };
             let (next, notes) = self.channels.entry((step.node, to)).or_default();
@@ -140,6 +144,7 @@ impl Invariant<ChandyLamport> for Wire {
             }
         }
 
+        // Judge the snapshots that the node has stored in this step.
         let verdict = appended(step).try_for_each(|snapshot| self.judge(snapshot, step.at));
         if let Some(node) = nodes.process(step.machine) {
             self.follow_initiator(node, step);

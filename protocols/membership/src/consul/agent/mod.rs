@@ -109,12 +109,15 @@ impl Process for Agent {
 
         // With several data centers, the servers also form one group across all of them.
         let server = Server::start(config, layout, disk, ctx);
-        let wan = (server.is_some() && config.datacenters > 1).then(|| {
-            let all: Vec<_> = layout.datacenters().flat_map(|dc| layout.servers(dc)).collect();
+        let mut wan = None;
+        if server.is_some() && config.datacenters > 1 {
+            let servers: Vec<_> = layout.datacenters().flat_map(|dc| layout.servers(dc)).collect();
             let mechanisms = options.wan_mechanisms(mechanisms);
-            let wan = options.wan.unwrap_or_else(|| config.wan());
-            Pool::Wan.run(ctx, |ctx| Swim::join_with(&wan, mechanisms, &all, ctx))
-        });
+            let wan_config = options.wan.unwrap_or_else(|| config.wan());
+            wan = Some(
+                Pool::Wan.run(ctx, |ctx| Swim::join_with(&wan_config, mechanisms, &servers, ctx)),
+            );
+        }
 
         ctx.set_timer(Timer::Check, config.check_interval);
         ctx.set_timer(Timer::Report, RETRY);

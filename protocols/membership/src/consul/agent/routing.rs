@@ -23,8 +23,6 @@ impl Agent {
         };
 
         let is_read = matches!(&rpc, Rpc::Call(request) if Catalog::is_read(&request.op));
-        // After a restart, the catalog is empty until a leader has said what is committed.
-        let serves_stale = self.config.reads == Reads::Stale && server.raft.last_applied() > 0;
 
         // A call for another data center goes to one of its servers.
         if let Rpc::Call(Request { id, op: Op::Call(dc, token, _), .. }) = &mut rpc
@@ -42,13 +40,16 @@ impl Agent {
             return;
         }
 
-        // The leader handles all requests, and a follower may handle stale reads.
-        if server.leads() || is_read && serves_stale {
-            let drops = self.dc != Dc::PRIMARY && self.config.has(Bug::SecondaryDropsCalls);
-            if !(drops && matches!(rpc, Rpc::Call(_))) {
-                server.handle(rpc, ctx);
+        // Handle the request here if this server leads, or if it may answer a read from an outdated catalog. After a
+        // restart, the catalog is empty until a leader has said what is committed.
+        let serves_stale = self.config.reads == Reads::Stale && server.raft.last_applied() > 0;
+        let is_stale_read = is_read && serves_stale;
+        if server.leads() || is_stale_read {
+            let drops_calls = self.dc != Dc::PRIMARY && self.config.has(Bug::SecondaryDropsCalls);
+            if drops_calls && matches!(rpc, Rpc::Call(_)) {
+                return;
             }
-            return;
+            return server.handle(rpc, ctx);
         }
 
         // Without a leader, a server may hold a call until the election has ended.
@@ -64,6 +65,7 @@ impl Agent {
             return;
         }
 
+        // Pass the request on to the leader.
         forward(server.leader(), rpc, hops, ctx);
     }
 

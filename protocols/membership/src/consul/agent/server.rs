@@ -81,7 +81,7 @@ impl Group {
     /// Translates an effect of Raft, which knows only the places of its group, into the effects of the agent.
     fn translate(&self, effect: Effect<Log>, nodes: u32) -> Vec<Effect<Agent>> {
         let send = |to, message| Effect::Send { to: Target::One(to), message };
-        vec![match effect {
+        let translated = match effect {
             // Messages go to the servers at these places.
             Effect::Send { to: Target::One(to), message } => {
                 send(self.servers[to.index()], Message::Raft(message))
@@ -104,6 +104,7 @@ impl Group {
                 send(host(id.client, nodes), Message::Answer(id, answer))
             }
 
+            // Claims and proposals get numbers and names that are unique among all data centers.
             Effect::Claim(claim) => {
                 return Vec::from_iter(self.claim(claim.fact).map(Effect::Claim));
             }
@@ -120,7 +121,8 @@ impl Group {
             Effect::Rewrite { file, records } => Effect::Rewrite { file, records },
             Effect::Sync => Effect::Sync,
             Effect::Foreign(effect) => Effect::Foreign(effect),
-        }]
+        };
+        vec![translated]
     }
 
     /// Roles and common measures describe one log, that of the primary data center. Another one only reports its order
@@ -161,12 +163,14 @@ impl Server {
 
         // With `raft-multiplier`, elections follow the timers of HashiCorp's Raft.
         let timeout = options.raft_timeout();
-        let of_raft =
-            timeout.map_or(config.raft(), |timeout| Election::raft(timeout, config.raft()));
-        let raft = group.run(ctx, None, |ctx| Raft::boot(&of_raft, disk, ctx));
+        let raft_config = match timeout {
+            Some(timeout) => Election::raft(timeout, config.raft()),
+            None => config.raft(),
+        };
+        let raft = group.run(ctx, None, |ctx| Raft::boot(&raft_config, disk, ctx));
 
         ctx.set_timer(Timer::Reconcile, RETRY);
-        let has_names = options.services > 1 || usage.watch == Watch::Service;
+        let names_services = options.services > 1 || usage.watch == Watch::Service;
         let mut server = Server {
             raft,
             group,
@@ -176,7 +180,7 @@ impl Server {
             leaderless: Waiting::default(),
             blocked: Waiting::default(),
             misses_changes: config.has(Bug::QueryMissesChange),
-            services: has_names.then_some(options.services),
+            services: names_services.then_some(options.services),
             delays: (!options.lock_delay_restarts).then(VecMap::new),
         };
 

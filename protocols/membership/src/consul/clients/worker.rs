@@ -58,8 +58,11 @@ impl Worker {
         reply: Option<Reply>,
         ctx: &mut Ctx,
     ) {
-        // Only the newest call counts. Its success covers the time from when it was sent.
-        let Some((_, sent)) = self.asked.filter(|(newest, _)| *newest == id) else { return };
+        // Ignore all calls but the newest. If it has succeeded, a holder may go on until `stops`.
+        let Some((newest, sent)) = self.asked else { return };
+        if id != newest {
+            return;
+        }
         let stops = sent + consul.config.holder_timeout;
 
         match (self.phase, reply) {

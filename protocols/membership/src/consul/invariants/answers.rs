@@ -56,26 +56,30 @@ impl Answers {
 
     /// Judges the reply to a call: the instances that it lists, and whether the access rules allow it.
     fn check_end(&mut self, id: RequestId, ending: &Ending<Reply>) -> Result<(), Violation> {
-        let (Some((dc, call, index, version)), Ending::Ok(reply)) = (self.open.remove(&id), ending)
-        else {
-            return Ok(());
-        };
-
+        let Some((dc, call, index, version)) = self.open.remove(&id) else { return Ok(()) };
+        let Ending::Ok(reply) = ending else { return Ok(()) };
         let client = id.client;
         let is_denied = *reply == Reply::Denied;
         self.denied += u64::from(is_denied);
+
+        // Judge each instance that a lookup returns.
         if let Reply::Instances(instances) = reply {
             self.instances += instances.len() as u64;
             self.remote += u64::from(self.dc(client) != Some(dc));
-            instances
-                .iter()
-                .try_for_each(|instance| self.check_instance(client, *instance, dc, index))?;
+            for instance in instances {
+                self.check_instance(client, *instance, dc, index)?;
+            }
         }
 
-        // If the rules changed during the call, only the check of linearizability can judge the answer.
-        let rules = &self.newest.0[&dc].1.rules;
-        let Some((resource, access, is_allowed)) =
-            permission(&rules.by_client, client, call).filter(|_| rules.version == version)
+        // Skip a call during which the rules changed. Only the check of linearizability can judge its answer.
+        let (_, catalog) = &self.newest.0[&dc];
+        let rules = &catalog.rules;
+        if rules.version != version {
+            return Ok(());
+        }
+
+        // The call must be denied exactly if the rules do not allow it.
+        let Some((resource, access, is_allowed)) = permission(&rules.by_client, client, call)
         else {
             return Ok(());
         };

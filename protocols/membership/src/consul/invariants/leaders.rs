@@ -77,7 +77,7 @@ fn check_fetch(
 }
 
 impl Leaders {
-    /// The updates that a leader must propose at this heartbeat, because their timeouts are over.
+    /// Returns the updates that a leader must propose at this heartbeat, because their timeouts are over.
     fn due_timeouts(
         &mut self,
         machine: Machine,
@@ -85,38 +85,38 @@ impl Leaders {
         catalog: &Catalog,
         now: Time,
     ) -> Vec<Update> {
-        // A session expires after twice its time to live, and each lock-delay has a timeout, too.
+        // List the running timeouts. A session expires after twice its time to live, and each lock-delay ends.
         let mut running = Vec::new();
         if let Some(ttl) = agent.config.session_ttl {
-            running.extend(
-                catalog
-                    .sessions
-                    .iter()
-                    .map(|(id, session)| (Update::Expire(*id, session.renewals), ttl + ttl)),
-            );
+            for (id, session) in catalog.sessions.iter() {
+                running.push((Update::Expire(*id, session.renewals), ttl + ttl));
+            }
         }
-        running.extend(delayed(catalog).map(|id| (Update::EndDelay(id), agent.config.lock_delay)));
+        for id in delayed(catalog) {
+            running.push((Update::EndDelay(id), agent.config.lock_delay));
+        }
 
-        // A timeout starts at the first heartbeat that sees it, and starts again when it was due.
+        // Find those that are over. A timeout starts at the first heartbeat that sees it, and again when it was due.
         let known = self.timeouts.entry(machine).or_default();
         let before = std::mem::take(known);
         let mut due = Vec::new();
         for (update, wait) in running {
-            let since =
+            let mut since =
                 before.iter().find(|(timed, _)| *timed == update).map_or(now, |(_, since)| *since);
-            let is_due = now - since >= wait;
-            due.extend(is_due.then(|| update.clone()));
-            known.push((update, if is_due { now } else { since }));
+            if now - since >= wait {
+                due.push(update.clone());
+                since = now;
+            }
+            known.push((update, since));
         }
 
         // Without `lock-delay-restarts`, a new leader also ends the delays that began before its term, by its own
-        // clock.
+        // clock. `handled_in` is the term that has already taken care of a delay.
+        let Some(delays) = self.delays.get_mut(&machine) else { return due };
         let term = agent.raft().map(|raft| raft.term());
-        for (id, (since, owned)) in
-            self.delays.get_mut(&machine).into_iter().flat_map(|all| all.iter_mut())
-        {
-            if *owned != term && now - *since >= agent.config.lock_delay {
-                *owned = term;
+        for (id, (since, handled_in)) in delays.iter_mut() {
+            if *handled_in != term && now - *since >= agent.config.lock_delay {
+                *handled_in = term;
                 due.push(Update::EndDelay(*id));
             }
         }
@@ -141,9 +141,10 @@ impl Invariant<Agent> for Leaders {
 
     /// Judges what a server proposes at its heartbeats and when it reconciles the catalog.
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
-        let Some(agent) = nodes.process(step.machine).filter(|agent| agent.raft().is_some()) else {
+        let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
+        if agent.raft().is_none() {
             return Ok(());
-        };
+        }
 
         // Each server keeps the timer of reconciliation running, whether it leads or not.
         if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Reconcile)) {

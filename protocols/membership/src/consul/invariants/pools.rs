@@ -40,16 +40,21 @@ impl Pools {
         now: Time,
         step: &Step<'_, Agent>,
     ) -> Result<(), Violation> {
-        // Unless the group across data centers has options of its own, it is five times slower.
-        let (conduct, swim, factor) = match (pool, &agent.wan) {
-            (Pool::Lan, _) => (&mut self.lan, &agent.lan, 1),
-            (Pool::Wan, Some(wan)) => (&mut self.wan, wan, 5),
+        let (conduct, swim) = match (pool, &agent.wan) {
+            (Pool::Lan, _) => (&mut self.lan, &agent.lan),
+            (Pool::Wan, Some(wan)) => (&mut self.wan, wan),
             (Pool::Wan, None) => return Ok(()),
         };
-        let lan = agent.config.swim.clone();
-        let config = Config { period: lan.period * factor, timeout: lan.timeout * factor, ..lan };
-        let config = self.options.wan.clone().filter(|_| pool == Pool::Wan).unwrap_or(config);
 
+        // Find the options of the group. The one across data centers has its own, or else is five times slower.
+        let lan = agent.config.swim.clone();
+        let config = match (pool, &self.options.wan) {
+            (Pool::Lan, _) => lan,
+            (Pool::Wan, Some(wan)) => wan.clone(),
+            (Pool::Wan, None) => Config { period: lan.period * 5, timeout: lan.timeout * 5, ..lan },
+        };
+
+        // Describe the step as an `Act`, the input of the checks of SWIM.
         let mut act = Act::new(swim, &config, now, event);
         act.mechanisms = self.mechanisms;
         if pool == Pool::Wan {
@@ -57,25 +62,25 @@ impl Pools {
             act.mechanisms.gossip_to_the_dead = self.options.wan_gossip_to_the_dead;
         }
 
-        // Collect the messages and timers of this group.
+        // Collect the messages and timers of this group. A cancelled timer has no duration.
         for effect in step.effects {
             match effect {
-                Effect::Send { to: Target::One(to), message: Message::Swim(of, message) }
-                    if *of == pool =>
+                Effect::Send { to: Target::One(to), message: Message::Swim(group, message) }
+                    if *group == pool =>
                 {
                     act.sent.push((*to, message));
                 }
-                Effect::SetTimer { timer: Timer::Swim(of, timer), after } if *of == pool => {
+                Effect::SetTimer { timer: Timer::Swim(group, timer), after } if *group == pool => {
                     act.timers.push((*timer, Some(*after)));
                 }
-                Effect::CancelTimer { timer: Timer::Swim(of, timer) } if *of == pool => {
+                Effect::CancelTimer { timer: Timer::Swim(group, timer) } if *group == pool => {
                     act.timers.push((*timer, None))
                 }
                 _ => {}
             }
         }
 
-        // Consul reports all rules of SWIM as one property.
+        // Run the checks. Consul reports all rules of SWIM as one property.
         conduct
             .see(step.machine, &act)
             .map_err(|violation| Violation { property: SWIM_RULES.name, ..violation })

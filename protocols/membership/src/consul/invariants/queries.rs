@@ -55,14 +55,20 @@ impl Queries {
         let client = id.client;
 
         match (call, reply) {
-            // A blocking query returns only after a change, or when its wait is over. A clock may be 1 % fast.
+            // Measure how long a blocking query took to show a change. `known` is the index that the client had.
             (Call::Watch(_, known, wait), Reply::Entry(index, _) | Reply::Service(index, _)) => {
                 self.answers += 1;
-                let changed = self.applied.get(&(dc, *index)).filter(|_| known > 0);
-                self.delays.extend(changed.filter(|_| *index > known).map(|at| (now - *at).0));
+                let has_changed = *index > known;
+                if has_changed
+                    && known > 0
+                    && let Some(changed_at) = self.applied.get(&(dc, *index))
+                {
+                    self.delays.push((now - *changed_at).0);
+                }
 
+                // It may return only after a change, or when its wait is over. A clock may be 1 % fast.
                 let is_over = now - sent + Span(wait.0.div_ceil(100)) >= wait;
-                BLOCKING_QUERIES.require(*index > known || is_over, || {
+                BLOCKING_QUERIES.require(has_changed || is_over, || {
                     let waited = (now - sent).short();
                     format!(
                         "the query of {client} returned after {waited} of {wait}, without a change"
@@ -83,14 +89,18 @@ impl Queries {
             }
 
             // A lookup returns only instances of the service that it names.
-            (Call::LookupIn(service), Reply::Instances(all)) => all.iter().try_for_each(|instance| {
-                self.instances += 1;
-                SEPARATE_SERVICES.require(instance.index() as u32 % self.services == service, || {
-                    format!(
-                        "{client} looked up service {service}, but got {instance} of another service"
-                    )
-                })
-            }),
+            (Call::LookupIn(service), Reply::Instances(instances)) => {
+                for instance in instances {
+                    self.instances += 1;
+                    let belongs = instance.index() as u32 % self.services == service;
+                    SEPARATE_SERVICES.require(belongs, || {
+                        format!(
+                            "{client} looked up service {service}, but got {instance} of another service"
+                        )
+                    })?;
+                }
+                Ok(())
+            }
             _ => Ok(()),
         }
     }

@@ -70,24 +70,28 @@ impl Record {
         has_changed: bool,
     ) -> Result<(), Violation> {
         // A change starts a report, unless an earlier one is still unconfirmed. The timer always starts one.
-        let is_report = has_changed && !self.is_unconfirmed
-            || matches!(step.cause, Cause::Timer(Timer::Report));
+        let reports_change = has_changed && !self.is_unconfirmed;
+        let is_report = reports_change || matches!(step.cause, Cause::Timer(Timer::Report));
         self.is_unconfirmed |= is_report;
 
-        // The agent repeats a report soon. After a confirmation, the next one is due only for anti-entropy.
-        let report = match step.cause {
+        // Predict the timers. The agent repeats a report soon. After a confirmation, the next one is due only for
+        // anti-entropy.
+        let next_report = match step.cause {
             Cause::Message { message: Message::Listed(listed), .. } if *listed == self.health => {
                 self.is_unconfirmed = false;
                 Some(agent.config.anti_entropy)
             }
             Cause::Boot => Some(SOON),
-            _ => is_report.then_some(SOON),
+            _ if is_report => Some(SOON),
+            _ => None,
+        };
+        let next_check = match step.cause {
+            Cause::Boot | Cause::Timer(Timer::Check) => Some(agent.config.check_interval),
+            _ => None,
         };
 
         // The agent must set exactly these timers, and leave them alone otherwise.
-        let check = matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Check))
-            .then_some(agent.config.check_interval);
-        for (name, due) in [(Timer::Report, report), (Timer::Check, check)] {
+        for (name, due) in [(Timer::Report, next_report), (Timer::Check, next_check)] {
             let node = step.node;
             let set = timer(step, name);
             CHECKS_REPORTED.require(set == due, || match due {
@@ -108,9 +112,11 @@ impl Invariant<Agent> for Reports {
         let node = step.node;
         let record = self.agents.entry(step.machine).or_default();
 
+        // Update the true results, and find the instances whose check is due.
         let before = record.counts();
         let now = nodes.clock(step.machine, step.at);
-        let Some(checked) = record.see(step, agent.config.check == Check::Passive, now) else {
+        let is_passive = agent.config.check == Check::Passive;
+        let Some(checked) = record.see(step, is_passive, now) else {
             return Ok(());
         };
 

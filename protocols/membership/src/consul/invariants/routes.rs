@@ -5,7 +5,7 @@ use crate::checking::evidence_of;
 use crate::consul::Agent;
 use crate::consul::added::Options;
 use crate::consul::agent::message::{Message, Rpc, Timer};
-use crate::consul::api::{Direct, Op, Reply, Update};
+use crate::consul::api::{Direct, Op, Registry, Reply, Update};
 use crate::consul::config::Reads;
 use crate::consul::specification::only_reads;
 use crate::properties::REQUESTS_ROUTED;
@@ -67,11 +67,14 @@ impl Hop<'_> {
             }
             _ => (own, None),
         };
-        let is_stale = lookup.is_some() && agent.config.reads == Reads::Stale;
+        let is_stale_read = lookup.is_some() && agent.config.reads == Reads::Stale;
 
         // Find the nodes that the request may go to next, unless its way ends here.
         let next: Vec<NodeId> = match agent.raft() {
+            // An agent without a server passes it to a server of its own data center.
             None => live_servers(Some(&agent.lan), self.places, own),
+
+            // A server passes a call for another data center on. If it knows no server there, a lookup fails.
             Some(_) if dc != own => {
                 let servers = live_servers(agent.wan.as_ref(), self.places, dc);
                 if servers.is_empty()
@@ -81,33 +84,40 @@ impl Hop<'_> {
                 }
                 servers
             }
-            Some(raft) if leads(agent).is_some() || is_stale && raft.last_applied() > 0 => {
-                return self.check_arrival(rpc, lookup);
+
+            // The way ends at the leader, and that of a stale read at any server with a catalog. Else the leader is next.
+            Some(raft) => {
+                let serves_read = is_stale_read && raft.last_applied() > 0;
+                if leads(agent).is_some() || serves_read {
+                    return self.check_arrival(rpc, lookup);
+                }
+                let leader =
+                    raft.leader().and_then(|place| self.places.servers(own).nth(place.index()));
+                Vec::from_iter(leader)
             }
-            Some(raft) => Vec::from_iter(
-                raft.leader().and_then(|leader| self.places.servers(own).nth(leader.index())),
-            ),
         };
 
-        // The agent must forward the request if it can. Otherwise it holds or refuses a call, and may drop a report.
-        match rpc {
-            _ if hops < LONGEST_WAY && !next.is_empty() => {
-                let due = Message::Rpc(rpc.clone(), hops + 1);
-                let does =
-                    sent(self.step).any(|(to, message)| next.contains(&to) && *message == due);
-                self.must(does, &|| format!("forward a request unchanged to one of {next:?}"))
-            }
-            Rpc::Call(request)
-                if self.holds && dc == own && agent.raft().is_some() && next.is_empty() =>
-            {
-                let does = agent.leaderless().iter().any(|held| held.request.id == request.id);
-                self.must(does, &|| {
-                    format!("hold the call of {} until there is a leader", request.id.client)
-                })
-            }
-            Rpc::Call(request) => self.must_answer(request.id, &Answer::Refused(None)),
-            Rpc::Report(..) => Ok(()),
+        if hops < LONGEST_WAY && !next.is_empty() {
+            return self.must_forward(rpc, hops, &next);
         }
+
+        // An agent that cannot forward the request may drop a report. It must hold or refuse a call.
+        let Rpc::Call(request) = rpc else { return Ok(()) };
+        let lacks_leader = dc == own && agent.raft().is_some() && next.is_empty();
+        if self.holds && lacks_leader {
+            let is_held = agent.leaderless().iter().any(|held| held.request.id == request.id);
+            return self.must(is_held, &|| {
+                format!("hold the call of {} until there is a leader", request.id.client)
+            });
+        }
+        self.must_answer(request.id, &Answer::Refused(None))
+    }
+
+    /// Judges that the agent forwards a request unchanged to one of the nodes in `next`.
+    fn must_forward(&self, rpc: &Rpc, hops: u8, next: &[NodeId]) -> Result<(), Violation> {
+        let due = Message::Rpc(rpc.clone(), hops + 1);
+        let is_sent = sent(self.step).any(|(to, message)| next.contains(&to) && *message == due);
+        self.must(is_sent, &|| format!("forward a request unchanged to one of {next:?}"))
     }
 
     /// It keeps a call only while it knows no leader and the time is not over, and then tries again.
@@ -122,26 +132,20 @@ impl Hop<'_> {
     fn check_arrival(&self, rpc: &Rpc, lookup: Option<RequestId>) -> Result<(), Violation> {
         // The leader confirms a report that the catalog has already, and proposes any other.
         if let (Rpc::Report(node, registry), Some(catalog)) = (rpc, leads(self.agent)) {
-            let does = if super::has_registry(catalog, *node, registry) {
+            let is_handled = if super::has_registry(catalog, *node, registry) {
                 sent(self.step)
                     .any(|message| message == (*node, &Message::Listed(registry.clone())))
             } else {
-                proposals(self.step).any(|update| match update {
-                    Update::Instances(of, all) => (of, all) == (node, registry),
-                    Update::Services(of, all) => {
-                        of == node
-                            && all.iter().map(|(instance, state)| (instance, &state.1)).eq(registry)
-                    }
-                    _ => false,
-                })
+                proposals(self.step).any(|update| records_report(update, *node, registry))
             };
-            return self.must(does, &|| format!("record or confirm the report of {node}"));
+            return self.must(is_handled, &|| format!("record or confirm the report of {node}"));
         }
 
         // A read that is not held as a blocking query must follow the mode of `reads`.
-        let is_blocked =
-            |id: &RequestId| self.agent.blocked().iter().any(|held| held.request.id == *id);
-        let Some(id) = lookup.filter(|id| !is_blocked(id)) else { return Ok(()) };
+        let Some(id) = lookup else { return Ok(()) };
+        if self.agent.blocked().iter().any(|held| held.request.id == id) {
+            return Ok(());
+        }
         let is_answered = matches!(self.answer(id), Some(Answer::Done(_)));
         let is_alone = self.places.servers(self.places.dc(self.step.node)).count() == 1;
         match self.agent.config.reads {
@@ -156,6 +160,18 @@ impl Hop<'_> {
     }
 }
 
+/// Whether an update writes exactly this report of a node to the catalog.
+fn records_report(update: &Update, node: NodeId, registry: &Registry) -> bool {
+    match update {
+        Update::Instances(host, checks) => *host == node && checks == registry,
+        Update::Services(host, instances) => {
+            let checks = instances.iter().map(|(instance, (_, passes))| (instance, passes));
+            *host == node && checks.eq(registry)
+        }
+        _ => false,
+    }
+}
+
 impl Invariant<Agent> for Routes {
     const PROPERTIES: &'static [&'static str] = &[REQUESTS_ROUTED.name];
 
@@ -165,24 +181,23 @@ impl Invariant<Agent> for Routes {
             self.holds = nodes.added().get::<Options>().rpc_hold_timeout > Span::ZERO;
         }
 
-        // While a server waits for its disk, a step does not show its messages.
-        let Some(agent) =
-            nodes.process(step.machine).filter(|_| !nodes.waits_for_disk(step.machine))
-        else {
+        // Skip the step while a server waits for its disk, because it does not show the server's messages.
+        let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
+        if nodes.waits_for_disk(step.machine) {
             return Ok(());
-        };
+        }
         let hop =
             Hop { agent, places: Places::new(&agent.config, nodes.len()), step, holds: self.holds };
 
         let result = match step.cause {
-            // A request arrives from a client, from the agent itself, or from another agent.
+            // A request arrives from a client or from the agent itself, after 0 hops, or from another agent.
             Cause::Request(request @ Request { op: Op::Call(..), .. }) => {
                 hop.check_way(&Rpc::Call(request.clone()), 0)
             }
             Cause::Request(Request { id, op: Op::Direct(Direct::Hello), .. }) => {
                 let options = Answer::Done(Reply::Options(Box::new(agent.config.clone())));
-                let does = hop.answer(*id) == Some(&options);
-                hop.must(does, &|| format!("send its options to {}", id.client))
+                let is_sent = hop.answer(*id) == Some(&options);
+                hop.must(is_sent, &|| format!("send its options to {}", id.client))
             }
             Cause::Timer(Timer::Hold) => hop.check_retry(nodes.clock(step.machine, step.at)),
             Cause::Timer(Timer::Report) => {

@@ -48,19 +48,23 @@ impl Sessions {
         at: Time,
     ) -> Result<(), Violation> {
         let (dc, id) = key;
-        // One step can apply a release and the end of the session. No lock-delay is due then.
-        let is_taken = !self.released.remove(&key) && held;
-        if is_taken {
+
+        // Start a lock-delay if the session has lost the lock. One step can apply a release and the end of the
+        // session, and no lock-delay is due then.
+        let has_released = self.released.remove(&key);
+        let loses_lock = held && !has_released;
+        if loses_lock {
             self.taken.insert(dc, (at, terms.lock_delay));
         }
 
-        // The owner may destroy its session at any time.
+        // Accept the end if the owner has destroyed its session, which it may do at any time.
         let renewed = self.renewed.remove(&key);
-        if self.destroyed.remove(&key) {
+        let was_destroyed = self.destroyed.remove(&key);
+        if was_destroyed {
             return Ok(());
         }
         self.invalidated += 1;
-        if is_taken {
+        if loses_lock {
             self.story.push(at, terms.owner);
         }
 

@@ -76,17 +76,27 @@ impl Keys {
             return Reply::Rejected;
         }
 
-        // A plain write resets the lock index, and each new holder raises it.
+        // Make the change. A plain write resets the lock index, and each new holder raises it.
         match write {
-            Write::Put(value) | Write::Cas(value, _) => (new.value, new.locks) = (value, 0),
-            Write::Acquire(value, id) => {
-                new.locks += u64::from(new.session.replace(id).is_none());
+            Write::Put(value) | Write::Cas(value, _) => {
                 new.value = value;
+                new.locks = 0;
             }
-            Write::Release(value, _) => (new.value, new.session) = (value, None),
-            Write::Delete | Write::DeleteCas(_) => {}
+            Write::Acquire(value, id) => {
+                new.value = value;
+                new.locks += u64::from(new.session.is_none());
+                new.session = Some(id);
+            }
+            Write::Release(value, _) => {
+                new.value = value;
+                new.session = None;
+            }
+            Write::Delete | Write::DeleteCas(_) => {
+                self.set(key, None);
+                return Reply::Done;
+            }
         }
-        self.set(key, Some(new).filter(|_| !matches!(write, Write::Delete | Write::DeleteCas(_))));
+        self.set(key, Some(new));
         Reply::Done
     }
 

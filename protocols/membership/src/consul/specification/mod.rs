@@ -72,10 +72,9 @@ impl CatalogSpecification {
                 return Reply::Instances(healthy.map(|(_, instance)| *instance).collect());
             }
             Call::LookupIn(service) => {
-                let all = self.keys.service(service, &self.failed).into_iter();
-                return Reply::Instances(
-                    all.filter_map(|(instance, is_up)| is_up.then_some(instance)).collect(),
-                );
+                let instances = self.keys.service(service, &self.failed).into_iter();
+                let healthy = instances.filter(|(_, is_up)| *is_up);
+                return Reply::Instances(healthy.map(|(instance, _)| instance).collect());
             }
 
             // The key-value store.
@@ -85,28 +84,24 @@ impl CatalogSpecification {
                 return self.keys.write(key, write, &|id| self.sessions.contains_key(&id));
             }
 
-            // A new session whose checks fail ends at once, and uses up no id.
+            // Sessions.
             Call::Create(terms) | Call::Open(terms, _) => {
-                let deletes = matches!(call, Call::Open(_, Behavior::Delete));
-                self.behaviors.insert(self.created + 1, (deletes, terms.lock_delay > Span::ZERO));
-                self.sessions.insert(self.created + 1, (terms, 0));
-                self.end_sessions();
-                let exists = self.sessions.contains_key(&(self.created + 1));
-                self.created += u64::from(exists);
-                return if exists { Reply::Session(self.created) } else { Reply::NoSession };
+                let deletes_keys = matches!(call, Call::Open(_, Behavior::Delete));
+                return self.create_session(terms, deletes_keys);
             }
-
-            Call::Renew(id) | Call::Acquire(id) if !self.sessions.contains_key(&id) => {
-                return Reply::NoSession;
-            }
-            Call::Renew(id) => {
-                _ = self.sessions.entry(id).and_modify(|(_, renewals)| *renewals += 1)
-            }
+            Call::Renew(id) => match self.sessions.get_mut(&id) {
+                Some((_, renewals)) => *renewals += 1,
+                None => return Reply::NoSession,
+            },
+            Call::Destroy(id) | Call::Close(id) => _ = self.sessions.remove(&id),
 
             // The lock. During a lock-delay, the session that has ended still counts as the holder.
             Call::Acquire(id) => {
-                self.grants += u64::from(self.holder.is_none());
-                self.holder.get_or_insert((id, self.sessions[&id].0.lock_delay));
+                let Some((terms, _)) = self.sessions.get(&id) else { return Reply::NoSession };
+                if self.holder.is_none() {
+                    self.grants += 1;
+                    self.holder = Some((id, terms.lock_delay));
+                }
                 return if self.is_holder(id) { Reply::Acquired(self.grants) } else { Reply::Busy };
             }
             Call::Release(id) if self.is_holder(id) && self.sessions.contains_key(&id) => {
@@ -114,13 +109,27 @@ impl CatalogSpecification {
             }
             Call::Release(_) => {}
 
-            Call::Destroy(id) | Call::Close(id) => _ = self.sessions.remove(&id),
+            // The access rules.
             Call::SetRule(client, resource, access) => {
                 self.rules.entry(client).or_default().insert(resource, access);
                 self.rule_changes += 1;
             }
         }
         Reply::Done
+    }
+
+    /// Creates a session. One whose checks fail ends at once, and uses up no id.
+    fn create_session(&mut self, terms: Terms, deletes_keys: bool) -> Reply {
+        let id = self.created + 1;
+        self.behaviors.insert(id, (deletes_keys, terms.lock_delay > Span::ZERO));
+        self.sessions.insert(id, (terms, 0));
+        self.end_sessions();
+
+        if !self.sessions.contains_key(&id) {
+            return Reply::NoSession;
+        }
+        self.created = id;
+        Reply::Session(id)
     }
 
     /// Applies an update that the leader has proposed.
@@ -135,9 +144,11 @@ impl CatalogSpecification {
         }
 
         match update {
+            // The health of nodes and instances.
             Update::Services(node, all) => {
                 self.keys.register(*node, all);
-                let checks = all.iter().map(|(instance, state)| (*instance, state.1)).collect();
+                let checks =
+                    all.iter().map(|(instance, (_, passes))| (*instance, *passes)).collect();
                 self.update(&Update::Instances(*node, checks));
             }
 
@@ -145,15 +156,16 @@ impl CatalogSpecification {
             Update::NodeAlive(node) => _ = self.failed.remove(node),
             Update::Instances(node, all) => {
                 self.passing.retain(|(host, _)| host != node);
-                self.passing.extend(
-                    all.iter()
-                        .filter_map(|(instance, passes)| passes.then_some((*node, *instance))),
-                );
+                for (instance, _) in all.iter().filter(|(_, passes)| **passes) {
+                    self.passing.insert((*node, *instance));
+                }
             }
 
             // An update has no effect if it became outdated on its way through the log.
-            Update::Expire(id, after) => {
-                self.sessions.retain(|session, (_, renewals)| (session, &*renewals) != (id, after))
+            Update::Expire(id, expected) => {
+                if self.sessions.get(id).is_some_and(|(_, renewals)| renewals == expected) {
+                    self.sessions.remove(id);
+                }
             }
             Update::EndDelay(id) if self.is_holder(*id) && !self.sessions.contains_key(id) => {
                 self.holder = None

@@ -172,6 +172,7 @@ impl<P: Member> Invariant<P> for Detection {
             self.away.remove(&step.node);
         }
 
+        // Count the accusations and the returns among the changed entries.
         for change in self.lists.changes(process.swim(), step) {
             self.note_story(step.node, &change, nodes.is_paused(change.member.0), step.at);
             self.returns += u64::from(change.old.status == Status::Dead && is_in(change.new));
@@ -238,24 +239,26 @@ impl<P: Member> Invariant<P> for Detection {
             outcome.distribution(stage, times);
         }
 
+        // Add an open wait for each stage of detection that a crashed node has not reached.
         for (member, (since, reached)) in &self.down {
             let views: Vec<Status> =
                 nodes.live().filter_map(|(_, process)| status(process, *member)).collect();
+
             // Skip a node that crashed before a member learned that it had joined.
             if !views.is_empty() && views.iter().all(|status| *status == Status::Left) {
                 continue;
             }
 
-            // The others may have accused the node before its crash. Then there was nothing to wait for.
-            let is_open = [
-                views.iter().all(|status| matches!(status, Status::Alive | Status::Left)),
-                !views.contains(&Status::Dead),
-                unaware(nodes, *member).is_some(),
-            ];
-            for stage in
-                (*reached..STAGES.len()).filter(|stage| is_open[*stage] || views.is_empty())
-            {
-                outcome.add_open_wait(STAGES[stage], end - *since);
+            // Skip a stage that the lists show already. The others may have accused the node before its crash.
+            let none_accuses =
+                views.iter().all(|status| matches!(status, Status::Alive | Status::Left));
+            let none_lists_dead = !views.contains(&Status::Dead);
+            let some_is_unaware = unaware(nodes, *member).is_some();
+            let is_open = [none_accuses, none_lists_dead, some_is_unaware];
+            for stage in *reached..STAGES.len() {
+                if is_open[stage] || views.is_empty() {
+                    outcome.add_open_wait(STAGES[stage], end - *since);
+                }
             }
         }
 

@@ -152,12 +152,17 @@ impl Invariant<Swim> for Roster {
 
     /// Follows who is a member, and judges each entry that says that a node has left.
     fn check(&mut self, nodes: &Nodes<Swim>, step: &Step<'_, Swim>) -> Result<(), Violation> {
-        let Some(swim) = nodes.process(step.machine).filter(|swim| swim.agenda.is_some()) else {
+        // Skip a group without joins and leaves.
+        let Some(swim) = nodes.process(step.machine) else { return Ok(()) };
+        if swim.agenda.is_none() {
             return Ok(());
-        };
+        }
 
+        // Count the members again if this node has joined or left.
         self.note_phase(swim, step.at);
-        if self.members.contains(&step.node) != (swim.phase == Phase::Member) {
+        let was_member = self.members.contains(&step.node);
+        let is_member = swim.phase == Phase::Member;
+        if was_member != is_member {
             self.count_members(nodes);
         }
 

@@ -34,9 +34,11 @@ impl Updates {
         let node = swim.id;
         let Change { member, old, new } = change;
 
-        // Remember when the entry changed, and the highest incarnation that its member has given itself.
-        let (since, members) =
-            self.since.insert((node, *member), (now, members)).unwrap_or((now, members));
+        // Remember the time of this change and the size of the group, and look up those of the previous change.
+        let previous = self.since.insert((node, *member), (now, members));
+        let (since, members_then) = previous.unwrap_or((now, members));
+
+        // Remember the highest incarnation that the member has given itself. With joins and leaves, the first is 1.
         let issued = self.issued.entry(*member).or_insert(swim.agenda.is_some().into());
         if *member == node {
             *issued = new.incarnation.max(*issued);
@@ -63,7 +65,7 @@ impl Updates {
         self.verdicts += 1;
         let was_suspect = *old == Belief { status: Status::Suspect, ..*new };
         let waited = if was_suspect { now.since(since) } else { Span::ZERO };
-        let least = least_suspicion(&swim.config, members);
+        let least = least_suspicion(&swim.config, members_then);
         TIME_TO_REFUTE.require(waited + ROUNDING >= least, || {
             let waited = waited.short();
             let least = least.short();
@@ -91,20 +93,23 @@ impl<P: Member> Invariant<P> for Updates {
         let now = nodes.clock(step.machine, step.at);
         let mut result = Ok(());
 
-        // Judge each change. Within this step, a suspicion may have started before new nodes were known.
+        // Judge each change. Nodes that became known in this step do not count for the size of the group, because a
+        // suspicion may have started before them.
         let changes = self.lists.changes(swim, step);
         let is_new = |change: &&Change| {
             change.old.status == Status::Left && change.new.status != Status::Left
         };
-        let new = changes.iter().filter(is_new).count();
+        let newcomers = changes.iter().filter(is_new).count();
         for change in &changes {
-            let members = size(swim).saturating_sub(new);
+            let members = size(swim).saturating_sub(newcomers);
             result = result.and(self.check_change(swim, change, received, (now, members)));
         }
 
         // No update about another member may be newer than the list afterwards.
-        for Update { member, belief, .. } in received.iter().filter(|update| update.member != node)
-        {
+        for Update { member, belief, .. } in received {
+            if *member == node {
+                continue;
+            }
             let listed = swim.list[member];
             result = result.and(UPDATE_ORDER.require(rank(listed) >= rank(*belief), || {
                 format!("{node} received {belief:?} about {member}, but lists it as {listed:?}")

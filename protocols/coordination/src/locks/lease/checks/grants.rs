@@ -97,11 +97,15 @@ impl Grants {
         now: Time,
         config: &Config,
     ) -> Result<(), &'static str> {
+        // Judge a grant. The lease starts between the arrival of its request and this step, so its end is a range.
         if let Message::Granted { epoch, asked, .. } = *message {
             let arrived = self.arrived.get(&(to, asked)).copied();
-            let ends = (arrived.unwrap_or(now) + config.lease, now + config.lease);
-            // Later orders may have waited for the disk together with this grant.
-            let ordered = (now >= ends.0).then_some(ends.0);
+            let earliest_end = arrived.unwrap_or(now) + config.lease;
+            let latest_end = now + config.lease;
+            let ends = (earliest_end, latest_end);
+
+            // If the lease may be over already, an order to power off may have waited for the disk with this grant.
+            let ordered = if now >= earliest_end { Some(earliest_end) } else { None };
             let granted = self.grant(Lease { holder: to, epoch, ends, ordered }, now, config);
             return require(arrived.is_some(), "answered a request that it never got").and(granted);
         }
@@ -178,16 +182,20 @@ impl Invariant<Node> for Grants {
             }
         }
 
-        // If no answer waits for the disk, a request without an answer was ignored. This needs a reason.
+        // Judge a request that got no answer, unless the answer may still wait for the disk.
         if !nodes.waits_for_disk(step.machine) {
             self.arrived.clear();
             self.written.clear();
-            judged = judged.and(unanswered.map_or(Ok(()), |from| self.ignore(from, now, config)));
-        } else if let Some(lease) = self.lease.as_mut().filter(|lease| now >= lease.ends.0)
-            && !step.effects.iter().any(|effect| matches!(effect, Effect::Sync))
-        {
-            // An order may wait for the disk.
-            lease.ordered.get_or_insert(now);
+            if let Some(from) = unanswered {
+                judged = judged.and(self.ignore(from, now, config));
+            }
+        } else if let Some(lease) = &mut self.lease {
+            // Once the lease may be over, assume that an order to power off waits behind an earlier sync.
+            let (earliest_end, _) = lease.ends;
+            let starts_sync = step.effects.iter().any(|effect| matches!(effect, Effect::Sync));
+            if now >= earliest_end && !starts_sync {
+                lease.ordered.get_or_insert(now);
+            }
         }
 
         judged.map_err(|mistake| GRANTOR_RULES.violation(format!("{} {mistake}", step.node)))

@@ -93,6 +93,7 @@ impl Invariant<Node> for Leaders {
             _ => {}
         }
 
+        // Record the grants and writes that the node sends, and judge what it claims.
         let mut wrong = None;
         for effect in step.effects {
             match *effect {
@@ -104,13 +105,18 @@ impl Invariant<Node> for Leaders {
                 }
                 Effect::Claim(Claim { ref fact, .. }) => {
                     wrong = wrong.or(self.see_claim(step.node, fact));
-                    wrong = wrong.or_else(|| self.new_violation(step.node));
+                    if wrong.is_none() {
+                        wrong = self.new_violation(step.node);
+                    }
                 }
                 _ => {}
             }
         }
 
-        wrong.map_or(Ok(()), Err)
+        match wrong {
+            Some(violation) => Err(violation),
+            None => Ok(()),
+        }
     }
 
     fn fault(&mut self, _: &Nodes<Node>, step: &FaultStep<'_>) {

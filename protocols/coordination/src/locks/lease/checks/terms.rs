@@ -82,16 +82,16 @@ impl Term {
         // A leader needs a grant, and timers for its work and for the end of the grant.
         if self.leads.is_some() {
             require(self.leads == self.granted, "leads without a valid grant for its epoch")?;
-            let in_time = self.timers.get(&Timer::Lapse) == Some(&self.ends);
-            require(in_time, "does not plan to step down at the end of its grant")?;
+            let steps_down_in_time = self.timers.get(&Timer::Lapse) == Some(&self.ends);
+            require(steps_down_in_time, "does not plan to step down at the end of its grant")?;
             require(self.timers.contains_key(&Timer::Work), "leads, but has stopped its work")?;
         }
 
         // These rules hold for leaders and other candidates alike.
         require(self.leads == self.granted, "does not lead, although it has a valid grant")?;
         require(sent == owed.as_ref(), "did not send the request or the write that was due")?;
-        let asks = self.timers.get(&Timer::Ask).is_some_and(|at| *at <= self.asks_by);
-        require(asks, "does not plan to ask for the lease in time")
+        let asks_in_time = self.timers.get(&Timer::Ask).is_some_and(|at| *at <= self.asks_by);
+        require(asks_in_time, "does not plan to ask for the lease in time")
     }
 }
 

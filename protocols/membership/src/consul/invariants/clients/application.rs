@@ -49,6 +49,8 @@ impl Application {
     /// Judges a step of an application, and notes what it must do next.
     pub fn check(&mut self, act: &Act<'_>, duties: &mut Duties) -> Result<(), Violation> {
         self.steps += 1;
+
+        // After a registration, expect the next one within a third of the check interval.
         if act.sends(act.agent, Direct::Register) {
             duties.expect(Duty::Register, act.step.at + Span(act.config.check_interval.0 / 3));
         }
@@ -74,8 +76,9 @@ impl Application {
                 let is_next = dc == Dc(0) && self.rules.values().next() == Some(&call);
                 must(act, is_next, "send the next access rule to dc1")?;
             } else if let Call::Lookup | Call::LookupIn(_) = call {
-                let next = (act.step.client.index() as u32 + 1) % act.services;
-                let due = if act.services == 1 { Call::Lookup } else { Call::LookupIn(next) };
+                let next_service = (act.step.client.index() as u32 + 1) % act.services;
+                let due =
+                    if act.services == 1 { Call::Lookup } else { Call::LookupIn(next_service) };
                 must(act, call == due, "look up the service after its own")?;
                 check_lookup(act, dc, duties)?;
             }

@@ -153,10 +153,8 @@ impl Clients {
     fn judge(&mut self, step: &ClientAct<'_, Catalog>) -> Result<(), Violation> {
         let client = step.client;
         let count = self.records.len() as u32;
-        let (Some(settings), Some(record)) = (&self.settings, self.records.get_mut(client.index()))
-        else {
-            return Ok(());
-        };
+        let Some(settings) = &self.settings else { return Ok(()) };
+        let Some(record) = self.records.get_mut(client.index()) else { return Ok(()) };
 
         // A client starts its work when its agent has sent it the options. Until then, it must keep asking for them.
         let starts = !record.has_options;
@@ -175,6 +173,7 @@ impl Clients {
             record.restart();
         }
 
+        // Collect what the checks need to know about this step. The last of several clients is the database.
         let Some(config) = &self.config else { return Ok(()) };
         let ended = record.take_ended(step);
         let places = Places::new(config, self.nodes);
@@ -193,7 +192,7 @@ impl Clients {
             return self.database.check(act);
         }
 
-        // All other clients are applications.
+        // All other clients are applications. Note their new calls, and what they must do after a start.
         let Record { open, duties, application, recipe, progress, .. } = record;
         open.extend(act.calls().map(|call| (call.id, call)));
         progress.see(act);
@@ -205,7 +204,7 @@ impl Clients {
             recipe.start(act, duties);
         }
 
-        // A client that was stopped may be late.
+        // Report a duty that is overdue, unless the client was stopped. Then judge what it does in this step.
         if !self.outages.was_stopped_since(client, step.at) {
             duties.check_overdue(client, step.at)?;
         }

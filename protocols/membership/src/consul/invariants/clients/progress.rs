@@ -34,19 +34,21 @@ impl Progress {
     /// Counts the call that ends in this step, and follows whether the worker's session has the lock.
     pub fn see(&mut self, act: &Act<'_>) {
         let Some((open @ Open { call, at, .. }, reply)) = act.ended else { return };
-        let counts = at >= act.settings.persists_from;
+        let is_after_faults = at >= act.settings.persists_from;
         let is_denied = reply == Some(&Reply::Denied);
         self.has_failed = reply.is_none();
-        self.answers += u64::from(counts && reply.is_some());
+        self.answers += u64::from(is_after_faults && reply.is_some());
 
         // The rest concerns only the calls of the lock recipe.
+        if !open.is_for_lock() {
+            return;
+        }
         match call {
-            _ if !open.is_for_lock() => return,
             Call::Acquire(_) | Call::Release(_) => self.is_denied_key = is_denied,
             _ => self.is_denied_session = is_denied,
         }
 
-        // An attempt without a reply may have got the lock.
+        // Follow whether the session has the lock. An attempt without a reply may have got it.
         match (call, reply) {
             (Call::Acquire(_), None) => self.may_hold = true,
             (_, Some(Reply::Acquired(_))) => self.holds = true,
@@ -58,14 +60,18 @@ impl Progress {
             _ => {}
         }
 
-        // A node that counts as dead gets no session, but it must return.
+        // Count lost sessions and uses of the lock after the faults. Skip a session that was refused because its node
+        // counts as dead: this is temporary.
+        if !is_after_faults {
+            return;
+        }
         let is_temporary =
             matches!(call, Call::Create(terms) if terms.checks == SessionChecks::Node);
-        self.lost_sessions +=
-            u32::from(counts && !is_temporary && reply == Some(&Reply::NoSession));
-        self.uses += u64::from(
-            counts && self.holds && matches!(reply, Some(Reply::Acquired(_) | Reply::Done)),
-        );
+        match reply {
+            Some(Reply::NoSession) if !is_temporary => self.lost_sessions += 1,
+            Some(Reply::Acquired(_) | Reply::Done) if self.holds => self.uses += 1,
+            _ => {}
+        }
     }
 
     pub fn restart(&mut self, acquires: bool) {
@@ -108,41 +114,56 @@ fn may_block(record: &Record, config: &Config, runs: bool, is_host_up: bool) -> 
     is_stuck && may_hold || progress.has_orphan && !expires
 }
 
-/// The promises that the clients still wait for, each with the reason.
+/// Returns the promises that the clients still wait for, each with the reason.
 pub fn unfinished(clients: &Clients) -> Vec<(&'static str, String)> {
     let Some(config) = &clients.config else { return Vec::new() };
     let places = Places::new(config, clients.nodes);
-    let is_up = |node| clients.outages.since(node).is_none();
-    let runs = |client| is_up(client) && is_up(places.host(client));
     let mut all = Vec::new();
 
     // `calls-answered`: a running client that makes calls must get an answer.
-    let waits = |(client, record): &(NodeId, &Record)| {
+    for (client, record) in clients.all() {
         let tries_again = record.progress.has_failed && record.duties.has(Duty::LookUp);
-        runs(*client) && record.progress.answers == 0 && (tries_again || !record.open.is_empty())
-    };
-    if let Some((client, _)) = clients.all().find(waits) {
-        all.push((CALLS_ANSWERED.name, format!("no new call of {client} succeeded")));
+        let makes_calls = tries_again || !record.open.is_empty();
+        if is_running(clients, places, client) && makes_calls && record.progress.answers == 0 {
+            all.push((CALLS_ANSWERED.name, format!("no new call of {client} succeeded")));
+            break;
+        }
     }
 
-    // `lock-progress`: in each data center where a worker wants the lock and none blocks it, a worker must use it.
-    let uses_or_blocks = |(client, record): (NodeId, &Record)| {
-        record.progress.uses > 0
-            || may_block(record, config, runs(client), is_up(places.host(client)))
-    };
-    let wants = |(client, record): &(NodeId, &Record)| {
-        let progress = &record.progress;
-        let can = runs(*client) && !progress.is_denied() && progress.lost_sessions < HOPELESS;
-        can && (record.open.values().any(Open::is_for_lock) || record.duties.has(Duty::Call))
-    };
-    for dc in (0..config.datacenters).map(Dc).filter(|_| fits_handover(config, Span::ZERO)) {
-        let workers = || clients.all().filter(|(client, _)| places.dc(*client) == dc);
-        if !workers().any(uses_or_blocks)
-            && let Some((client, _)) = workers().find(wants)
-        {
-            let why = format!("{client} wanted the lock of {dc:?}, but no worker used it");
-            all.push((LOCK_PROGRESS.name, why));
+    // `lock-progress`: if the timeouts allow a handover, a worker must use the lock of each data center.
+    if fits_handover(config, Span::ZERO) {
+        for dc in (0..config.datacenters).map(Dc) {
+            if let Some(client) = find_starved_worker(clients, config, dc) {
+                let why = format!("{client} wanted the lock of {dc:?}, but no worker used it");
+                all.push((LOCK_PROGRESS.name, why));
+            }
         }
     }
     all
+}
+
+/// Returns the first worker that wants the lock of this data center, unless a worker has used it or may block it.
+fn find_starved_worker(clients: &Clients, config: &Config, dc: Dc) -> Option<NodeId> {
+    let places = Places::new(config, clients.nodes);
+    let mut starved = None;
+    for (client, record) in clients.all().filter(|(client, _)| places.dc(*client) == dc) {
+        let progress = &record.progress;
+        let runs = is_running(clients, places, client);
+        let is_agent_up = clients.outages.since(places.host(client)).is_none();
+        if progress.uses > 0 || may_block(record, config, runs, is_agent_up) {
+            return None;
+        }
+
+        let can_get_lock = runs && !progress.is_denied() && progress.lost_sessions < HOPELESS;
+        let asks = record.open.values().any(Open::is_for_lock) || record.duties.has(Duty::Call);
+        if can_get_lock && asks {
+            starved.get_or_insert(client);
+        }
+    }
+    starved
+}
+
+/// Whether a client and its agent are both up.
+fn is_running(clients: &Clients, places: Places, client: NodeId) -> bool {
+    clients.outages.since(client).is_none() && clients.outages.since(places.host(client)).is_none()
 }

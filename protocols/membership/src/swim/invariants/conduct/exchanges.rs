@@ -32,19 +32,29 @@ impl Exchanges {
         }
     }
 
+    /// Judges when a member plans its next exchange.
+    fn check_next_round(act: &Act<'_>) -> Result<(), Violation> {
+        // With `scale-push-pull`, the interval grows with each doubling of the group above 32 members.
+        let mut factor = 1;
+        while act.mechanisms.scale_push_pull && size(act.swim) > 16 << factor {
+            factor += 1;
+        }
+        let every = act.config.push_pull * factor;
+
+        // Only the first interval may be shorter.
+        let node = act.node;
+        let set = act.timer(Timer::PushPull);
+        let is_first = matches!(act.event, Event::Start);
+        let fits = set.is_some_and(|set| if is_first { set <= every } else { set == every });
+        LISTS_EXCHANGED.require(fits, || {
+            format!("{node} must exchange lists every {every}, but its timer expires {}", when(set))
+        })
+    }
+
     /// Judges when a member plans its next exchange, and whom it sends its list.
     fn check_round(&mut self, act: &Act<'_>) -> Result<(), Violation> {
         let node = act.node;
-        // With `scale-push-pull`, the interval grows with each doubling of the group above 32 members.
-        let set = act.timer(Timer::PushPull);
-        let is_enough =
-            |steps: &u64| size(act.swim) <= 16 << steps || !act.mechanisms.scale_push_pull;
-        let every = act.config.push_pull * (1..).find(is_enough).unwrap_or(1);
-        let fits =
-            set.is_some_and(|set| set == every || set < every && matches!(act.event, Event::Start));
-        LISTS_EXCHANGED.require(fits, || {
-            format!("{node} must exchange lists every {every}, but its timer expires {}", when(set))
-        })?;
+        Self::check_next_round(act)?;
 
         // The list goes to one live member, if there is one.
         let lists = act
@@ -52,16 +62,19 @@ impl Exchanges {
             .filter(|(_, body)| matches!(body, Body::PushPull(list) if is_whole(act, list)));
         let asked: Vec<NodeId> = lists.map(|(to, _)| to).collect();
         let live = asked.iter().filter(|to| act.is_peer(**to)).count();
-        LISTS_EXCHANGED.require(live == act.peers().take(1).count(), || {
+        let has_peer = act.peers().next().is_some();
+        LISTS_EXCHANGED.require(live == usize::from(has_peer), || {
             format!("{node} sent its list to {live} live members instead of one")
         })?;
 
-        // With `reconnect`, it also goes to the dead members in turn.
+        // Without `reconnect`, it goes to no other member.
         if !act.mechanisms.reconnect {
             return LISTS_EXCHANGED.require(asked.len() == live, || {
                 format!("{node} sent its list to a dead member, although reconnect is off")
             });
         }
+
+        // Otherwise it also goes to the dead members in turn: the next one after the last, or else the first.
         let mut dead =
             act.swim.list.keys().filter(|member| act.swim.list[member].status == Status::Dead);
         let later = dead.clone().find(|member| **member > self.last_dead.unwrap_or(node));

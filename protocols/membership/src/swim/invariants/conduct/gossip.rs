@@ -31,7 +31,7 @@ impl Gossip {
         }
         self.deaths.retain(|_, at| act.now.since(*at) < act.mechanisms.gossip_to_the_dead);
 
-        // Whole lists and TCP segments carry no updates. All other messages do.
+        // Judge the updates on each message. Whole lists and TCP segments carry none.
         for (to, message) in &act.sent {
             if !matches!(message.body, Body::PushPull(_) | Body::PushPullReply(_) | Body::Tcp(..)) {
                 self.check_message(act, *to, message)?;
@@ -49,10 +49,10 @@ impl Gossip {
             let postpones = self.has_timer && was_waiting;
             self.has_timer = set == every && !postpones;
         }
-        UPDATES_SPREAD
-            .require(self.has_timer || self.owed.is_empty() || act.config.fanout == 0, || {
-                format!("{node} has news, but does not gossip every {every}")
-            })
+        let needs_round = !self.owed.is_empty() && act.config.fanout > 0;
+        UPDATES_SPREAD.require(self.has_timer || !needs_round, || {
+            format!("{node} has news, but does not gossip every {every}")
+        })
     }
 
     /// A round of gossip reaches `fanout` members, unless the group is smaller or the news runs out.
@@ -106,19 +106,29 @@ impl Gossip {
             format!("{node} gossiped to {to} without news")
         })?;
 
-        // It must carry the updates that were sent least often.
+        self.count_as_sent(act, to, updates)
+    }
+
+    /// Judges that the updates on a message are those that were sent least often, and counts them as sent.
+    fn count_as_sent(
+        &mut self,
+        act: &Act<'_>,
+        to: NodeId,
+        updates: &[Update],
+    ) -> Result<(), Violation> {
+        let node = act.node;
         let omitted = self.owed.values().filter(|(update, _)| !updates.contains(update));
-        let most = omitted.map(|(_, times)| *times).min().unwrap_or(u32::MAX);
+        let limit = omitted.map(|(_, times)| *times).min().unwrap_or(u32::MAX);
         for update in updates {
-            let owed = self.owed.get_mut(&update.member);
-            let Some((_, times)) = owed.filter(|(owed, times)| owed == update && *times <= most)
-            else {
-                let why = format!(
-                    "{node} sent {update:?} to {to}, which is not among its least sent news"
-                );
-                return Err(UPDATES_SPREAD.violation(why));
-            };
-            *times += 1;
+            match self.owed.get_mut(&update.member) {
+                Some((owed, times)) if owed == update && *times <= limit => *times += 1,
+                _ => {
+                    let why = format!(
+                        "{node} sent {update:?} to {to}, which is not among its least sent news"
+                    );
+                    return Err(UPDATES_SPREAD.violation(why));
+                }
+            }
         }
 
         // An update is done after a number of messages that grows with the logarithm of the group's size.

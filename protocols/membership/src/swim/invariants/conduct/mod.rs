@@ -175,12 +175,15 @@ impl Invariant<Swim> for Conduct {
             }
         }
 
-        // The other rules apply only while the node is in the group.
-        if let Some(churn) = nodes.added().find::<Churn>().filter(|churn| !churn.changes.is_empty())
+        // Judge joins and leaves, if the scenario has any. The other rules apply only while the node is in the group.
+        if let Some(churn) = nodes.added().find::<Churn>()
+            && !churn.changes.is_empty()
         {
-            let is_member = self.changes.entry(step.machine).or_default().check(&mut act, churn);
+            let judged = self.changes.entry(step.machine).or_default().check(&mut act, churn);
             self.announcements += u64::from(act.announces.is_some());
-            if !is_member.inspect_err(|_| self.has_failed = true)? {
+            self.has_failed |= judged.is_err();
+            let is_member = judged?;
+            if !is_member {
                 return Ok(());
             }
         }

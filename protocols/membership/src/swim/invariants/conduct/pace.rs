@@ -53,8 +53,9 @@ impl Pace {
             Event::Start => {
                 let set = act.timer(Timer::Period);
                 let period = act.config.period;
-                let fits =
-                    set.is_some_and(|set| set == period || set < period && !act.config.in_step);
+                let may_be_shorter = !act.config.in_step;
+                let fits = set
+                    .is_some_and(|set| if may_be_shorter { set <= period } else { set == period });
                 PROBE_PACE.require(fits, || {
                     format!(
                         "{node} has a period of {period}, but its first one starts {}",
@@ -76,20 +77,35 @@ impl Pace {
                 }
             }
 
-            // An ack ends the probe. A nack shows that a relay is reachable.
-            Event::Message(from, message) => match (&message.body, &mut self.silent) {
-                (Body::Ack(probe) | Body::Tcp(Segment::Ack, probe), _) if open == Some(*probe) => {
-                    self.open = None;
-                    self.doubts = self.doubts.saturating_sub(1);
-                    let end = self.early_end.filter(|_| message.body == Body::Ack(*probe));
-                    require_timer(act, Timer::Period, end.map(|end| end.since(act.now)))?;
-                }
-                (Body::Nack(probe), Some(silent)) if open == Some(*probe) => {
-                    _ = silent.remove(&from)
-                }
-                _ => {}
-            },
+            Event::Message(from, message) => self.on_answer(act, from, &message.body, open)?,
             Event::Timer(_) => {}
+        }
+        Ok(())
+    }
+
+    /// Follows an answer to the open probe. An ack ends the probe, and a nack shows that a relay is reachable.
+    fn on_answer(
+        &mut self,
+        act: &Act<'_>,
+        from: NodeId,
+        body: &Body,
+        open: Option<Probe>,
+    ) -> Result<(), Violation> {
+        match body {
+            Body::Ack(probe) | Body::Tcp(Segment::Ack, probe) if open == Some(*probe) => {
+                self.open = None;
+                self.doubts = self.doubts.saturating_sub(1);
+
+                // Only an ack over UDP can end the period early.
+                let end = if matches!(body, Body::Ack(_)) { self.early_end } else { None };
+                require_timer(act, Timer::Period, end.map(|end| end.since(act.now)))?;
+            }
+            Body::Nack(probe) if open == Some(*probe) => {
+                if let Some(silent) = &mut self.silent {
+                    silent.remove(&from);
+                }
+            }
+            _ => {}
         }
         Ok(())
     }

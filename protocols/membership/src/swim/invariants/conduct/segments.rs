@@ -15,39 +15,67 @@ pub struct Segments {
 impl Segments {
     /// Judges the TCP segments that a member sends in a step. `open` is the probe that had no answer before this step.
     pub fn check(&mut self, act: &Act<'_>, open: Option<Probe>) -> Result<(), Violation> {
-        self.last = self.last.filter(|(probe, ..)| open == Some(*probe));
+        // Forget the last segment when its probe has ended.
+        if self.last.is_some_and(|(probe, ..)| open != Some(probe)) {
+            self.last = None;
+        }
 
-        // `own` is the next segment of the member's own probe, and `due` is its answer to that of another member.
-        let mut own = None;
-        let mut due = None;
+        // Find the segment that is due: an answer to another member, or the next one of the member's own probe.
+        let own = self.next_own_segment(act, open);
+        let due = match own {
+            Some((probe, segment, _)) => Some((probe.target, segment, probe)),
+            None => Self::due_answer(act),
+        };
+        Self::check_sent(act, due)?;
+
+        // The member must plan to repeat a segment of its own probe.
+        let Some((probe, segment, wait)) = own else { return Ok(()) };
+        self.last = Some((probe, segment, act.now, wait));
+        let set = act.timer(Timer::Resend);
+        TCP_FALLBACK.require(set == Some(wait), || {
+            let due = when(Some(wait));
+            let set = when(set);
+            format!("{} must resend its segment {due}, but its timer expires {set}", act.node)
+        })
+    }
+
+    /// Returns the segment that the member must send for its own probe, with the time after which it must repeat it.
+    fn next_own_segment(
+        &self,
+        act: &Act<'_>,
+        open: Option<Probe>,
+    ) -> Option<(Probe, Segment, Span)> {
         match (act.event, self.last) {
             // The connection starts when the ping over UDP times out. Each repetition doubles the wait.
             (Event::Timer(Timer::Ping), _) if act.mechanisms.tcp_pings => {
-                own = open.map(|probe| (probe, Segment::Syn, act.now, Span::secs(1)));
+                Some((open?, Segment::Syn, Span::secs(1)))
             }
             (Event::Timer(Timer::Resend), Some((probe, segment, _, wait))) => {
-                own = Some((probe, segment, act.now, wait + wait));
+                Some((probe, segment, wait + wait))
             }
 
-            (Event::Message(from, message), last) => match (&message.body, last) {
-                // The target answers each segment.
-                (Body::Tcp(Segment::Syn, probe), _) => due = Some((from, Segment::SynAck, *probe)),
-                (Body::Tcp(Segment::Ping, probe), _) => due = Some((from, Segment::Ack, *probe)),
-
-                // When the connection is open, the ping follows. Its wait depends on the round trip.
-                (Body::Tcp(Segment::SynAck, of), Some((probe, Segment::Syn, sent, _)))
-                    if *of == probe =>
-                {
-                    let wait = Span::millis(200) + act.now.since(sent);
-                    own = Some((probe, Segment::Ping, act.now, wait));
-                }
-                _ => {}
-            },
-            _ => {}
+            // When the connection is open, the ping follows. Its wait depends on the round trip.
+            (Event::Message(_, message), Some((probe, Segment::Syn, sent, _)))
+                if message.body == Body::Tcp(Segment::SynAck, probe) =>
+            {
+                Some((probe, Segment::Ping, Span::millis(200) + act.now.since(sent)))
+            }
+            _ => None,
         }
+    }
 
-        // The member must send this segment and no other.
-        let due = due.or(own.map(|(probe, segment, ..)| (probe.target, segment, probe)));
+    /// Returns the answer that the member owes as the target of a probe, with its receiver.
+    fn due_answer(act: &Act<'_>) -> Option<(NodeId, Segment, Probe)> {
+        let Event::Message(from, message) = act.event else { return None };
+        match message.body {
+            Body::Tcp(Segment::Syn, probe) => Some((from, Segment::SynAck, probe)),
+            Body::Tcp(Segment::Ping, probe) => Some((from, Segment::Ack, probe)),
+            _ => None,
+        }
+    }
+
+    /// Judges that the member sends the segment that is due, and no other.
+    fn check_sent(act: &Act<'_>, due: Option<(NodeId, Segment, Probe)>) -> Result<(), Violation> {
         let sent = act.sent.iter().filter_map(|(to, message)| match message.body {
             Body::Tcp(segment, probe) => Some((*to, segment, probe)),
             _ => None,
@@ -57,16 +85,6 @@ impl Segments {
                 format!("{} had to send {segment:?} over TCP to {to} ({probe:?})", act.node)
             }
             None => format!("{} sent a segment over TCP without a reason", act.node),
-        })?;
-
-        // It must plan to repeat a segment of its own probe.
-        let Some((.., wait)) = own else { return Ok(()) };
-        self.last = own;
-        let set = act.timer(Timer::Resend);
-        TCP_FALLBACK.require(set == Some(wait), || {
-            let due = when(Some(wait));
-            let set = when(set);
-            format!("{} must resend its segment {due}, but its timer expires {set}", act.node)
         })
     }
 }

@@ -68,10 +68,13 @@ impl Verdicts {
             update.source = member;
         }
 
+        // Store the update. For a new suspicion, note its start, the size of the group and the first accuser.
         self.list.insert(member, update.belief);
         if update.belief.status == Status::Suspect {
-            let left = self.list.values().filter(|belief| belief.status == Status::Left).count();
-            self.suspects.insert(member, (act.now, act.swim.list.len() - left, vec![source]));
+            let departed =
+                self.list.values().filter(|belief| belief.status == Status::Left).count();
+            let members = act.swim.list.len() - departed;
+            self.suspects.insert(member, (act.now, members, vec![source]));
         }
         Some(update)
     }
@@ -127,15 +130,17 @@ impl Verdicts {
     ) -> Result<Vec<Update>, Violation> {
         let node = act.node;
 
-        // `planned-changes` checks the first list.
+        // Take over the first list of a group with joins and leaves, because `planned-changes` checks it.
         if matches!(act.event, Event::Start) && act.swim.agenda.is_some() {
             self.list = act.swim.list.iter().map(|(member, belief)| (*member, *belief)).collect();
         }
 
         // Predict the list. A member that joins or leaves also has news about itself.
         let mut heard = self.updates_heard(act, accusation);
-        let mut news: Vec<Update> =
-            heard.iter().filter_map(|update| self.hear(act, *update)).collect();
+        let mut news = Vec::new();
+        for update in &heard {
+            news.extend(self.hear(act, *update));
+        }
         if let Some(status) = act.announces {
             let own = Update {
                 member: node,
@@ -158,7 +163,10 @@ impl Verdicts {
             })?;
         }
 
-        news.iter().try_for_each(|update| self.check_timer(act, update.member))?;
+        // Judge the timer of the suspicion of each member that has news.
+        for update in &news {
+            self.check_timer(act, update.member)?;
+        }
         Ok(news)
     }
 }
