@@ -98,7 +98,7 @@ impl Dynamo {
         replicas.extend(pending);
         let quorum = self.quorum(&phase) + usize::from(pending.is_some());
 
-        // Draw the seats: one for each replica, filled by the node that is asked in its place.
+        // Draw the seats: one for each replica. A seat names the node that the round asks for this replica.
         let mut seats = self.draw_seats(&replicas, ctx);
 
         // A coordinator that takes part has the first seat, and answers for it at once.

@@ -50,8 +50,8 @@ impl Check for Rollout {
             // Judge a version that the publisher sends, to the canary alone or `for_all` clients.
             Observation::Call(call) => {
                 let Some((version, for_all)) = published(call) else { return };
-                let is_promotion = for_all && run.load.staged;
-                let wrong = self.publish(version, is_promotion);
+                let skips_canary = for_all && run.load.staged;
+                let wrong = self.publish(version, skips_canary);
                 let why = wrong.map(|how| format!("{client} published \"{version}\" {how}"));
                 report.judge(SAFE_ROLLOUT, why);
             }

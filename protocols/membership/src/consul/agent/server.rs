@@ -104,7 +104,7 @@ impl Group {
                 send(host(id.client, nodes), Message::Answer(id, answer))
             }
 
-            // Claims and proposals get numbers and names that are unique among all data centers.
+            // Claims and proposals get numbers that are unique among all data centers.
             Effect::Claim(claim) => {
                 return Vec::from_iter(self.claim(claim.fact).map(Effect::Claim));
             }

@@ -85,7 +85,8 @@ impl Hop<'_> {
                 servers
             }
 
-            // The way ends at the leader, and that of a stale read at any server with a catalog. Else the leader is next.
+            // The way ends at the leader, and that of a stale read at any server with a catalog.
+            // All other servers pass the request to the leader.
             Some(raft) => {
                 let serves_read = is_stale_read && raft.last_applied() > 0;
                 if leads(agent).is_some() || serves_read {

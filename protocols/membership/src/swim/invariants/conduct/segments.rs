@@ -4,7 +4,7 @@ use super::{Act, Event};
 use crate::checking::when;
 use crate::properties::TCP_FALLBACK;
 use crate::swim::message::{Body, Probe, Segment, Timer};
-use sim_core::{Span, Time, Violation};
+use sim_core::{NodeId, Span, Time, Violation};
 
 #[derive(Default)]
 pub struct Segments {
