@@ -1,5 +1,5 @@
-//! One declaration for each kind of fault. To add a fault, add its variant to [`Fault`], declare it here, and write its
-//! effect in `targets.rs` and `apply.rs` in `sim-core/src/injection`. The compiler names each place that is missing.
+//! One declaration for each kind of fault. A new [`Fault`] needs further steps, and the compiler names only a few of
+//! them: see "Add a fault" in `CONTRIBUTING.md`.
 
 use super::arguments::{
     action, between, drift, jump, kept, later, lying, manner, messages, named, on_links, one,

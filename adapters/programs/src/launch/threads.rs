@@ -63,8 +63,8 @@ fn group_similar<'a>(threads: &'a [ThreadReport], machine: &Machine) -> Vec<Grou
         let stack = if has_stack { machine.stack(thread.id) } else { String::new() };
 
         let call = thread.activity.split("0x").next().unwrap_or_default();
-        let title = thread.name.clone() + call;
-        let shape = title.replace(|letter: char| letter.is_ascii_digit(), "") + &stack;
+        let name_and_call = thread.name.clone() + call;
+        let shape = name_and_call.replace(|letter: char| letter.is_ascii_digit(), "") + &stack;
         match groups.iter_mut().find(|group| group.shape == shape) {
             Some(group) => group.others += 1,
             None => groups.push(Group { shape, first: thread, stack, others: 0 }),
