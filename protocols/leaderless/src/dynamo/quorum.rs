@@ -115,7 +115,7 @@ impl Dynamo {
             }
         }
 
-        // `fan-out` decides whether the round asks all seats, or only as many as its quorum needs.
+        // `fan-out` decides whether the round asks all seats, or only enough for its quorum.
         let asked = match self.config.fan_out {
             FanOut::Quorum => quorum,
             FanOut::QuorumReads if is_read => quorum,

@@ -110,7 +110,7 @@ impl Hints {
         }
     }
 
-    /// Notes the coordinator's rounds of writes and whom they ask. Returns those that have ended in this step.
+    /// Notes the coordinator's rounds of writes and the replicas that they ask. Returns the rounds that have ended.
     fn follow_writes(&mut self, node: &Dynamo, nodes: &Nodes, step: &Step<'_>) -> Vec<Write> {
         let machine = step.machine;
 

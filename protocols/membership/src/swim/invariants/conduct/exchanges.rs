@@ -51,7 +51,7 @@ impl Exchanges {
         })
     }
 
-    /// Judges when a member plans its next exchange, and whom it sends its list.
+    /// Judges when a member plans its next exchange, and to which member it sends its list.
     fn check_round(&mut self, act: &Act<'_>) -> Result<(), Violation> {
         let node = act.node;
         Self::check_next_round(act)?;
