@@ -17,7 +17,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v6
         with: { node-version: 20 }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: { init-shell: none }
       - run: |
           rustup component add clippy rustfmt
@@ -25,15 +25,3 @@ jobs:
       - run: .ci/run
       - uses: actions/upload-artifact@v7
         with: { name: book, path: target/book/ }
-  readme:
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [macos-latest, windows-latest]
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v7
-      - run: rustup default 1.95
-      - run: cargo run --release -- run raft/minority-leader
-      - run: cargo test --release

@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: { init-shell: none }
       - run: |
           apt-get update && apt-get install -y help2man jq python3-wheel
@@ -31,6 +31,7 @@ jobs:
   program:
     needs: ci
     strategy:
+      fail-fast: false
       matrix:
         include:
           - { os: macos-latest, target: aarch64-apple-darwin, file: splitbrain, flags: "" }
@@ -51,6 +52,8 @@ jobs:
           path: target/${{ matrix.target }}/dist/${{ matrix.file }}
   draft:
     needs: [package, program]
+    # The programs for macOS and Windows are optional.
+    if: ${{ !cancelled() && needs.package.result == 'success' }}
     runs-on: ubuntu-latest
     permissions:
       contents: write
@@ -60,7 +63,11 @@ jobs:
       - uses: actions/download-artifact@v8
       - run: |
           for target in aarch64-apple-darwin x86_64-pc-windows-msvc; do
-            scripts/archive "$target"/splitbrain* "$target" packages
+            if [ -d "$target" ]; then
+              scripts/archive "$target"/splitbrain* "$target" packages
+            else
+              echo "::warning::The release has no program for $target."
+            fi
           done
           cd packages && sha256sum splitbrain* > SHA256SUMS
       - run: gh release create "$GITHUB_REF_NAME" packages/* --draft --repo "$GITHUB_REPOSITORY" --notes "See CHANGELOG.md."
