@@ -18,8 +18,8 @@
 
 #![allow(missing_docs)] // the names of the other fields say what they are
 
-// Fields with `default` are missing in the output of early versions. The schema still requires them, because it
-// describes today's output.
+// A field that is added within one version of a format needs `default`. The output of earlier releases then stays valid,
+// both for these types and for the schema.
 
 pub mod check;
 pub mod compared;
@@ -61,15 +61,12 @@ pub struct Run {
     pub verdict: Verdict,
     /// The result as a sentence, as in the first lines of the text report.
     #[serde(default)]
-    #[schemars(!default)]
     pub headline: String,
     /// The lines below the headline: what limits the worth of the verdict.
     #[serde(default)]
-    #[schemars(!default)]
     pub caveats: Vec<String>,
     /// The claims on which the verdict rests.
     #[serde(default)]
-    #[schemars(!default)]
     pub claims: Vec<crate::judge::Claim>,
     /// How many seeds ran, and their results.
     pub seeds: Tally,
@@ -106,11 +103,9 @@ pub struct Run {
     pub causes: Vec<crate::cause::Cause>,
     /// The checks that reached their limit, for the lowest seeds.
     #[serde(default)]
-    #[schemars(!default)]
     pub undecided: Vec<Broken>,
     /// The settings that the runs did not use as they are written.
     #[serde(default)]
-    #[schemars(!default)]
     pub warnings: Vec<WarningSummary>,
     /// What a reader should know about a program, as sentences: the calls that were refused, and the rule of its disk.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -123,7 +118,6 @@ pub struct Run {
     pub small_run: Option<crate::small::SmallRun>,
     /// The kinds of random fault that could have occurred but never did.
     #[serde(default)]
-    #[schemars(!default)]
     pub never: Vec<FaultKind>,
     /// What the scenario expects.
     pub expectations: Vec<Expected>,
@@ -135,7 +129,6 @@ pub struct Run {
     pub idle: Vec<String>,
     /// Faults that had no effect in some runs, with the reasons.
     #[serde(default)]
-    #[schemars(!default)]
     pub no_effect: Vec<NoEffectSummary>,
     /// A combination of the digests of all runs.
     pub digest: String,
@@ -180,7 +173,6 @@ pub struct Property {
     pub unknown: u64,
     /// In how many runs it was not judged.
     #[serde(default)]
-    #[schemars(!default)]
     pub not_judged: u64,
     /// Why it was not judged in the first of these runs.
     #[serde(skip_serializing_if = "Option::is_none")]

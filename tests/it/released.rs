@@ -4,16 +4,26 @@
 //! those of later versions. A replay may report a changed run, because a corrected protocol can change what a seed
 //! does; the failure must still be recognised. `.ci/released` checks the programs.
 
+use crate::cli;
 use crate::room::{Room, missing};
 use results::json::check::Checked;
 use results::json::compared::Compared;
 use results::json::{Output, Run};
 use serde_json::Value;
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 fn released() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released")
+}
+
+/// Collects all files below a folder.
+fn gather(folder: &Path, found: &mut Vec<PathBuf>) {
+    for entry in fs::read_dir(folder).expect("a folder").flatten() {
+        let path = entry.path();
+        if path.is_dir() { gather(&path, found) } else { found.push(path) }
+    }
 }
 
 /// A folder with a copy of these files or folders.
@@ -167,12 +177,6 @@ fn shares_can_be_merged_and_a_corpus_goes_on() {
 
 #[test]
 fn sized_every_scenario_that_shipped_is_still_valid() {
-    fn gather(folder: &Path, found: &mut Vec<PathBuf>) {
-        for entry in fs::read_dir(folder).expect("a folder").flatten() {
-            let path = entry.path();
-            if path.is_dir() { gather(&path, found) } else { found.push(path) }
-        }
-    }
     let mut files = Vec::new();
     gather(&released().join("scenarios"), &mut files);
     gather(&released().join("764ff8a/scenarios"), &mut files);
@@ -223,7 +227,59 @@ fn long_results_in_json_have_all_fields_that_they_had() {
         assert_eq!(old["verdict"], new["verdict"], "{file}");
         let mut found = Vec::new();
         missing(&old, &new, "", &mut found);
+        missing_measures(&old, &new, "", &mut found);
         assert!(found.is_empty(), "{file}: {found:?}");
+    }
+}
+
+/// Collects the measures that a list of older JSON has, and the same list of the new one lacks. Scripts find an entry
+/// by its measure.
+fn missing_measures(old: &Value, new: &Value, at: &str, found: &mut Vec<String>) {
+    fn measure<'a>(entry: &'a Value, at: &str) -> Option<&'a str> {
+        let name = entry["name"].as_str().filter(|_| at.ends_with(".measures"));
+        entry["measure"].as_str().or(name)
+    }
+
+    for (key, value) in old.as_object().into_iter().flatten() {
+        missing_measures(value, &new[key], &format!("{at}.{key}"), found);
+    }
+    for (place, entry) in old.as_array().into_iter().flatten().enumerate() {
+        let Some(name) = measure(entry, at) else {
+            missing_measures(entry, &new[place], &format!("{at}[{place}]"), found);
+            continue;
+        };
+        let mut entries = new.as_array().into_iter().flatten();
+        if !entries.any(|now| measure(now, at) == Some(name)) {
+            found.push(format!("{at}: {name}"));
+        }
+    }
+}
+
+#[test]
+#[ignore = "`.ci/run` runs it"]
+fn long_released_json_is_valid_under_the_schema_of_today() {
+    let mut files = Vec::new();
+    gather(&released(), &mut files);
+    files.retain(|file| file.extension().is_some_and(|extension| extension == "json"));
+
+    let room = Room::new();
+    let mut validators = BTreeMap::new();
+    for file in files {
+        let text = fs::read_to_string(&file).expect("a file");
+        for value in serde_json::Deserializer::from_str(&text).into_iter::<Value>() {
+            let value = value.expect("JSON");
+            let name = value["schema"].as_str().or(value["format"].as_str()).expect("a format");
+            let name = name.trim_start_matches("splitbrain.").trim_end_matches("/1").to_owned();
+
+            // Only `merge` reads shares, so they have no schema.
+            if name != "campaign" {
+                let validator = validators.entry(name);
+                validator.or_insert_with_key(|name| cli::validator(&room, name)).accepts(&value);
+            }
+        }
+    }
+    for name in ["check", "compared", "explore", "failure", "run"] {
+        assert!(validators.contains_key(name), "{name}");
     }
 }
 

@@ -7,7 +7,7 @@ use crate::json::{expected, line, properties};
 use crate::text::measure_ranking;
 use results::compared::{Compared, Contender, Difference, Growth, Line, Rhythms, own_measures};
 use results::json::compared as output;
-use results::measure::{Better, Measure, OwnMeasure, with_own};
+use results::measure::{Better, Measure, OwnMeasure, Stake, with_own};
 use results::summary::{FiredSummary, MeasureSummary, SeedViolation};
 use results::{CompactSort, Span};
 
@@ -29,7 +29,7 @@ pub(super) fn whole(compared: &Compared, detail: Detail) -> output::Compared {
     let own = own_measures(&compared.contenders);
     let overview = overview::of(compared, detail);
 
-    // The page explains the measures of the first table.
+    // The short report shows the measures of the first table.
     let rows = overview.tables.iter().take(1).flat_map(|table| &table.rows);
     let shown = Vec::from_iter(rows.map(|row| row.measure.clone()).filter(|name| !name.is_empty()));
 
@@ -70,7 +70,7 @@ pub(super) fn whole(compared: &Compared, detail: Detail) -> output::Compared {
         // What a reader needs to interpret it.
         setup: compared.setup.clone(),
         declared: own.iter().map(declared).collect(),
-        meanings: shown.iter().map(|measure| meaning(&own, measure)).collect(),
+        meanings: meanings(&own, &shown),
     }
 }
 
@@ -84,6 +84,28 @@ fn phrases(text: &str, names: &[&str]) -> Vec<output::Phrase> {
         basis: Some("checks".into()),
     };
     text.split_inclusive(' ').map(phrase).collect()
+}
+
+/// Describes the shown measures, and then all that stand for a loss, a harm, useful work or a cost.
+///
+/// Scripts look up measures here, so the list must not shrink with the table.
+fn meanings(own: &[OwnMeasure], shown: &[String]) -> Vec<output::Meaning> {
+    let mut names = shown.to_vec();
+    for declared in measure_ranking::all(own) {
+        if measure_ranking::stake(declared) > Stake::Cost {
+            continue;
+        }
+
+        let statistics: &[&str] =
+            if declared.measure.distribution { &[".p50", ".p99", ".max"] } else { &[""] };
+        for statistic in statistics {
+            let name = format!("{}{statistic}", declared.measure.name);
+            if !names.contains(&name) {
+                names.push(name);
+            }
+        }
+    }
+    names.iter().map(|name| meaning(own, name)).collect()
 }
 
 fn meaning(own: &[OwnMeasure], measure: &str) -> output::Meaning {

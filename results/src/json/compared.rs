@@ -28,16 +28,13 @@ pub struct Compared {
     pub count: u64,
     /// What the terminal and the page show.
     #[serde(default)]
-    #[schemars(!default)]
     #[doc(hidden)]
     pub overview: crate::compared::table::Overview,
     /// The sentences of `overview`.
     #[serde(default)]
-    #[schemars(!default)]
     pub answer: Vec<Phrase>,
     /// For each measure in `values`: which contenders are clearly better or worse.
     #[serde(default)]
-    #[schemars(!default)]
     pub rankings: Vec<Ranking>,
     /// All others are compared with the first.
     pub contenders: Vec<Contender>,
@@ -52,7 +49,7 @@ pub struct Compared {
     /// How the protocols describe their own measures.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub declared: Vec<Declared>,
-    /// The measures of the short report, the most important first.
+    /// Which values of a measure are better. The measures of the first table come first, then the other main ones.
     #[serde(default)]
     pub meanings: Vec<Meaning>,
     /// The main properties of the service, each under one fault.
@@ -180,11 +177,9 @@ pub struct Contender {
     pub verdict: Verdict,
     /// The worst thing that happened to it, promised or not.
     #[serde(default)]
-    #[schemars(!default)]
     pub standing: Standing,
     /// The settings that the runs did not use as they are written, as sentences.
     #[serde(default)]
-    #[schemars(!default)]
     pub warnings: Vec<String>,
     /// On how many seeds all that was promised held, broke, or stayed undecided.
     pub held: u64,

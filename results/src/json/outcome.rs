@@ -24,7 +24,6 @@ pub struct Outcome {
     pub findings: Vec<Finding>,
     /// The claims on which the verdict rests.
     #[serde(default)]
-    #[schemars(!default)]
     pub claims: Vec<crate::judge::Claim>,
     /// How often each kind of fault occurred.
     pub fired: BTreeMap<String, u64>,
@@ -32,7 +31,6 @@ pub struct Outcome {
     pub idle: Vec<String>,
     /// The same faults, with their kinds and the reasons.
     #[serde(default)]
-    #[schemars(!default)]
     pub no_effect: Vec<NoEffect>,
     /// The counts, by the name of the measure.
     pub counts: BTreeMap<String, u64>,
