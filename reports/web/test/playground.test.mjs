@@ -430,6 +430,14 @@ onPage("it opens files as people save them", async (page) => {
   await done(page, () => page.setInputFiles("[type=file]", files));
   assert.equal(await editor(page).inputValue(), sites);
   assert.equal((await pressed(page, "Run")).code, 0);
+
+  // A table in Markdown does not replace the scenario.
+  const table = Buffer.from("| from | west | east |\n|---|---|---|\n| west | | 6 |\n| east | 7 | |\n");
+  const scenario = Buffer.from(sites.replace("trips.csv", "trips.md"));
+  const further = [{ name: "mine.toml", mimeType: "text/plain", buffer: scenario }, { name: "trips.md", mimeType: "text/markdown", buffer: table }];
+  await done(page, () => page.setInputFiles("[type=file]", further));
+  assert.equal(await editor(page).inputValue(), scenario.toString());
+  assert.equal((await pressed(page, "Run")).code, 0);
 });
 
 onPage("each command of its manual works", async (page) => {

@@ -28,7 +28,7 @@ export async function openFiles(chosen: File[], files: Files): Promise<Opened> {
     if (isJson || /^\s*\{/.test(textOf(content.slice(0, 64)))) {
       opened.failure = `failures/${file.name}`;
       files.set(opened.failure, content);
-    } else if (/\.[ct]sv$/i.test(file.name)) {
+    } else if (/\.(csv|tsv|md)$/i.test(file.name)) {
       files.set(file.name, content);
     } else {
       opened.scenario = (await check(SCENARIO, [[SCENARIO, content]])).text;

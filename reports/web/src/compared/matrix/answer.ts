@@ -35,7 +35,7 @@ function promises({ rows, faults }: Matrix, grid: Grid): (Node | string)[] {
 }
 
 /** The columns in which a fault occurred at all. */
-function struck({ rows, faults }: Matrix): number[] {
+export function struck({ rows, faults }: Matrix): number[] {
   return faults.flatMap((_, j) => (rows.some(({ cells }) => (cells[j]?.struck ?? 0) > 0) ? [j] : []));
 }
 

@@ -8,7 +8,7 @@ import { command } from "../../page/command";
 import { foreign, make } from "../../page/dom";
 import { page } from "../../page/start";
 import { count, counted } from "../../page/words";
-import { matrixAnswer } from "./answer";
+import { matrixAnswer, struck } from "./answer";
 import { cellDetails } from "./cell";
 import { Grid } from "./grid";
 import { legend, signs } from "./legend";
@@ -48,9 +48,10 @@ export function matrix(data: Matrix): void {
   page().replaceChildren(element, matrixAnswer(data, grid), part, folds, help);
 }
 
-function size({ rows, faults }: Matrix): string {
-  const classes = counted(faults.length, "class of faults", "classes of faults");
-  return `${counted(rows.length, "protocol")} and ${classes}`;
+/** Counts the classes as the answer does, without a column that has no faults. */
+function size(data: Matrix): string {
+  const classes = counted(struck(data).length, "class of faults", "classes of faults");
+  return `${counted(data.rows.length, "protocol")} and ${classes}`;
 }
 
 function parts(data: Matrix): Fold[] {
