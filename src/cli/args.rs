@@ -126,7 +126,7 @@ pub enum Command {
     New(New),
     /// List protocols, scenarios, bugs, faults and more
     List(List),
-    /// Describe one protocol, scenario, bug, property, fault, measure or topology
+    /// Describe a protocol, scenario, key, bug, property, fault, measure or topology
     Explain(Explain),
     /// Print the JSON Schema of a file format
     Schema(Schema),
@@ -417,6 +417,9 @@ pub struct List {
     #[arg(value_enum, ignore_case = true)]
     pub what: Option<Kind>,
     /// List only entries of this protocol
+    #[arg(value_name = "PROTOCOL", conflicts_with = "protocol")]
+    pub of: Option<String>,
+    /// The same as PROTOCOL
     #[arg(long, value_name = "P")]
     pub protocol: Option<String>,
 
@@ -469,7 +472,7 @@ pub enum Kind {
 /// Arguments of `explain`.
 #[derive(Debug, Args)]
 pub struct Explain {
-    /// A protocol, a scenario, `PROTOCOL/BUG`, `PROTOCOL/PROPERTY`, a fault, a measure or a topology
+    /// A protocol, a scenario, a key, `PROTOCOL/BUG`, `PROTOCOL/PROPERTY`, a fault, a measure or a topology
     pub what: String,
 }
 

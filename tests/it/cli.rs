@@ -119,6 +119,42 @@ fn sized_everything_that_is_listed_can_be_explained() {
 }
 
 #[test]
+fn sized_explain_finds_each_key() {
+    fn gather<'a>(schema: &'a Value, keys: &mut BTreeMap<&'a str, Vec<&'a str>>) {
+        for (name, key) in schema["properties"].as_object().into_iter().flatten() {
+            if let Some(about) = key["description"].as_str() {
+                keys.entry(name).or_default().push(about);
+            }
+        }
+        let fields = schema.as_object().into_iter().flat_map(|fields| fields.values());
+        for inner in fields.chain(schema.as_array().into_iter().flatten()) {
+            gather(inner, keys);
+        }
+    }
+
+    let room = Room::new();
+    let schema = room.run("schema scenario").ended(0).json();
+    let mut keys = BTreeMap::new();
+    gather(&schema, &mut keys);
+    assert!(keys.len() > 300, "{}", keys.len());
+
+    for name in support::one_in(40, keys.keys()) {
+        let said = room.run_words(&["explain", name]).ended(0);
+        assert!(!said.out.contains("]("), "{name} has a raw link: {}", said.out);
+    }
+    for name in ["terminals", "warm-up", "finally", "timeout", "tolerate", "voted-for"] {
+        let said = room.run_words(&["explain", name]).ended(0).out;
+        let shown = Vec::from_iter(said.split_whitespace());
+        let is_shown = |about: &&str| {
+            let words = Vec::from_iter(about.split_whitespace());
+            shown.windows(words.len()).any(|part| part == words)
+        };
+        assert!(keys[name].iter().any(is_shown), "{name}: {said}");
+    }
+    assert!(room.run("explain terminls").refused().err.contains("`terminals`"));
+}
+
+#[test]
 fn sized_what_new_writes_runs_and_is_never_written_over() {
     let seeds = support::sized(1, 2);
     let room = Room::new();

@@ -15,6 +15,7 @@ fn names_are_found_in_any_spelling() {
         assert_eq!(room.run(&format!("run {name} --seeds 1")).ended(0).out, plain, "{name}");
     }
     assert_eq!(room.run("explain RAFT").ended(0).out, room.run("explain raft").out);
+    assert_eq!(room.run("list bugs Raft").ended(0).out, room.run("list bugs --protocol raft").out);
     assert_eq!(room.run("list bug --protocol Raft").out, room.run("list bugs --protocol raft").out);
     room.write("own.toml", SMALL);
     room.run("run own --seeds 1").ended(0);

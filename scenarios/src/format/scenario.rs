@@ -414,8 +414,14 @@ impl JsonSchema for Count {
                 "required": [key], "additionalProperties": false
             })
         };
-        let any = serde_json::json!({ "type": "array", "items": count, "minItems": 1 });
-        let faults = serde_json::json!({ "type": "integer", "minimum": 0 });
+        let any = serde_json::json!({
+            "description": "Each seed draws one of these numbers of nodes.",
+            "type": "array", "items": count, "minItems": 1
+        });
+        let faults = serde_json::json!({
+            "description": "The cluster gets the size that its protocol needs to survive this many faulty nodes.",
+            "type": "integer", "minimum": 0
+        });
         json_schema!({ "anyOf": [count, table("tolerate", faults), table("any", any)] })
     }
 }

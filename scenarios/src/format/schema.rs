@@ -198,8 +198,8 @@ fn nemesis(generator: &mut SchemaGenerator) -> Value {
                  which a partition lasts, and until the next one.";
     table["properties"]["partitions"] = described(of::<Span>(generator), about);
 
-    let about = "Whether half of the seeds [aim their faults](programs.md#faults-at-messages) at the messages of a \
-                 program. Default: in a swarm without `moments`.";
+    let about = "Whether half of the seeds aim their faults at the messages of a program. \
+                 See docs/reference/programs.md#faults-at-messages. Default: in a swarm without `moments`.";
     table["properties"]["aim"] = described(of::<bool>(generator), about);
 
     let about = "Whether a swarm may crash one node for the rest of a run. Write `false` if the system needs all its \
@@ -209,9 +209,9 @@ fn nemesis(generator: &mut SchemaGenerator) -> Value {
     let about = "Nodes or services at which no random fault is aimed. Other nodes can still be cut off from them.";
     table["properties"]["spare"] = described(of::<Nodes>(generator), about);
 
-    let about = "Crashes of real servers at their [crash points](machine.md#crash-points): `none`, `some` in each \
-                 seed that has crashes, or `all` and no other random fault. Default: some in a part of the seeds \
-                 of a swarm.";
+    let about = "Crashes of real servers at their crash points: `none`, `some` in each seed that has crashes, \
+                 or `all` and no other random fault. See docs/reference/machine.md#crash-points. \
+                 Default: some in a part of the seeds of a swarm.";
     table["properties"]["crash-points"] =
         described(of::<crate::nemesis::crash_points::CrashPoints>(generator), about);
 

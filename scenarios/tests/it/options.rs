@@ -275,13 +275,30 @@ fn table(comment: &str, old: &str, all: &Sections, covered: &mut BTreeSet<String
         cells.extend(
             products.iter().map(|name| row.products.get(name).cloned().unwrap_or_default()),
         );
-        cells.push(row.meaning.clone());
+        cells.push(with_links(&row.meaning));
         let cells: Vec<String> = cells.iter().map(|cell| cell.replace('|', "\\|")).collect();
         text += &format!("| {} |\n", cells.join(" | "));
     }
-    // The links in doc comments start at `docs/reference`.
-    let text = text.replace("](", "](../reference/").replace("reference/../", "");
     if rows.is_empty() { String::new() } else { text }
+}
+
+/// Turns each path of the manual into a link. Descriptions are plain text, because terminals and editors show them.
+fn with_links(description: &str) -> String {
+    assert!(
+        !description.contains("]("),
+        "write `See docs/PAGE.md.` instead of a link: {description}"
+    );
+
+    let mut words = Vec::new();
+    for word in description.split(' ') {
+        let Some(path) = word.strip_prefix("docs/").and_then(|path| path.strip_suffix('.')) else {
+            words.push(word.to_owned());
+            continue;
+        };
+        let page = path.split('#').next().expect("a page");
+        words.push(format!("[{page}](../{path})."));
+    }
+    words.join(" ")
 }
 
 /// A page with its tables written anew.

@@ -65,9 +65,7 @@ fn names(app: &App) -> Vec<String> {
     names.extend(app.catalogue.all_measures().iter().map(|measure| measure.name.to_owned()));
     names.extend(TOPOLOGIES.iter().map(|topology| topology.name.to_owned()));
     names.extend(TOPOLOGIES.iter().flat_map(|topology| topology.sites).map(ToString::to_string));
-    names.extend(
-        app.catalogue.iter().flat_map(|entry| entry.defaults().into_iter().map(|option| option.0)),
-    );
+    names.extend(keys::names(app));
 
     for entry in app.catalogue.iter() {
         let name = entry.name();
@@ -85,7 +83,7 @@ fn names(app: &App) -> Vec<String> {
 fn listed(app: &App, what: &str) -> Option<String> {
     let kinds = [Kind::Targets, Kind::Events, Kind::Workloads, Kind::Exports];
     let kinds = kinds.into_iter().zip(["target", "event", "workload", "export"]);
-    let args = List { what: None, protocol: None, by_topic: false };
+    let args = List { what: None, of: None, protocol: None, by_topic: false };
     let mut lines = Vec::new();
     for (kind, called) in kinds {
         for row in super::list::rows(app, &args, kind) {
@@ -130,7 +128,7 @@ fn find(app: &App, what: &str) -> Option<String> {
     }
 
     if let Some(verb) = Verb::named(what) {
-        return Some(fault(app, verb));
+        return Some(format!("{}{}", fault(app, verb).trim_end(), keys_too(app, what)));
     }
     if ["lie", "lies", "liar", "byzantine"].contains(&what) {
         return Some(lies());
@@ -140,26 +138,31 @@ fn find(app: &App, what: &str) -> Option<String> {
     {
         let kind = if measure.distribution { "many values per run" } else { "one value per run" };
         let unit = measure.unit.name();
-
-        // `operations` and `messages` are also keys.
-        let key = keys::describe(app, what).map(|key| format!("\n\n{key}")).unwrap_or_default();
+        let key = keys_too(app, what);
         return Some(format!("{}: {}\n  unit: {unit}, {kind}{key}", measure.name, measure.about));
     }
 
     if let Some(topology) = Topology::named(what) {
         return Some(topology_text(topology));
     }
-    if let Some(text) = option(app, what).or_else(|| keys::describe(app, what)) {
-        return Some(text);
-    }
 
-    // Try a bug or a property without its protocol. Several protocols may have it.
-    let found: Vec<String> = app
-        .catalogue
-        .iter()
-        .filter_map(|entry| bug(entry, what).or_else(|| property(entry, what)))
-        .collect();
+    // A key, a bug and a property can share a name, and several protocols may have it.
+    let mut found = Vec::from_iter(key_or_option(app, what));
+    for entry in app.catalogue.iter() {
+        found.extend(bug(entry, what).or_else(|| property(entry, what)));
+    }
     if found.is_empty() { None } else { Some(found.join("\n")) }
+}
+
+/// Describes the general keys with this name, and then the options of protocols.
+fn key_or_option(app: &App, what: &str) -> Option<String> {
+    let found = Vec::from_iter(keys::describe(app, what).into_iter().chain(option(app, what)));
+    if found.is_empty() { None } else { Some(found.join("\n")) }
+}
+
+/// A further paragraph for a fault or a measure whose name is also a key, such as `timeout` or `operations`.
+fn keys_too(app: &App, what: &str) -> String {
+    key_or_option(app, what).map(|text| format!("\n\n{text}")).unwrap_or_default()
 }
 
 fn scenario(app: &App, name: &str) -> Option<String> {
@@ -239,7 +242,7 @@ fn protocol(entry: &dyn Entry) -> String {
     let bugs = entry.plantable_bugs().len();
     let program = invocation::typed();
     let name = entry.name();
-    let _ = write!(text, "Bugs      {bugs}: `{program} list bugs --protocol {name}` shows them");
+    let _ = write!(text, "Bugs      {bugs}: `{program} list bugs {name}` shows them");
 
     wrap_columns(&text)
 }
@@ -309,11 +312,12 @@ fn option(app: &App, what: &str) -> Option<String> {
 /// Describes the option with this schema: what it does, its default and its values.
 fn describe_option(heading: &str, option: &Value, default: Option<&Value>) -> String {
     let about = option["description"].as_str().unwrap_or_default().replace('\n', " ");
-    let default = match default {
-        None | Some(Value::Null) => "not set".to_owned(),
-        Some(value) => for_people(value),
-    };
-    let mut text = format!("{heading}. {about}\n  default   {default}\n");
+    let mut text = format!("{heading}. {about}\n");
+
+    // Without a default value, the description says what happens.
+    if let Some(value) = default.filter(|value| !value.is_null()) {
+        let _ = writeln!(text, "  default   {}", for_people(value));
+    }
 
     let names = Vec::from_iter(values(option).iter().map(|(value, _)| format!("\"{value}\"")));
     if !names.is_empty() {

@@ -10,17 +10,11 @@ use scenarios::format::Scenario;
 pub fn catalogue(own: Catalogue, command: &Command) -> Catalogue {
     // A user's own protocol keeps its name.
     let all = protocols().into_iter().fold(own, Catalogue::and);
-    let is_named =
-        |name: &str| all.iter().any(|entry| needs_path(entry) && name.starts_with(entry.name()));
-    let has_measure =
-        |of: Catalogue, name: &str| of.all_measures().iter().any(|measure| measure.name == name);
 
     let has_them = match command {
-        Command::Explain(args) => {
-            is_named(&args.what) || has_measure(all, &args.what) && !has_measure(own, &args.what)
-        }
         Command::List(args) => {
-            args.protocol.is_some() || matches!(args.what, Some(Kind::Protocols | Kind::Measures))
+            let names_protocol = args.protocol.is_some() || args.of.is_some();
+            names_protocol || matches!(args.what, Some(Kind::Protocols | Kind::Measures))
         }
         Command::Mutants(args) => !args.scenarios.is_empty(),
         _ => true,

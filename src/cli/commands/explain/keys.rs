@@ -5,59 +5,111 @@ use crate::cli::output::terminal;
 use serde_json::Value;
 use sim_core::fault::Verb;
 
-/// The key with this path, such as `server.test`, and the keys with this name apart from the options of protocols.
+/// These sections repeat the other keys of a file.
+const REPEATING: [&str; 3] = ["variants", "swarm", "sweep"];
+
+/// A key that the schema describes.
+struct Key {
+    /// The tables around it, such as `server.test`. Empty at the top of the file.
+    section: String,
+    name: String,
+    about: String,
+}
+
+impl Key {
+    fn path(&self) -> String {
+        format!("{}.{}", self.section, self.name).trim_start_matches('.').to_owned()
+    }
+
+    /// Whether it is in a table inside of a section.
+    fn is_nested(&self) -> bool {
+        self.section.contains('.')
+    }
+
+    /// Whether it names a kind of fault. `list faults` has these.
+    fn is_verb(&self) -> bool {
+        self.section == "faults" && Verb::named(&self.name).is_some()
+    }
+}
+
+/// Describes the key with this path, such as `server.test`, and the keys whose path ends with it. It leaves out the
+/// options that a bare name finds in the sections of protocols, because they are shown with their defaults.
 pub fn describe(app: &App, what: &str) -> Option<String> {
-    let schema = scenarios::format::schema(&app.catalogue);
+    let all = all(app);
     let mut lines = Vec::new();
 
     // Read the name as a path from the top of the file. A section also lists its keys.
-    let key = what.split('.').fold(&schema, |table, name| &keys_in(table, &schema)[name]);
-    if let Some(text) = about(key) {
-        lines.push(format!("{what}: a key of scenario files. {text}"));
-        for (name, inner) in keys_in(key, &schema).as_object().into_iter().flatten() {
-            // `list faults` has these.
-            let is_verb = what == "faults" && Verb::named(name).is_some();
-            if let Some(text) = about(inner).filter(|_| !is_verb) {
-                lines.push(format!("  {name}: {text}"));
-            }
+    if let Some(key) = all.iter().find(|key| key.path() == what) {
+        lines.push(format!("{what}: a key of scenario files. {}", key.about));
+        for inner in all.iter().filter(|inner| inner.section == what && !inner.is_verb()) {
+            lines.push(format!("  {}: {}", inner.name, inner.about));
         }
     }
 
-    // Look for a key of this name in each section.
-    for (section, table) in schema["properties"].as_object().into_iter().flatten() {
-        if app.catalogue.get(section).is_none()
-            && let Some(text) = about(&keys_in(table, &schema)[what])
-        {
-            lines.push(format!("{what}: a key in [{section}]. {text}"));
-        }
+    // Names such as `nodes` occur in many nested tables. Show those only if no other key has the name.
+    let ending = format!(".{what}");
+    let mut found = Vec::from_iter(all.iter().filter(|key| key.path().ends_with(&ending)));
+    if !lines.is_empty() || found.iter().any(|key| !key.is_nested()) {
+        found.retain(|key| !key.is_nested());
+    }
+    found.retain(|key| !key.is_verb() && app.catalogue.get(&key.section).is_none());
+
+    // Keys with the same description share a line.
+    while let Some(&first) = found.first() {
+        let same = found.iter().filter(|key| key.about == first.about);
+        let sections = Vec::from_iter(same.map(|key| format!("[{}]", key.section)));
+        lines.push(format!("{}: a key in {}. {}", first.name, sections.join(", "), first.about));
+        found.retain(|key| key.about != first.about);
     }
 
     let wrap = |line: &String| reports::words::fill(line, terminal::width(), 4);
     (!lines.is_empty()).then(|| lines.iter().map(wrap).collect::<Vec<_>>().join("\n"))
 }
 
+/// The name and the path of each key.
+pub fn names(app: &App) -> Vec<String> {
+    all(app).iter().flat_map(|key| [key.name.clone(), key.path()]).collect()
+}
+
+fn all(app: &App) -> Vec<Key> {
+    let schema = scenarios::format::schema(&app.catalogue);
+    let mut keys = Vec::new();
+    gather(&schema, "", &schema, &mut keys);
+    keys
+}
+
+/// Adds the keys of a table, and those of the tables in it. `whole` is the schema to which references point.
+fn gather(table: &Value, section: &str, whole: &Value, keys: &mut Vec<Key>) {
+    for (name, inner) in table["properties"].as_object().into_iter().flatten() {
+        // The measures in `[expect]` have no description here; `explain` finds them as measures.
+        let Some(about) = about(inner) else { continue };
+        let key = Key { section: section.to_owned(), name: name.clone(), about };
+        let path = key.path();
+
+        // Several forms of a table can have the same key.
+        if !keys.iter().any(|known| known.section == section && known.name == *name) {
+            keys.push(key);
+        }
+        if !REPEATING.contains(&path.as_str()) {
+            gather(inner, &path, whole, keys);
+        }
+    }
+
+    // A table can also be shared, be one of several forms, or be part of a list or of a table of names.
+    let mut forms = Vec::new();
+    forms.extend(table["$ref"].as_str().and_then(|path| whole.pointer(&path[1..])));
+    for list in ["allOf", "anyOf", "oneOf"] {
+        forms.extend(table[list].as_array().into_iter().flatten());
+    }
+    forms.extend(table.get("items"));
+    forms.extend(table.get("additionalProperties"));
+    for form in forms {
+        gather(form, section, whole, keys);
+    }
+}
+
 /// A key that several loads have gets the description of the first.
 fn about(key: &Value) -> Option<String> {
     let text = key["description"].as_str().or(key["anyOf"][0]["description"].as_str())?;
     Some(text.replace('\n', " "))
-}
-
-/// The keys of a table, or of each table in a list or in a table of names. Null if it has none.
-fn keys_in<'a>(table: &'a Value, schema: &'a Value) -> &'a Value {
-    if table["properties"].is_object() {
-        return &table["properties"];
-    }
-    let shared = table["$ref"].as_str().and_then(|path| schema.pointer(&path[1..]));
-    let alternatives = table["anyOf"].as_array().and_then(|all| all.last());
-    let inner = [
-        shared,
-        table["allOf"].get(0),
-        alternatives,
-        table.get("items"),
-        table.get("additionalProperties"),
-    ];
-    match inner.into_iter().flatten().next() {
-        Some(inner) => keys_in(inner, schema),
-        None => &Value::Null,
-    }
 }

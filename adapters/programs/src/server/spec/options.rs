@@ -19,18 +19,18 @@ pub struct Options {
     /// The server: a path from the current directory, or a name on the `PATH`. It is an executable, a script, or a
     /// package of Go or Cargo. Required without `compose` or `terminals`.
     pub bin: Option<String>,
-    /// The [commands](terminals.md) that you would type, one for each node. They share localhost.
+    /// The commands that you would type, one for each node. They share localhost. See docs/reference/terminals.md.
     #[serde(default)]
     pub terminals: Vec<String>,
     /// What the programs implement: `raft`, `paxos`, `multi-paxos`, `pbft`, `bully`, `ring`, `two-phase-commit` or
-    /// `saga`. They get [the promises of its model](terminals.md#the-algorithm).
+    /// `saga`. They get the promises of its model. See docs/reference/terminals.md#the-algorithm.
     pub algorithm: Option<String>,
     /// Whether the programs store their state. With `false`, a crashed node stays down. Default: `true`.
     pub disk: Option<bool>,
-    /// The lines that are [typed](terminals.md#typing) into them.
+    /// The lines that are typed into them. See docs/reference/terminals.md#typing.
     #[serde(default)]
     pub typing: Vec<Typing>,
-    /// A [compose file](compose.md), or a list of them. Each of its services becomes a group.
+    /// A compose file, or a list of them. Each of its services becomes a group. See docs/reference/compose.md.
     pub compose: Option<Paths>,
     /// The archives of `docker save`, or OCI folders, that have the images.
     pub images: Option<Paths>,
@@ -65,10 +65,10 @@ pub struct Options {
     /// A regular expression for the log line of a node that steps down, or that follows `{leader}`. Default: a node
     /// leads until another one does.
     pub follows: Option<String>,
-    /// What `{leader}` calls each node, in their order. Default: [it is found out](facts.md#patterns).
+    /// What `{leader}` calls each node, in their order. See docs/reference/facts.md#patterns. Default: it is found out.
     #[serde(default)]
     pub ids: Vec<String>,
-    /// The [pattern](facts.md#patterns) of a node that has learnt the chosen `{value}` of a `{slot}`.
+    /// The pattern of a node that has learnt the chosen `{value}` of a `{slot}`. See docs/reference/facts.md#patterns.
     pub decides: Option<String>,
     /// Instead of `decides`, if the lines have no slots: the pattern of a node that executes its next `{value}`.
     pub applies: Option<String>,
@@ -90,7 +90,8 @@ pub struct Options {
     pub participants: Option<String>,
     /// The end of the paths of log files, such as `".log"`. Their lines count as output.
     pub log: Option<String>,
-    /// The [shard](facts.md#shards) of a node. Each shard has its own leaders; with `"{name}"`, each node has.
+    /// The shard of a node. Each shard has its own leaders; with `"{name}"`, each node has. See
+    /// docs/reference/facts.md#shards.
     pub shard: Option<String>,
     /// A regular expression for further log lines that each story shows, such as `"[Rr]ollback"`.
     pub highlight: Option<String>,
@@ -101,8 +102,8 @@ pub struct Options {
     /// or `done` (for a job: it must exit with 0, and is ready then).
     #[serde(default)]
     pub on_exit: OnExit,
-    /// The [rules of the disk](machine.md#disk): `ext4`, the weakest that `posix` allows, or `both` (ext4 in even
-    /// seeds). Default: `"both"` with `nemesis.swarm`, otherwise `"ext4"`.
+    /// The rules of the disk: `ext4`, the weakest that `posix` allows, or `both` (ext4 in even seeds). See
+    /// docs/reference/machine.md#disk. Default: `"both"` with `nemesis.swarm`, otherwise `"ext4"`.
     pub file_system: Option<FileSystem>,
     /// Whether a power cut can take unsynced files from before the first served request: `safe`, `exposed`, or
     /// `mostly-safe` (exposed in one seed of ten). Not for images. Default: `"mostly-safe"` with `nemesis.swarm` and
@@ -111,16 +112,18 @@ pub struct Options {
     /// Instead of `file-system`. With `true`, any sync stores all earlier changes of names, and nothing is stored
     /// without a sync. `false` means `"posix"`.
     pub journal: Option<bool>,
-    /// All seeds get the [choices](machine.md#choices) and the rules of the disk that this seed has. Default: each
-    /// has its own.
+    /// All seeds get the choices and the rules of the disk that this seed has. See docs/reference/machine.md#choices.
+    /// Default: each has its own.
     pub choices_of_seed: Option<u64>,
-    /// The [choices of Linux](machine.md#choices) that no seed makes, such as `["thread-switches"]`, or `["all"]`.
+    /// The choices of Linux that no seed makes, such as `["thread-switches"]`, or `["all"]`. See
+    /// docs/reference/machine.md#choices.
     #[serde(default)]
     pub never: Vec<String>,
     /// The day on which the wall clocks start. Your certificates must be valid then. Default: `"2025-01-01"`.
     pub date: Option<String>,
-    /// The time of day at which the wall clocks start, in UTC. Default: `"23:59:00"` for an application with
-    /// `nemesis.swarm`, so that [periodic jobs](swarm.md#periodic-jobs) are due after a minute; otherwise `"00:00:00"`.
+    /// The time of day at which the wall clocks start, in UTC. See docs/reference/swarm.md#periodic-jobs. Default:
+    /// `"23:59:00"` for an application with `nemesis.swarm`, so that periodic jobs are due after a minute; otherwise
+    /// `"00:00:00"`.
     pub time: Option<String>,
     /// The start lasts at least until this time, so drivers and clients begin later. Any fault ends the wait, and so
     /// does the end of the time for faults. At most 4 minutes. Default: `"0s"`.
@@ -135,7 +138,8 @@ pub struct Options {
     pub seeds_per_start: Option<u32>,
     /// The program of the clients, named like `bin`. It is required if there are clients.
     pub client: Option<String>,
-    /// Instead of a client: the [HTTP request](terminals.md#a-store-over-http) that stores a `{value}` at a `{key}`.
+    /// Instead of a client: the HTTP request that stores a `{value}` at a `{key}`. See
+    /// docs/reference/terminals.md#a-store-over-http.
     pub put: Option<String>,
     /// The HTTP request that reads a `{key}`.
     pub get: Option<String>,
@@ -162,13 +166,15 @@ pub struct Options {
     pub commands: Vec<Command>,
     /// Your own tests: commands that are judged by their exit codes.
     pub test: Option<Test>,
-    /// The messages of [rules](applications.md#rules) that are not judged, such as one that forbids any disk error.
+    /// The messages of rules that are not judged, such as one that forbids any disk error. See
+    /// docs/reference/applications.md#rules.
     #[serde(default)]
     pub ignore_rules: Vec<String>,
     /// What the fault `upgrade` can start, by name.
     #[serde(default)]
     pub versions: BTreeMap<String, Version>,
-    /// What the fault `command` can run, by name: a command for the shell, or [a table](servers.md#members).
+    /// What the fault `command` can run, by name: a command for the shell, or a table. See
+    /// docs/reference/servers.md#members.
     #[serde(default)]
     pub actions: BTreeMap<String, super::actions::Written>,
 }
