@@ -269,6 +269,7 @@ fn long_sockets_behave_as_on_one_computer() {
         ("hand-over", 2, ""),
         ("crash", 3, crash),
         ("spin", 2, ""),
+        ("missing-file", 2, ""),
         ("option", 2, ""),
         ("twice", 2, ""),
     ] {

@@ -1,5 +1,6 @@
 """Cases that must raise no error. The arguments are the case and the number of the node."""
 
+import os
 import socket
 import sys
 import threading
@@ -26,6 +27,11 @@ def spin() -> None:
         pass
 
 
+def wait_for_file() -> None:
+    while not os.path.exists("missing"):
+        pass
+
+
 if CASE == "hand-over" and NUMBER == "1":
     socket.create_server(ADDRESS).close()
     time.sleep(1)
@@ -37,6 +43,12 @@ elif CASE == "crash":
 elif CASE == "spin":
     threading.Thread(target=spin, daemon=True).start()
     time.sleep(1)
+elif CASE == "missing-file" and NUMBER == "1":
+    # A search takes no time, but time passes for a loop that waits.
+    start = time.monotonic()
+    assert not any(os.path.exists("missing") for _ in range(6000))
+    assert time.monotonic() - start < 0.1
+    threading.Thread(target=wait_for_file, daemon=True).start()
 elif CASE == "twice":
     own = socket.create_server(("127.0.0.1", 7001))
 elif CASE == "option":

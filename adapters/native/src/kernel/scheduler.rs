@@ -3,7 +3,7 @@
 use super::clock::Deadline;
 use super::thread::{State, Thread, Wait};
 use super::{Id, Kernel, Result};
-use crate::abi::{EAGAIN, EINTR, Error};
+use crate::abi::{EAGAIN, EINTR, ENOENT, Error};
 use sim_core::Rng;
 use syscalls::Sysno;
 
@@ -363,6 +363,8 @@ fn repeats_in_vain(thread: &mut Thread, call: u64, result: Result) -> bool {
             thread.repeats = 0;
             return false;
         }
+        // A computation can miss a file very often: each `localtime` of glibc looks for `/etc/localtime`.
+        (_, Err(ENOENT), _) => OTHER_REPEATS,
         (Some(read | readv | pread64 | recvfrom | recvmsg), ..) | (_, Err(_), _) => EMPTY_REPEATS,
         _ => OTHER_REPEATS,
     };
