@@ -52,7 +52,7 @@ try {
   const compared = comparison("compared", "raft", "multi-paxos", "pbft", "--seeds", "10");
   await picture(browser, "compared", compared, { width: 1366, height: 768 });
   const matrix = comparison("matrix", "--matrix", "--seeds", "10");
-  await picture(browser, "matrix", matrix, { width: 1280, height: 720 });
+  await picture(browser, "matrix", matrix, { width: 1366, height: 768 });
 } finally {
   await browser.close();
   rmSync(folder, { recursive: true });
