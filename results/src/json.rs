@@ -18,8 +18,8 @@
 
 #![allow(missing_docs)] // the names of the other fields say what they are
 
-// A field that is added within one version of a format needs `default`. The output of earlier releases then stays valid,
-// both for these types and for the schema.
+// A field that is added within one version of a format needs `default`. The output of earlier releases then stays
+// valid, both for these types and for the schema.
 
 pub mod check;
 pub mod compared;
