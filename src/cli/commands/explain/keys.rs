@@ -6,7 +6,7 @@ use serde_json::Value;
 use sim_core::fault::Verb;
 
 /// These sections repeat the other keys of a file.
-const REPEATING: [&str; 3] = ["variants", "swarm", "sweep"];
+const REPEATING: [&str; 3] = ["variants", "swarm.rare", "sweep"];
 
 /// A key that the schema describes.
 struct Key {
