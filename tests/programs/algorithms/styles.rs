@@ -9,6 +9,7 @@ pub fn all() -> Vec<Test> {
         NativePython an_algorithm_brings_its_faults_and_names_what_is_unchecked,
         NativePython long_a_stall_fails_unless_only_the_algorithm_could_say_so,
         NativePython long_no_layout_of_the_terminals_hides_a_stall,
+        NativePython long_a_lower_leader_fails_however_often_it_is_stated,
         NativePython long_a_leader_need_not_stay_while_heartbeats_get_lost,
         NativePython long_a_failure_file_and_a_shard_keep_the_verdict,
         NativePython long_a_vote_counts_without_further_keys,
@@ -104,6 +105,20 @@ fn long_no_layout_of_the_terminals_hides_a_stall() {
             terminals.extend(further.iter().map(|file| format!("python3 -SB {file}").into()));
 
             cluster.is(if mistake == "right" { "holds" } else { "broken" }, "decides-again");
+        }
+    }
+}
+
+/// A law over the styles of logs and the ends of a run: a role counts for as long as the node has it.
+fn long_a_lower_leader_fails_however_often_it_is_stated() {
+    let last_node_leads = "[{ at = '9s', crash = 'n1 n3', for = 'forever' }]";
+    for condition in ["best != leader", "True"] {
+        for faults in ["[]", last_node_leads] {
+            for (mistake, verdict) in [("right", "holds"), ("lowest-wins", "broken")] {
+                let cluster = Cluster::new("elect", mistake).under(faults);
+                let cluster = cluster.edited("elect.py", "best != leader", condition);
+                cluster.is(verdict, "no-lower-leader");
+            }
         }
     }
 }

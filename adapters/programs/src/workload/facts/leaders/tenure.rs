@@ -95,7 +95,16 @@ impl Leaders {
             // A ring may confirm its leader in each round, but a new term of a log means that the last one failed.
             let is_new_term = is_new_epoch && terms.algorithm.is_some_and(Algorithm::has_log);
             self.see_leader(node, leader, is_new_term, now, terms);
-            violation = violation.or_else(|| self.check_ranks(node, leader, now, terms));
+            violation = violation.or_else(|| self.check_follower(node, leader, now, terms));
+            violation = violation.or_else(|| self.check_rivals(terms));
+        }
+
+        // A role from the start of a node still counts afterwards, although the node states it only once.
+        let [shard] = &self.shards[..] else { return violation };
+        for &node in &terms.ranking {
+            if let Some(&Some(Belief::Follows(leader))) = shard.beliefs.get(node.index()) {
+                violation = violation.or_else(|| self.check_follower(node, leader, now, terms));
+            }
         }
         violation
     }
@@ -130,7 +139,7 @@ impl Leaders {
         tenure.nodes[node.index()] = elector;
     }
 
-    fn check_ranks(
+    fn check_follower(
         &self,
         node: NodeId,
         leader: NodeId,
@@ -141,7 +150,10 @@ impl Leaders {
             let why = format!("{node} follows {leader}, which is lower");
             return Some(NO_LOWER_LEADER.violation(why));
         }
+        None
+    }
 
+    fn check_rivals(&self, terms: &Terms) -> Option<Violation> {
         let shard = self.shards.first().filter(|shard| shard.has_followers)?;
         let leads = |node: NodeId| shard.beliefs.get(node.index()) == Some(&Some(Belief::Leads));
         for &lower in terms.ranking.iter().filter(|node| leads(**node)) {
