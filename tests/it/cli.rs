@@ -111,6 +111,9 @@ fn sized_everything_that_is_listed_can_be_explained() {
         ("faults", "  on: "),
         ("server.test", "  eventually: "),
         ("paxos", "`propose "),
+        ("clients.reads", "\"nearest\""),
+        ("faults.1.at", "faults.at: "),
+        ("expect.each.failover.max", "failover: "),
     ] {
         assert!(explained(what).contains(part), "{what}: {}", explained(what));
     }

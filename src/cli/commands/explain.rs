@@ -26,7 +26,8 @@ pub fn run(app: &App, args: &Explain) -> Exit {
         .or_else(|| find_in_other_spelling(app, what))
         .or_else(|| listed(app, what))
         .or_else(|| scenario(app, what))
-        .or_else(|| site(what));
+        .or_else(|| site(what))
+        .or_else(|| find_in_path(app, what));
     if let Some(text) = description {
         app.say(&text);
         return Exit::Held;
@@ -56,6 +57,27 @@ fn find_in_other_spelling(app: &App, what: &str) -> Option<String> {
     let names = names(app);
     let name = names.iter().find(|name| near::is_same(name, what))?;
     find(app, name)
+}
+
+/// Describes a path that has more than keys, such as `faults.1.at`, `known-failures.NAME.log` or `failover.max`.
+fn find_in_path(app: &App, what: &str) -> Option<String> {
+    let parts = Vec::from_iter(what.split('.'));
+    if parts.len() < 2 || storage::is_file(what) {
+        return None;
+    }
+
+    // The place of an entry, or a name that the user chooses, stands before the last key.
+    if let [sections @ .., _, last] = parts.as_slice()
+        && !sections.is_empty()
+        && let Some(text) = keys::describe(app, &format!("{}.{last}", sections.join(".")))
+    {
+        return Some(text);
+    }
+
+    // A limit names a measure, and perhaps a statistic.
+    let name = if parts[0] == "expect" { parts.get(2)? } else { &parts[0] };
+    let is_measure = app.catalogue.all_measures().iter().any(|measure| measure.name == *name);
+    if is_measure { find(app, name) } else { None }
 }
 
 /// Every name that can be explained.

@@ -8,12 +8,17 @@ use sim_core::fault::Verb;
 /// These sections repeat the other keys of a file.
 const REPEATING: [&str; 3] = ["variants", "swarm.rare", "sweep"];
 
+/// `list` shows longer lists of words, such as the protocols.
+const MOST_WORDS: usize = 12;
+
 /// A key that the schema describes.
 struct Key {
     /// The tables around it, such as `server.test`. Empty at the top of the file.
     section: String,
     name: String,
     about: String,
+    /// Its values and its default, as further sentences. Empty if the schema has neither.
+    details: String,
 }
 
 impl Key {
@@ -40,7 +45,7 @@ pub fn describe(app: &App, what: &str) -> Option<String> {
 
     // Read the name as a path from the top of the file. A section also lists its keys.
     if let Some(key) = all.iter().find(|key| key.path() == what) {
-        lines.push(format!("{what}: a key of scenario files. {}", key.about));
+        lines.push(format!("{what}: a key of scenario files. {}{}", key.about, key.details));
         for inner in all.iter().filter(|inner| inner.section == what && !inner.is_verb()) {
             lines.push(format!("  {}: {}", inner.name, inner.about));
         }
@@ -58,7 +63,8 @@ pub fn describe(app: &App, what: &str) -> Option<String> {
     while let Some(&first) = found.first() {
         let same = found.iter().filter(|key| key.about == first.about);
         let sections = Vec::from_iter(same.map(|key| format!("[{}]", key.section)));
-        lines.push(format!("{}: a key in {}. {}", first.name, sections.join(", "), first.about));
+        let Key { name, about, details, .. } = first;
+        lines.push(format!("{name}: a key in {}. {about}{details}", sections.join(", ")));
         found.retain(|key| key.about != first.about);
     }
 
@@ -83,7 +89,8 @@ fn gather(table: &Value, section: &str, whole: &Value, keys: &mut Vec<Key>) {
     for (name, inner) in table["properties"].as_object().into_iter().flatten() {
         // The measures in `[expect]` have no description here; `explain` finds them as measures.
         let Some(about) = about(inner) else { continue };
-        let key = Key { section: section.to_owned(), name: name.clone(), about };
+        let details = details(inner, whole);
+        let key = Key { section: section.to_owned(), name: name.clone(), about, details };
         let path = key.path();
 
         // Several forms of a table can have the same key.
@@ -95,17 +102,41 @@ fn gather(table: &Value, section: &str, whole: &Value, keys: &mut Vec<Key>) {
         }
     }
 
-    // A table can also be shared, be one of several forms, or be part of a list or of a table of names.
-    let mut forms = Vec::new();
-    forms.extend(table["$ref"].as_str().and_then(|path| whole.pointer(&path[1..])));
-    for list in ["allOf", "anyOf", "oneOf"] {
-        forms.extend(table[list].as_array().into_iter().flatten());
-    }
-    forms.extend(table.get("items"));
-    forms.extend(table.get("additionalProperties"));
-    for form in forms {
+    // A table can also be part of a table of names.
+    for form in forms(table, whole).into_iter().chain(table.get("additionalProperties")) {
         gather(form, section, whole, keys);
     }
+}
+
+/// The schemas that stand for this one: a shared definition, its alternatives, or the entries of a list.
+fn forms<'a>(schema: &'a Value, whole: &'a Value) -> Vec<&'a Value> {
+    let mut forms = Vec::new();
+    forms.extend(schema["$ref"].as_str().and_then(|path| whole.pointer(&path[1..])));
+    for list in ["allOf", "anyOf", "oneOf"] {
+        forms.extend(schema[list].as_array().into_iter().flatten());
+    }
+    forms.extend(schema.get("items"));
+    forms
+}
+
+/// Lists the words that a key takes, and its default.
+fn details(key: &Value, whole: &Value) -> String {
+    let mut words = Vec::new();
+    let mut pending = vec![key];
+    while let Some(schema) = pending.pop() {
+        let listed = schema["enum"].as_array().into_iter().flatten().chain([&schema["const"]]);
+        words.extend(listed.filter(|word| word.is_string()).map(Value::to_string));
+        pending.extend(forms(schema, whole).into_iter().rev());
+    }
+
+    let mut text = String::new();
+    if (1..=MOST_WORDS).contains(&words.len()) {
+        text += &format!(" Words: {}.", words.join(", "));
+    }
+    if let Some(default) = key.get("default").filter(|default| !default.is_object()) {
+        text += &format!(" Default: {}.", super::for_people(default));
+    }
+    text
 }
 
 /// A key that several loads have gets the description of the first.
