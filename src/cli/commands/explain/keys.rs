@@ -133,7 +133,11 @@ fn details(key: &Value, whole: &Value) -> String {
     if (1..=MOST_WORDS).contains(&words.len()) {
         text += &format!(" Words: {}.", words.join(", "));
     }
-    if let Some(default) = key.get("default").filter(|default| !default.is_object()) {
+
+    // As in the catalogue, a default in the doc comment replaces that of the type.
+    let comment = key["description"].as_str().unwrap_or_default();
+    let is_stated = ["Default:", "Not set:", "Required"].iter().any(|mark| comment.contains(mark));
+    if let Some(default) = key.get("default").filter(|default| !default.is_object() && !is_stated) {
         text += &format!(" Default: {}.", super::for_people(default));
     }
     text
