@@ -119,6 +119,12 @@ fn long_a_lower_leader_fails_however_often_it_is_stated() {
                 let cluster = cluster.edited("elect.py", "best != leader", condition);
                 cluster.is(verdict, "no-lower-leader");
             }
+
+            // n2 and n3 both lead from their start.
+            let rivals = Cluster::new("elect", "right").under(faults);
+            let rivals = rivals.edited("elect.py", "best != leader", condition);
+            let choice = "else ME if ME == 2 else max(alive)";
+            rivals.edited("elect.py", "else max(alive)", choice).is("broken", "one-leader");
         }
     }
 }

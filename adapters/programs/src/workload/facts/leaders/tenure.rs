@@ -27,6 +27,8 @@ pub struct Tenure {
 struct Elector {
     /// The last leader that it has named since its start.
     leader: Option<NodeId>,
+    /// When it first named this leader.
+    named_at: Time,
     first_role: Option<Time>,
     /// How often it has named another one since the faults.
     changes: u32,
@@ -106,7 +108,23 @@ impl Leaders {
                 violation = violation.or_else(|| self.check_follower(node, leader, now, terms));
             }
         }
-        violation
+        violation.or_else(|| self.check_lasting_rivals(now, terms))
+    }
+
+    /// Two nodes may both lead while they start, but not for longer than a start takes.
+    fn check_lasting_rivals(&self, now: Time, terms: &Terms) -> Option<Violation> {
+        let shard = self.shards.first().filter(|shard| shard.has_followers)?;
+        let has_long_led = |node: &&NodeId| {
+            let elector = self.tenure.of(**node);
+            let leads = shard.beliefs.get(node.index()) == Some(&Some(Belief::Leads));
+            leads && elector.leader == Some(**node) && now > elector.named_at + START
+        };
+
+        let mut leaders = terms.ranking.iter().filter(has_long_led);
+        let lower = leaders.next()?;
+        let higher = leaders.next()?;
+        let why = format!("{lower} and {higher} both lead, although both have long been up");
+        Some(ONE_LEADER.violation(why))
     }
 
     fn see_leader(
@@ -126,6 +144,7 @@ impl Leaders {
 
         let mut elector = tenure.of(node);
         if elector.leader.replace(leader) != Some(leader) {
+            elector.named_at = now;
             elector.changes += u32::from(is_late);
             tenure.see_change(now, terms);
 
