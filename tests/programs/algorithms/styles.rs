@@ -127,6 +127,19 @@ fn long_a_lower_leader_fails_however_often_it_is_stated() {
             rivals.edited("elect.py", "else max(alive)", choice).is("broken", "one-leader");
         }
     }
+
+    // The same mistakes in nodes that take no step between their first lines and the crash.
+    for faults in ["[]", "[{ at = '7500ms', crash = 'n1 n3', for = 'forever' }]"] {
+        for (choice, claim) in
+            [("ME if ME == 2 else max(alive)", "one-leader"), ("2", "no-lower-leader")]
+        {
+            let idle = Cluster::new("elect", "right").under(faults);
+            let sleep = "ticks += 1; ticks > 5 and __import__('time').sleep(999)";
+            let idle = idle.edited("elect.py", "ticks += 1", sleep);
+            idle.edited("elect.py", "else max(alive)", &format!("else {choice}"))
+                .is("broken", claim);
+        }
+    }
 }
 
 fn long_a_leader_need_not_stay_while_heartbeats_get_lost() {

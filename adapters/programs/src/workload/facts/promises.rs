@@ -158,6 +158,11 @@ impl<P: Process> Invariant<P> for Stated {
         run::with(|run| {
             let facts = &mut run.facts;
             facts.see_time(step.at);
+
+            // Idle nodes take no steps, so their roles must be judged before a crash ends them.
+            let of_roles = facts.leaders.see_roles(step.at, &facts.terms);
+            facts.report(of_roles);
+
             facts.leaders.tenure.disturbed = step.at;
             for node in (0..nodes.len() as u32).map(NodeId).filter(|node| !live.contains(node)) {
                 facts.lives.see_stop(node);
