@@ -113,10 +113,12 @@ fn sized_everything_that_is_listed_can_be_explained() {
         ("paxos", "`propose "),
         ("clients.reads", "\"nearest\""),
         ("faults.1.at", "faults.at: "),
+        ("known-failures.stale.log", "known-failures.log: "),
         ("expect.each.failover.max", "failover: "),
     ] {
         assert!(explained(what).contains(part), "{what}: {}", explained(what));
     }
+    room.run("explain clients.misspelt.count").refused();
     let said = room.run("explain nothing-at-all").refused();
     assert_snapshot!(said.err, @"error: nothing is called `nothing-at-all`; `splitbrain list` shows what exists");
 }

@@ -90,6 +90,7 @@ fn an_option_without_an_effect_gets_a_warning() {
         ("run s.toml --set nodes=5 --nodes 3", "--set nodes=5", 0),
         ("mutants s.toml --protocol raft,pbft --seeds 0", "--protocol pbft", 1),
         ("list faults --protocol raft", "--protocol", 0),
+        ("list faults raft", "the protocol", 0),
         ("explain raft --format json", "--format json", 0),
         ("check history.jsonl --allow-negative", "--allow-negative", 0),
     ] {

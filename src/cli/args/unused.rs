@@ -22,7 +22,7 @@ pub fn unused(cli: &Cli) -> Vec<(&'static str, &'static str)> {
             vec![
                 (
                     args.protocol.is_some() && is_common,
-                    "--protocol",
+                    if args.of.is_some() { "the protocol" } else { "--protocol" },
                     "this list is the same for all protocols",
                 ),
                 (

@@ -68,8 +68,9 @@ fn find_in_path(app: &App, what: &str) -> Option<String> {
 
     // The place of an entry, or a name that the user chooses, stands before the last key.
     if let [sections @ .., _, last] = parts.as_slice()
-        && !sections.is_empty()
-        && let Some(text) = keys::describe(app, &format!("{}.{last}", sections.join(".")))
+        && let section = sections.join(".")
+        && keys::has_entries(app, &section)
+        && let Some(text) = keys::describe(app, &format!("{section}.{last}"))
     {
         return Some(text);
     }

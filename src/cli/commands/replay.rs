@@ -235,8 +235,9 @@ fn report(
     let unused = reports::text::without_effect(summary);
     let missed = beside_properties(run.judgement);
     let file = file.map(|file| file.path.as_path());
-    let replayed =
-        Replayed { run, file, unused: &unused, missed: &missed, is_verbose: app.manner.verbose };
+    let is_verbose = app.manner.verbose;
+    let has_page = args.views.report.path.is_some();
+    let replayed = Replayed { run, file, unused: &unused, missed: &missed, is_verbose, has_page };
     if app.is_json() {
         for warning in unused.iter().chain(&missed) {
             app.warn(warning);

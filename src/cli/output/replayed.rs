@@ -21,6 +21,8 @@ pub struct Replayed<'a> {
     /// The requirements that it has missed.
     pub missed: &'a [String],
     pub is_verbose: bool,
+    /// Whether the command has written its page.
+    pub has_page: bool,
 }
 
 impl Replayed<'_> {
@@ -175,7 +177,10 @@ impl Replayed<'_> {
     fn next_commands(&self) -> String {
         let One { runner, reproduce, trace, .. } = self.run;
 
-        let mut text = format!("As a page:  {reproduce} --report failure.html\n");
+        let mut text = String::new();
+        if !self.has_page {
+            text += &format!("As a page:  {reproduce} --report failure.html\n");
+        }
         if !self.is_verbose {
             text += &format!("In detail:  {reproduce} --verbose\n");
         }

@@ -54,7 +54,7 @@ pub fn correct(catalogue: Catalogue, command: &mut Command) -> Result<(), String
         Command::New(args) => correct_protocols(catalogue, args.protocol.iter_mut()),
         Command::List(args) => {
             // `list bugs raft` is short for `list bugs --protocol raft`.
-            args.protocol = args.protocol.take().or(args.of.take());
+            args.protocol = args.protocol.take().or(args.of.clone());
             correct_protocols(catalogue, args.protocol.iter_mut())
         }
         _ => Ok(()),

@@ -19,6 +19,8 @@ struct Key {
     about: String,
     /// Its values and its default, as further sentences. Empty if the schema has neither.
     details: String,
+    /// Whether it is a list, or a table whose names the user chooses.
+    has_entries: bool,
 }
 
 impl Key {
@@ -72,6 +74,11 @@ pub fn describe(app: &App, what: &str) -> Option<String> {
     (!lines.is_empty()).then(|| lines.iter().map(wrap).collect::<Vec<_>>().join("\n"))
 }
 
+/// Whether the key with this path is a list, or a table whose names the user chooses.
+pub fn has_entries(app: &App, path: &str) -> bool {
+    all(app).iter().any(|key| key.has_entries && key.path() == path)
+}
+
 /// The name and the path of each key.
 pub fn names(app: &App) -> Vec<String> {
     all(app).iter().flat_map(|key| [key.name.clone(), key.path()]).collect()
@@ -90,7 +97,9 @@ fn gather(table: &Value, section: &str, whole: &Value, keys: &mut Vec<Key>) {
         // The measures in `[expect]` have no description here; `explain` finds them as measures.
         let Some(about) = about(inner) else { continue };
         let details = details(inner, whole);
-        let key = Key { section: section.to_owned(), name: name.clone(), about, details };
+        let has_entries = is_collection(inner, whole);
+        let key =
+            Key { section: section.to_owned(), name: name.clone(), about, details, has_entries };
         let path = key.path();
 
         // Several forms of a table can have the same key.
@@ -117,6 +126,12 @@ fn forms<'a>(schema: &'a Value, whole: &'a Value) -> Vec<&'a Value> {
     }
     forms.extend(schema.get("items"));
     forms
+}
+
+fn is_collection(schema: &Value, whole: &Value) -> bool {
+    schema.get("items").is_some()
+        || schema["additionalProperties"].is_object()
+        || forms(schema, whole).into_iter().any(|form| is_collection(form, whole))
 }
 
 /// Lists the words that a key takes, and its default.
