@@ -202,6 +202,8 @@ pub struct Loop {
     path: String,
     offset: u64,
     code: [u8; 8],
+    /// The name of the thread that was in the loop.
+    thread: [u8; 16],
 }
 
 /// What a thread does. It prints as a sentence, such as `thread "main" (1042) waits in pause()`.

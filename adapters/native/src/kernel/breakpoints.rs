@@ -22,6 +22,9 @@ const LEAST_CREDIT: u64 = 1_000_000;
 const LONGEST_STALL: u64 = 10_000_000;
 /// A loop with this many rounds and no call does not wait, but computes. A round takes up to 1 ms.
 const MOST_ROUNDS: u32 = 5_000;
+/// A breakpoint can lie in code that many threads use, such as the unwinding of an exception. So a thread with another
+/// name than the one that has looped there passes it this often without a call before its rounds count.
+const FREE_ROUNDS: u32 = 50_000;
 
 /// Those in the memory of one process.
 #[derive(Clone, Default)]
@@ -197,7 +200,18 @@ impl Kernel {
     }
 
     fn count_round(&mut self) {
-        self.thread().rounds += 1;
+        let name = self.thread().name;
+        let is_known = self.loops.iter().any(|known| known.thread == name);
+        let thread = self.thread();
+        thread.rounds += 1;
+        if !is_known && !thread.has_looped {
+            if thread.rounds < FREE_ROUNDS {
+                return;
+            }
+            thread.has_looped = true;
+            thread.rounds = 0;
+        }
+
         if self.scheduler.slices.is_multiple_of(7) {
             self.move_in_loop(256);
         }
@@ -220,6 +234,6 @@ impl Kernel {
         let offset = start + at - mapping.addresses.start;
         let mut code = [0; 8];
         std::fs::File::open(&path).ok()?.read_exact_at(&mut code, offset).ok()?;
-        Some(Loop { path, offset, code })
+        Some(Loop { path, offset, code, thread: self.thread().name })
     }
 }

@@ -41,6 +41,8 @@ pub struct Thread {
     pub counter_reads: CounterReads,
     /// How often it has passed the breakpoint of a loop since its last call.
     pub rounds: u32,
+    /// Whether it has stayed in a loop that was found in another thread.
+    pub has_looped: bool,
     /// Its very short sleeps since it has written something.
     pub naps: u64,
     /// The loop without calls in which it was last seen.
@@ -111,6 +113,7 @@ impl Thread {
             repeats: 0,
             counter_reads: CounterReads::default(),
             rounds: 0,
+            has_looped: false,
             naps: 0,
             spin: None,
             busy_slices: 0,

@@ -36,6 +36,15 @@ fn losses(guest: &str, choices: &[Choice]) -> usize {
 static TOTAL: Mutex<u32> = Mutex::new(0);
 static WORD: AtomicU32 = AtomicU32::new(0);
 
+#[inline(never)]
+fn count_until_word_is(wanted: u32, most: u64) -> u64 {
+    let mut rounds = 0;
+    while WORD.load(SeqCst) != wanted && rounds < most {
+        rounds = black_box(rounds + 1);
+    }
+    rounds
+}
+
 listed!(ALL:
     fn two_lock_sections() {
         in_two_threads(|| {
@@ -70,11 +79,18 @@ listed!(ALL:
 
     fn counting_loop() {
         later(|| WORD.store(1, SeqCst));
-        let mut rounds = 0_u64;
-        while WORD.load(SeqCst) == 0 {
-            rounds = black_box(rounds + 1);
-        }
-        see!(rounds);
+        see!(count_until_word_is(1, black_box(u64::MAX)));
+
+        // Another thread first computes in the same code, and then waits in it.
+        let other = std::thread::Builder::new().name("other".into()).spawn(|| {
+            let start = library_now(CLOCK_MONOTONIC);
+            count_until_word_is(black_box(2), black_box(8_000));
+            assert!(library_now(CLOCK_MONOTONIC) - start < 100 * MS);
+            count_until_word_is(black_box(2), black_box(u64::MAX));
+        });
+        must!(SYS_nanosleep, &span(200 * MS), NULL);
+        WORD.store(2, SeqCst);
+        other.unwrap().join().unwrap();
     }
 
     fn spinning_with_a_lock() {
