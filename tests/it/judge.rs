@@ -28,7 +28,8 @@ use std::sync::atomic::AtomicBool;
 type Tried = Result<bool, String>;
 
 /// The streams and the numbers of scenarios that have once violated a law.
-const REGRESSIONS: [(u64, u64); 2] = [(3, 20_270_102_861), (5, 20_270_102_797)];
+const REGRESSIONS: [(u64, u64); 4] =
+    [(3, 20_270_102_861), (3, 20_270_103_431), (3, 20_270_103_732), (5, 20_270_102_797)];
 
 /// Tries a law on generated scenarios. The full tests take ten times `quick`.
 fn for_all(stream: u64, quick: u64, law: fn(&mut Rng) -> Tried) {

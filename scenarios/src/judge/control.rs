@@ -77,7 +77,20 @@ pub(crate) fn refutations<'a>(
             continue;
         }
 
-        for control in controls(runner, case, outcome, property) {
+        let mut all = controls(runner, case, outcome, property);
+        if *excuse == Excuse::NoRequests && go_on() && !is_same(&all[0], case) {
+            // Only a run with requests shows what else excuses the nodes, such as a fault that never heals.
+            let with_requests = outcome_of(runner, &all[0], &mut tried, go_on);
+            let is_further = |(excused, other): &(String, Excuse)| {
+                excused == property && *other != Excuse::NoRequests
+            };
+            if with_requests.excuses.iter().any(is_further) {
+                let further = controls(runner, &all[0], with_requests, property);
+                all.extend(further);
+            }
+        }
+
+        for control in all {
             let is_refuted = found.iter().any(|known| known.finding.property == *property);
             if !go_on() || is_same(&control, case) || is_refuted {
                 continue;
