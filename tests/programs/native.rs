@@ -183,7 +183,8 @@ fn long_a_program_that_computes_for_ever_is_stopped() {
 
 fn slow_a_program_that_calls_for_ever_is_stopped() {
     has(&room().run(&format!("{SET} -j 1 computes-and-calls")).ended(1).out, &["n0 never waits"]);
-    has(&room().run(&format!("{SET} -j 1 polls")).ended(1).out, &["n0 never waits"]);
+    // A call that repeats its result takes time, so this node only fails to answer.
+    has(&room().run(&format!("{SET} -j 1 polls")).ended(1).out, &["c1#1 got no answer"]);
 }
 
 fn long_a_script_starts_its_programs_in_virtual_time() {

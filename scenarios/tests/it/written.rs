@@ -131,7 +131,12 @@ fn plays_back(mut told: Scenario, ran: &RunOutput, name: &str) {
     // A run waits for its last written operation, but not for a random one.
     if again.lasted > first.lasted && open(again) < open(first) {
         assert_eq!((&again.findings, &again.fired), (&first.findings, &first.fired), "{name}");
-        assert!(again.samples["latency"].0.starts_with(&first.samples["latency"].0), "{name}");
+
+        // The waits that never ended are the last samples.
+        let samples = &first.samples["latency"].0;
+        let never_ended = first.open_waits.get("latency").map_or(0, |waits| waits.0.len());
+        let ended = &samples[..samples.len() - never_ended];
+        assert!(again.samples["latency"].0.starts_with(ended), "{name}");
     } else {
         assert_eq!(came_to(again), came_to(first), "{name}");
     }

@@ -47,6 +47,8 @@ struct Leader {
     term: Term,
     absence: Option<Absence>,
     paused_since: Option<Time>,
+    /// Whether it is Byzantine and has given up the lead. This alone is no loss, because its claims prove nothing.
+    has_resigned: bool,
     /// When another node last received a message from it, and when it last committed.
     heard: Time,
     committed: Time,
@@ -88,7 +90,16 @@ impl Leader {
 
     fn new(node: NodeId, term: Term, now: Time, outages: &Outages) -> Leader {
         let start = (now, outages.waited(now).unwrap_or_default());
-        Leader { node, term, absence: None, paused_since: None, heard: now, committed: now, start }
+        Leader {
+            node,
+            term,
+            absence: None,
+            paused_since: None,
+            has_resigned: false,
+            heard: now,
+            committed: now,
+            start,
+        }
     }
 
     /// For how long no client has wanted anything from it. Some protocols commit nothing in this time.
@@ -101,8 +112,9 @@ impl Leader {
 
     /// Since when it has been silent or has left clients waiting, under any fault that can explain this.
     fn stalled_since(&self, cluster: &Cluster<'_>) -> Option<Time> {
-        // Without a log, clients do not depend on the leader.
-        let outage = cluster.outages.since().filter(|_| cluster.decided > 0);
+        // Without a log, clients do not depend on the leader. A Byzantine leader can prevent even the first decision,
+        // and it is still heard during the election that replaces it.
+        let outage = cluster.outages.since().filter(|_| cluster.decided > 0 || self.has_resigned);
         let stalled = outage.map_or(self.heard, |outage| outage.min(self.heard));
         cluster.faults.first_hindrance(stalled.max(self.committed))
     }
@@ -251,6 +263,9 @@ impl Leaders {
     /// A Byzantine node no longer believes that it leads.
     pub fn resigns(&mut self, node: NodeId, at: Time) {
         self.forget(node, at);
+        if let Some(leader) = self.leader.as_mut().filter(|leader| leader.node == node) {
+            leader.has_resigned = true;
+        }
     }
 
     pub fn crashes(&mut self, node: NodeId, at: Time) {
@@ -286,8 +301,9 @@ impl Leaders {
 
         let is_paused = faults.is_paused(leader.node);
         leader.paused_since = is_paused.then(|| leader.paused_since.unwrap_or(at));
-        let works =
-            self.believers.get(&leader.node).is_some_and(|term| term.cut_off_since.is_none());
+        let is_candidate = !leader.has_resigned && self.believers.get(&leader.node).is_none();
+        let cuts = faults.cuts().iter().filter(|cut| cut.since >= leader.term.elected);
+        let works = !is_candidate && !is_cut_off(leader.node, servers, cuts);
         leader.set_absent(is_paused || !works, at);
     }
 

@@ -93,7 +93,9 @@ impl Reign {
         let alone = log.changes().into_iter().filter(was_alone).map(|change| log.at(change));
         let heard = own.map(|(_, at, _)| *at).chain(alone).max().unwrap_or(0);
         let gap = gaps.iter().find(|gap| gap.from < place && gap.to.is_none_or(|to| to > place));
-        let gap = gap.filter(|_| log.decided(place) > 0);
+        let resigned =
+            log.events[self.start..place].iter().any(|it| it.1 == Event::Resigns(self.node));
+        let gap = gap.filter(|_| resigned || log.decided(place) > 0);
         let worked = self.commits(log, self.start, place).pop().unwrap_or(self.start);
         let stalled = gap.map_or(heard, |gap| heard.min(log.at(gap.from))).max(log.at(worked));
         let explains = |fault: &&Fault| {

@@ -20,6 +20,8 @@ pub enum Event {
     /// A fault starts or ends.
     Fault,
     Claims(NodeId, Fact),
+    /// A Byzantine node campaigns or follows.
+    Resigns(NodeId),
     Calls {
         client: NodeId,
         number: u32,
@@ -174,6 +176,9 @@ impl Log {
                         self.first_decisions.entry(node).or_insert(self.events.len());
                     }
                     self.events.push((step.at.0, Event::Claims(node, *fact)));
+                }
+                TraceEffect::Claim { fact: Fact::Campaigns { .. } | Fact::Follows { .. } } => {
+                    self.events.push((step.at.0, Event::Resigns(node)));
                 }
                 TraceEffect::Reply { client, text }
                     if text.split([' ', ',']).nth(1) == Some("refused") =>

@@ -133,6 +133,25 @@ fn the_oracle_agrees_on_products_and_on_slow_clients() {
     }
 }
 
+/// The primary joins the view change that replaces it. Neither its messages nor a later fault move its loss.
+#[test]
+fn a_primary_that_lies_from_the_start_is_lost_since_clients_wait() {
+    let text = "title = 'T'\nprotocol = 'pbft'\nnodes = 4\nduration = '2s'\nclients.count = 2\n\
+                faults = [{ at = '0s', equivocate = 'n1', for = 'forever' }, \
+                { at = '100ms', every = '10ms', pause = 'c2', for = '1ms' }]";
+    let scenario = read(text.as_bytes(), "lies", &crate::all()).unwrap_or_else(|it| panic!("{it}"));
+    let (wrong, _) = compare("lies", &scenario, 0..10);
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+
+    let runner = Runner::new(crate::all(), "lies", &scenario, &scenario.subjects[0], &[]).unwrap();
+    for seed in 0..10 {
+        let outcome = runner.run(seed, Extras::default()).outcome;
+        let elections = Times::of(&outcome, "election-time").ended;
+        // The backups wait for 250 ms before they change the view.
+        assert!(elections.last() >= Some(&250_000_000), "seed {seed}: {elections:?}");
+    }
+}
+
 #[test]
 #[ignore = "takes minutes"]
 fn slow_the_oracle_agrees_on_50_seeds_of_each_swarm() {
