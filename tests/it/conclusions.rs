@@ -163,6 +163,32 @@ fn what_has_no_effect_is_named_by_each_command() {
 }
 
 #[test]
+fn random_faults_without_an_effect_count_each_seed_once() {
+    let entries = |seeds: &str| {
+        let summary = run(&format!("run idle-random.toml {seeds} --format json")).ended(0).json();
+        summary["no-effect"].as_array().expect("a list").clone()
+    };
+    let together = entries("--seeds 4");
+    let alone: Vec<_> = (0..4).flat_map(|seed| entries(&format!("--seed {seed}"))).collect();
+
+    assert!(
+        together.iter().any(|entry| entry["fault"].is_null() && entry["times"].as_u64() > Some(4))
+    );
+    for entry in &together {
+        let same = alone
+            .iter()
+            .filter(|one| ["fault", "kind", "why"].iter().all(|key| one[key] == entry[key]));
+        assert_eq!(entry["seeds"], same.count(), "{entry}");
+    }
+}
+
+#[test]
+#[cfg(all(unix, feature = "programs"))]
+fn a_key_that_needs_others_is_not_blamed_for_a_wrong_one() {
+    says("run participants-as-list.toml", 2, &["expected text in quotes", "!no pattern shows"]);
+}
+
+#[test]
 fn doubtful_keys_are_noted() {
     says("check key-missing.jsonl", 0, &["has no key, but others have one"]);
     says("check key-with-blank.jsonl", 0, &["only by blanks or quotes"]);

@@ -101,8 +101,7 @@ pub(super) fn section<'t, T>(
 
         let lacks_other_keys =
             when_empty.as_ref().is_some_and(|empty| empty.message() == key_error.message());
-        let has_place = error.span().is_some() || key_error.span().is_some();
-        let is_to_blame = has_place || key_error.message() == error.message();
+        let is_to_blame = key_error.span().is_some() || key_error.message() == error.message();
         if is_to_blame && !lacks_other_keys {
             found.say(explain(&key_error, value.span(), beside));
         }
