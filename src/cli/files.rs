@@ -4,7 +4,7 @@ use crate::cli::output::terminal;
 use crate::failures::file;
 use crate::storage;
 use std::io::{self, Read as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 /// The name of standard input and standard output on a command line.
@@ -16,6 +16,15 @@ const MOST_INPUT: usize = 1 << 30;
 /// Whether a path means standard input or standard output.
 pub fn is_standard(path: &Path) -> bool {
     path.as_os_str() == STANDARD || path == Path::new("/dev/stdout")
+}
+
+/// The path with `/` between its parts, also on Windows. Use it for a path that becomes a name in reports, such as
+/// JSON and JUnit. These are the same on each platform.
+pub fn with_slashes(path: &Path) -> PathBuf {
+    match path.to_str() {
+        Some(text) if cfg!(windows) => text.replace('\\', "/").into(),
+        _ => path.to_path_buf(),
+    }
 }
 
 /// Whether a file contains a JSON object. A scenario, which is TOML, never starts with a brace.

@@ -38,12 +38,20 @@ impl Journey {
     }
 }
 
-/// On Windows, the two kinds of quotes change places in a command.
+/// On Windows, the two kinds of quotes change places in a command, and a list such as `bully,ring` needs quotes.
 fn as_on_unix(line: &str) -> String {
-    match cfg!(windows) && line.contains("  splitbrain ") {
-        true => Vec::from_iter(line.split('"').map(|part| part.replace('\'', "\""))).join("'"),
-        false => line.to_owned(),
+    if !cfg!(windows) || !line.contains("  splitbrain ") {
+        return line.to_owned();
     }
+
+    let mut text = String::new();
+    for (index, part) in line.split('"').enumerate() {
+        let is_quoted = index % 2 == 1;
+        let is_list = part.chars().all(|c| c.is_ascii_alphanumeric() || "-,".contains(c));
+        let quote = if is_quoted && !is_list { "'" } else { "" };
+        text += &format!("{quote}{}{quote}", part.replace('\'', "\""));
+    }
+    text
 }
 
 /// The line with the violation, which must be one of the first six.

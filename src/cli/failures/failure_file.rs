@@ -195,7 +195,7 @@ pub fn mark_as_last(path: &Path) {
 pub fn shown_reduction(failure: &Path) -> Option<String> {
     let scenario = failure.with_extension("toml");
     let is_newer = storage::modified(&scenario)? >= storage::modified(failure)?;
-    is_newer.then(|| scenario.display().to_string())
+    is_newer.then(|| files::with_slashes(&scenario).display().to_string())
 }
 
 /// The newest failure file of a directory.

@@ -7,6 +7,7 @@ use crate::cli::error::Error;
 use crate::cli::failures::divergence;
 use crate::cli::failures::failure_file::FailureFile;
 use crate::cli::failures::nearby_runs::Nearby;
+use crate::cli::files::with_slashes;
 use crate::cli::output::single_run::layout;
 use crate::cli::output::{invocation, terminal};
 use crate::cli::runs::user_programs;
@@ -301,11 +302,8 @@ fn files(folder: &Path, ending: &str) -> Result<Vec<PathBuf>, String> {
         Err(e) => return Err(format!("cannot read {}: {e}", folder.display())),
     };
     files.retain(|path| path.extension().is_some_and(|its| its.eq_ignore_ascii_case(ending)));
-    if cfg!(windows) {
-        // These paths become the names of tests in JSON and JUnit, which are the same on each platform.
-        for path in &mut files {
-            *path = path.to_str().map_or(path.clone(), |text| text.replace('\\', "/").into());
-        }
+    for path in &mut files {
+        *path = with_slashes(path);
     }
     files.sort();
     Ok(files)
