@@ -26,6 +26,9 @@ const WITH_SERVERS: [&str; 3] = ["/bugs-found.md", "/compose.md", "/debugging.md
 /// The runs of these pages depend on the host's compiler and libraries, so only a count of 0 must match.
 const WITH_OTHER_NUMBERS: [&str; 2] = ["/compose.md", "/debugging.md"];
 
+/// Marks what a page leaves out of an output.
+const GAP: &str = "…";
+
 /// Turns a line into the form in which it is compared.
 type Normalise = fn(&str) -> String;
 
@@ -129,20 +132,48 @@ fn step(shell: &Shell, Step { command, shown, input }: &Step<'_>, normalise: Nor
     shell.write(".input", input);
     let printed =
         shell.expect(code, &format!("shopt -s expand_aliases; exec < \"$INPUT\"\n{script}"));
-    if let Some(line) = first_missing(shown, &printed, normalise) {
-        panic!("{command}\ndoes not print:\n{line}\nIt prints:\n{printed}");
+    if let Some(mismatch) = mismatch(shown, &printed, normalise) {
+        panic!("{command}\n{mismatch}\nIt prints:\n{printed}");
     }
 }
 
-/// The first shown line that is no part of a printed line after that of the one before it. `…` stands for any text.
-fn first_missing<'a>(shown: &[&'a str], printed: &str, normalise: Normalise) -> Option<&'a str> {
-    let fits = |shown: &str, line: &str| {
-        let mut parts = shown.split('…').map(str::trim);
-        parts.try_fold(line, |rest, part| Some(rest.split_once(part)?.1)).is_some()
-    };
-    let mut lines = printed.lines().map(normalise);
-    let mut shown = shown.iter().copied().filter(|line| line.trim() != "…");
-    shown.find(|shown| !lines.any(|line| fits(&normalise(shown), &line)))
+/// Says how the shown lines differ from the printed ones. A page shows whole lines, so that the reader's screen looks
+/// like it. A line with only `…` stands for any lines, and `…` within a line for any text. Blank lines do not count.
+fn mismatch(shown: &[&str], printed: &str, normalise: Normalise) -> Option<String> {
+    // A page may show a command without its output.
+    if shown.is_empty() {
+        return None;
+    }
+    let printed = Vec::from_iter(printed.lines().map(normalise).filter(|line| !line.is_empty()));
+
+    // Follow each printed line at which the next shown line can be, because a gap can have any length.
+    let mut places = vec![0];
+    for line in shown {
+        let wanted = normalise(line);
+        if wanted == GAP {
+            places = Vec::from_iter(places[0]..=printed.len());
+            continue;
+        }
+
+        places.retain(|place| printed.get(*place).is_some_and(|found| fits(&wanted, found)));
+        if places.is_empty() {
+            return Some(match printed.iter().any(|found| fits(&wanted, found)) {
+                true => format!("prints this line elsewhere; mark omitted lines with `…`:\n{line}"),
+                false => format!("does not print this whole line:\n{line}"),
+            });
+        }
+        places.iter_mut().for_each(|place| *place += 1);
+    }
+
+    let is_complete = places.contains(&printed.len());
+    (!is_complete).then(|| "prints more lines; end the output with `…`".to_owned())
+}
+
+/// Whether a shown line is the whole printed line, apart from the text that `…` replaces.
+fn fits(shown: &str, printed: &str) -> bool {
+    let Some((start, rest)) = shown.split_once(GAP) else { return shown == printed };
+    let Some(tail) = printed.strip_prefix(start.trim_end()) else { return false };
+    (0..=tail.len()).any(|at| tail.is_char_boundary(at) && fits(rest.trim_start(), &tail[at..]))
 }
 
 fn words(line: &str) -> String {
@@ -158,14 +189,28 @@ fn without_numbers(line: &str) -> String {
             text.push('0');
         }
     }
-    text
+    text.replace("0,0", "0")
 }
 
 fn output_is_compared() {
-    let printed = "HOLDS   all 20 runs\n\n  took 3 s\nend";
-    assert_eq!(first_missing(&["HOLDS all … runs", "…", "took", "end"], printed, words), None);
-    assert_eq!(first_missing(&["all 21 runs"], printed, words), Some("all 21 runs"));
-    assert_eq!(first_missing(&["end", "HOLDS"], printed, words), Some("HOLDS"));
-    assert_eq!(first_missing(&["all 7 runs", "took s"], printed, without_numbers), Some("took s"));
+    let printed = "HOLDS   all 20 runs\n\n  took 3 s\n  took 4 s\nend";
+    let agrees = |shown: &[&str]| mismatch(shown, printed, words).is_none();
+    assert!(agrees(&["HOLDS all 20 runs", "took 3 s", "took 4 s", "end"]));
+    assert!(agrees(&["HOLDS all … runs", "…", "took …", "end"]));
+    assert!(agrees(&["…", "… 3 s", "…"]));
+
+    // A wrong line, a part of a line, and a wrong order.
+    assert!(!agrees(&["HOLDS all 21 runs", "…"]));
+    assert!(!agrees(&["HOLDS all 20", "…"]));
+    assert!(!agrees(&["all 20 runs", "…"]));
+    assert!(!agrees(&["…", "end", "…", "took 3 s", "…"]));
+
+    // An omission without a mark: at the start, in the middle, and at the end.
+    assert!(!agrees(&["took 3 s", "…"]));
+    assert!(!agrees(&["HOLDS all 20 runs", "took 4 s", "end"]));
+    assert!(!agrees(&["HOLDS all 20 runs"]));
+
+    assert_eq!(mismatch(&["HOLDS all 7 runs", "…"], printed, without_numbers), None);
+    assert_eq!(without_numbers("of 5,818 steps"), without_numbers("of 770 steps"));
     assert_ne!(without_numbers("and 0 of 32 fail"), without_numbers("and 3 of 32 fail"));
 }
