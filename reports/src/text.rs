@@ -6,19 +6,22 @@ pub(crate) mod headline;
 pub(crate) mod measure_ranking;
 pub(crate) mod measure_tables;
 mod run_counts;
+mod set_up;
 pub(crate) mod site_latency;
 pub(crate) mod violations;
+mod well_known;
 
-pub(crate) use checked_properties::{is_general, is_seen, measured as what_was_measured};
+pub(crate) use checked_properties::{guarantor, measured as what_was_measured};
 pub(crate) use run_counts::{Runs, in_runs, of_runs};
+pub(crate) use well_known::{is_general, is_seen, prominence};
 
 use crate::colour::{DIM, NAME, WARN};
 use crate::columns::{Columns, Row};
 use crate::layout::Layout;
 use crate::small::tables;
-use crate::words::{self, count, counted, wrap};
+use crate::words::{self, wrap};
 use results::stored_text;
-use results::summary::{Expectation, Hunt, Summary, WarningSummary};
+use results::summary::{Expectation, Summary, WarningSummary};
 
 /// What a report shows beside the summary.
 #[derive(Clone, Copy)]
@@ -99,13 +102,14 @@ fn write(mut report: Report<'_>) -> String {
 
     // The details follow: what was checked, injected and measured, and what to do next.
     report.write_checked(Sections::All);
-    report.write_faults();
+    report.write_untested_faults();
     report.write_measures();
     let has_story = false;
     report.write_other_violations(has_story);
     report.write_undecided();
     report.write_replay();
-    report.write_setting();
+    report.write_pending_expectations();
+    report.write_set_up();
     report.out
 }
 
@@ -212,7 +216,7 @@ impl Report<'_> {
         // Say what was checked. Only a verbose report has all properties, the faults and the measures.
         if details.verbose {
             self.write_checked(Sections::All);
-            self.write_faults();
+            self.write_untested_faults();
             self.write_measures();
         } else {
             self.write_checked(Sections::Own);
@@ -236,10 +240,10 @@ impl Report<'_> {
         self.write_missing_evidence();
         self.write_undecided();
 
-        // For real programs, always add the setting, because its load shows how much was tested.
+        // For real programs, always add the set-up, because its workload shows how much was tested.
         let is_real = ["server", "program"].contains(&summary.protocol.as_str());
         if details.verbose || is_real {
-            self.write_setting();
+            self.write_set_up();
         }
         self.write_replay();
     }
@@ -346,112 +350,21 @@ impl Report<'_> {
         let rows: Vec<Row> =
             missed.map(|expectation| checked_properties::expected(expectation, run)).collect();
         if !rows.is_empty() {
-            self.heading("Required by the scenario, but not met");
+            self.heading("Expectations of the scenario that were not met");
             let columns = Columns::of(rows.iter(), self.layout);
             rows.iter().for_each(|row| columns.write(&mut self.out, row, self.layout));
         }
     }
 
-    /// Returns the first line about the faults, such as "Faults: crash (12 times), cut (3 times)."
-    fn describe_occurred_faults(&self) -> String {
-        let summary = self.summary;
-        let mut kinds = Vec::new();
-        for fired in summary.fired.iter().filter(|fired| fired.times > 0) {
-            if self.is_brief {
-                kinds.push(fired.kind.to_string());
-            } else {
-                kinds.push(format!("{} ({})", fired.kind, counted(fired.times, "time")));
-            }
-        }
-        if kinds.is_empty() {
-            return "Faults: none occurred.".to_owned();
-        }
-
-        let mut text = format!("Faults: {}.", kinds.join(", "));
-        let have_all_acted = summary.no_effect.iter().all(|idle| idle.fault.is_none())
-            && summary.hunt.is_none()
-            && summary.never.is_empty()
-            && summary.missing_faults.is_empty()
-            && summary.fired.iter().all(|fired| fired.seeds == summary.seeds.run);
-        if have_all_acted {
-            text += " Each fault of the scenario had an effect in each run.";
-        }
-        text
-    }
-
-    /// Says which faults occurred, which had no effect, and which never occurred.
-    fn write_faults(&mut self) {
-        let summary = self.summary;
-        self.out.push('\n');
-        self.paragraph(&self.describe_occurred_faults(), anstyle::Style::new());
-
-        // A written fault without an effect gets a line. It is a warning if the fault had no effect in any run.
-        let run = summary.seeds.run;
-        for idle in &summary.no_effect {
-            let Some(number) = idle.fault else { continue };
-            let kind = idle.kind;
-            let seeds = in_runs(idle.seeds, run);
-            let text = format!("Fault {number} ({kind}) had no effect in {seeds}: {}.", idle.why);
-            let is_always = idle.seeds == run;
-            self.paragraph(&text, if is_always { WARN } else { anstyle::Style::new() });
-        }
-        self.write_idle_random_faults();
-
-        // A kind of fault that never occurred was not tested.
-        let never = summary.hunt.as_ref().map_or(&summary.never, |hunt| &hunt.never);
-        if !never.is_empty() {
-            let never: Vec<String> = never.iter().map(ToString::to_string).collect();
-            self.paragraph(
-                &format!("Possible, but did not occur in any run: {}.", never.join(", ")),
-                WARN,
-            );
-        }
-        if let Some(hunt) = &summary.hunt {
-            self.write_coverage(hunt);
-        }
-    }
-
-    /// Random faults without an effect. They are normal, because a random fault may hit a node that is down.
-    fn write_idle_random_faults(&mut self) {
-        let random = self.summary.no_effect.iter().filter(|idle| idle.fault.is_none());
-        let random = random.filter(|_| self.details.verbose);
-        let described: Vec<String> = random
-            .map(|idle| format!("{} ({}; {})", idle.kind, counted(idle.times, "time"), idle.why))
-            .collect();
-        if !described.is_empty() {
-            let text = format!("Random faults without an effect: {}.", described.join(", "));
-            self.paragraph(&text, anstyle::Style::new());
-        }
-    }
-
-    /// How much a search reached.
-    fn write_coverage(&mut self, hunt: &Hunt) {
-        let text = format!(
-            "Coverage ({} search): {} and {}. Seed {} was the last to reach a new state.",
-            hunt.search,
-            counted(hunt.states, "distinct state"),
-            counted(hunt.transitions.len() as u64, "transition"),
-            count(hunt.last_new)
-        );
-        self.paragraph(&text, anstyle::Style::new());
-        self.write_early_stop(hunt);
-    }
-
-    /// Where a search ended before its last seed.
-    fn write_early_stop(&mut self, hunt: &Hunt) {
-        if let Some(seed) = hunt.cut {
-            // A search with a time limit has no last seed.
-            let end = Some(hunt.seeds.1).filter(|end| *end < u64::MAX / 2);
-            let of = end.map_or(String::new(), |end| match hunt.seeds.0 {
-                0 => format!(" of {}", count(end)),
-                _ => format!("; the last would be {}", count(end - 1)),
-            });
-            let mut text = format!("Stopped before seed {}{of}.", count(seed));
-            if hunt.after_cut > 0 {
-                let runs = counted(hunt.after_cut, "run");
-                text += &format!(" The report includes {runs} from that seed on.");
-            }
-            self.paragraph(&text, WARN);
+    /// Mentions the expectations of a built-in scenario that need more runs. The user wrote none of them, so they get
+    /// no place in the headline.
+    fn write_pending_expectations(&mut self) {
+        if self.summary.has_built_in_expectations
+            && !self.details.verbose
+            && let Some(pending) = crate::verdict::open_requirements(&[self.summary])
+        {
+            self.out.push('\n');
+            self.paragraph(&format!("Note: in this built-in scenario, {pending}."), DIM);
         }
     }
 
@@ -459,7 +372,7 @@ impl Report<'_> {
     fn write_measures(&mut self) {
         let table = match self.is_brief {
             true => measure_tables::main_table(self.summary, self.layout),
-            false => measure_tables::table(self.summary, self.details.verbose, self.layout),
+            false => measure_tables::table(self.summary, self.details, self.layout),
         };
         if !table.is_empty() {
             self.out.push('\n');
@@ -515,7 +428,7 @@ impl Report<'_> {
         // A reduced run also offers its original. Any other run from a file can be shrunk, unless it ran in real time.
         if self.summary.reduced.is_some() {
             let command = colour.paint(NAME, &violation.replay);
-            self.line(&format!("Seed {}, not reduced:  {command}", violation.seed));
+            self.line(&format!("Original run (seed {}):  {command}", violation.seed));
         } else if !self.summary.is_real_time
             && let Some((program, file)) = stored_text::replayed_file(&violation.replay)
         {
@@ -526,56 +439,5 @@ impl Report<'_> {
                 self.line(&format!("Look inside:  {}", colour.paint(NAME, &command)));
             }
         }
-    }
-
-    /// Writes the setting of the runs, and their digest.
-    fn write_setting(&mut self) {
-        let summary = self.summary;
-        self.out.push('\n');
-        if let Some(tested) = measure_tables::tested(summary) {
-            self.paragraph(&tested, anstyle::Style::new());
-        }
-        self.paragraph(&self.describe_setting(), DIM);
-
-        // Say how hard the runs were, unless the table of measures does.
-        let has_table = self.details.stories.is_empty() || self.details.verbose;
-        if !has_table && let Some(hardness) = measure_tables::hardness(summary) {
-            self.paragraph(&hardness, DIM);
-        }
-
-        let digest = format!(
-            "{}. Digest {}: identical runs have the same digest.",
-            words::seeds_run(summary),
-            words::digest(summary.digest)
-        );
-        self.paragraph(&digest, DIM);
-    }
-
-    /// Returns "Each run: raft, 5 nodes, 3 clients (load: …), faults for 10s, then at most 5s to recover."
-    fn describe_setting(&self) -> String {
-        let summary = self.summary;
-        let mut protocol = summary.protocol.clone();
-        if let Some(product) = &summary.product
-            && let Some(like) = &product.like
-        {
-            let source = if product.is_measured { "" } else { " (according to its documents)" };
-            protocol += &format!(" like {like}{source}");
-        }
-
-        let nodes = words::drawn(&summary.nodes, "node");
-        let mut clients = words::drawn(&summary.clients, "client");
-        if summary.small.is_some()
-            && let Some(written) = summary.listed
-        {
-            clients = counted(written, "written operation");
-        } else if summary.most_clients() > 0 && !summary.load.is_empty() {
-            clients = format!("{clients} (load: {})", summary.load);
-        }
-
-        let mut phases = format!("faults for {}", summary.duration.short());
-        if summary.settle.0 > 0 {
-            phases += &format!(", then at most {} to recover", summary.settle.short());
-        }
-        format!("Each run: {protocol}, {nodes}, {clients}, {phases}.")
     }
 }

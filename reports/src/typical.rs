@@ -16,8 +16,10 @@ use results::{CompactSort, Fact, Time};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// The maximum number of events that are shown.
+/// The most events that a timeline shows: by default, in a report of many runs, and in a brief one.
 const MOST: usize = 12;
+const MOST_IN_SUMMARY: usize = 8;
+const MOST_IN_BRIEF: usize = 6;
 /// An event after the centre of the story counts like one that is this many times as far before it.
 const AFTER: u64 = 4;
 /// Where the words start, behind the time.
@@ -82,10 +84,16 @@ pub fn text(
     with_events(MOST, outcome, trace, (runs, replay), layout.into())
 }
 
+/// Describes a typical run for the default report of many runs, which must also have room for the checks.
+#[doc(hidden)]
+pub fn short(outcome: &Outcome, trace: &Trace, source: (u64, &str), layout: Layout) -> String {
+    with_events(MOST_IN_SUMMARY, outcome, trace, source, layout)
+}
+
 /// Describes a typical run with half as many events as usual.
 #[doc(hidden)]
 pub fn brief(outcome: &Outcome, trace: &Trace, source: (u64, &str), layout: Layout) -> String {
-    with_events(MOST / 2, outcome, trace, source, layout)
+    with_events(MOST_IN_BRIEF, outcome, trace, source, layout)
 }
 
 /// Describes a run with at most this many events, its totals, and the command for its page.
@@ -122,7 +130,7 @@ fn with_events(
     }
     if !replay.is_empty() {
         let command = colour.paint(NAME, &format!("{replay} --report run.html"));
-        out.push_str(&format!("  All steps on a page:  {command}\n"));
+        out.push_str(&format!("  HTML report of this run:  {command}\n"));
     }
     out
 }
@@ -216,13 +224,16 @@ fn leaders(trace: &Trace, takeovers: u64) -> String {
         Some(stem) => format!("{} {stem}ies", count(nodes)),
         None => counted(nodes, leader),
     };
-    if nodes < takeovers { format!("{text} ({} takeovers)", count(takeovers)) } else { text }
+    if nodes < takeovers { format!("{text} ({} elections won)", count(takeovers)) } else { text }
 }
 
 /// Describes the run in numbers: "In the whole run: 3 faults, …, 90 of 100 requests succeeded."
 fn in_all(outcome: &Outcome, events: &[Event], trace: &Trace) -> String {
     let number = |name: &str| outcome.counts.get(name).copied().unwrap_or_default();
-    let mut parts = vec![counted(number("faults-struck"), "fault")];
+    let mut parts = match number("faults-struck") {
+        0 => vec!["no faults".to_owned()],
+        faults => vec![counted(faults, "fault")],
+    };
 
     // Count the leaders. Their absence is news only if no request succeeded, because some protocols need none.
     let elections = number("elections");

@@ -1,8 +1,10 @@
 //! The judgement in words. The terminal, the pages, JSON and JUnit all take it from here.
 
+mod unpromised;
+
 use crate::collect_btree::tree;
 use crate::text::violations::is_meant;
-use crate::text::{Runs, in_runs, is_general, of_runs};
+use crate::text::{Runs, in_runs, is_general, of_runs, prominence};
 use crate::words::{counted, join};
 use results::CompactSort;
 use results::json::compared::{Standing, State};
@@ -43,7 +45,7 @@ pub(crate) fn has_not_started(summary: &Summary) -> bool {
     summary.undecided.first().is_some_and(|violation| violation.property == "started")
 }
 
-const NEVER_SERVED: &str = "the cluster never served again";
+const NEVER_SERVED: &str = "the cluster never served clients again";
 
 /// What happened in the runs of a summary, and below it what limits the worth of the verdict.
 pub(crate) struct Headline {
@@ -57,7 +59,7 @@ impl Headline {
     pub fn of(summary: &Summary) -> Headline {
         let judgement = summary.judgement();
         let verdict = judgement.verdict;
-        let mut text = crate::words::cut(&result(summary, &judgement), LONGEST);
+        let mut text = crate::words::cut(&result(summary, &judgement), LONGEST_WITH_NAME);
         let mut caveats = Vec::new();
         let has_never_run = verdict == Verdict::Unknown && has_not_started(summary);
         if has_never_run || summary.seeds.run == 0 {
@@ -110,15 +112,19 @@ fn caveats_of_failures(summary: &Summary, judgement: &Judgement) -> Vec<String> 
     if summary.seeds.broken == 0 {
         let missed =
             Vec::from_iter(judgement.with(judge::State::Failed).map(|claim| named(&claim.name)));
-        caveats.extend((!missed.is_empty()).then(|| format!("not met: {}", listed(&missed))));
+        if missed.len() > 1 || !missed.is_empty() && only_missed(summary).is_none() {
+            caveats.push(format!("not met: {}", listed(&missed)));
+        }
     }
-    if meant(summary).is_empty() && summary.seeds.broken == 0 {
+    if names_unpromised(summary) {
+        caveats.append(&mut unpromised::explanation(summary));
+    } else if meant(summary).is_empty() && summary.seeds.broken == 0 {
         caveats.extend(summary.nothing_promised());
     }
 
     let required = with(summary, |tally| tally.unpromised > 0 && is_required(summary, tally));
     if !required.is_empty() {
-        caveats.push(format!("{} failed (required)", join(&required)));
+        caveats.push(format!("{} failed, which `expect.holds` requires", join(&required)));
     }
 
     caveats.append(&mut known_failures(judgement));
@@ -138,7 +144,9 @@ fn caveats_of_pass(summary: &Summary, judgement: &Judgement) -> Vec<String> {
     caveats.extend(crate::text::untried_crash_points(summary));
     caveats.append(&mut withheld(judgement));
     caveats.extend(open_promises(summary, judgement, false));
-    caveats.extend(open_requirements(&[summary]));
+    if !summary.has_built_in_expectations {
+        caveats.extend(open_requirements(&[summary]));
+    }
     caveats
 }
 
@@ -148,17 +156,21 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
     let meant = meant(summary);
     let runs = |some| in_runs(some, seeds.run);
 
+    // A violation comes first, even if it does not count. Only the reason for a worse verdict precedes it.
+    let unpromised = unpromised::sentence(summary).filter(|_| names_unpromised(summary));
+    let also = unpromised.as_ref().map_or(String::new(), |sentence| format!("; {sentence}"));
+
     match judgement.verdict {
         _ if seeds.run == 0 => "no run was completed".to_owned(),
         _ if summary.broken.iter().any(|violation| violation.property == DETERMINISTIC) => {
             format!("not deterministic: two runs of a seed differ; {} failed", runs(seeds.broken))
         }
 
-        // If no run has failed, a requirement of the scenario has.
-        Verdict::Broken if seeds.broken == 0 => missed(summary),
+        // If no run has failed, an expectation of the scenario has.
+        Verdict::Broken if seeds.broken == 0 => missed(summary) + &also,
         Verdict::Broken => format!("{} failed{}", runs(seeds.broken), harm(summary)),
 
-        Verdict::Unknown => format!("in {}, {}", runs(seeds.unknown), why_undecided(summary)),
+        Verdict::Unknown => format!("in {}, {}{also}", runs(seeds.unknown), why_undecided(summary)),
 
         // Nothing has failed unexpectedly. Say what limits this result.
         _ if !meant.is_empty() => {
@@ -166,20 +178,55 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
                 meant.iter().map(|expectation| named(&expectation.text)).collect();
             format!("as expected, {} failed", listed(&names))
         }
-        Verdict::NotJudged => format!("{} gave too little evidence", counted(seeds.run, "run")),
+        _ if unpromised.is_some() => unpromised.unwrap_or_default(),
+        Verdict::NotJudged => {
+            format!("{} could not test what the scenario asks", counted(seeds.run, "run"))
+        }
         _ if summary.known_failures.iter().any(|known| known.runs > 0) => {
-            format!(
-                "only known failures occurred, in {}",
-                runs(seeds.run.saturating_sub(seeds.held))
-            )
+            let runs = runs(seeds.run.saturating_sub(seeds.held));
+            format!("only known failures occurred, in {runs} ({})", known_properties(summary))
         }
         _ if summary.nothing_promised().is_some() => {
-            format!("{} kept the little that is promised", runs(seeds.held))
+            format!("{} passed, but almost nothing is promised here", runs(seeds.held))
         }
         _ => {
-            let judged = if has_unjudged_promise(summary) { " that was judged" } else { "" };
-            format!("{} kept every promise{judged}", runs(seeds.held))
+            let checked = if has_unjudged_promise(summary) { " that could be checked" } else { "" };
+            format!("{} kept every promise{checked}", runs(seeds.held))
         }
+    }
+}
+
+/// Whether the first line is about a failure that does not count. It is not if another property has failed, too.
+fn names_unpromised(summary: &Summary) -> bool {
+    summary.seeds.broken == 0
+        && meant(summary).is_empty()
+        && !unpromised::properties(summary).is_empty()
+}
+
+/// The first line about the failures that do not count, for output without a report. None if there are none.
+#[doc(hidden)]
+pub fn unpromised_failures(summary: &Summary) -> Option<String> {
+    unpromised::sentence(summary).filter(|_| names_unpromised(summary))
+}
+
+/// Names the properties of the known failures that have occurred.
+fn known_properties(summary: &Summary) -> String {
+    let mut names = Vec::new();
+    for known in summary.known_failures.iter().filter(|known| known.runs > 0) {
+        let name = named(&known.property);
+        if !names.contains(&name) {
+            names.push(name);
+        }
+    }
+    listed(&names)
+}
+
+/// Names one or two properties. Of more, it names the first: "linearizable and 4 other properties".
+fn leading_names(properties: &[&PropertyTally]) -> String {
+    let names = Vec::from_iter(properties.iter().map(|tally| named(&tally.property)));
+    match names.len() {
+        ..=2 => join(&names),
+        all => format!("{} and {} other properties", names[0], all - 1),
     }
 }
 
@@ -188,11 +235,11 @@ fn why_undecided(summary: &Summary) -> &'static str {
     if has_not_started(summary) {
         "a server, command or client did not work"
     } else if summary.open_claims.iter().any(|claim| claim.source == Source::Evidence) {
-        "a check got no answer; the scenario may be wrong"
+        "a check got no response; the scenario may be wrong"
     } else if summary.undecided.iter().all(|violation| violation.property != "no-panic") {
         "a checker reached its limit"
     } else {
-        "messages flooded the cluster"
+        "a message storm stopped the run"
     }
 }
 
@@ -238,7 +285,7 @@ pub(crate) fn named(property: &str) -> String {
     if is_word { property.to_owned() } else { format!("\"{property}\"") }
 }
 
-/// Returns what the failures of real programs mean for their users.
+/// Names the properties that failed, and what the failures of unmodified programs mean for their users.
 fn harm(summary: &Summary) -> String {
     // The user's own rules say it best, so name them first: ": a and b did not hold".
     let is_broken =
@@ -251,7 +298,23 @@ fn harm(summary: &Summary) -> String {
         return format!(": {} did not hold", listed(&names));
     }
 
-    // Otherwise, describe the first of these properties that has failed.
+    failed_properties(summary) + &harm_of_servers(summary)
+}
+
+/// Returns " (linearizable and 2 other properties)". The first name is that of the counterexample below the headline.
+fn failed_properties(summary: &Summary) -> String {
+    let mut failed = Vec::from_iter(summary.properties.iter().filter(|tally| {
+        let misses_expectation = tally.unpromised > 0 && is_required(summary, tally);
+        (tally.broken > 0 || misses_expectation) && !is_meant(summary, &tally.property)
+    }));
+    let shown = summary.failures().next().map(|violation| &violation.property);
+    failed.compact_sort_by_key(|tally| (Some(&tally.property) != shown, prominence(tally)));
+
+    if failed.is_empty() { String::new() } else { format!(" ({})", leading_names(&failed)) }
+}
+
+/// Describes the first harm that users of an unmodified program have suffered, such as lost writes.
+fn harm_of_servers(summary: &Summary) -> String {
     let lost = match summary.measure("lost-writes").map_or(0, |lost| lost.total) {
         0 => String::new(),
         1 => "1 acknowledged write was lost".to_owned(),
@@ -263,7 +326,7 @@ fn harm(summary: &Summary) -> String {
         ("at-least-once", &*lost),
         ("exactly-once", &*lost),
         ("nodes-recover", "a node did not recover"),
-        ("writes-again", "the cluster took no write again"),
+        ("writes-again", "the cluster accepted no write again"),
         ("final-reads", "the data could not be read again"),
     ];
     for (name, text) in harms.iter().filter(|(_, text)| !text.is_empty()) {
@@ -282,7 +345,7 @@ fn harm(summary: &Summary) -> String {
 fn unanswered(summary: &Summary) -> String {
     let has_faults = summary.fired.iter().any(|fired| fired.times > 0);
     match summary.measure("unanswered").filter(|measure| measure.total > 0 && !has_faults) {
-        Some(measure) => format!("{} got no answer", counted(measure.total, "operation")),
+        Some(measure) => format!("{} got no response", counted(measure.total, "operation")),
         None => String::new(),
     }
 }
@@ -300,11 +363,10 @@ pub(crate) fn open_requirements(summaries: &[&Summary]) -> Option<String> {
     }
 
     let runs = counted(open.iter().filter_map(|expectation| expectation.needs).min()?, "run");
-    let subject = match open[..] {
-        [expectation] => format!("`{}` is", expectation.text),
-        _ => format!("{} requirements are", open.len()),
-    };
-    Some(format!("{subject} not judged in fewer than {runs}"))
+    Some(match open[..] {
+        [expectation] => format!("`{}` was not checked, because it needs {runs}", expectation.text),
+        _ => format!("{} expectations were not checked, because they need {runs}", open.len()),
+    })
 }
 
 /// The properties that are meant to fail, and have not failed in fewer runs than the scenario asks for.
@@ -471,12 +533,11 @@ struct Caveats {
 
 impl Caveats {
     fn of(summary: &Summary) -> Caveats {
-        let unpromised = with(summary, |tally| {
-            tally.unpromised > 0
-                && tally.broken == 0
-                && !is_meant(summary, &tally.property)
-                && !is_required(summary, tally)
-        });
+        let mut unpromised = Vec::new();
+        if !names_unpromised(summary) {
+            let properties = unpromised::properties(summary);
+            unpromised.extend(properties.iter().map(|tally| tally.property.clone()));
+        }
         Caveats {
             runs: summary.seeds.run,
             // The failed properties say where the cluster should have served. In other runs, too few nodes may be left.
@@ -494,7 +555,7 @@ impl Caveats {
     fn phrases(&self) -> Vec<String> {
         let mut all = Vec::new();
         if self.is_real_time {
-            all.push("real time: the seed repeats the faults, not the run".to_owned());
+            all.push("the program ran in real time, so a seed repeats only its faults".to_owned());
         }
         let why = if self.why.is_empty() { String::new() } else { format!(" ({})", self.why) };
         match self.unserved {
@@ -529,15 +590,28 @@ pub(crate) fn listed(names: &[String]) -> String {
     }
 }
 
+/// Says that expectations were not met. It names the expectation if there is only one.
 pub(crate) fn missed(summary: &Summary) -> String {
+    if let Some(expectation) = only_missed(summary) {
+        return format!("the expectation `{}` was not met", expectation.text);
+    }
+
     let mut missed =
         summary.expectations.iter().filter(|expectation| expectation.met == Some(false));
-    let whose = if missed.all(|expectation| expectation.scope == "strict") {
-        "--strict"
+    if missed.all(|expectation| expectation.scope == "strict") {
+        "a condition of --strict was not met".to_owned()
     } else {
-        "the scenario"
-    };
-    format!("a requirement of {whose} was not met")
+        "an expectation of the scenario was not met".to_owned()
+    }
+}
+
+/// The limit on a metric that the runs have missed, if they have missed nothing else.
+fn only_missed(summary: &Summary) -> Option<&Expectation> {
+    let mut missed =
+        summary.expectations.iter().filter(|expectation| expectation.met == Some(false));
+    let first = missed.next()?;
+    let is_limit = ["each", "all"].contains(&first.scope.as_str());
+    (is_limit && missed.next().is_none()).then_some(first)
 }
 
 /// That the clients did not ask for anything: nothing that they see was checked then.
@@ -548,13 +622,13 @@ fn requests(summary: &Summary) -> String {
         _ if summary.seeds.run == 0 => String::new(),
         _ if invoked > 0 => match summary.listed {
             Some(listed) => {
-                format!("; clients ask only for the {}", counted(listed, "written operation"))
+                format!("; clients send only the {}", counted(listed, "scripted request"))
             }
             None => String::new(),
         },
         0 if summary.properties.iter().any(|tally| tally.rule.is_some()) => String::new(),
-        0 if summary.seeds.broken > 0 => String::new(),
-        0 => ", without clients".to_owned(),
+        0 if summary.seeds.broken > 0 || !summary.algorithm.is_empty() => String::new(),
+        0 => "; there were no clients".to_owned(),
         _ => ", but the clients sent no requests".to_owned(),
     }
 }

@@ -103,7 +103,7 @@ impl Notes {
                 names.splice(MOST_NODES.., [format!("{} more", kinds.len() - MOST_NODES)]);
             }
             sentences.push(format!(
-                "these requests got no fault, because they occurred only {when} the faults: {}",
+                "no fault hit these requests, because they were sent only {when} the faults: {}",
                 join(&names)
             ));
         }
@@ -131,8 +131,8 @@ impl Notes {
         let kinds = pairs.chunk_by(|pair, next| pair.0 == next.0).count();
         let s = if kinds == 1 { "" } else { "s" };
         Some(format!(
-            "{tried} of {all} possible faults ({percent}%) were tried at {kinds} kind{s} of request; \
-             the page of `run --report FILE` lists them"
+            "of {all} possible faults at {kinds} kind{s} of request, the runs tried {tried} ({percent}%); \
+             the HTML report of `run --report FILE` lists them"
         ))
     }
 

@@ -314,7 +314,7 @@ impl Outcome {
         let kinds = Vec::from_iter(finding.beyond.iter().map(ToString::to_string));
         match finding.verdict {
             Verdict::NotJudged => Some(finding.why.clone()),
-            Verdict::Holds => Some("clients got answers, but no further success".into()),
+            Verdict::Holds => Some("clients got responses, but no request succeeded".into()),
             _ if finding.promised => None,
             _ if kinds.is_empty() => Some("the protocol does not promise it".into()),
             _ => Some(format!("this is not promised under {}", crate::words::join(&kinds))),

@@ -28,7 +28,9 @@ const NAME_ANOMALIES: [&str; 15] = [
 
 /// The property in the title of a scenario that `shrink` has written.
 pub fn reduced_property(title: &str) -> Option<&str> {
-    Some(title.split_once(" fails: reduced from ")?.0)
+    // Files of version 0.11 and earlier have the second wording.
+    let shrunk = title.split_once(" fails: shrunk from ");
+    Some(shrunk.or(title.split_once(" fails: reduced from "))?.0)
 }
 
 /// The word that may be the property, in the title of a regression that a test has written.

@@ -64,6 +64,18 @@ pub struct Summary {
     #[serde(skip)]
     #[doc(hidden)]
     pub why_unserved: String,
+    /// The built-in protocol whose promises an unmodified program must keep. Empty if there is none.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub algorithm: String,
+    /// Which nodes the clients ask, such as "the leader". Empty unless the network has sites.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub routes: String,
+    /// Whether all expectations come from a built-in scenario, and none from the user.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub has_built_in_expectations: bool,
     /// The cluster sizes that were drawn, smallest first.
     pub nodes: Vec<u32>,
     /// How long faults could occur.
@@ -299,7 +311,7 @@ pub struct PropertyTally {
     /// the protocol promises nothing of its own in them: why it is not promised.
     #[serde(default)]
     pub why_not: String,
-    /// More numbers as text for people: "98 214 operations on 412 keys".
+    /// More numbers as text for people: "98,214 operations on 412 keys".
     pub detail: String,
     /// How often all seeds together put it to the test, if its check counts this.
     #[serde(default, skip_serializing_if = "Option::is_none")]

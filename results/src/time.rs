@@ -480,7 +480,7 @@ const RANGES: &str = "a length of time such as \"5s\", or a range such as \"150m
 
 as_text!(SpanRange, |range: &SpanRange| (range.from, range.to), range_in_one_unit, RANGES, needs_unit, {
     "type": "string",
-    "title": "a length of time, or a range from which one is drawn uniformly each time",
+    "title": "a length of time, or a range from which one is chosen at random each time",
     "pattern": r"^\s*(\d+(\.\d+)?(ns|us|µs|ms|s|m|h|d)\s*)+(\.\.=?\s*(\d+(\.\d+)?(ns|us|µs|ms|s|m|h|d)\s*)+)?$",
     "examples": ["5s", "150ms..300ms"]
 });

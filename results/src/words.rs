@@ -2,13 +2,13 @@
 
 use std::fmt::{Debug, Write};
 
-/// A number with separated thousands: `98 214`.
+/// A number with separated thousands: `98,214`.
 pub fn count(n: u64) -> String {
     let digits = n.to_string();
     let mut text = String::with_capacity(digits.len() * 4 / 3);
     for (place, digit) in digits.chars().enumerate() {
         if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            text.push(' ');
+            text.push(',');
         }
         text.push(digit);
     }

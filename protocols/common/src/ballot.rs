@@ -1,7 +1,6 @@
 //! Ballot numbers, which order the attempts of all proposers.
 //!
-//! "Different proposers choose their numbers from disjoint sets of numbers, so two different proposers never
-//! issue a proposal with the same number" (Lamport, "Paxos Made Simple", 2001, section 2.4). Here a number
+//! No two proposers may ever use the same number (Lamport, "Paxos Made Simple", 2001, section 2.4). So a number
 //! consists of a round and the proposer. The round is compared first; the proposer breaks ties.
 
 use serde::Serialize;
@@ -49,10 +48,9 @@ impl Ballot {
 
 /// The highest ballot that a proposer has visibly started, for invariants.
 ///
-/// "Each proposer remembers (in stable storage) the highest-numbered proposal it has tried to issue, and
-/// begins phase 1 with a higher proposal number than any it has already used" ("Paxos Made Simple", section
-/// 2.5). Until its next restart, a proposer may send the same prepare requests again, because messages may
-/// have been lost.
+/// A proposer must never reuse a ballot, so it keeps its highest one on disk and starts each attempt above it ("Paxos
+/// Made Simple", section 2.5). Until its next restart, it may send the same prepare requests again, because messages
+/// may have been lost.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Begun<B> {
     highest: B,

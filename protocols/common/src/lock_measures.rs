@@ -24,7 +24,7 @@ pub fn lock_measures() -> Vec<OwnMeasure> {
             "time from the crash or pause of a lock's holder until the lock is taken again")
             .means(Stake::Harm)
             .first()
-            .labelled("from a stopped holder to the next one")
+            .labelled("time from a stopped holder to the next holder")
             .asks("How long until a stopped holder is replaced?", Better::Less),
     ]
 }

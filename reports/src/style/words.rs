@@ -41,7 +41,7 @@ pub fn brief(span: Span) -> String {
         1_000..1_000_000 => ("us", 1_000),
         1_000_000..1_000_000_000 => ("ms", 1_000_000),
         1_000_000_000..60_000_000_000 => ("s", 1_000_000_000),
-        60_000_000_000..3_600_000_000_000 => ("m", 60_000_000_000),
+        60_000_000_000..3_600_000_000_000 => ("min", 60_000_000_000),
         _ => ("h", 3_600_000_000_000),
     };
 
@@ -58,7 +58,15 @@ pub fn brief(span: Span) -> String {
     }
 }
 
-/// Thousandths as a decimal number with one decimal place, rounded: 9 812 is `9.8`.
+/// A time with three digits, and with `min` for minutes, because `10.1m` could also be read as millions.
+#[doc(hidden)]
+pub fn spelled(span: Span) -> String {
+    let text = span.short();
+    let is_in_minutes = text.ends_with('m') && !text.contains(['d', 'h']);
+    if is_in_minutes { text + "in" } else { text }
+}
+
+/// Thousandths as a decimal number with one decimal place, rounded: 9,812 is `9.8`.
 pub fn thousandths(n: u64) -> String {
     let tenths = n.saturating_add(50) / 100;
     format!("{}.{}", count(tenths / 10), tenths % 10)

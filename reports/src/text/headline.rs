@@ -15,7 +15,7 @@ use results::summary::{Expectation, Summary};
 const INDENT: usize = 7;
 
 /// NOT JUDGED has the exit code 0, so a build would pass unnoticed.
-pub(crate) const USE_STRICT: &str = "In CI, use --strict to fail on what is not judged.";
+pub(crate) const USE_STRICT: &str = "In CI, add --strict, so that NOT JUDGED fails the build.";
 
 /// The verdict, the title, and what a reader must know to understand them. `planted` are bugs of the scenario itself.
 pub(super) fn text(summary: &Summary, planted: &[String], layout: Layout) -> String {
@@ -70,14 +70,14 @@ pub(super) fn between(
         .all(|expectation| expectation.met != Some(false) || expectation.scope == "strict");
     let result = match (found, expectations.iter().find_map(|expectation| expectation.needs)) {
         (Verdict::Broken, _) if only_strict_failed => {
-            "a requirement of --strict was not met".to_owned()
+            "a condition of --strict was not met".to_owned()
         }
-        (Verdict::Broken, _) => format!("{names} do not compare as the scenario requires"),
-        (Verdict::Holds, _) => format!("{names} compare as the scenario requires"),
+        (Verdict::Broken, _) => format!("{names} do not compare as the scenario expects"),
+        (Verdict::Holds, _) => format!("{names} compare as the scenario expects"),
         (_, Some(needs)) => {
-            format!("the comparisons that the scenario requires need {}", counted(needs, "run"))
+            format!("the expectations that compare them need {}", counted(needs, "run"))
         }
-        (_, None) => "the runs leave a comparison open that the scenario requires".to_owned(),
+        (_, None) => "the runs could not decide an expectation that compares them".to_owned(),
     };
 
     let mut out = verdict(word(found), scenario, &result, layout);

@@ -1,8 +1,8 @@
-//! The measures of many runs, as tables.
+//! The metrics of many runs, as a table.
 
 use crate::colour::{DIM, NAME, WARN};
 use crate::layout::Layout;
-use crate::text::measure_ranking;
+use crate::text::{Details, measure_ranking};
 use crate::words::{self, brief, count, cut, join, pad, width, wrap};
 use results::measure::{OwnMeasure, Stake};
 use results::summary::{MeasureSummary, OpenWaits, Summary};
@@ -13,20 +13,46 @@ pub(crate) const SHARES: [&str; 6] =
     ["overlap", "under-fault", "availability", "success-rate", "abort-rate", "refusal-rate"];
 
 /// The width of a number.
-const NUMBER: usize = 10;
-/// The width of a name, and of a name that has an explanation beside it.
-const LABEL: usize = 22;
-const SHORT_LABEL: usize = 13;
+const NUMBER: usize = 8;
+/// The most columns of a name.
+const LONGEST_NAME: usize = 22;
 /// With less room than this, an explanation stands below the name.
 const NARROW: usize = 44;
 
-/// How long things took, and the cost of an operation; with `verbose`, every measure. Empty when nothing was measured.
-pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String {
-    let mut text = table_of(summary, wanted(summary, verbose), layout);
-    if verbose && !summary.measures.is_empty() {
-        text += "  `splitbrain explain NAME` describes a measure.\n";
+/// These metrics mostly repeat another one. A short report shows the first of a pair only if it is much larger.
+const REPEATS: [(&str, &str); 4] = [
+    ("write-outage", "unavailable"),
+    ("recovery", "unavailable"),
+    ("start-up", "unavailable"),
+    ("election-time", "failover"),
+];
+
+/// How long things took, and the cost of an operation; in a verbose report, every metric. Empty if there are none.
+pub(crate) fn table(summary: &Summary, details: &Details<'_>, layout: Layout) -> String {
+    let mut shown = wanted(summary, details.verbose);
+    if !details.verbose && summary.chosen.is_empty() {
+        // The timeline of a typical run already counts the requests that succeeded.
+        let has_timeline = !details.typical.is_empty() && summary.small.is_none();
+        shown.retain(|(measure, _)| {
+            !(is_repetition(measure, summary) || has_timeline && measure.name == "ok")
+        });
+    }
+
+    let mut text = table_of(summary, &shown, layout);
+    if details.verbose && !summary.measures.is_empty() {
+        text += "  `splitbrain explain NAME` describes a metric.\n";
     }
     text + &requested(summary) + &by_site(summary, layout)
+}
+
+/// Whether a metric adds nothing to another one in the table. A wait that never ended always adds something.
+fn is_repetition(measure: &MeasureSummary, summary: &Summary) -> bool {
+    let Some((_, other)) = REPEATS.iter().find(|(name, _)| *name == measure.name) else {
+        return false;
+    };
+    let Some(other) = summary.measure(other) else { return false };
+    let is_shown = other.max > 0 && !measure_ranking::misleads(&other.name, summary);
+    is_shown && measure.never_ended.is_none() && measure.max / 2 <= other.max
 }
 
 /// A line for each statistic that `--show` names.
@@ -82,8 +108,8 @@ pub(crate) fn main_table(summary: &Summary, layout: Layout) -> String {
                     || summary.own_measures.contains(declared)
             })
     });
-    table_of(summary, shown, layout)
-        + "  --verbose shows more measures, and the counters that this scenario requires.\n"
+    table_of(summary, &shown, layout)
+        + "  --verbose shows more metrics, and the expectations of this scenario.\n"
         + &by_site(summary, layout)
 }
 
@@ -91,87 +117,96 @@ fn by_site(summary: &Summary, layout: Layout) -> String {
     crate::small::tables::text(&crate::text::site_latency::tables(&summary.latencies), layout)
 }
 
-/// Returns two tables: one of the measures with many samples in a run, and one of those with one number in each run.
-fn table_of(summary: &Summary, wanted: Vec<Shown<'_>>, layout: Layout) -> String {
-    // Divide the measures between the tables. A small run has too few values for percentiles.
-    let has_no_random_load = summary.listed.is_some() || summary.most_clients() == 0;
-    let is_small = summary.small.is_some() && has_no_random_load;
-    let (distributions, of_runs): (Vec<_>, Vec<_>) =
-        wanted.into_iter().partition(|(_, meaning)| {
-            !is_small && meaning.is_none_or(|declared| declared.measure.distribution)
-        });
+/// Returns the table of these metrics, and below it the cost of an operation.
+fn table_of(summary: &Summary, shown: &[Shown<'_>], layout: Layout) -> String {
+    let mut lines = Vec::new();
+    if !shown.is_empty() {
+        let room = layout.width - 4 * NUMBER;
+        let title = match summary.seeds.run {
+            1 => "Metrics".to_owned(),
+            runs => format!("Metrics of all {} runs", count(runs)),
+        };
+        let title = layout.colour.paint(NAME, &pad(&cut(&title, room - 1), room));
+        let heads = ["p50", "p90", "p99", "max"].map(aligned).concat();
+        lines.push(format!("{title}{}", layout.colour.paint(DIM, &heads)));
+    }
 
-    // Write the first table, and below it the cost of an operation.
-    let mut lines = percentiles(distributions, layout);
+    let longest = shown.iter().map(|(measure, _)| width(&measure.name)).max().unwrap_or(0);
+    for (measure, meaning) in shown {
+        let about = explanation(measure, *meaning);
+        let names = longest.min(LONGEST_NAME);
+        lines.extend(labelled(&measure.name, names, &about, &percentiles(measure), layout));
+        lines.extend(never_ended(measure, layout));
+    }
+
     let per_operation = per_operation(summary);
     if !per_operation.is_empty() && summary.chosen.is_empty() && summary.small.is_none() {
         let text = format!("Cost of each successful operation: {per_operation}.");
         lines.extend(wrap(&text, layout.width - 2).iter().map(|line| format!("  {line}")));
     }
-
-    // Write the second table. Put it first if it shows any harm.
-    let mut numbers = numbers_of_runs(&of_runs, layout);
-    let is_harm = |(measure, meaning): &Shown<'_>| {
-        measure.max > 0
-            && meaning.is_some_and(|declared| measure_ranking::stake(declared) <= Stake::Harm)
-    };
-    if of_runs.iter().any(is_harm) {
-        std::mem::swap(&mut lines, &mut numbers);
-    }
-    if !lines.is_empty() && !numbers.is_empty() {
-        lines.push(String::new());
-    }
-    lines.extend(numbers);
     lines.iter().map(|line| format!("{}\n", line.trim_end())).collect()
 }
 
-/// Returns the lines of a table with the percentiles of all runs together.
-fn percentiles(measures: Vec<Shown<'_>>, layout: Layout) -> Vec<String> {
-    let mut lines = Vec::new();
-    let room = layout.width - 4 * NUMBER;
-    if !measures.is_empty() {
-        let heads = ["median", "90 % ≤", "99 % ≤", "longest"];
-        let heads = heads.map(|head| format!("{head:>NUMBER$}")).concat();
-        let title = layout.colour.paint(NAME, &pad(&cut("Measured in all runs", room - 1), room));
-        lines.push(format!("{title}{}", layout.colour.paint(DIM, &heads)));
+/// Returns the words beside the name of a metric.
+fn explanation(measure: &MeasureSummary, meaning: Option<&OwnMeasure>) -> String {
+    let Some(declared) = meaning else { return String::new() };
+    let mut parts = Vec::from_iter(declared.label.map(str::to_owned));
+
+    // The percentiles of most metrics are those of events, such as requests. The others have one value in each run.
+    if !declared.measure.distribution {
+        parts.push("per run".to_owned());
     }
 
-    for (measure, meaning) in measures {
-        let MeasureSummary { name, p50, p90, p99, max, .. } = measure;
-        let mut values = [p50, p90, p99, max].map(|value| aligned(&bound(measure, *value)));
-        // Leave p90 and p99 empty if there are too few samples for them.
-        if measure.samples <= 2 {
-            values[1..3].fill(aligned(""));
-        }
-        let about = meaning.and_then(|declared| declared.label).unwrap_or_default();
-        lines.extend(labelled(name, about, layout, &values.concat()));
-        lines.extend(never_ended(measure, layout));
+    // Where more is better, the worst case is the minimum, which the columns do not show.
+    if measure_ranking::stake(declared) == Stake::Work && measure.min < measure.p50 {
+        parts.push(format!("min {}", value(measure, measure.min)));
     }
-    lines
+    parts.join(", ")
+}
+
+/// Returns p50, p90, p99 and max as four cells. One or two samples have no p90 and no p99.
+fn percentiles(measure: &MeasureSummary) -> String {
+    let MeasureSummary { p50, p90, p99, max, .. } = *measure;
+    let mut cells = [p50, p90, p99, max].map(|number| aligned(&value(measure, number)));
+    if measure.samples <= 2 {
+        cells[1..3].fill(aligned("-"));
+    }
+    cells.concat()
+}
+
+/// A value of a metric as the table shows it.
+fn value(measure: &MeasureSummary, number: u64) -> String {
+    if SHARES.contains(&measure.name.as_str()) { percent(number) } else { bound(measure, number) }
 }
 
 fn never_ended(measure: &MeasureSummary, layout: Layout) -> Option<String> {
     let OpenWaits { count: waits, max, .. } = measure.never_ended?;
     let longest = quantity(&measure.unit, max);
     let all = words::counted(measure.samples, "wait");
-    Some(
-        layout.colour.paint(
-            WARN,
-            &format!("    at least {longest}, never ended ({} of {all})", count(waits)),
-        ),
-    )
+    let text = format!("    {} of {all} never ended; the longest lasted {longest}", count(waits));
+    Some(layout.colour.paint(WARN, &text))
 }
 
-/// A name, its explanation, and the numbers at the end of the first line. In a narrow report, the explanation is below.
-fn labelled(name: &str, about: &str, layout: Layout, numbers: &str) -> Vec<String> {
+/// A name in a column of the width `names`, its explanation, and the numbers at the end of the first line. In a narrow
+/// report, the explanation is below.
+fn labelled(name: &str, names: usize, about: &str, numbers: &str, layout: Layout) -> Vec<String> {
     let room = layout.width.saturating_sub(width(numbers));
-    let name = format!("  {}", cut(name, LABEL.min(room.saturating_sub(4))));
+    let name = format!("  {}", cut(name, LONGEST_NAME.min(room.saturating_sub(4))));
     let first = |text: &str| format!("{}{numbers}", pad(text, room));
-    match (about.is_empty(), room < NARROW) {
-        (true, _) => vec![first(&name)],
-        (_, true) => vec![first(&name), format!("    {about}")],
-        _ => vec![first(&(pad(&name, SHORT_LABEL + 4) + about))],
+    if about.is_empty() {
+        return vec![first(&name)];
     }
+    if room < NARROW {
+        let below = wrap(about, layout.width - 4).into_iter().map(|line| format!("    {line}"));
+        return std::iter::once(first(&name)).chain(below).collect();
+    }
+
+    // A long explanation continues in its column.
+    let left = names + 4;
+    let mut about = wrap(about, room - left - 1).into_iter();
+    let mut lines = vec![first(&(pad(&name, left) + &about.next().unwrap_or_default()))];
+    lines.extend(about.map(|line| format!("{:left$}{line}", "")));
+    lines
 }
 
 /// A measure, and its declaration if it has one.
@@ -234,39 +269,16 @@ fn per_operation(summary: &Summary) -> String {
         _ => named(each).and_then(|measure| measure.total.checked_div(measure.samples)),
     };
 
-    let messages = rate("messages", "messages-per-op").map(words::thousandths);
-    let syncs = rate("syncs", "syncs-per-op").filter(|syncs| *syncs > 0).map(words::thousandths);
-    let bytes = rate("bytes", "bytes-per-op").filter(|bytes| *bytes > 0).map(words::bytes);
+    // Leave out each figure that would be shown as 0.
+    let messages = rate("messages", "messages-per-op").filter(|n| *n >= 50).map(words::thousandths);
+    let syncs = rate("syncs", "syncs-per-op").filter(|n| *n >= 50).map(words::thousandths);
+    let bytes = rate("bytes", "bytes-per-op").filter(|n| *n >= 1_000).map(words::bytes);
     let parts = [
         messages.map(|n| format!("{n} messages")),
         bytes.map(|n| format!("{n} sent")),
-        syncs.map(|n| format!("{n} disk syncs")),
+        syncs.map(|n| format!("{n} fsyncs")),
     ];
     join(&parts.into_iter().flatten().collect::<Vec<_>>())
-}
-
-/// What has one number in each run: the smallest, the median and the largest of all runs.
-fn numbers_of_runs(shown: &[Shown<'_>], layout: Layout) -> Vec<String> {
-    let room = layout.width - 3 * NUMBER;
-    let mut lines: Vec<String> = Vec::new();
-    for (measure, meaning) in shown {
-        if lines.is_empty() {
-            let head = ["smallest", "median", "largest"].map(|head| format!("{head:>NUMBER$}"));
-            let title =
-                layout.colour.paint(NAME, &pad(&cut("Measured in each run", room - 1), room));
-            lines.push(format!("{title}{}", layout.colour.paint(DIM, &head.concat())));
-        }
-
-        let values = [measure.min, measure.p50, measure.max];
-        let label = meaning.and_then(|own| own.label).unwrap_or_default();
-        let values = values.map(|value| match SHARES.contains(&measure.name.as_str()) {
-            true => aligned(&percent(value)),
-            false => aligned(&bound(measure, value)),
-        });
-        lines.extend(labelled(&measure.name, label, layout, &values.concat()));
-        lines.extend(never_ended(measure, layout));
-    }
-    lines
 }
 
 /// How hard the runs were on average, for a report that has no table. None if this was not measured.
@@ -284,16 +296,16 @@ pub(crate) fn hardness(summary: &Summary) -> Option<String> {
 
 /// How much all runs of real servers have tested. None for other runs.
 pub(crate) fn tested(summary: &Summary) -> Option<String> {
-    let time = results::Span(summary.measure("fault-time")?.total).short();
+    let time = words::spelled(Span(summary.measure("fault-time")?.total));
     // Without any, the headline says so.
     let faults = summary.measure("faults-struck").filter(|faults| faults.total > 0)?;
-    let faults = words::counted(faults.total, "injected fault");
-    let mut text = format!("Tested in all: {time} under faults, {faults}.");
+    let faults = words::counted(faults.total, "fault");
+    let mut text = format!("In total, the runs injected {faults} during {time} of virtual time.");
 
     if let Some(MeasureSummary { total, min, samples, .. }) = summary.measure("drivers-passed") {
         text += &format!(
-            " {} succeeded between the first fault and the recovery",
-            words::counted(*total, "driver")
+            " A load generator succeeded {} between the first fault and the recovery",
+            words::counted(*total, "time")
         );
         if *samples > 1 {
             text += &format!("; the fewest in one run: {}", count(*min));
@@ -306,11 +318,11 @@ pub(crate) fn tested(summary: &Summary) -> Option<String> {
     Some(text)
 }
 
-/// Rounded down, so that only the whole is 100 %.
+/// Rounded down, so that only the whole is 100%.
 fn percent(thousandths: u64) -> String {
     match thousandths {
-        1..10 => format!("0.{thousandths} %"),
-        _ => format!("{} %", thousandths / 10),
+        1..10 => format!("0.{thousandths}%"),
+        _ => format!("{}%", thousandths / 10),
     }
 }
 

@@ -50,7 +50,7 @@ pub(crate) fn in_lines(summary: &Summary, layout: Layout) -> String {
         let how = if *property == groups[0][0].property { " differently" } else { "" };
         lines.push(properties::line(property, &format!("{how} in seed {seed}"), why));
     }
-    properties::list("Other violations (--verbose shows their stories)", &lines, layout)
+    properties::list("Other violations (--verbose shows how they happened)", &lines, layout)
 }
 
 /// A sentence for each group of violations. When the first violation `has_story` already, only its other seeds are
@@ -183,7 +183,7 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
         } else if runs.held + runs.not_judged == runs.all {
             always_held += 1;
             if runs.held < summary.seeds.run {
-                runs_of_all = "all runs with a verdict on them".to_owned();
+                runs_of_all = "all runs that checked them".to_owned();
             }
         } else {
             parts.push(describe_other_failure(summary, &tally.property, &runs, &first.property));
@@ -194,7 +194,7 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
     match always_held {
         0 => {}
         1 => parts.insert(0, format!("1 other promise held in {runs_of_all}.")),
-        _ => parts.insert(0, format!("The other {always_held} promises held in {runs_of_all}.")),
+        _ => parts.insert(0, format!("{always_held} other promises held in {runs_of_all}.")),
     }
     if !open.is_empty() {
         parts.push(format!("Not judged: {}.", join(&open)));
@@ -230,5 +230,5 @@ pub(crate) fn seen(summary: &Summary) -> Option<String> {
     held.compact_sort_by_key(|tally| !is_general(&tally.property));
     let names: Vec<String> = held.iter().map(|tally| tally.property.clone()).collect();
     let runs = in_runs(summary.seeds.run, summary.seeds.run);
-    (!names.is_empty()).then(|| format!("Held in {runs}: {}.", join(&names)))
+    (!names.is_empty()).then(|| format!("Of what clients can observe, these held in {runs}: {}.", join(&names)))
 }

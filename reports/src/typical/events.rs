@@ -317,7 +317,7 @@ impl Collector<'_> {
 
             Fact::Truncates { slot } => {
                 let log = format!(
-                    "removes its log from {} {slot} on: it differs from the leader's",
+                    "truncates its log from {} {slot} on, because it differs from the leader's",
                     wording.slot
                 );
                 Some((CONSEQUENCE, log))
@@ -398,7 +398,7 @@ impl Collector<'_> {
         if let Some((waited, Some(at))) = Self::unusual_wait(outcome, "start-up") {
             let waited = brief(waited);
             let weight = if outage.is_some() { CONSEQUENCE } else { OUTAGE };
-            self.add(at, weight, format!("clients receive their first answer, after {waited}"));
+            self.add(at, weight, format!("clients get their first response, after waiting for {waited}"));
         }
 
         // Report an outage of writes alone, if a fault has hit a node and it is over twice as long as any other.
@@ -407,7 +407,7 @@ impl Collector<'_> {
             && !self.faults_of_nodes.is_empty()
         {
             let words = match ended {
-                Some(_) => format!("writes succeed again, after {} without any", brief(waited)),
+                Some(_) => format!("writes succeed again, after an outage of {}", brief(waited)),
                 None => format!("the run ends; no write has succeeded for {}", brief(waited)),
             };
             self.add(ended.unwrap_or(end), OUTAGE, words);
@@ -449,15 +449,15 @@ impl Collector<'_> {
         let waited = brief(waited);
         let words = match ended {
             None if outcome.counts.get("aborted") > Some(&0) => {
-                format!("the run ends; clients have asked for {waited} without any success")
+                format!("the run ends; no request has succeeded for {waited}")
             }
-            None => format!("the run ends; clients have asked for {waited} without any answer"),
+            None => format!("the run ends; no request has got a response for {waited}"),
             Some(_) if ended == outcome.waits_ended.get("start-up").copied() => {
                 format!("this ends an outage of {waited}, counted from the first fault")
             }
             Some(at) => {
                 let mut words =
-                    format!("clients receive answers again, after {waited} without any");
+                    format!("clients get responses again, after an outage of {waited}");
                 if let Some(node) = self.awaited_follower(Time(start.midpoint(at.0)), outcome) {
                     words +=
                         &format!("; all had asked {node}, which was down (see clients.timeout)");

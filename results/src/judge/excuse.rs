@@ -44,7 +44,7 @@ impl Excuse {
             Excuse::TooManyByzantine => "more nodes were Byzantine than the protocol tolerates",
             Excuse::SlowNetwork => "the network is slower than the protocol allows",
             Excuse::LossyNetwork => {
-                "recovery fails while the network loses at least 30 % of all messages; for `leader-again`, any share"
+                "recovery fails while the network loses at least 30% of all messages; for `leader-again`, any share"
             }
             Excuse::EndlessFault => "recovery fails during a fault that never heals",
             Excuse::TooFewNodes => "recovery fails while too few nodes are up",

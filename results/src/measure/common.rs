@@ -5,13 +5,13 @@ measures! {
         "time from a client's call to its success, or to the end of the run; requests that are given up do not count";
     "failover" Time true "time from the loss of the leader until a new leader commits";
     "election-time" Time true "time from the loss of the leader until a new leader is elected";
-    "rounds" Count true "epochs with a candidate, per election that was won";
+    "rounds" Count true "terms, ballots or views that had a candidate, per election that was won";
     "unavailable" Time true
-        "the longest outage of a run: time from the first request that goes unanswered to the next answer";
-    "write-outage" Time true "the longest time in a run from a write that goes unanswered to the next successful write";
-    "start-up" Time true "time from the first request of a run to the first answer";
-    "step-down" Time true "time until a leader that lost its majority through a cut steps down";
-    "recovery" Time true "time from the end of the last fault to the next answer";
+        "the longest outage of a run: time from the first request without a response to the next response";
+    "write-outage" Time true "the longest time in a run from a write without a response to the next successful write";
+    "start-up" Time true "time from the first request of a run to the first response";
+    "step-down" Time true "time until a leader that lost its majority through a partition steps down";
+    "recovery" Time true "time from the end of the last fault to the next response";
     "catch-up" Time true "time from the return of a node until it knows everything that was decided by then";
     "in-doubt" Time true "time from a node's yes vote on a transaction until it knows the outcome";
     "lock-wait" Time true "time that a transaction waited at a node for locks of other transactions";
@@ -20,7 +20,7 @@ measures! {
     "leaderless" Time false "time during which no live node believed that it led";
     "elections" Count false "elections that were won; each has a higher epoch than any before, or a new winner";
     "campaigns" Count false "times that a node became a candidate";
-    "commits" Count false "slots decided";
+    "commits" Count false "slots (log positions) that were decided";
     "commits-after-heal" Count false "slots decided after all faults had healed";
     "commits-by-deposed" Count false "slots first decided by a leader while a leader of a higher epoch existed";
     "conflicts" Count false
@@ -48,11 +48,11 @@ measures! {
     "longest-idle" Time false "longest time in a run without a successful operation, even if no client waited";
     "messages" Count false "messages between nodes";
     "bytes" Count false "bytes sent between nodes";
-    "syncs" Count false "disk syncs";
+    "syncs" Count false "fsyncs";
     "messages-per-election" Ratio false "election messages per epoch that got a leader";
     "messages-per-op" Ratio false "messages between nodes per successful operation";
     "bytes-per-op" Ratio false "bytes between nodes per successful operation";
-    "syncs-per-op" Ratio false "disk syncs per successful operation";
+    "syncs-per-op" Ratio false "fsyncs per successful operation";
     "throughput" Ratio false "successful operations per second of virtual time";
     "faults-struck" Count false "faults that occurred, including repetitions";
     "transactions" Count false "transactions that a coordinator started";

@@ -14,7 +14,7 @@ measures! {
     "harmed-clients" Count false "times that a client started to use a harmful configuration";
     "removal-time" Time true "time from the pause of a service's instance until discovery no longer lists it";
     "call-time" Time true "time that a call to a discovered instance took";
-    "failed-calls" Count false "calls to a discovered instance that got no answer";
+    "failed-calls" Count false "calls to a discovered instance that got no response";
     "view-changes" Count false "changes of a group's membership that its members delivered";
     "deadlock-time" Time true "time from the start of a deadlock in a database until no deadlock is left";
     "locks-per-commit" Ratio false "locks that a database granted per committed transaction";
@@ -24,11 +24,11 @@ measures! {
     "false-suspicions" Count false "times that a running node was suspected; each incarnation counts once";
     "false-deaths" Count false "times that a running node was declared dead; each incarnation counts once";
     "healthy-deaths" Count false "false deaths of nodes that were never crashed, paused or slow";
-    "failed-probes" Ratio false "share of the probes of running nodes that got no answer, directly or through a relay";
-    "messages-per-probe" Ratio false "pings, requests to relays and their answers, per probe";
+    "failed-probes" Ratio false "share of the probes of running nodes that got no response, directly or through a relay";
+    "messages-per-probe" Ratio false "pings, requests to relays and their replies, per probe";
     "probe-gap" Count true "protocol periods between two probes of the same member by the same node";
     "deregistration-time" Time true "time from a fault at an instance or its node until the catalog stops listing it";
-    "unserved-calls" Ratio false "share of the calls to instances from the catalog that got no answer";
+    "unserved-calls" Ratio false "share of the calls to instances from the catalog that got no response";
     "remote-lookups" Count false "lookups that another data center answered";
     "denied-requests" Count false "requests that the access rules refused";
     "invalidated-sessions" Count false "sessions that ended because a health check failed or their time ran out";

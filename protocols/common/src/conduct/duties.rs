@@ -12,7 +12,7 @@ use std::fmt::{Arguments, Debug};
 /// Checked for the protocols that declare their [`Duties`].
 pub const DUTIES: Property = Property::safety(
     "duties",
-    "a node takes each step of the algorithm when it is due, and not before",
+    "a node takes each step of the algorithm exactly when it is due",
 );
 
 /// The error completes the sentence "the node did not …".

@@ -94,10 +94,10 @@ impl Fixed {
         if kind.is_for_servers() && !is_taken && self.adapter.services.is_none() {
             return Some(match kind.general() {
                 FaultKind::Crash => {
-                    "it is for real servers; the nearest fault is `crash` with disk = \"kept\""
+                    "it is only for unmodified programs; the nearest fault is `crash` with disk = \"kept\""
                 }
-                FaultKind::Pause => "it is for real servers; the nearest fault is `pause`",
-                _ => "it is for real servers",
+                FaultKind::Pause => "it is only for unmodified programs; the nearest fault is `pause`",
+                _ => "it is only for unmodified programs",
             });
         }
         let twins = (is_foreign && kind == FaultKind::Twins).then_some(NO_TWINS);

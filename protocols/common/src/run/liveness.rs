@@ -35,7 +35,9 @@ impl Due {
         if !live.can_make_progress {
             let live = live.all.len();
             let nodes = job.settings.nodes;
-            return Due::None(format!("only {live} of {nodes} honest nodes were up at the end"));
+            let has_byzantine = sim.environment().became_liars(Time::NEVER).count() > 0;
+            let state = if has_byzantine { "up and not Byzantine" } else { "up" };
+            return Due::None(format!("only {live} of {nodes} nodes were {state} at the end"));
         }
 
         // Demand that the whole cluster recovers, unless a fault that never heals gets in its way.
@@ -59,7 +61,7 @@ impl Due {
             return Due::Some(well);
         }
         Due::None(format!(
-            "fault {} ({kind}) never heals, and leaves too few nodes that are well and connected",
+            "fault {} ({kind}) never heals, and leaves too few healthy, connected nodes",
             planned.id
         ))
     }
@@ -336,11 +338,11 @@ fn served(observers: &General, has_clients: bool, settle: Span, lacking: Option<
     let waited = observers.measures.wanting(observers.catch_up.healed() + settle);
     match waited {
         Span::ZERO => {
-            Recovery::Open("no client asked for anything after the time of the faults".to_owned())
+            Recovery::Open("no client sent a request after the faults".to_owned())
         }
         // In less than half of the recovery time, the missing success proves nothing.
         short if short < Span(settle.0 / 2) => Recovery::Open(format!(
-            "clients waited only {} beyond the time of the faults",
+            "clients waited only {} after the faults",
             short.short()
         )),
         _ => Recovery::Late("no new operation succeeded".to_owned()),

@@ -29,9 +29,9 @@ pub(super) fn with_common(
     all.extend(SettingWarning::all_ignored(&[
         (!job.has_clients(), "clients.*", "there are no clients"),
         (has_rate, "clients.think", "`rate` or `interval` replaces it"),
-        (only_written, "clients.operations", "the clients send only the written operations"),
+        (only_written, "clients.operations", "the clients send only the scripted requests"),
         (only_jitter, "clients.jitter", "`backoff` is not set"),
-        (written.is_none(), "clients.others-random", "there are no written operations"),
+        (written.is_none(), "clients.others-random", "there are no scripted requests"),
         (network.topology.is_some(), "network.delay", "`topology` replaces it"),
         (
             network.transport == Transport::Stream,
