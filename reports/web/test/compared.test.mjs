@@ -139,7 +139,7 @@ describe("two contenders", () => {
       );
       await page.focus("#time svg[role=slider]");
       await press(page, "Home", "ArrowRight");
-      assert.match(await page.textContent("#tip"), /0\.200s to 0\.400s.*raft.*\/s.*seeds with an active fault0 %/);
+      assert.match(await page.textContent("#tip"), /0\.200s to 0\.400s.*raft.*\/s.*seeds with an active fault0%/);
       await page.getByRole("button", { name: "pbft" }).first().click();
       await frames(page);
       assert.deepEqual([await lines("#latency"), await lines("#time")], [1, 1]);
@@ -223,10 +223,10 @@ describe("what is missing is said", () => {
       await open(page, "method", "seeds");
       assert.match(
         await page.textContent("#method"),
-        /18\u202f446\u202f744\u202f073\u202f709\u202f551\u202f000 to .*551\u202f099/,
+        /18446744073709551000 to 18446744073709551099/,
       );
       assert.match(await page.textContent("#seeds"), /shows the first 20 of 100 seeds/);
-      assert.match(await page.textContent("#seeds .one-seed"), /which the drawing does not show/);
+      assert.match(await page.textContent("#seeds .one-seed"), /which the chart does not show/);
       assert.ok(
         (await page.textContent("#seeds .one-seed")).includes(`${data.contenders[0].replay}18446744073709551099`),
       );

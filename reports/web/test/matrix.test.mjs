@@ -131,7 +131,7 @@ for (const [name, make] of Object.entries({ comparison: hostileComparison, matri
       assert.ok(!/[\u202a-\u202e\u2066-\u2069\u0000\u0007\ufeff]/.test(text));
       assert.ok(text.includes("\\u{202e}"));
       assert.ok(text.includes("</script><script>alert(1)</script>"));
-      assert.ok(text.includes("1\u202f000\u202f0"));
+      assert.ok(text.includes("1,000,0"));
       assert.equal(await page.locator("main script, main img").count(), 0);
       assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= 1280);
     }));

@@ -156,14 +156,14 @@ describe("words", () => {
     assert.deepEqual([moment(7_578_123_456), exactly(7_578_123_456)], ["7.578s", "7.578123s"]);
     const long = 1_008_000_029_000_000;
     assert.deepEqual([moment(long), span(long), exactly(long)], ["11d16h", "11d16h", "11d16h0.029s"]);
-    assert.deepEqual([0, 999, 1000, 1234567].map(count), ["0", "999", "1\u202f000", "1\u202f234\u202f567"]);
+    assert.deepEqual([0, 999, 1000, 1234567].map(count), ["0", "999", "1,000", "1,234,567"]);
   });
 
   test("what cannot be seen is shown by its number", async () => {
     const { visible, visibleLines, shown } = await load("page/words.ts");
     assert.equal(visible("a\u202eb\u0000\n\u200b\ud800\u{1f600}é"), "a\\u{202e}b\\u{0}\\u{a}\\u{200b}\\u{d800}\u{1f600}é");
     assert.equal(visibleLines("a\nb\r"), "a\nb\\u{d}");
-    assert.equal(shown("x".repeat(1_000_000), 5), "xxxxx… (abridged: 1\u202f000\u202f000 characters)");
+    assert.equal(shown("x".repeat(1_000_000), 5), "xxxxx… (abridged: 1,000,000 characters)");
   });
 });
 
@@ -171,12 +171,12 @@ describe("comparisons", () => {
   test("measures, factors and seeds in words", async () => {
     const { factor, percent, placeOf, quantity, replayOf, seedAt, seedRange, signed } = await load("compared/words.ts");
     const ratios = [0, 76, 4760, 24_920, 405_600, 2_150_714];
-    assert.deepEqual(ratios.map((value) => quantity("ratio", value)), ["0", "0.076", "4.76", "24.9", "405.6", "2\u202f150.7"]);
-    assert.deepEqual([0, 62, 123, 999, 5249, 24_900, 1_234_567].map(factor), ["0.000×", "0.062×", "0.12×", "1.00×", "5.25×", "24.9×", "1\u202f235×"]);
-    assert.deepEqual([signed("time", -5.1e6), signed("count", 0), signed("count", 1168)], ["\u22125.1ms", "0", "+1\u202f168"]);
-    assert.deepEqual([percent(0, 9), percent(1, 1000), percent(999, 1000), percent(9, 9)], ["0 %", "under 1 %", "99 %", "100 %"]);
+    assert.deepEqual(ratios.map((value) => quantity("ratio", value)), ["0", "0.076", "4.76", "24.9", "405.6", "2,150.7"]);
+    assert.deepEqual([0, 62, 123, 999, 5249, 24_900, 1_234_567].map(factor), ["0.000×", "0.062×", "0.12×", "1.00×", "5.25×", "24.9×", "1,235×"]);
+    assert.deepEqual([signed("time", -5.1e6), signed("count", 0), signed("count", 1168)], ["\u22125.1ms", "0", "+1,168"]);
+    assert.deepEqual([percent(0, 9), percent(1, 1000), percent(999, 1000), percent(9, 9)], ["0%", "under 1%", "99%", "100%"]);
     assert.equal(seedAt("18446744073709551000", 615), "18446744073709551615");
-    assert.equal(seedRange("5", 1000), "5 to 1\u202f004");
+    assert.equal(seedRange("5", 1000), "5 to 1004");
     assert.deepEqual(["1004", "1005", "4", "x"].map((seed) => placeOf("5", seed, 1000)), [999, -1, -1, -1]);
     const replays = ["replay x --seed ", "replay x --seed=", "replay x --seed"].map((replay) => replayOf({ replay }, "7"));
     assert.deepEqual(replays, ["replay x --seed 7", "replay x --seed=7", "replay x --seed 7"]);

@@ -143,7 +143,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     assert.deepEqual(new Set(await texts(await at("elect", 3), ".arrow text")), new Set(["request-vote"]));
 
     const lying = await at("pbft-liar", 2);
-    assert.deepEqual(await labels(lying, ".node.lies"), ["n1, primary, lies"]);
+    assert.deepEqual(await labels(lying, ".node.lies"), ["n1, primary, Byzantine"]);
     assert.deepEqual((await texts(lying, ".arrow text")).map((name) => name.at(-1)).sort().join("").replace("AAB", "ABB"), "ABB");
 
     const saga = await at("saga-undo", 4);
@@ -168,9 +168,9 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     assert.equal(await page.locator(".lessons option[value^='#lesson']").first().getAttribute("value"), "#lesson=pbft-liar");
     await page.selectOption(".lessons", "#cluster=pbft");
     await page.getByRole("heading", { name: "your own faults" }).waitFor();
-    await choose(page, '[data-node="1"]', "Lie");
+    await choose(page, '[data-node="1"]', "Make it Byzantine");
     await goTo(page, 1e9);
-    assert.deepEqual(await labels(page, ".node.lies"), ["n2, lies"]);
+    assert.deepEqual(await labels(page, ".node.lies"), ["n2, Byzantine"]);
 
     const was = await runs(page);
     await press(page, "a");
@@ -183,7 +183,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
 
   test("a run with too many Byzantine nodes gets no tick", async () => {
     const page = await open(LAPTOP, "#lesson=pbft-liar");
-    await choose(page, '[data-node="1"]', "Lie");
+    await choose(page, '[data-node="1"]', "Make it Byzantine");
 
     await page.getByText("No check has failed, but the protocol promises nothing under these faults.").waitFor();
   });
@@ -525,9 +525,9 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await changed(page, was);
     assert.match(await page.evaluate(() => window.splitbrain.scenario()), /lose = true/);
     await goTo(page, 1.5e9);
-    await page.click(".acts button:has-text('What if not?')");
+    await page.click(".acts button:has-text('Compare without it')");
     await page.waitForSelector(".branch .stage");
-    assert.match(await page.textContent(".branch"), /Requests answered/);
+    assert.match(await page.textContent(".branch"), /Responses to clients/);
     const both = await digest(page);
     await page.click(".branch button:has-text('Go on with this run')");
     assert.notEqual(await digest(page), both);

@@ -404,7 +404,7 @@ onPage("an endless scenario shows its progress, and can be stopped", async (page
   await edited(page, SMALL);
   assert.equal((await pressed(page, "Run")).code, 0);
   await editor(page).fill(`${SMALL}# changed`);
-  await page.getByText("the earlier text").waitFor();
+  await page.getByText("the earlier version").waitFor();
 });
 
 onPage("what needs the installed program says so", async (page) => {

@@ -22,7 +22,7 @@ describe("a broken run without a story, as of real servers", () => {
   const data = sample();
   const content = html(data);
   const broken = data.findings[0];
-  const number = String(broken.step).replace(/\B(?=(\d{3})+$)/g, "\u202f");
+  const number = String(broken.step).replace(/\B(?=(\d{3})+$)/g, ",");
 
   test("tells what it was and what broke", () =>
     look(content, async (page) => {
@@ -429,7 +429,7 @@ test("a run without operations, faults or steps is shown too", () => {
   data.steps = { first: 1, words: [0, 0], at: [], lane: [], cause: [], by: [], what: [], says: [], count: [], state: [], effects: { is: [], to: [], says: [] } };
   return look(html(data), async (page) => {
     await press(page, "ArrowRight", "v", "f", "l", "c", "]", "+", "0", "Enter", "Escape");
-    assert.match(await page.textContent("header"), /This page has none of the/);
+    assert.match(await page.textContent("header"), /This report has none of the/);
   });
 });
 
@@ -442,10 +442,10 @@ test("what was left out is said", () => {
   data.findings[0].step += 30_000;
   data.operations.left = [1200, 34];
   return look(html(data), async (page) => {
-    const last = String(30_000 + many).replace(/\B(?=(\d{3})+$)/g, "\u202f");
-    assert.ok((await page.textContent("header")).includes(`This page shows steps 30\u202f001 to ${last} of 1\u202f000\u202f000.`));
-    assert.ok((await page.textContent("header")).includes("Only steps 30\u202f001 to 32\u202f000 have their full text."));
-    assert.ok((await page.textContent("#operations")).includes("1\u202f200 before them and 34 after them"));
+    const last = String(30_000 + many).replace(/\B(?=(\d{3})+$)/g, ",");
+    assert.ok((await page.textContent("header")).includes(`This report shows steps 30,001 to ${last} of 1,000,000.`));
+    assert.ok((await page.textContent("header")).includes("Only steps 30,001 to 32,000 have their full text."));
+    assert.ok((await page.textContent("#operations")).includes("1,200 before them and 34 after them"));
     await press(page, "v");
     assert.equal(await cursor(page), data.findings[0].at);
   });
@@ -481,7 +481,7 @@ test("texts can do no harm", () =>
     assert.ok(!/[\u202a-\u202e\u2066-\u2069\u0000\u0007\ufeff]/.test(text));
     assert.ok(text.includes("\\u{202e}"));
     assert.ok(text.includes("</script><script>alert(1)</script>"));
-    assert.ok(text.includes("1\u202f000\u202f"));
+    assert.ok(text.includes("1,000,"));
     assert.equal(await page.locator("main script, main img").count(), 0);
     assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= 1280);
     const lane = page.locator("#events select option >> nth=3");

@@ -39,20 +39,20 @@ export function comparison(data: Compared): void {
   data.differences = data.differences.filter((one) => data.overview.tables[0]!.contenders.includes(one.with));
   const choice = new Choice(data);
   const charts: [isKnown: boolean, ...Parameters<typeof fold>][] = [
-    [plots.length > 0, "sweep", "The sweep", "", () => sweep(plots)],
-    [hasRhythm(data), "over-time", "Requests over time", "with the faults behind them", () => rhythm(choice)],
+    [plots.length > 0, "sweep", "Parameter sweep", "", () => sweep(plots)],
+    [hasRhythm(data), "over-time", "Throughput over time", "and when faults were active", () => rhythm(choice)],
     [hasCurves(data), "latency", "Latency and other distributions", "percentiles", () => curves(choice)],
   ];
   const [plot, ...more] = charts.filter(([isKnown]) => isKnown);
   let drawn: Seeds | null = null;
-  const dots = fold("seeds", "Seed by seed", "one measure, a dot for each seed", () => (drawn = seeds(choice)).part);
+  const dots = fold("seeds", "Seed by seed", "one metric, with a dot for each seed", () => (drawn = seeds(choice)).part);
   const { main, others, commands } = sheets(choice);
   const folds: Fold[] = [
-    fold("others", "All other measures", "", () => others),
+    fold("others", "All other metrics", "", () => others),
     fold("kept", "Promises and expectations", expected(data), () => kept(data)),
     ...(data.differences.length > 0 ? [dots] : []),
     ...more.map(([, ...part]) => fold(...part)),
-    fold("method", "How it was done", "seeds, and the command that repeats it", () => method(data)),
+    fold("method", "Method", "seeds, and the command that repeats it", () => method(data)),
   ];
   const toWidest = () => {
     if (folds.includes(dots)) dots.show();
@@ -82,7 +82,7 @@ function sheets(choice: Choice): Record<"main" | "others" | "commands", HTMLElem
   const [table, others, commands] = [make("div"), make("div", { class: "inside" }), make("div", { id: "failures" })];
   const show = (one: Results) => {
     table.replaceChildren(results("Table of results", one.heads, one.rows.filter(({ group }) => group !== OTHERS)));
-    others.replaceChildren(results("Table of other measures", one.heads, one.rows.filter(({ group }) => group === OTHERS)));
+    others.replaceChildren(results("Table of other metrics", one.heads, one.rows.filter(({ group }) => group === OTHERS)));
     commands.replaceChildren(...failures(one));
     buttons.forEach((made, i) => made.setAttribute("aria-pressed", String(all[i] === one)));
     choice.set({ drawn: new Set(one.contenders.slice(0, DRAWN)) });

@@ -54,24 +54,19 @@ export function placeOf(first: string, seed: string, seeds: number): number {
   return place >= 0n && place < BigInt(seeds) ? Number(place) : -1;
 }
 
-/** The digits of a seed, in groups of three. */
-export function seedWords(seed: string): string {
-  return /^\d{1,20}$/.test(seed) ? seed.replace(/\B(?=(\d{3})+$)/g, "\u202f") : seed;
-}
-
-/** `0 to 99`, or a single seed. */
+/** `0 to 99`, or a single seed. Seeds have no commas, because users copy them into `--seed`. */
 export function seedRange(first: string, many: number): string {
-  return many <= 1 ? seedWords(first) : `${seedWords(first)} to ${seedWords(seedAt(first, many - 1))}`;
+  return many <= 1 ? first : `${first} to ${seedAt(first, many - 1)}`;
 }
 
 export function replayOf(contender: Contender, seed: string): string {
   return /[\s=]$/.test(contender.replay) ? contender.replay + seed : `${contender.replay} ${seed}`;
 }
 
-/** A share in whole percents: 0 % only for none, 100 % only for all. */
+/** A share in whole percents: 0% only for none, 100% only for all. */
 export function percent(some: number, all: number): string {
-  if (all === 0 || some === 0) return "0 %";
+  if (all === 0 || some === 0) return "0%";
   const share = Math.round((some / all) * 100);
-  if (some < all && share === 100) return "99 %";
-  return share === 0 ? "under 1 %" : `${share} %`;
+  if (some < all && share === 100) return "99%";
+  return share === 0 ? "under 1%" : `${share}%`;
 }

@@ -11,9 +11,9 @@ export async function load<Data extends { schema: string }>(
 ): Promise<Data> {
   const text = document.getElementById(id)?.textContent?.trim() ?? "";
   if (text === "" || text.startsWith("@@"))
-    throw new Unreadable(`This page is an empty template without a ${what}. Create a page with splitbrain and its option --report or --output.`);
+    throw new Unreadable(`This file is an empty template without a ${what}. To create an HTML report, run splitbrain with --report or --output.`);
   const data = await inflate<Data>(text, what);
-  if (!schemas.includes(data.schema)) throw new Unreadable(`This page cannot read its ${what}, which has the format of another splitbrain version. Create the page again.`);
+  if (!schemas.includes(data.schema)) throw new Unreadable(`The ${what} in this file has the format of another splitbrain version. Create the report again.`);
   return data;
 }
 
@@ -21,7 +21,7 @@ async function inflate<Data>(base64: string, what: string): Promise<Data> {
   try {
     return await unpacked(base64).json();
   } catch {
-    throw new Unreadable(`The ${what} in this page is damaged. Copy or create the page again.`);
+    throw new Unreadable(`The ${what} in this file is damaged. Copy or create the report again.`);
   }
 }
 

@@ -42,5 +42,5 @@ function isHeading(row: string[]): boolean {
 
 function classOf(column: string[]): string {
   if (column.some((text) => text.length > SHORT)) return "prose";
-  return column.every((text) => /^[\d\s.,–-]*([nµum]?s)?$/.test(text)) ? "figure" : "";
+  return column.every((text) => /^[\d\s.,–-]*([nµum]?s|min)?$/.test(text)) ? "figure" : "";
 }

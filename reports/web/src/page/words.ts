@@ -1,10 +1,8 @@
 // How times, counts and texts of users are written.
 
-const THIN = "\u202f";
-
-/** A count with its digits in groups of three. */
+/** A count with commas between its thousands: `5,818`. */
 export function count(n: number): string {
-  return String(Math.round(n)).replace(/\B(?=(\d{3})+$)/g, THIN);
+  return String(Math.round(n)).replace(/\B(?=(\d{3})+$)/g, ",");
 }
 
 /** `1 step`, `2 steps` */

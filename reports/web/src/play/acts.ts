@@ -51,12 +51,12 @@ export function inWords(deed: Deed, first: string): string {
     case "wipe": return `${names(deed.nodes)} crashes and loses its disk`;
     case "restart": return `${names(deed.nodes)} restarts`;
     case "pause": return `${names(deed.nodes)} pauses`;
-    case "lie": return `${names(deed.nodes)} lies${deed.how === undefined ? "" : ` (${deed.how})`}`;
+    case "lie": return `${names(deed.nodes)} turns Byzantine${deed.how === undefined ? "" : ` (${deed.how})`}`;
     case "cut": return `no messages between ${names(deed.sides[0])} and ${names(deed.sides[1])}`;
     case "slow": return `messages between ${names(deed.sides[0])} and ${names(deed.sides[1])} take ${deed.by} longer`;
     case "lose": return `a message from ${names([deed.from])} to ${names([deed.to])} is lost`;
     case "delay": return `a message from ${names([deed.from])} to ${names([deed.to])} is ${deed.by} late`;
     case "repeat": return `a message from ${names([deed.from])} to ${names([deed.to])} arrives twice`;
-    case "ask": return `you ask: ${deed.request}`;
+    case "ask": return `you send the request: ${deed.request}`;
   }
 }

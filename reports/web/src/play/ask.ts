@@ -12,12 +12,12 @@ export function asking(session: Session): { element: HTMLDialogElement; open: ()
   const request = make("input", { name: "request", list: "requests", required: "", autocomplete: "off", maxlength: "200" });
   const { run } = session.scene;
   const nodes = run.nodes.slice(0, MOST_NODES).map((lane) => make("option", { value: ` @ ${laneName(run, lane)}` }, laneName(run, lane)));
-  const receiver = make("select", { name: "receiver" }, make("option", { value: "" }, "the node that a client would ask"), ...nodes);
+  const receiver = make("select", { name: "receiver" }, make("option", { value: "" }, "the node that a client would choose"), ...nodes);
   const cancel = make("button", { type: "button" }, "Cancel");
   const form = make(
     "form",
     { method: "dialog" },
-    make("h2", { id: "ask-title" }, "Ask the cluster as a client"),
+    make("h2", { id: "ask-title" }, "Send a request as a client"),
     make("label", {}, "Request ", request, choices),
     make("label", {}, "Send it to ", receiver),
     make("p", { class: "actions" }, make("button", { class: "main" }, "Send"), cancel),

@@ -16,8 +16,8 @@ import { viewsOf } from "./view";
 /** What can differ between two runs at a moment. */
 const ROWS: [name: string, of: (run: Run, time: number) => string][] = [
   ["Leader", leader],
-  ["Requests answered", (run, time) => String(answers(run, time).length)],
-  ["Longest time without an answer", (run, time) => span(longestGap(run, time))],
+  ["Responses to clients", (run, time) => String(answers(run, time).length)],
+  ["Longest time without a response", (run, time) => span(longestGap(run, time))],
   ["Leaders so far", (run, time) => String(run.lives.leaders.filter((one) => one.at <= time).length)],
   ["Broken promises", (run, time) => String(brokenPromises(run).filter((one) => one.at <= time).length)],
 ];
@@ -56,7 +56,7 @@ export function branch(session: Session): { element: HTMLElement; render: (hasNe
     const caption = make("caption");
     const body = rows.map((row) => make("tr", {}, row.name, ...row.cells));
     const actions = [
-      button("Go on with this run", "Replace the first run", () => session.closeOther(true)),
+      button("Go on with this run", "Continue with this run instead of the first one", () => session.closeOther(true)),
       button("Close", "Close the other run", () => session.closeOther(false)),
     ];
     element.replaceChildren(

@@ -36,10 +36,10 @@ export function clients(): { element: HTMLElement; render: (view: View) => void 
 
 /** `isPlain`: without Rust's types. */
 function asked({ operations, texts }: Run, i: number | undefined, time: number, isPlain: boolean): string {
-  if (i === undefined) return "has not asked yet";
+  if (i === undefined) return "has sent no request yet";
   const both = [texts.get(operations.op[i]!), texts.get(operations.reply[i]!)];
   const [request, answer] = (isPlain && both.some(isDebugText) ? both.map(withoutTypes) : both).map((text) => label(text, 40));
-  if (operations.returned[i] === 0 || operations.end[i]! > time) return `waits for an answer: ${request}`;
+  if (operations.returned[i] === 0 || operations.end[i]! > time) return `waits for a response: ${request}`;
   const ending = operations.ending[i];
   if (ending === UNKNOWN) return `gave up: ${request}`;
   return `${request}${answer === "" ? "" : ` → ${answer}`}${ending === OK ? "" : " (failed)"}`;

@@ -20,8 +20,8 @@ export function controls(session: Session, ask: () => void, help: () => void): {
   play.classList.add("play");
   const speed = make("output", { class: "quiet", "aria-live": "off" });
   const undo = button("Undo", "Take back the last change (u)", () => void session.undo());
-  const redo = button("Redo", "Add it again (r)", () => void session.redo());
-  const question = button("Ask as a client", "Send a request to the cluster (a)", ask);
+  const redo = button("Redo", "Restore the change that you took back (r)", () => void session.redo());
+  const question = button("Send a request", "Send a request to the cluster as a client (a)", ask);
 
   const element = make(
     "div",

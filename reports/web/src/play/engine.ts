@@ -70,6 +70,6 @@ async function ask(body: string, signal?: AbortSignal): Promise<Reply> {
     return { isRun: answer.ok, text: await answer.text() };
   } catch (error) {
     if (signal?.aborted) throw error;
-    throw new Refused("splitbrain does not answer. Start it again in the terminal.");
+    throw new Refused("splitbrain does not respond. Start it again in the terminal.");
   }
 }

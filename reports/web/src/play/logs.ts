@@ -33,7 +33,7 @@ export function logs(): { element: HTMLElement; render: (view: View) => void } {
     });
 
     const head = make("tr", {}, make("th", { scope: "col" }, "index"), ...heads);
-    const key = make("span", { class: "quiet" }, `each cell has its ${label(view.logsAbout)}; filled: committed`);
+    const key = make("span", { class: "quiet" }, `each entry shows its ${label(view.logsAbout)}; filled entries are committed`);
     element.replaceChildren(make("h2", {}, "The logs ", key), make("table", {}, make("thead", {}, head), make("tbody", {}, ...rows)));
   };
 

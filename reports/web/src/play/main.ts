@@ -59,7 +59,7 @@ function offerLessons(select: HTMLSelectElement, { lessons, lesson }: Start, cur
     if (own.length === 0) continue;
 
     const options = own.map(({ name, question }) => make("option", { value: lessonLink(name) }, label(question, 80)));
-    const free = make("option", { value: clusterLink(protocol) }, `A free cluster of ${protocol}`);
+    const free = make("option", { value: clusterLink(protocol) }, `Sandbox: ${protocol} with your own faults`);
     select.append(make("optgroup", { label: protocol }, ...options, free));
   }
 }

@@ -90,7 +90,7 @@ export function menu(session: Session): Menu {
 
 export function openNode(session: Session, { open }: Pick<Menu, "open">, node: number, x: number, y: number): void {
   const name = nameOf(session, node);
-  const ways = () => open(`How ${name} lies`, lieItems(session, node), x, y);
+  const ways = () => open(`Byzantine behaviour of ${name}`, lieItems(session, node), x, y);
   open(name, nodeItems(session, node, ways), x, y);
 }
 
@@ -113,7 +113,7 @@ function nodeItems(session: Session, node: number, openLies: () => void): Item[]
   if (node >= run.nodes.length) {
     return [item("pause", "Pause", "Continue", "p"), item("crash", "Crash", "Restart", "c"), item("isolate", "Cut off from all nodes", "Reconnect", "i")];
   }
-  const lies: Item[] = [["Lie", () => toggle(session, "lie", node), "b"], ["Lie in one way …", openLies]];
+  const lies: Item[] = [["Make it Byzantine", () => toggle(session, "lie", node), "b"], ["Choose a Byzantine behaviour …", openLies]];
   return [
     item("crash", "Crash", "Restart", "c"),
     item("wipe", "Crash and lose the disk", "Restart", "w"),
@@ -191,7 +191,7 @@ export function openMessages(session: Session, menu: Menu, flights: number[], ne
     const title = messageName(session, place);
     return [title, () => menu.open(title, messageItems(session, place), x, y)];
   });
-  menu.open(items.length > 0 ? "Messages on their way" : "No messages are on their way", items, x, y);
+  menu.open(items.length > 0 ? "Messages in flight" : "No messages are in flight", items, x, y);
 }
 
 /** Opens the menus on a click, and cuts links under a line that the user draws. */

@@ -79,7 +79,7 @@ export function drawNode(run: Run, node: number, { x, y, r }: Place): { element:
 function stateOf(view: View, node: number, life: Life | null): { text: string; tone: Tone | "lies" } {
   if (life === null || life.is === "down") return { text: "crashed", tone: "plain" };
   if (life.is === "paused") return { text: "paused", tone: "plain" };
-  if (view.isLiar(node)) return { text: "lies", tone: "lies" };
+  if (view.isLiar(node)) return { text: "Byzantine", tone: "lies" };
 
   const own = view.run.nodes.length <= LABELLED ? view.label(node) : null;
   if (own !== null && own.words !== "") return { text: SIGNS[own.tone] + label(own.words, 30), tone: own.tone };

@@ -46,7 +46,7 @@ export function promises(session: Session): { element: HTMLElement; render: (vie
     if (isBroken) setText(words, `✗ ${first.property} is broken: ${shown(first.why, 240)}`);
     else if (isPart) setText(words, "Checking the promises …");
     else if (first !== undefined) setText(words, `At ${moment(first.at)}, a promise will be broken.`);
-    else if (missed !== undefined) setText(words, `✗ This run does not meet a requirement of the scenario: ${shown(missed.name, 120)}${missed.why === "" ? "" : ` (${shown(missed.why, 160)})`}`);
+    else if (missed !== undefined) setText(words, `✗ This run does not meet an expectation of the scenario: ${shown(missed.name, 120)}${missed.why === "" ? "" : ` (${shown(missed.why, 160)})`}`);
     else if (excused.length > 0) setText(words, unpromised(excused));
     else setText(words, kept(run.page.findings.filter((finding) => finding.promised).map((finding) => finding.verdict), requirements));
   };
@@ -78,7 +78,7 @@ function kept(verdicts: string[], requirements: Beside["requirements"]): string 
   const held = verdicts.filter((verdict) => verdict === "holds").length;
   const open = verdicts.length - held + requirements.filter(({ met }) => met === null).length;
   if (verdicts.length === 0) return "No check has failed, but the protocol promises nothing under these faults.";
-  if (held === 0) return "No promise was judged in this run.";
+  if (held === 0) return "This run could not check any promise.";
 
   return `✓ ${counted(held, "promise")} kept in this run${open === 0 ? "" : `, ${open} not judged`}`;
 }

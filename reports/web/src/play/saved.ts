@@ -62,7 +62,7 @@ function faults(session: Session): { at: number; element: HTMLElement }[] {
 }
 
 function whatIf(session: Session, title: string, changes: () => ReturnType<Session["withoutFault"]>): HTMLElement {
-  return button("What if not?", `${title}. Shows the run without it beside this one`, () => void session.compare(title, changes()));
+  return button("Compare without it", `${title}. Shows the run without it beside this one`, () => void session.compare(title, changes()));
 }
 
 function line(session: Session, at: number, words: string, ...buttons: HTMLElement[]): HTMLElement {

@@ -14,7 +14,7 @@ const LATEST = 4;
 export function events(session: Session): { element: HTMLElement; render: (view: View) => void } {
   const step = make("p", { class: "quiet step" });
   const list = make("ol", { class: "before" });
-  const element = make("section", { "aria-label": "So far" }, make("h2", {}, "So far"), list, step);
+  const element = make("section", { "aria-label": "Events so far" }, make("h2", {}, "Events so far"), list, step);
   let known: Sentence[] | null = null;
   let place = -1;
 

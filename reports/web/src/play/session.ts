@@ -300,5 +300,5 @@ function withoutEffect({ acts }: Choice, { run, last_id }: Scene): string {
 
 /** The title of a run without an act or a fault. */
 export function whatIfNot(what: string): string {
-  return `What if not: ${what}`;
+  return `Without this: ${what}`;
 }

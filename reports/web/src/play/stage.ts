@@ -131,7 +131,7 @@ export function traffic(): { element: HTMLElement; render: (view: View) => void 
     const counts = new Map<string, number>();
     for (const { name } of flying(view)) counts.set(name, (counts.get(name) ?? 0) + 1);
     const words = [...counts].sort().map(([name, n]) => `${n} ${name}`);
-    element.textContent = words.length === 0 ? "No messages on their way" : `On their way: ${words.join(", ")}`;
+    element.textContent = words.length === 0 ? "No messages in flight" : `In flight: ${words.join(", ")}`;
   };
   return { element, render };
 }

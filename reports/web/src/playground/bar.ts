@@ -11,7 +11,7 @@ import { hasClicks, type Source, type State, type View, VIEWS } from "./state";
 const TABS: Record<View, [name: string, about: string]> = {
   watch: ["Watch", "Watch one run, and inject faults with a click"],
   run: ["Run", "Run the scenario with many seeds, and check each run"],
-  find: ["Find a bug", "Search with random faults and many seeds, and reduce a failure to a short story"],
+  find: ["Find a bug", "Search with random faults and many seeds, and shrink a failure to a short counterexample"],
   compare: ["Compare", "Run another algorithm on the same seeds"],
 };
 
@@ -69,7 +69,7 @@ export class Bar {
     this.offerBugs(state, checked);
 
     const sides = sidesOf(state, checked);
-    this.sides.replaceChildren(...sides.map(([name, words]) => option(words, `Run by: ${this.library.titleOf(name)}`)));
+    this.sides.replaceChildren(...sides.map(([name, words]) => option(words, `Algorithm: ${this.library.titleOf(name)}`)));
     this.sides.value = sideOf(state, checked)?.[1] ?? "";
     this.sides.hidden = sides.length < 2 || !(state.view === "watch" || (state.view === "run" && state.seed !== ""));
   }

@@ -47,7 +47,7 @@ export async function ask(request: Request, listener: (event: Event) => void, si
 
 function crashed(panic: string | null, why: string): Crashed {
   if (panic !== null) return new Crashed(`The code panicked, so there is no verdict. The installed splitbrain can report such a run.\n${panic}`);
-  return new Crashed(`The simulator ended, probably because it needs more memory than a page has. There is no verdict. Use a smaller scenario, or the installed splitbrain.\n${why}`);
+  return new Crashed(`The simulator ended, probably because it needs more memory than the browser allows. There is no verdict. Use a smaller scenario, or the installed splitbrain.\n${why}`);
 }
 
 /** Asks for one text: the answer, or else the error. */

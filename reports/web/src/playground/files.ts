@@ -69,7 +69,7 @@ export class Files {
     if (ending === "toml") buttons.push(action("Edit", () => this.uses.edit(textOf(content))));
     if (isPage(path)) buttons.push(action("Show", () => this.uses.show(path)));
     buttons.push(action("Save", () => download(path.split("/").at(-1)!, content)));
-    const kinds: Record<string, string> = path.startsWith("failures/") ? { toml: "the reduced scenario", txt: "the story of a failure" } : {};
+    const kinds: Record<string, string> = path.startsWith("failures/") ? { toml: "the shrunk scenario", txt: "the counterexample" } : {};
     const about = failure ?? (Object.hasOwn(kinds, ending) ? kinds[ending]! : "");
     return make("li", {}, make("span", {}, make("code", {}, foreign(path, 120)), " ", make("span", { class: "quiet" }, about)), make("span", { class: "buttons" }, ...buttons));
   }

@@ -61,7 +61,7 @@ export class Library {
 
     const example = (name: string, title: string): Listed => ({ source: { kind: "example", name }, title });
     const short: Offer["examples"] = [[offer.search, "Random faults"], ...offer.examples];
-    const free: Listed = { source: { kind: "cluster", name: algorithm }, title: "A free cluster" };
+    const free: Listed = { source: { kind: "cluster", name: algorithm }, title: "A sandbox for your own faults" };
     const more = this.data.examples.filter(({ name, algorithms }) => algorithms.includes(algorithm) && short.every(([other]) => other !== name));
     const topics = [...new Set(more.map(({ group }) => group))];
     const ofTopic = (topic: string) => more.filter(({ group }) => group === topic).map(({ name, title }) => example(name, title));

@@ -6,11 +6,11 @@ import type { Data } from "./format";
 
 const TERMS: [term: string, meaning: string][] = [
   ["Scenario", "describes a cluster, its clients and its faults. Edit shows its text."],
-  ["Seed", "is the number of a run. It decides all that is random, so the same seed gives the same run."],
+  ["Seed", "is the number of a run. It determines every random choice, so the same seed gives the same run."],
   ["Promise", "is what an algorithm guarantees under the faults of a run. If one fails, the verdict is Broken, unless the scenario demonstrates this failure."],
   ["Watch", "shows one run. Click a node, a link or a message to inject a fault."],
   ["Run", "runs the scenario with many seeds, and checks each run."],
-  ["Find a bug", "adds random faults, and reduces a failure to a short story. Plant a bug to see how."],
+  ["Find a bug", "adds random faults, and shrinks a failure to a short counterexample. To see it work, plant a bug: switch on a known mistake in the algorithm."],
   ["Compare", "runs another algorithm, or the variants of a scenario, on the same seeds."],
 ];
 

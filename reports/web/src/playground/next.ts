@@ -53,7 +53,7 @@ export class NextSteps {
   /** A button that shows the control run of a failure. */
   withoutBug(verb: "Run" | "Watch", sound: string): HTMLElement {
     const changes: Partial<State> = { view: verb === "Run" ? "run" : "watch", failure: sound, isControl: true, clicks: NO_CLICKS, bug: "" };
-    return button(`${verb} without the bug`, "The same faults with the right algorithm", () => this.go(changes));
+    return button(`${verb} without the bug`, "The same faults with the correct algorithm", () => this.go(changes));
   }
 
   private save(words: string, name: string, scenario: string): HTMLElement {
@@ -119,10 +119,10 @@ export class NextSteps {
     const source = this.library.search(algorithm);
     if (state.bug !== "" && source !== undefined && !this.library.isSearch(state.source)) {
       const changes = { ...NO_OPTIONS, source, bug: state.bug };
-      controls.push(button("Search with random settings, too", "Search in the example Random faults", () => this.go(changes)));
+      controls.push(button("Search with random settings, too", "Search in the example “Random faults”, which also varies the settings", () => this.go(changes)));
     }
 
-    const words = state.bug === "" ? "These runs show no bug. This is no proof." : "These runs have not shown the planted bug. Some bugs need rare faults or settings.";
+    const words = state.bug === "" ? "These runs show no bug. That does not prove that there is none." : "These runs have not shown the planted bug. Some bugs need rare faults or settings.";
     this.result.advise(words, ...controls);
   }
 }

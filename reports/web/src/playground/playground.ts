@@ -71,7 +71,7 @@ export class Playground {
 
     const chooser = make("input", { type: "file", multiple: "", hidden: "" });
     chooser.addEventListener("change", () => this.track(this.open([...chooser.files!]).then(() => void (chooser.value = ""))));
-    const open = button("Open", "Open a scenario, a failure file from CI, or a table of round trips", () => chooser.click());
+    const open = button("Open", "Open a scenario, a failure file from CI, or a table of round-trip times", () => chooser.click());
     const share = button("Share", "Copy a link to what you see", () => void this.share());
     const dialogs = [manual(lookUp), install(data)];
     const choosing = {
@@ -343,7 +343,7 @@ export class Playground {
 
     const field = make("input", { readonly: "", "aria-label": "The link", value: location.href });
     const isLocal = location.protocol === "file:";
-    const where = isLocal ? " It leads to the file on this computer. Other users add the part from the # on to the address of their copy." : "";
+    const where = isLocal ? " It points to a file on this computer. Others can use it by appending the part that starts with # to the address of their own copy." : "";
     this.say(`${(await copied(location.href)) ? "The link is copied." : "Copy this link."}${where}`, field);
     field.select();
   }

@@ -71,7 +71,7 @@ export class Result {
 
   /** The scenario has changed, so the verdict and its next steps no longer count. */
   outdate(again: () => void): void {
-    this.verdict.replaceChildren(make("p", {}, "You have changed the scenario. What you see is about the earlier text."));
+    this.verdict.replaceChildren(make("p", {}, "You have changed the scenario. This result is for the earlier version."));
     this.advise("");
     this.offer(button("Show the new result", "Run the command for the new text (Ctrl+Enter)", again));
   }
@@ -118,6 +118,6 @@ export function bugChoices(bugs: [id: string, title: string, about: string][], p
   });
 
   const without = button("Search without a planted bug", "Test the algorithm as it is", () => plant(""));
-  const how = "splitbrain injects random faults, such as crashes and cuts, into many runs. It checks each run, and reduces a failure to a short story.";
+  const how = "splitbrain injects random faults, such as crashes and partitions, into many runs. It checks each run, and shrinks a failure to a short counterexample.";
   return make("div", { class: "choices" }, make("div", { class: "cards" }, ...cards), make("p", { class: "quiet" }, how), make("p", {}, without));
 }

@@ -11,7 +11,7 @@ import { Progress } from "./progress";
 /** A longer output is cut on the screen. The saved text is complete. */
 const MOST_CHARACTERS = 300_000;
 
-const WELCOME = `Each button types a command of the installed splitbrain. You can change it, or type your own.
+const WELCOME = `Each button runs a splitbrain command, which appears here. You can change it, or type your own.
 In a command, scenario.toml is the text of the editor, and failure.toml is the run that failed.
 `;
 

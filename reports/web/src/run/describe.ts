@@ -10,11 +10,11 @@ const CAUSES: Record<Cause, string> = {
   [Cause.Request]: "receives a request",
   [Cause.Answer]: "receives a reply",
   [Cause.Timer]: "timer expires",
-  [Cause.Synced]: "disk sync is complete",
+  [Cause.Synced]: "fsync completes",
   [Cause.Client]: "acts",
   [Cause.Strikes]: "occurs",
   [Cause.Heals]: "heals",
-  [Cause.Idle]: "finds no target",
+  [Cause.Idle]: "has no effect",
   [Cause.Killed]: "is killed",
 };
 
@@ -23,7 +23,7 @@ const EFFECTS: Record<Effect, string> = {
   [Effect.Reply]: "replies",
   [Effect.Claim]: "reports",
   [Effect.Write]: "writes",
-  [Effect.Sync]: "starts a disk sync",
+  [Effect.Sync]: "starts an fsync",
   [Effect.Timer]: "sets a timer",
   [Effect.Invoke]: "starts an operation",
   [Effect.Ask]: "sends a request",

@@ -2,7 +2,6 @@
 
 import type { Cell } from "../format";
 import { properName } from "./names";
-import { seedWords } from "../words";
 import { command } from "../../page/command";
 import { foreign, make } from "../../page/dom";
 import { count, counted, label, span } from "../../page/words";
@@ -37,12 +36,12 @@ function told({ shown, data }: Grid): Node[] {
   line("Promises", PROMISES[promisedOf(cell)]);
   if (cell.state !== "none") {
     line("Seeds", seeds(cell, data.count));
-    line("Faults occurred", cell.struck === 0 ? "never: they found no target" : counted(cell.struck, "time"));
+    line("Faults occurred", cell.struck === 0 ? "never: there was nothing for them to affect" : counted(cell.struck, "time"));
     const unavailable =
       cell.unavailable === null ? "not measured: there are no clients" : `${span(cell.unavailable)} (median of all seeds)`;
     line("Longest time without service", unavailable);
   }
-  line("Setting", foreign(row.setting, 200));
+  line("Setup", foreign(row.setting, 200));
   found.push(list);
   if (cell.shown !== null) found.push(...firstShown(cell.shown));
   return found;
@@ -61,7 +60,7 @@ function seeds({ seeds: { live, blocked, unsafe, unknown } }: Cell, all: number)
 
 function firstShown({ seed, property, why, replay }: NonNullable<Cell["shown"]>): Node[] {
   return [
-    make("h4", {}, "First seed with this result: ", foreign(seedWords(seed), 40)),
+    make("h4", {}, "First seed with this result: ", foreign(seed, 40)),
     make("p", { class: "why" }, make("b", {}, foreign(property)), " ", foreign(why, 1000)),
     command(replay, `repeats seed ${label(seed)}`),
   ];

@@ -5,10 +5,10 @@ import { make } from "../../page/dom";
 import { type Promised, STATES } from "./states";
 
 const FRAMES: [Promised, string][] = [
-  ["both", "promises safety, and service after the faults"],
-  ["safe", "promises safety only"],
-  ["live", "promises service after the faults only"],
-  ["nothing", "promises nothing"],
+  ["both", "the protocol promises safety, and service after the faults"],
+  ["safe", "the protocol promises safety only"],
+  ["live", "the protocol promises only service after the faults"],
+  ["nothing", "the protocol promises nothing"],
 ];
 
 /** One line above the matrix, with the signs that it has. */
@@ -18,7 +18,7 @@ export function signs({ rows }: Matrix): HTMLElement {
     if (!rows.some(({ cells }) => cells.some((cell) => cell.state === state))) continue;
     list.append(make("li", {}, make("span", { class: `cell ${state}`, "aria-hidden": "true" }, sign), short));
   }
-  list.append(make("li", {}, make("span", { class: "cell sample promised-both" }), "full frame: this is promised"));
+  list.append(make("li", {}, make("span", { class: "cell sample promised-both" }), "full frame: safety and service are promised"));
   return list;
 }
 

@@ -14,11 +14,11 @@ import { Grid } from "./grid";
 import { legend, signs } from "./legend";
 
 const HOW = [
-  "Each cell summarizes simulated runs of one protocol under one class of faults, one run per seed. The sign is " +
+  "Each cell summarizes simulated runs of one protocol under one class of faults, one run per seed. The symbol is " +
     "the measured result, and the frame shows what the protocol promises. A cell in which a promise is broken is marked.",
   "Safe means that no safety property failed: for example, no two values were chosen, and no confirmed write was lost. " +
     "Live means that clients were also served, during the faults and after all faults were over (healed). A result " +
-    "outside of the promises is no bug.",
+    "that the protocol does not promise to avoid is not a bug.",
 ];
 
 const KEYS: [string, string][] = [
@@ -55,13 +55,13 @@ function size(data: Matrix): string {
 }
 
 function parts(data: Matrix): Fold[] {
-  const frames = fold("signs", "Signs and frames", "what a cell shows", () => {
+  const frames = fold("signs", "Symbols and frames", "what a cell shows", () => {
     const part = content(...HOW);
     part.append(legend());
     return part;
   });
   const words = fold("classes", "Descriptions", "of each class of faults and each protocol", () => classes(data));
-  const done = fold("method", "How it was done", "seeds, version, and the command that repeats it", () => method(data));
+  const done = fold("method", "Method", "seeds, version, and the command that repeats it", () => method(data));
   return [frames, words, done];
 }
 

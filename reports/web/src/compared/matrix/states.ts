@@ -21,7 +21,7 @@ export const STATES: Record<Cell["state"], State> = {
     sign: "▮",
     word: "blocked",
     short: "safe, but clients are not served",
-    about: "safe on every seed, but no client was served for more than half of the time with faults, or after the faults",
+    about: "safe on every seed, but service stopped for more than half of the time with faults, or did not resume afterwards",
   },
   unsafe: {
     sign: "✗",
@@ -33,7 +33,7 @@ export const STATES: Record<Cell["state"], State> = {
     sign: "?",
     word: "undecided",
     short: "undecided",
-    about: "no check failed, but at least one reached its limit before it found an answer",
+    about: "no check failed, but at least one reached its limit before it had a result",
   },
   none: {
     sign: "–",

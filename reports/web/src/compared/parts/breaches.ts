@@ -1,7 +1,7 @@
 // The properties that failed, on which seeds, and the command that repeats each run.
 
 import type { Breach, Compared, Contender, Property } from "../format";
-import { replayOf, seedWords } from "../words";
+import { replayOf } from "../words";
 import { command } from "../../page/command";
 import { foreign, make } from "../../page/dom";
 import { verdictSign } from "../../page/verdicts";
@@ -67,7 +67,7 @@ function told(one: Contender, { seed, why, replay }: Breach): HTMLElement {
   const words = make(
     "p",
     { class: "why" },
-    make("b", {}, "seed ", foreign(seedWords(seed), 40)),
+    make("b", {}, "seed ", foreign(seed, 40)),
     " ",
     foreign(why, 1000),
   );
@@ -80,7 +80,7 @@ function told(one: Contender, { seed, why, replay }: Breach): HTMLElement {
 }
 
 function undecided(one: Contender, { property, unknown }: Property): HTMLElement {
-  const words = `undecided on ${counted(unknown, "seed")}: the check reached its limit before it found an answer`;
+  const words = `undecided on ${counted(unknown, "seed")}: the check reached its limit before it had a result`;
   const line = make(
     "div",
     { class: "line" },

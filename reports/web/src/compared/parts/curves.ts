@@ -56,15 +56,15 @@ class Curves {
     this.measure = names[0]!;
     this.part = content(
       "The chart shows percentiles of all samples of all seeds. p50 is the median: half of the samples are at most this " +
-        "large. p99 is the value that 99 % of the samples do not exceed. The steps from p90 to p99 and from p99 to " +
+        "large. p99 is the value that 99% of the samples do not exceed. The steps from p90 to p99 and from p99 to " +
         "p99.9 are equally wide, because the slowest operations matter most. The vertical axis is logarithmic. The " +
         "lower line is the faster one. If two lines cross, one is faster for most operations and slower for the rest.",
-      "This chart does not compare pairs: a protocol that completes more operations has more samples here. The " +
-        "differences on the same seeds are shown above.",
+      "This chart pools the samples of all seeds, so a protocol that completes more operations has more samples here. " +
+        "The table of results above compares the protocols seed by seed.",
     );
     const select = make(
       "select",
-      { "aria-label": "Measure" },
+      { "aria-label": "Metric" },
       ...names.map((name) => make("option", {}, label(name, 40))),
     );
     select.addEventListener("change", () => this.show(names[select.selectedIndex]!));

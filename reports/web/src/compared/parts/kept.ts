@@ -14,15 +14,15 @@ const LAID = 4;
 
 export function kept(data: Compared): HTMLElement {
   const part = content(
-    "A property is a rule that each run is checked for. A promise is a property that the protocol guarantees under " +
-      "named faults. A row holds if all promises were kept on every seed. It failed if a promise was broken on at " +
-      "least one seed. It is undecided if no promise was broken, but a check reached its limit before it found an answer.",
-    "A property can also fail under faults for which the protocol promises nothing. This is no bug in the protocol, " +
-      "but often good to know, so the page lists it. The command beside a failure repeats that run.",
-    "An expectation is a condition of the scenario: for the measures of one protocol or variant, or for the " +
-      "comparison of two. Some conditions need a minimum number of seeds. With fewer seeds they are not checked.",
+    "Each run is checked for properties such as linearizability. A promise is a property that the protocol guarantees " +
+      "under the faults of the scenario. A row holds if all promises were kept on every seed. It failed if a promise was broken on at " +
+      "least one seed. It is undecided if no promise was broken, but a check reached its limit before it had a result.",
+    "A property can also fail under faults for which the protocol promises nothing. That is not a bug in the protocol, " +
+      "but the report lists it because it shows the protocol's limits. The command beside a failure repeats that run.",
+    "An expectation is an entry of [expect] in the scenario. It limits a metric of one protocol or variant, or " +
+      "compares two of them. Some expectations need a minimum number of seeds, and are not checked with fewer.",
   );
-  const columns = ["Name", "Promises", "Seeds", "Nodes", "Setting", "Faults that occurred"];
+  const columns = ["Name", "Promises", "Seeds", "Nodes", "Setup", "Faults that occurred"];
   const head = make("tr", {}, ...columns.map((name) => make("th", { scope: "col" }, name)));
   const rows = data.contenders.map((one) => row(data, one));
   const table = make(

@@ -10,13 +10,13 @@ import { inList, names } from "./names";
 
 export function method(data: Compared): HTMLElement {
   const part = content(
-    "This page compares simulated runs of distributed systems. Each protocol or variant ran with the same seeds. " +
+    "This report compares simulated runs of distributed systems. Each protocol or variant ran with the same seeds. " +
       "The seed determines the faults and their times, the requests of the clients, and the random behaviour of the " +
-      "network. For each seed, these are the same for all, so the page compares pairs of runs (common random numbers). " +
-      "A hundred pairs show differences for which unrelated runs would need thousands.",
-    "A cell has a ratio if chance would hardly make the difference (sign test, 5 %), and a colour if it is more than a tenth.",
-    "The first column is the baseline: the others are compared with it. All times are simulated times. " +
-      "The same seeds always give the same page, so the command repeats the comparison exactly.",
+      "network. For each seed, these are the same for all, so the report compares pairs of runs (common random numbers). " +
+      "Pairs reveal a difference with far fewer runs than unrelated seeds would need.",
+    "A cell shows its ratio to the first column if the difference is statistically significant (sign test, 5% level). It is coloured if it is also more than 10% better or worse.",
+    "All other columns are compared with the first one. All times are simulated times. " +
+      "The same seeds always give the same report, so the command repeats the comparison exactly.",
   );
   part.append(titles(data), facts(data), command(data.reproduce, "repeats this comparison", "Repeat this comparison:"));
   return part;

@@ -8,7 +8,7 @@ import { count } from "../../page/words";
 export function percentiles(texts: string[]): HTMLElement | null {
   if (!texts.some((text) => /\.p\d/.test(text))) return null;
   const words =
-    "In names such as latency.p50, p50 is the median of a run, and p99 is the value that 99 % of its samples do not exceed.";
+    "In names such as latency.p50, p50 is the median of a run, and p99 is the value that 99% of its samples do not exceed.";
   return make("p", { class: "quiet" }, words);
 }
 

@@ -36,6 +36,6 @@ export function paintPanels({ svg, width, height: high }: Drawing, rows: Row[]):
       draw("text", { x: left, y: box.top - 5, class: "name" }, tail(name, 50)),
     );
   });
-  svg.append(draw("text", { x: (left + right) / 2, y: high - 5, "text-anchor": "middle" }, "shaded: the share of the seeds with a fault"));
+  svg.append(draw("text", { x: (left + right) / 2, y: high - 5, "text-anchor": "middle" }, "shaded: share of runs with an active fault"));
   return { x, top: GAP, bottom: high - BELOW };
 }

@@ -17,7 +17,7 @@ export function hasRhythm({ contenders }: Compared): boolean {
 
 export function rhythm(choice: Choice): HTMLElement {
   const { contenders } = choice.data;
-  const part = make("figure", { id: "time" }, make("figcaption", {}, make("b", {}, "Successful requests per second, mean of the seeds")));
+  const part = make("figure", { id: "time" }, make("figcaption", {}, make("b", {}, "Successful requests per second, averaged over all seeds")));
   const rows = () =>
     contenders
       .flatMap((one, place) => (choice.look.drawn.has(place) && one.clients > 0 ? [rowOf(one, place)] : []))

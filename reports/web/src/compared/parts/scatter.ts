@@ -5,7 +5,7 @@ import { type Box, drawColumns, drawFrame, drawLevels, xIn, yIn } from "../chart
 import { Drawing } from "../chart/drawing";
 import { dots, draw, textWidth } from "../../page/svg";
 import type { Choice } from "../choice";
-import { markName, quantity, seedAt, seedWords } from "../words";
+import { markName, quantity, seedAt } from "../words";
 import { button, make } from "../../page/dom";
 import { hideTip, showTip } from "../../page/tip";
 import { label, tail } from "../../page/words";
@@ -67,7 +67,7 @@ export class Scatter {
     const { pairs } = this;
     if (pairs === null || pairs.places.length === 0) {
       this.points = [];
-      svg.append(draw("text", { x: 12, y: 24 }, "No seed has a value on both sides."));
+      svg.append(draw("text", { x: 12, y: 24 }, "No seed has a value for both."));
       return;
     }
     const scale = fitting([...pairs.first, ...pairs.other], markName(pairs.difference.unit), width < 420 ? 4 : 6);
@@ -95,8 +95,8 @@ export class Scatter {
     const how = isLog ? ", logarithmic" : "";
     svg.append(
       draw("path", { d: `M${left} ${bottom}L${right} ${top}`, class: "equal-line" }),
-      draw("text", { x: left + 8, y: top + 14, class: "region" }, `${other} has more`),
-      draw("text", { x: right - 8, y: bottom - 8, class: "region", "text-anchor": "end" }, `${other} has less`),
+      draw("text", { x: left + 8, y: top + 14, class: "region" }, `${other} is higher`),
+      draw("text", { x: right - 8, y: bottom - 8, class: "region", "text-anchor": "end" }, `${other} is lower`),
       draw("text", { x: (left + right) / 2, y: bottom + 36, class: "name", "text-anchor": "middle" }, first + how),
       draw(
         "text",
@@ -112,7 +112,7 @@ export class Scatter {
     if (point === undefined) return;
     const [x, y] = point;
     const { svg } = this.drawing;
-    const seed = seedWords(seedAt(this.choice.data.first, this.pairs!.places[i]!));
+    const seed = seedAt(this.choice.data.first, this.pairs!.places[i]!);
     const words = this.pairs!.places[i] === this.pairs!.widest ? `largest difference: seed ${seed}` : `seed ${seed}`;
     // Away from the other dots, if there is space.
     const middle = this.points.reduce((sum, [px]) => sum + px, 0) / this.points.length;
@@ -164,7 +164,7 @@ export class Scatter {
     const values = [pairs!.first[this.at]!, pairs!.other[this.at]!];
     const line = (i: number) =>
       make("span", { class: "pair" }, make("bdi", {}, tail(names[i]!)), make("b", {}, quantity(unit, values[i]!)));
-    showTip(where, [`seed ${seedWords(seedAt(choice.data.first, pairs!.places[this.at]!))}`, line(0), line(1)]);
+    showTip(where, [`seed ${seedAt(choice.data.first, pairs!.places[this.at]!)}`, line(0), line(1)]);
   }
 
   /** Clears the selection, or leaves the drawing if no seed is selected. */

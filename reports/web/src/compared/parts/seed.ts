@@ -1,7 +1,7 @@
 // One seed: the values of both, and the commands that repeat its runs.
 
 import type { Difference } from "../format";
-import { factor, quantity, replayOf, seedAt, seedWords, signed } from "../words";
+import { factor, quantity, replayOf, seedAt, signed } from "../words";
 import type { Choice } from "../choice";
 import { command } from "../../page/command";
 import { button, foreign, make } from "../../page/dom";
@@ -27,7 +27,7 @@ function held(choice: Choice): Node[] {
     value: of?.of[place]?.[look.pinned] ?? null,
   }));
   const free = button("Clear selection", "Select no seed", () => choice.set({ pinned: -1 }));
-  const found: Node[] = [make("div", { class: "headline" }, make("h3", {}, `Seed ${seedWords(seed)}`), free)];
+  const found: Node[] = [make("div", { class: "headline" }, make("h3", {}, `Seed ${seed}`), free)];
   const list = make("dl", { class: "values" });
   const line = (name: Node | string, value: string) =>
     list.append(make("div", {}, make("dt", {}, name), make("dd", {}, value)));
@@ -70,14 +70,14 @@ function spread({ less, equal, greater, pairs }: Difference): HTMLElement {
   return make(
     "p",
     { class: "quiet" },
-    `Compared with the baseline on ${count(pairs)} seeds: less on ${count(less)}, equal on ${count(equal)}, more on ${count(greater)}.`,
+    `Compared with the first column on ${count(pairs)} seeds: lower on ${count(less)}, equal on ${count(equal)}, higher on ${count(greater)}.`,
   );
 }
 
 /** The page may have no values for the seed with the largest difference, but its runs can be repeated. */
 function widest(choice: Choice, { widest: seed, with: other }: Difference, place: number): HTMLElement {
   if (place >= 0) {
-    const go = button(`seed ${seedWords(seed)}`, "Select this seed", () => choice.set({ pinned: place }));
+    const go = button(`seed ${seed}`, "Select this seed", () => choice.set({ pinned: place }));
     go.className = "link";
     return make("p", {}, "Largest difference: ", go, ".");
   }
@@ -85,7 +85,7 @@ function widest(choice: Choice, { widest: seed, with: other }: Difference, place
   const box = make(
     "div",
     {},
-    make("p", {}, "Largest difference: seed ", foreign(seedWords(seed), 40), ", which the drawing does not show."),
+    make("p", {}, "Largest difference: seed ", foreign(seed, 40), ", which the chart does not show."),
   );
   for (const one of [contenders[0]!, contenders[other]!]) {
     box.append(make("h4", {}, "Repeat the run of ", foreign(one.name, NAME)));

@@ -1,7 +1,7 @@
 // One measure seed by seed. Each seed is a dot: the value of the baseline on the x axis, the other value on the y axis.
 
 import type { Difference } from "../format";
-import { placeOf, seedAt, seedWords } from "../words";
+import { placeOf, seedAt } from "../words";
 import type { Choice } from "../choice";
 import { content } from "../folds";
 import { foreign, make } from "../../page/dom";
@@ -34,8 +34,8 @@ export function seeds(choice: Choice): Seeds {
   const { data } = choice;
   const part = content(
     "Each dot is one seed. Both runs of a seed have the same faults, clients and random network behaviour. The " +
-      "horizontal axis shows the value of the baseline, the vertical axis the value of the other. On the dashed line " +
-      "both are equal. Look at dots that are far away from all others: select one, and the page shows the commands " +
+      "horizontal axis shows the value of the first protocol or variant, and the vertical axis that of the selected one. On the dashed line " +
+      "both are equal. Look at dots that are far away from all others: select one, and the report shows the commands " +
       "that repeat its runs.",
     "Keyboard: the left and right arrows go through the seeds, up and down go to the next larger or smaller " +
       "difference. Enter selects a seed, Escape clears the selection, and w selects the seed with the largest difference.",
@@ -44,7 +44,7 @@ export function seeds(choice: Choice): Seeds {
   data.contenders.forEach((one, i) => {
     if (data.differences.some((difference) => difference.with === i)) others.append(make("option", { value: String(i) }, tail(one.name, 60)));
   });
-  const measures = make("select", { "aria-label": "Measure" });
+  const measures = make("select", { "aria-label": "Metric" });
   const note = make("p", { class: "quiet" });
   const scatter = new Scatter(choice, () => pairs(choice));
   const first = make("span", {}, "compared with ", foreign(data.contenders[0]!.name, NAME), " in");
@@ -97,16 +97,16 @@ export function pairs({ data, look }: Choice): Pairs | null {
 }
 
 function told({ data, look }: Choice, found: Pairs | null): string {
-  if (found === null) return "Not compared: too few seeds have a value on both sides.";
-  const words = [`${counted(found.places.length, "seed")} with a value on both sides`];
+  if (found === null) return "Not compared: too few seeds have a value for both.";
+  const words = [`${counted(found.places.length, "seed")} with a value for both`];
   const names = [data.contenders[0]!, data.contenders[look.with]!].map(({ name }) => tail(name));
   if (found.onlyFirst > 0) words.push(`${count(found.onlyFirst)} with a value only for ${names[0]}`);
   if (found.onlyOther > 0) words.push(`${count(found.onlyOther)} with a value only for ${names[1]}`);
   let line = `${words.join(", ")}.`;
   if (data.values.seeds < data.count) {
-    const last = seedWords(seedAt(data.first, data.values.seeds - 1));
+    const last = seedAt(data.first, data.values.seeds - 1);
     const some = `${count(data.values.seeds)} of ${counted(data.count, "seed")}`;
-    line += ` The drawing shows the first ${some}, up to seed ${last}. Medians and intervals use all seeds.`;
+    line += ` The chart shows the first ${some}, up to seed ${last}. Medians and intervals use all seeds.`;
   }
   return line;
 }

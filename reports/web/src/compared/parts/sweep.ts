@@ -15,27 +15,27 @@ const HIGH = 340;
 
 export function sweep(plots: Plot[]): HTMLElement {
   const titles = plots.map(({ x, y }) => make("option", {}, label(`${y[0]} by ${x[0]}`, 70)));
-  const chosen = make("select", { "aria-label": "Plotted measure" }, ...titles);
+  const chosen = make("select", { "aria-label": "Plotted metric" }, ...titles);
   const caption = make("figcaption");
   const drawing = new Drawing(
-    "The sweep",
+    "Parameter sweep",
     (wide) => [wide, HIGH],
     (made) => {
       paint(made, plots[chosen.selectedIndex]!, reader);
       caption.replaceChildren(...legend(plots[chosen.selectedIndex]!));
     },
   );
-  const reader: Reader = new Reader(drawing, "The sweep");
+  const reader: Reader = new Reader(drawing, "Parameter sweep");
   chosen.addEventListener("change", () => drawing.redraw());
   return make("figure", { id: "sweep" }, chosen, drawing.element, caption);
 }
 
 function legend({ key, x, curves }: Plot): HTMLElement[] {
   const lines = curves.map(({ name, power, formula }, i) => {
-    const grows = power === null ? "" : `: like ${key}^${(power / 1000).toFixed(1)}`;
+    const grows = power === null ? "" : `: grows like ${key}^${(power / 1000).toFixed(1)}`;
     return make("p", {}, swatch(i), " ", foreign(name + grows + (formula === null ? "" : `; thin line: ${formula[0]}`), NAME));
   });
-  return x[0] === key ? lines : [...lines, make("p", { class: "quiet" }, "The number at a point is its ", foreign(key), ".")];
+  return x[0] === key ? lines : [...lines, make("p", { class: "quiet" }, "Each point is labelled with its value of ", foreign(key), ".")];
 }
 
 /** From 0, so that a small difference looks small, unless the values span two powers of ten. */

@@ -21,7 +21,7 @@ import { Selection } from "./selection";
 import { failureHeader, otherProperties, replayCommand } from "./summary";
 
 const HOW = [
-  "The story has the steps that led to the violation, from top to bottom. Click a step, or use the arrow keys, to see its node before and after it.",
+  "The counterexample shows the steps that led to the violation, from top to bottom. Click a step, or use the arrow keys, to see the state of its node before and after the step.",
   "Each node or client has a line. It is thick while the node leads, and dotted while it is down. An arrow is a message that the step sent or received. An arrow that ends in a cross is a lost message.",
   "A dot marks the node that acts, a diamond a candidate, and a star a new leader. A cross is a crash, a ring a restart, and two bars are a pause. A bolt is another fault, and a hollow bolt is its end. A dashed line across all nodes is a fault of the network.",
 ];
@@ -43,14 +43,14 @@ export function mountFailure(cursor: Cursor, report: Report, failure: Failure): 
   const openTables = failure.isReduced ? null : small;
   const foldedTables = failure.isReduced && small !== null ? fold("Tables and costs", small) : null;
 
-  const help = runHelp([["↑ ↓", "previous or next step of the story, after a click on it"]]);
+  const help = runHelp([["↑ ↓", "previous or next step of the counterexample, after a click on it"]]);
   const whole = fold(`The whole run: ${counted(run.page.head.steps, "step")}, with charts`, ...truncated(cursor), ...explorer(cursor, report, marks, help.toggle));
   whole.id = "whole";
 
   const text = story(report.story);
   const folds = about(cursor, report.moments);
-  const how = fold("How to read the story", ...HOW.map((words) => make("p", {}, words)));
-  folds.prepend(...[how, foldedTables, text && fold("The story as text", text)].filter((part) => part !== null));
+  const how = fold("How to read the counterexample", ...HOW.map((words) => make("p", {}, words)));
+  folds.prepend(...[how, foldedTables, text && fold("The counterexample as text", text)].filter((part) => part !== null));
 
   const parts = [failureHeader(run, failure), main, otherProperties(failure), replayCommand(run), openTables, folds, whole, help.element];
   page().classList.add("failed");

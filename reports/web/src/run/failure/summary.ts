@@ -13,7 +13,7 @@ export function failureHeader(run: Run, { isReduced, size, bugs }: Failure): HTM
   const finding = violated(run);
   const [headline, rest] = finding === undefined ? [name, ""] : reason(run, finding);
 
-  const extent = make("p", { class: "size" }, isReduced ? "Reduced to " : "", foreign(size, 400));
+  const extent = make("p", { class: "size" }, isReduced ? "Shrunk to " : "", foreign(size, 400));
   const planted = bugs.map(({ id, about }) => make("p", { class: "planted" }, "The planted bug ", make("b", {}, label(id, 80)), about === "" ? "" : ": ", foreign(about, 400), "."));
 
   return make(

@@ -11,9 +11,9 @@ import { verdictSign } from "../../page/verdicts";
 import { count, counted, exactly, label, moment, shown, span, tail } from "../../page/words";
 
 const HOW = [
-  "This page shows one simulated run of a distributed system: nodes exchange messages, clients send requests, and faults occur. All times are simulated times. The same scenario and seed always give the same run, so the command above repeats it exactly.",
-  "A property is a rule that the run is checked for. A promise is a property that the protocol guarantees under named faults. A property that fails under other faults breaks no promise.",
-  "All parts of the page share one cursor, the black line, and one window of time. The strip that stays at the top shows the whole run: the faults, the leaders, and the operations that succeeded (bars up) or did not (bars down). Drag its frame to move the window, or the edges of the frame to resize it.",
+  "This report shows one simulated run of a distributed system: nodes exchange messages, clients send requests, and faults occur. All times are simulated times. The same scenario and seed always give the same run, so the command above repeats it exactly.",
+  "The run is checked for properties such as linearizability. A promise is a property that the protocol guarantees under the faults of this run. If the faults are outside the protocol's fault model, a property can fail without breaking a promise.",
+  "All parts of the report share one cursor, the black line, and one window of time. The strip that stays at the top shows the whole run: the faults, the leaders, and the operations that succeeded (bars up) or did not (bars down). Drag its frame to move the window, or the edges of the frame to resize it.",
 ];
 
 const GROUPS = [
@@ -33,7 +33,7 @@ export function about(cursor: Cursor, { causes, events, more }: Moments): HTMLEl
   const steps = causes.map((cause) => ({ ...cause, place: placeOfStep(cursor.run.steps, cause.step) }));
   const story = steps.length < 2 ? null : fold(`All ${count(steps.length)} steps of the failure`, eventList(cursor, steps));
   const run = fold(`About this run: ${tail(head.scenario, 60)}, seed ${label(head.seed)}`, facts(cursor), settings(head.settings));
-  return make("div", { class: "folds" }, story, ...found, all, run, fold("How this page works", ...HOW.map((words) => make("p", {}, words))));
+  return make("div", { class: "folds" }, story, ...found, all, run, fold("How to read this report", ...HOW.map((words) => make("p", {}, words))));
 }
 
 function facts(cursor: Cursor): HTMLElement {
@@ -45,7 +45,7 @@ function facts(cursor: Cursor): HTMLElement {
   fact("Protocol", head.protocol);
   fact("Seed", head.seed);
   if (head.planted.length > 0) fact(head.planted.length === 1 ? "Planted bug" : "Planted bugs", head.planted.join(", "), { class: "planted" });
-  fact("Simulated time", `${span(head.end)}; all faults are over (healed) at ${span(head.heal)}`);
+  fact("Simulated time", `${span(head.end)}; all faults have healed by ${span(head.heal)}`);
   fact("Steps", count(head.steps));
   fact("splitbrain version", head.engine);
   fact("Digest (checksum of the run)", head.digest);
@@ -100,10 +100,10 @@ export function truncated(cursor: Cursor): HTMLElement[] {
   const all = page.head.steps;
   const found: string[] = [];
   const numbers = (from: number, until: number) => `steps ${count(steps.first + from)} to ${count(steps.first + until - 1)}`;
-  if (steps.length === 0) found.push(`This page has none of the ${counted(all, "step")} of the run.`);
+  if (steps.length === 0) found.push(`This report has none of the ${counted(all, "step")} of the run.`);
   else if (steps.length < all) {
     found.push(
-      `This page shows ${numbers(0, steps.length)} of ${count(all)}. The other ${counted(all - steps.length, "step")} were left out to keep the page small. The verdict, the faults and the leaders are those of the whole run.`,
+      `This report shows ${numbers(0, steps.length)} of ${count(all)}. The other ${counted(all - steps.length, "step")} were left out to keep the report small. The verdict, the faults and the leaders are those of the whole run.`,
     );
   }
   const [from, until] = steps.words;

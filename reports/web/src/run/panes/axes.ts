@@ -6,7 +6,7 @@ export type Axis = "steps" | "time";
 
 /** Calls `show` with the first axis, and with each one that the user chooses. */
 export function axisSwitch(first: Axis, show: (axis: Axis) => void): HTMLElement {
-  const steps = button("By steps", "Give each step its own room, however short it is", () => choose("steps"));
+  const steps = button("By steps", "Draw the steps in causal order, however close in time they are", () => choose("steps"));
   const time = button("By time", "Draw all steps at their times", () => choose("time"));
   const choose = (axis: Axis) => {
     steps.setAttribute("aria-pressed", String(axis === "steps"));

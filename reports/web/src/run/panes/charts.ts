@@ -37,7 +37,7 @@ export function charts(cursor: Cursor): HTMLElement | null {
   const part = section(
     "charts",
     "Charts",
-    "Latency: each dot is one operation, at the time of its reply. The higher the dot, the longer the operation took. The scale is logarithmic: each line is ten times the line below. Crosses are operations that failed or have an unknown outcome.",
+    "Latency: each dot is one operation, at the time of its reply. The higher the dot, the longer the operation took. The scale is logarithmic: each grid line marks ten times the latency of the one below. Crosses are operations that failed or have an unknown outcome.",
     "The two charts below show the operations that ended and the messages that were sent, per second. Bars that point down are operations that did not succeed, or lost messages.",
   );
   part.append(new Charts(cursor, hasReplies).plane.element);

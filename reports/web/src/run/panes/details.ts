@@ -28,7 +28,7 @@ function about(cursor: Cursor, place: number): Node[] {
   const { steps, texts } = run;
   const title = make("h3", {}, `Step ${stepNumber(run, place)}`, make("span", { class: "quiet" }, ` ${who(run, place)} at ${exactly(steps.at[place]!)}`));
   const unpin = button("Unpin", "Unpin this step (Esc)", () => cursor.set({ pinned: -1 }));
-  const zoom = button("Zoom to its past", "Show the time in which the events happened that led to this step", () => toPast(cursor), "z");
+  const zoom = button("Zoom to its past", "Zoom to the events that led to this step", () => toPast(cursor), "z");
   const why = make("p", { class: "cause" }, causeWords(run, place, FULL));
   const state = texts.get(steps.state[place]!);
   return [
@@ -59,7 +59,7 @@ function effects(cursor: Cursor, place: number): Node[] {
   const { steps } = cursor.run;
   const [from, until] = [steps.effects[place]!, steps.effects[place + 1]!];
   const [first, last] = steps.words;
-  if (place < first || place >= last) return [make("p", { class: "quiet" }, "The texts and messages of this step were left out to keep the page small.")];
+  if (place < first || place >= last) return [make("p", { class: "quiet" }, "The texts and messages of this step were left out to keep the report small.")];
   if (from === until) return [make("p", { class: "quiet" }, "This step had no effects.")];
   const list = make("ol", { class: "effects" });
   for (let effect = from; effect < Math.min(until, from + MOST_EFFECTS); effect++) list.append(make("li", {}, effectWords(cursor.run, effect, FULL)));

@@ -15,7 +15,7 @@ export function events(cursor: Cursor): HTMLElement {
   const part = section(
     "events",
     "Events",
-    "Everything that happens is a step: a message arrives, a timer expires, a disk sync is complete, or a fault occurs. Each line shows the number of the step, its time, the node or client, the cause and the effects.",
+    "Everything that happens is a step: a message arrives, a timer expires, an fsync completes, or a fault occurs. Each line shows the number of the step, its time, the node or client, the cause and the effects.",
     "Click a step to pin it. Its details then appear beside the diagram, with links to its cause and to the steps that it caused. The causal past of a step is everything that can have influenced it: the earlier steps of the same node, and the steps behind each message that the node had received.",
   );
   const search = new Search(cursor.run);

@@ -13,7 +13,7 @@ import { count, counted, label, shown } from "../../page/words";
 const SENTENCES = {
   holds: "The protocol kept all its promises in this run.",
   broken: "The protocol broke at least one promise in this run.",
-  unknown: "No check failed, but at least one reached its limit before it found an answer.",
+  unknown: "No check failed, but at least one reached its limit before it had a result.",
   "not-judged": "This run could not show whether the protocol keeps its promises.",
 } as const;
 
@@ -39,7 +39,7 @@ export function header(cursor: Cursor, ...more: (HTMLElement | null)[]): HTMLEle
     make("h1", {}, title),
     caveats(run),
     rest === "" ? null : make("p", { class: "lead" }, rest),
-    head.planted.length === 0 ? null : make("p", { class: "quiet planted" }, "Planted in this run: ", foreign(head.planted.join(", "), 300), "."),
+    head.planted.length === 0 ? null : make("p", { class: "quiet planted" }, "Bugs planted in this run: ", foreign(head.planted.join(", "), 300), "."),
     command(head.reproduce, "repeats this run", "Repeat this run:"),
     ...more,
   );

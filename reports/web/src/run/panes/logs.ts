@@ -58,7 +58,7 @@ function writers(run: Run, lines: Line[]): HTMLSelectElement {
 function leftOut({ steps, page }: Run): HTMLElement | null {
   const [from, until] = steps.words;
   if (until - from >= page.head.steps) return null;
-  return make("span", { class: "quiet" }, `This page has only the lines from ${moment(steps.at[from]!)} to ${moment(steps.at[until - 1]!)}. Replay with --dump DIR for all lines.`);
+  return make("span", { class: "quiet" }, `This report has only the lines from ${moment(steps.at[from]!)} to ${moment(steps.at[until - 1]!)}. Replay with --dump DIR for all lines.`);
 }
 
 function row(run: Run, { place, text, times, last }: Line): HTMLElement {

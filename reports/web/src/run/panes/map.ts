@@ -18,7 +18,7 @@ const NAMED = 6;
 export class NodeMap {
   readonly choice = make("select");
   readonly canvas = make("canvas", { role: "img" });
-  private readonly bar = make("p", { class: "bar" }, make("label", {}, "Who has which value of", this.choice));
+  private readonly bar = make("p", { class: "bar" }, make("label", {}, "Each node's value of", this.choice));
   private readonly list = make("ul", { class: "values" });
   readonly element = make("div", { class: "map" }, this.bar, this.canvas, this.list);
   private last: { run: Run; time: number; census: Census } | null = null;
@@ -55,7 +55,7 @@ export class NodeMap {
     this.last = { run, time, census };
     this.canvas.hidden = until !== null && time >= until;
     if (this.canvas.hidden) {
-      return this.list.replaceChildren(make("li", { class: "quiet" }, `Values from ${moment(until!)} on are left out to keep the page small.`));
+      return this.list.replaceChildren(make("li", { class: "quiet" }, `Values from ${moment(until!)} on are left out to keep the report small.`));
     }
     drawGrid(this.canvas, run, census);
     this.canvas.setAttribute("aria-label", `${counted(run.nodes.length, "node")} at ${moment(time)}. The list that follows has their values.`);

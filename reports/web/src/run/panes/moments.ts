@@ -14,13 +14,13 @@ import { clusters } from "./cluster";
 const MOST_BLAMED = 3;
 
 const HOW = [
-  "Each picture shows the cluster right after a step. A full disc is a leader, a dashed circle a candidate, and a dotted circle a crashed node. The colour shows the epoch: the term in Raft, the ballot in Paxos, the view in PBFT. Nodes that take no part in the step are faint. In a ring, a straight arrow points to the successor of each node.",
-  "A bent arrow is the message that caused the step. A short orange line across a link marks a cut: in the middle, or close to the node that no longer receives messages if only one direction is cut. After a violation, a red ring marks the nodes that the violation names.",
+  "Each picture shows the cluster right after a step. A filled circle is a leader, a dashed circle a candidate, and a dotted circle a crashed node. The colour shows the epoch: the term in Raft, the ballot in Paxos, the view in PBFT. Nodes that take no part in the step are faint. In a ring, a straight arrow points to the successor of each node.",
+  "A bent arrow is the message that caused the step. A short orange line across a link marks a partition. If only one direction is blocked, the line is close to the node that receives nothing. After a violation, a red ring marks the nodes that the violation names.",
 ];
 const HOW_FAILED =
-  "The steps are chosen by their importance: faults and messages that concern the nodes of the violation, elections, crashes and restarts.";
+  "The pictures show only the key steps: elections, crashes, restarts, and the faults and messages that affect the nodes named in the violation.";
 const HOW_HELD =
-  "Faults, new leaders and long outages are the most important events. Of many, the page shows those around the longest time in which no client received an answer.";
+  "The pictures show only the key events: faults, new leaders and long outages. If there are many, they show those around the longest time in which no client received a response.";
 
 export function moments(cursor: Cursor, chosen: Moment[], { epoch, causes, events, more }: Moments): HTMLElement | null {
   if (chosen.length === 0) return null;

@@ -36,7 +36,7 @@ export function operations(cursor: Cursor): HTMLElement | null {
   const { left } = run.page.operations;
   if (left[0] + left[1] > 0) {
     const words = `${count(left[0])} before them and ${count(left[1])} after them are left out.`;
-    part.append(make("p", { class: "notice" }, `This page shows ${counted(run.operations.length, "operation")}; ${words}`));
+    part.append(make("p", { class: "notice" }, `This report shows ${counted(run.operations.length, "operation")}; ${words}`));
   }
   if (run.page.blame !== null) part.append(make("p", { class: "blame" }, make("b", {}, "✗ "), shown(run.page.blame.sentence)));
   part.append(new OperationsPane(cursor).plane.element);

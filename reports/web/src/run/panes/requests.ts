@@ -11,11 +11,11 @@ export function requests(grid?: Requests): HTMLElement | null {
   const part = section(
     "requests",
     "Faults at each kind of request",
-    "A row is a kind of request: its sender, the peer with its port, and its name without ids. A column is a fault that can occur at such a request.",
-    "More seeds or a longer duration try more, unless the scenario excludes a fault or spares a service. A request that no run has sent has no row.",
+    "This table shows which faults were injected into which requests. Each row is a kind of request, identified by its sender, its destination and port, and its name without ids. Each column is a fault that can affect such a request.",
+    "To cover more of the table, use more seeds or a longer duration. That does not help where the scenario excludes a fault or spares a service. A request that no run has sent has no row.",
   );
   const cells = grid.rows.flatMap(([, tried]) => tried).filter((tried) => tried !== null);
-  const share = `${count(cells.filter((tried) => tried).length)} of ${count(cells.length)} possible faults were tried, in all runs of the command that wrote this page.`;
+  const share = `${count(cells.filter((tried) => tried).length)} of ${count(cells.length)} possible faults were tried, in all runs of the command that wrote this report.`;
   const cut = grid.rows.length > MOST_ROWS ? ` The table has the first ${count(MOST_ROWS)} kinds.` : "";
   const heads = ["request", ...grid.actions].map((text) => make("th", { scope: "col" }, foreign(text)));
   const rows = grid.rows.slice(0, MOST_ROWS).map(([kind, tried]) => make("tr", {}, make("th", { scope: "row" }, foreign(kind, 200)), ...tried.map(cell)));

@@ -23,8 +23,8 @@ export function spread(cursor: Cursor): HTMLElement | null {
   if (run.page.replicas === undefined) return null;
   const part = section(
     "spread",
-    "Who knows what",
-    "Time runs from left to right. Each row is a node, or a group of nodes in a large cluster. The stronger the colour, the more of them have the latest value of the chosen key: of the values that live nodes have, the one that appeared last. Click to move the cursor.",
+    "How values spread",
+    "Time runs from left to right. Each row is a node, or a group of nodes in a large cluster. The stronger the colour, the more of them have the latest value of the chosen key, which is the newest value that any live node has. Click to move the cursor.",
     "Below, each node is a square, at the time of the cursor. A full square has the latest value, a small one an older value, an empty one none, and a cross is a node that is down. Siblings are concurrent writes that a node keeps side by side.",
   );
   const map = new NodeMap();

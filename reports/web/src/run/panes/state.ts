@@ -67,7 +67,7 @@ function shows(cursor: Cursor, lane: number): (Node | string)[] {
   for (let i = upperBound(own, place) - 1; i >= 0 && found.length < 2; i--) if (steps.state[own[i]!]! > 0) found.push(own[i]!);
   const [last, before] = found;
   const isLeftOut = place >= steps.words[1] || (last === undefined && steps.words[0] > 0);
-  if (isLeftOut) return [make("span", { class: "quiet" }, "left out to keep the page small")];
+  if (isLeftOut) return [make("span", { class: "quiet" }, "left out to keep the report small")];
   if (last === undefined) return [make("span", { class: "quiet" }, "none yet")];
   const now = parts(shown(texts.get(steps.state[last]!), MOST));
   const then = new Set(before === undefined ? [] : parts(shown(texts.get(steps.state[before]!), MOST)));

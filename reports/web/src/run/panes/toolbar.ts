@@ -24,7 +24,7 @@ export function toolbar(cursor: Cursor, help: () => void): HTMLElement {
   if (cursor.run.violation !== null) bar.append(button("Violation", "Go to the first violation", () => toViolation(cursor), "v"));
   if (cursor.run.page.faults.length > 0) bar.append(button("Fault", "Go to the next fault", () => toFault(cursor, 1), "f"));
   if (cursor.run.lives.leaders.length > 0) bar.append(button(leaderLabel(cursor.run), `Go to the next change of ${wordingOf(cursor.run).leader}`, () => toLeader(cursor, 1), "l"));
-  bar.append(past, button("Zoom to past", "Show the time in which the events happened that led to the pinned step", () => toPast(cursor), "z"), make("span", { class: "split" }), minus, plus, button("Whole run", "Show the whole run", () => cursor.show(0, cursor.run.end), "0"));
+  bar.append(past, button("Zoom to past", "Zoom to the events that led to the pinned step", () => toPast(cursor), "z"), make("span", { class: "split" }), minus, plus, button("Whole run", "Show the whole run", () => cursor.show(0, cursor.run.end), "0"));
   bar.append(where(cursor), button("Keys", "List the keyboard commands", help, "?"));
   cursor.listen((view, changed) => {
     if (changed.has("past")) past.setAttribute("aria-pressed", String(view.past));

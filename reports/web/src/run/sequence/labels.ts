@@ -54,7 +54,7 @@ function isLastAtItsTime({ steps }: Run, place: number): boolean {
 }
 
 function faultNote({ steps, page }: Run, place: number): string {
-  if (steps.cause[place] === Cause.Idle) return "fault without a target";
+  if (steps.cause[place] === Cause.Idle) return "fault without effect";
   const { kind = "fault", words = kind } = page.faults[steps.what[place]!] ?? {};
   const name = label(words.length <= FAULT ? words : kind);
   return steps.cause[place] === Cause.Heals ? `${name} ends` : name;
