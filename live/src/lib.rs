@@ -89,7 +89,7 @@ pub fn answer(
     go_on: &dyn Fn() -> bool,
 ) -> Result<Vec<u8>, String> {
     let asked: Asked = serde_json::from_slice(asked)
-        .map_err(|why| format!("this is not a request of the live page: {why}"))?;
+        .map_err(|why| format!("this is not a valid request for `splitbrain play`: {why}"))?;
 
     // The page has started with the scenario of a lesson, or with one of its own.
     let lesson = match &asked.lesson {

@@ -28,7 +28,7 @@ pub const OFFERS: &[Offer] = &[
         search: "raft/swarm",
         bugs: [
             ("vote-not-persisted", "A vote is not saved to disk"),
-            ("ack-client-before-commit", "The leader answers too early"),
+            ("ack-client-before-commit", "The leader replies before the commit"),
             ("quorum-half", "Half counts as a majority"),
         ],
         rivals: &["multi-paxos", "pbft"],
@@ -39,14 +39,14 @@ pub const OFFERS: &[Offer] = &[
         search: "multi-paxos/swarm",
         bugs: [
             ("acceptor-forgets-promise", "A promise is not saved to disk"),
-            ("read-without-quorum", "The leader reads alone"),
+            ("read-without-quorum", "The leader reads without a quorum"),
             ("quorum-half", "Half counts as a majority"),
         ],
         rivals: &["raft", "pbft"],
     },
     Offer {
         algorithm: "paxos",
-        examples: &[("exercise", "An exercise with exact requests")],
+        examples: &[("exercise", "An exercise with scripted requests")],
         search: "paxos/swarm",
         bugs: [
             ("acceptor-forgets-vote", "A vote is not saved to disk"),
@@ -73,7 +73,7 @@ pub const OFFERS: &[Offer] = &[
         bugs: [
             ("bully-recover-silently", "No election after a restart"),
             ("bully-accept-lower", "A node follows a lower one"),
-            ("bully-ok-suppressed", "A busy node does not answer"),
+            ("bully-ok-suppressed", "A busy node does not reply"),
         ],
         rivals: &["ring", "raft"],
     },
@@ -95,7 +95,7 @@ pub const OFFERS: &[Offer] = &[
         bugs: [
             ("timeout-abort-when-prepared", "A participant aborts alone"),
             ("vote-before-force", "A vote is not saved to disk"),
-            ("reply-before-decision", "The coordinator answers too early"),
+            ("reply-before-decision", "The coordinator replies too early"),
         ],
         rivals: &["saga"],
     },
