@@ -28,21 +28,21 @@ pub use unused::unused;
 pub use values::{Export, Shard};
 
 /// The exit codes, printed below the list of commands.
-pub const EXIT_CODES: &str = "\
-Exit codes:
+pub const EXIT_CODES: &str = "Exit codes:
     0  Nothing failed: HOLDS or NOT JUDGED (see --strict)
     1  A promise was violated, or an expectation of the scenario was not met
-    2  Wrong arguments, or an invalid file
-    3  Undecided: a check reached its limit, or a server did not start
+    2  Invalid arguments, or an invalid file
+    3  Undecided: a check reached its search limit, or a server did not start
     4  Not deterministic: the same seed gave two different runs
-  130  Interrupted; no failure until then";
+  130  Interrupted; nothing had failed so far";
 
 const STYLES: Styles = Styles::styled()
     .header(AnsiColor::Yellow.on_default())
     .usage(AnsiColor::Yellow.on_default())
     .literal(AnsiColor::Green.on_default());
 
-/// Simulate distributed systems under faults, check every run, and replay each failure from its seed
+/// A deterministic simulator of distributed systems: it injects faults, checks every run, and replays any failure from
+/// its seed
 #[derive(Debug, Parser)]
 #[command(name = "splitbrain", version, styles = STYLES)]
 #[command(bin_name = crate::cli::output::invocation::name())] // without `.exe`
@@ -72,7 +72,7 @@ pub struct Manner {
     /// Print only failures
     #[arg(short, long, global = true)]
     pub quiet: bool,
-    /// Print more details
+    /// Print more details, including internal counters
     #[arg(short, long, global = true)]
     pub verbose: bool,
 }
@@ -99,40 +99,40 @@ pub enum Format {
 /// The commands.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Run scenarios over many seeds and check every run
+    /// Simulate a scenario for a fixed number of seeds, and report verdicts and metrics
     Run(Run),
-    /// Run failures or one seed again and show how they happened
+    /// Repeat one run exactly, from a failure file or a seed, and show what happened
     Replay(Replay),
-    /// Run several protocols or scenarios on the same seeds and show how they differ
+    /// Run several protocols or scenarios with the same seeds, and compare their metrics
     Compare(Compare),
-    /// Search many seeds for failures and store each distinct failure once
+    /// Search for bugs with random faults, and shrink and save each distinct failure
     Fuzz(Fuzz),
-    /// Test your own program in any language, with the options of `maelstrom test`
+    /// Simulate your own Maelstrom node, with the options of `maelstrom test`
     #[cfg(feature = "programs")]
     Test(Box<Test>),
-    /// Watch a run in your browser and inject faults with a click
+    /// Watch a run in your browser, and inject faults with a click
     Play(Play),
-    /// Try every order of events of a small cluster, within bounds
+    /// Model-check a small cluster: try every order of events, within bounds
     Explore(Explore),
-    /// Combine the results of `fuzz --shard`
+    /// Combine the results of a search that was split with `fuzz --shard`
     Merge(Merge),
-    /// Reduce a failure to a small scenario
+    /// Shrink a failure to a small scenario that fails in the same way
     Shrink(Shrink),
-    /// Plant each known bug and report which check detects it
+    /// Test the checks: plant each known bug, and report which check detects it
     Mutants(Mutants),
-    /// Judge the recorded history of a real system, such as that of a Jepsen test
+    /// Check a history recorded elsewhere, such as by Jepsen, without simulating anything
     Check(Check),
-    /// Write a scenario to start from, also for a real server or a compose file (`--from`)
+    /// Create a scenario for a built-in protocol, your own program or a Compose file
     New(New),
     /// List protocols, scenarios, bugs, faults and more
     List(List),
-    /// Describe a protocol, scenario, key, bug, property, fault, measure or topology
+    /// Describe a protocol, scenario, key, bug, property, fault, metric or topology
     Explain(Explain),
     /// Print the JSON Schema of a file format
     Schema(Schema),
     /// Print a completion script for your shell
     Completions(Completions),
-    /// Print the manual page, or that of one command
+    /// Print the man page of the program, or of one command
     Man {
         /// A command, such as `fuzz`
         #[arg(value_name = "COMMAND")]
@@ -188,7 +188,8 @@ fn help(text: &'static str) -> impl FnOnce(Arg) -> Arg {
 /// Arguments of `run`.
 #[derive(Debug, Args)]
 pub struct Run {
-    /// Scenario files, shipped scenarios such as `raft/minority-leader`, or protocols; `-` reads standard input
+    /// Scenario files, built-in scenarios such as `raft/minority-leader`, or protocols such as `raft`; `-` reads
+    /// standard input
     #[arg(required_unless_present = "protocol", value_name = "SCENARIO")]
     pub scenarios: Vec<String>,
     #[command(flatten)]
@@ -203,8 +204,8 @@ pub struct Run {
 #[derive(Debug, Args)]
 #[command(mut_arg("protocol", help("Protocol to run, if the scenario has several")))]
 pub struct Play {
-    /// A scenario, a lesson such as `kill-leader`, a protocol for its first lesson, a failure file, or `last` for the
-    /// latest failure [default: a cluster without faults]
+    /// What to watch: a scenario, a guided lesson such as `kill-leader`, a protocol (opens its first lesson), a failure
+    /// file, or `last` for the latest failure [default: a cluster without faults]
     #[arg(value_name = "SCENARIO|LESSON|FAILURE|last")]
     pub what: Option<String>,
     #[command(flatten)]
@@ -213,10 +214,10 @@ pub struct Play {
     pub subjects: Subjects,
     #[command(flatten)]
     pub settings: Settings,
-    /// Port of the page on this machine; 0 chooses a free one
+    /// Local port on which to serve the web page; 0 chooses a free one
     #[arg(long, value_name = "PORT", default_value_t = 0)]
     pub port: u16,
-    /// Print the address of the page, but do not open it
+    /// Print the URL, but do not open a browser
     #[arg(long)]
     pub no_open: bool,
     #[command(flatten)]
@@ -228,11 +229,12 @@ pub struct Play {
 #[command(mut_arg(
     "max-time",
     help(
-        "Stop after this real time, such as `90s` or `8h`; without `--seeds`, the search continues until then"
+        "Stop after this much real time, such as `90s` or `8h`; without `--seeds`, the search uses all of it"
     )
 ))]
 pub struct Fuzz {
-    /// Scenario files, shipped scenarios or protocols [default: the swarm test of each protocol]
+    /// Scenario files, built-in scenarios or protocols. A protocol runs its swarm test, in which each seed has random
+    /// faults and settings [default: the swarm tests of all protocols]
     #[arg(value_name = "SCENARIO")]
     pub scenarios: Vec<String>,
     #[command(flatten)]
@@ -243,11 +245,11 @@ pub struct Fuzz {
     pub seeds: SeedRange,
     #[command(flatten)]
     pub max_time: MaxTime,
-    /// `uniform` draws every run independently; `guided` varies earlier runs, is usually slower, and does not help
-    /// with real servers
+    /// How to choose the runs: `uniform` chooses each one independently at random; `guided` mutates earlier runs that
+    /// reached new states. `guided` is usually slower, and does not help with unmodified programs
     #[arg(long, value_enum, default_value_t, value_name = "HOW", ignore_case = true)]
     pub search: Searches,
-    /// Run shard I of N, for example `1/4`; `merge` combines the results of all shards
+    /// Split the seeds into N shards and run only shard I, for example `1/4`; `merge` combines the results
     #[arg(long, value_name = "I/N")]
     pub shard: Option<Shard>,
     #[command(flatten)]
@@ -260,7 +262,8 @@ pub struct Fuzz {
     pub no_shrink: shared::NoShrink,
     #[command(flatten)]
     pub regressions: Regressions,
-    /// Directory of earlier findings: replay its failures first, then add new failures and inputs that reach new states
+    /// Directory that carries findings from one search to the next. Its failures are replayed first; new failures, and
+    /// inputs that reach new states, are added to it
     #[arg(long, value_name = "DIR")]
     pub corpus: Option<PathBuf>,
     #[command(flatten)]
@@ -274,7 +277,10 @@ pub struct Fuzz {
 
 /// Arguments of `merge`.
 #[derive(Debug, Args)]
-#[command(mut_arg("output", help("Write the combined result in the same format")))]
+#[command(mut_arg(
+    "output",
+    help("Write the combined result to this file, in the format of `fuzz --json`")
+))]
 pub struct Merge {
     /// Result files of all shards, written by `fuzz --shard I/N --json FILE`
     #[arg(required = true, value_name = "SHARD.json")]
@@ -315,15 +321,16 @@ impl From<Searches> for Search {
 #[derive(Debug, Args)]
 #[command(mut_arg(
     "output",
-    help("File or directory for the scenario, for example `regressions/` [default: print it]")
+    help("File or directory for the shrunk scenario, such as `regressions/` [default: print it]")
 ))]
 #[command(mut_arg(
     "max-time",
     help(
-        "Stop after this real time, such as `90s`, and keep the best result [default: 10m for real programs]"
+        "Stop after this much real time, such as `90s`, and keep the smallest scenario so far \
+         [default: 10m for real programs, no limit for built-in protocols]"
     )
 ))]
-#[command(mut_arg("report", help("Write an HTML page about the reduced run")))]
+#[command(mut_arg("report", help("Write an HTML report of the shrunk run")))]
 #[command(mut_arg("output", |arg| arg.value_name("FILE|DIR")))]
 pub struct Shrink {
     /// A failure file, a scenario together with `--seed`, or `last` for the latest failure
@@ -331,7 +338,7 @@ pub struct Shrink {
     pub what: String,
     #[command(flatten)]
     pub output: Output,
-    /// Maximum number of runs; a few more check the result
+    /// Maximum number of runs to spend on shrinking; confirming the result takes a few more
     #[arg(long, value_name = "N", default_value_t = scenarios::shrink::BUDGET)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=10_000_000))]
     pub runs: u64,
@@ -353,25 +360,25 @@ pub struct Shrink {
 
 /// Arguments of `mutants`.
 #[derive(Debug, Args)]
-#[command(mut_arg("bug", help("Test only these bugs")))]
+#[command(mut_arg("bug", help("Plant only these bugs")))]
 pub struct Mutants {
-    /// Scenarios in which to search [default: all shipped scenarios]
+    /// Scenarios in which to search for the bugs [default: all built-in scenarios]
     #[arg(value_name = "SCENARIO")]
     pub scenarios: Vec<String>,
     #[command(flatten)]
     pub subjects: Subjects,
-    /// Search only the swarm test of each protocol, with uniform and with guided search
+    /// Search only the swarm test of each protocol, and compare how fast uniform and guided search find each bug
     #[arg(long)]
     pub swarm: bool,
     /// With `--swarm`: search for each bug N times, on different seeds, and report the medians
     #[arg(long, value_name = "N", default_value_t = 1, requires = "swarm")]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=1_000))]
     pub repeat: u64,
-    /// With `--swarm`: first seed
+    /// With `--swarm`: the seed at which the search starts
     #[arg(long, value_name = "SEED", default_value_t = 0, requires = "swarm")]
     #[arg(value_parser = clap::value_parser!(u64).range(..1 << 60))]
     pub first: u64,
-    /// Number of seeds per scenario after which a bug counts as not detected
+    /// Number of seeds to try in each scenario before a bug counts as not detected
     #[arg(long, value_name = "N", default_value_t = 2_000)]
     pub seeds: u64,
     #[command(flatten)]
@@ -389,23 +396,25 @@ pub struct New {
     /// Protocol of the scenario [default: the first one in `splitbrain list protocols`]
     #[arg(long, value_name = "P")]
     pub protocol: Option<String>,
-    /// Write a scenario for the services of this compose file [default FILE: compose.toml]
+    /// Write a scenario for the services of this Compose file [default FILE: compose.toml]
     #[arg(long, value_name = "COMPOSE_FILE", conflicts_with = "protocol")]
     pub from: Option<String>,
-    /// Write a scenario for these commands, one for each node, as you would type them [default FILE: cluster.toml]
+    /// Write a scenario for your own cluster: give one command for each node, as you would type it in a terminal
+    /// [default FILE: cluster.toml]
     #[arg(long, value_name = "COMMAND", num_args = 1.., conflicts_with_all = ["protocol", "from", "server", "start"])]
     pub terminals: Vec<String>,
-    /// What these commands implement: raft, paxos, multi-paxos, pbft, bully, ring, two-phase-commit or saga
+    /// The algorithm that the nodes of `--terminals` implement: raft, paxos, multi-paxos, pbft, bully, ring,
+    /// two-phase-commit or saga
     #[arg(long, value_name = "NAME", requires = "terminals")]
     pub algorithm: Option<String>,
-    /// Write a folder with a ready scenario and its client for this real server, or for the example of a guide
+    /// Write a folder with a ready-made scenario and client for this server, or for an example from the guides
     #[arg(long, value_name = "NAME", conflicts_with_all = ["protocol", "from"], ignore_case = true)]
     #[arg(value_parser = crate::cli::templates::servers::ALL.map(|example| example.name))]
     pub server: Option<String>,
-    /// Write a folder with a small, correct implementation of this algorithm, for you to change
+    /// Write a starter project: a folder with a small, correct implementation of this algorithm, for you to change
     #[arg(long, value_name = "KIND", conflicts_with_all = ["protocol", "from", "server"], ignore_case = true)]
     pub start: Option<crate::cli::templates::starter_projects::Start>,
-    /// Language of --start [default: rust]
+    /// Language of the starter project of `--start` [default: rust]
     #[arg(long, value_name = "NAME", requires = "start", ignore_case = true)]
     pub language: Option<crate::cli::templates::starter_projects::Language>,
 }
@@ -419,11 +428,11 @@ pub struct List {
     /// List only entries of this protocol
     #[arg(value_name = "PROTOCOL", conflicts_with = "protocol")]
     pub of: Option<String>,
-    /// The same as PROTOCOL
+    /// The same as the argument PROTOCOL
     #[arg(long, value_name = "P")]
     pub protocol: Option<String>,
 
-    /// Group scenarios by the question that they answer [default: only in a terminal]
+    /// Group scenarios by the question that they answer [default: on in a terminal]
     #[arg(long)]
     pub by_topic: bool,
 }
@@ -431,10 +440,10 @@ pub struct List {
 /// What `list` can show. The comments are the texts that `list` without an argument prints.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Kind {
-    /// protocols that can be simulated, with what they guarantee
+    /// built-in protocols, with what they guarantee
     #[value(alias = "protocol")]
     Protocols,
-    /// scenarios that are shipped
+    /// built-in scenarios
     #[value(alias = "scenario")]
     Scenarios,
     /// known bugs that can be planted in a protocol
@@ -443,28 +452,28 @@ pub enum Kind {
     /// properties that are checked in every run
     #[value(alias = "property")]
     Properties,
-    /// kinds of fault
+    /// kinds of fault that a scenario can inject
     #[value(alias = "fault")]
     Faults,
-    /// nodes and clients that a fault can hit
+    /// ways to name the nodes and clients that a fault affects
     #[value(alias = "target")]
     Targets,
-    /// events that a fault can wait for
+    /// events that can trigger a fault
     #[value(alias = "event")]
     Events,
-    /// values that are measured in every run
+    /// metrics that are recorded in every run
     #[value(alias = "measure")]
     Measures,
-    /// requests that clients can send
+    /// workloads: the mixes of requests that clients can send
     #[value(alias = "workload")]
     Workloads,
-    /// real systems whose settings the key `like` selects
+    /// real systems whose settings a scenario can copy with the key `like`
     #[value(alias = "product")]
     Products,
-    /// networks of several sites
+    /// networks that span several sites
     #[value(alias = "topology")]
     Topologies,
-    /// formats of other tools in which a run can be written
+    /// formats in which a run can be exported to other tools
     #[value(alias = "export")]
     Exports,
 }
@@ -472,7 +481,8 @@ pub enum Kind {
 /// Arguments of `explain`.
 #[derive(Debug, Args)]
 pub struct Explain {
-    /// A protocol, a scenario, a key, `PROTOCOL/BUG`, `PROTOCOL/PROPERTY`, a fault, a measure or a topology
+    /// A protocol, a scenario, a key of scenario files, `PROTOCOL/BUG`, `PROTOCOL/PROPERTY`, a fault, a metric or a
+    /// topology
     pub what: String,
 }
 
@@ -522,14 +532,15 @@ pub struct Completions {
         "Also write the comparison to a file: HTML (.html), Markdown (.md), JSON (.json), or all numbers (.csv)"
     )
 ))]
-#[command(mut_arg("report", help("Write the comparison as an HTML page")))]
+#[command(mut_arg("report", help("Write the comparison as an HTML report")))]
 pub struct Compare {
-    /// Protocols with the same service (`raft pbft`), a scenario with several protocols or variants, several scenarios,
-    /// or a family: `consensus`, `elections`, `locks` or `transactions`. The first one is the baseline
+    /// What to compare: protocols that offer the same service (`raft pbft`), a scenario with several protocols or
+    /// variants, several scenarios, or a comparison group (`consensus`, `elections`, `locks` or `transactions`). Ratios
+    /// are relative to the first column
     #[arg(required_unless_present_any = ["matrix", "protocol"], value_name = "SCENARIO")]
     pub scenarios: Vec<String>,
-    /// Show which kinds of fault each protocol tolerates, as a table. Name protocols, or a scenario with one variant
-    /// for each kind of fault [default scenario: `survival/matrix`]
+    /// Show a table of which kinds of fault each protocol tolerates. Name protocols, or a scenario with one variant for
+    /// each kind of fault [default scenario: `survival/matrix`]
     #[arg(long, conflicts_with_all = ["show", "strict"])]
     pub matrix: bool,
     #[command(flatten)]

@@ -6,39 +6,41 @@ use sim_core::words::join;
 /// Options, the commands that lack them, and what does the job there. The first line that fits counts.
 #[rustfmt::skip]
 const INSTEAD: [(&str, &str, &str); 32] = [
-    ("output", "run test", "name the kind of file: `--report FILE` (HTML), `--junit FILE`, `--measures FILE` or \
-        `--export FORM=FILE`; `--format json` prints JSON"),
-    ("output", "fuzz", "name the kind of file: `--report FILE` (HTML), `--junit FILE` or `--json FILE`"),
-    ("output", "replay explore check", "name the kind of file: `--report FILE` (HTML) or `--junit FILE`"),
+    ("output", "run test", "choose an output with `--report FILE` (HTML), `--junit FILE`, `--measures FILE` or \
+         `--export FORMAT=FILE`; `--format json` prints JSON"),
+    ("output", "fuzz", "choose an output with `--report FILE` (HTML), `--junit FILE` or `--json FILE`"),
+    ("output", "replay explore check", "choose an output with `--report FILE` (HTML) or `--junit FILE`"),
     ("output save", "new", "name the file without an option: `new FILE`"),
     ("save", "shrink", "`--output FILE` writes the scenario"),
     ("json", "compare merge", "`--output FILE.json` writes the result, and `--format json` prints it"),
     ("json", "shrink", "`--output FILE` writes the scenario, and `replay FILE --format json` prints its result"),
     ("json", "run test replay explore check mutants list play", "`--format json` prints the result as JSON"),
-    ("measures", "compare", "`--output FILE.csv` writes all measurements, and `--show` chooses the printed ones"),
-    ("measures show", "fuzz replay", "`run SCENARIO` prints measures, and has `--measures` and `--show`"),
-    ("export trace", "compare mutants play", "`replay SCENARIO --protocol P --seed N` has it, for one run"),
-    ("report", "mutants play", "`replay SCENARIO --seed N --report FILE` writes the page of one run"),
-    ("seeds", "replay shrink play", "`--seed N` chooses its one run; `run --seeds` runs several"),
-    ("seed seeds", "explore", "it tries every order of events; `--timeouts`, `--crashes` and `--max-time` limit it"),
+    ("measures", "compare", "`--output FILE.csv` writes all metrics, and `--show` chooses which ones are printed"),
+    ("measures show", "fuzz replay", "use `run SCENARIO`, which prints metrics and has `--measures` and `--show`"),
+    ("export trace", "compare mutants play", "use it for one run, with `replay SCENARIO --protocol P --seed N`"),
+    ("report", "mutants play", "`replay SCENARIO --seed N --report FILE` writes the HTML report of one run"),
+    ("seeds", "replay shrink play", "it takes a single seed, with `--seed N`; `run --seeds` runs several"),
+    ("seed seeds", "explore", "it tries every order of events instead of seeds; limit it with `--timeouts`, \
+         `--crashes` and `--max-time`"),
     ("seed", "mutants", "`--seeds N` sets the number of seeds, and `--swarm --first N` the first one"),
-    ("max-time", "compare mutants", "all contenders need the same seeds; limit them with `--seeds N`"),
+    ("max-time", "compare mutants", "all protocols must run the same seeds, so limit the work with `--seeds N`"),
     ("time-limit", "run fuzz", "`--set duration=T` sets the virtual time of a run, and `--max-time T` the real time"),
     ("time-limit", "compare replay play", "`--set duration=T` sets the virtual time of a run"),
     ("time-limit", "explore shrink check", "`--max-time T` limits the real time"),
     ("runs test-count", "run test fuzz compare mutants", "`--seeds N` sets the number of runs"),
-    ("strict twice dry-run", "replay play", "`run SCENARIO --seed N` has it"),
-    ("twice dry-run", "fuzz compare", "`run SCENARIO` has it, and takes the same scenarios and seeds"),
-    ("junit strict", "shrink", "`--output FILE` writes the scenario, and `run FILE` has this option"),
+    ("strict twice dry-run", "replay play", "use it with `run SCENARIO --seed N`"),
+    ("twice dry-run", "fuzz compare", "use it with `run SCENARIO`, which takes the same scenarios and seeds"),
+    ("junit strict", "shrink", "write the scenario with `--output FILE`, and then use this option with `run FILE`"),
     ("failures", "compare", "it prints a command that replays each failure; `run` stores failure files"),
     ("jobs", "replay shrink merge check play", "it uses one thread, so leave the option out"),
     ("seed seeds protocol bug nodes set max-time", "merge", "give it to `fuzz`, for each shard"),
-    ("protocol", "test", "`--bin` names the program, and `--workload` its service"),
-    ("protocol workload", "check", "`--model` names the data type, and `--level` the consistency"),
+    ("protocol", "test", "`--bin` names the program, and `--workload` the service that it implements"),
+    ("protocol workload", "check", "`--model` names the data type, and `--level` the consistency model"),
     ("nodes set seeds bug", "new", "edit the file that it writes, or give the option to `run`"),
-    ("nodes set", "mutants", "change the key in a scenario file, or plant one bug with `fuzz --bug`, which has it"),
+    ("nodes set", "mutants", "change the key in a scenario file, or use this option with `fuzz --bug`, which \
+         plants one bug"),
     ("nemesis", "run fuzz compare", "`--set \"nemesis.kinds=['crash', 'cut']\"` chooses random faults"),
-    ("shard corpus search", "run", "`fuzz SCENARIO` has it, and takes the same scenarios and seeds"),
+    ("shard corpus search", "run", "use it with `fuzz SCENARIO`, which takes the same scenarios and seeds"),
 ];
 
 /// Returns the error for an option, such as `-o` or `--json`, that this command lacks. None if no command has it.
@@ -68,7 +70,7 @@ pub fn instead(all: &Command, command: &str, typed: &str) -> Option<String> {
 
     let advice = match written_advice(command, &names) {
         Some(advice) => advice.to_owned(),
-        None => format!("it belongs to {}", join(&owners)),
+        None => format!("it is an option of {}", join(&owners)),
     };
     Some(format!("`{command}` has no option `{typed}`: {advice}"))
 }

@@ -11,42 +11,42 @@ use std::path::PathBuf;
 #[derive(Debug, Args)]
 #[command(mut_arg(
     "max-time",
-    help("Stop reading and judging a history after this time [default: 1m]")
+    help("Stop reading and checking a history after this much time [default: 1m]")
 ))]
-#[command(mut_arg("strict", help("Fail also if a history has nothing to judge")))]
+#[command(mut_arg("strict", help("Also fail if a history has nothing to check")))]
 #[command(mut_arg(
     "report",
-    help("Write an HTML page about one history: the first with the worst verdict")
+    help("Write an HTML report of one history: the first of those with the worst verdict")
 ))]
 pub struct Check {
-    /// Histories of Jepsen, Maelstrom, Elle, Porcupine, etcd's robustness tests or in splitbrain's JSON lines; also
-    /// .gz, .zst and the folders of tests; `-` reads standard input
+    /// History files of Jepsen, Maelstrom, Elle, Porcupine or etcd's robustness tests, or in splitbrain's JSON lines.
+    /// They can be compressed (.gz, .zst), or be the folder of a test; `-` reads standard input
     #[arg(required = true, value_name = "FILE")]
     pub files: Vec<PathBuf>,
-    /// The data type [default: guessed from the operations]
+    /// The data type that the operations act on [default: guessed from the operations]
     #[arg(long, value_parser = one_of(Model::ALL), ignore_case = true)]
     pub model: Option<Model>,
-    /// The consistency to demand [default: that of a stored test; else the strictest, or eventual for broadcast, g-set,
-    /// g-counter and pn-counter]
+    /// The consistency model to check [default: the one that the test's folder records; otherwise the strictest, or
+    /// eventual for broadcast, g-set, g-counter and pn-counter]
     #[arg(long, value_parser = one_of(Level::ALL), ignore_case = true)]
     pub level: Option<Level>,
-    /// The first value of each register or counter, or the total of a bank
+    /// The initial value of each register or counter, or the total balance of a bank
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true, value_parser = str::parse::<Value>)]
     pub initial: Option<Value>,
     /// Accept negative balances in a bank
     #[arg(long)]
     pub allow_negative: bool,
-    /// Leave out the operations with these names
+    /// Ignore the operations with these names
     #[arg(long, value_name = "OP", value_delimiter = ',')]
     pub ignore: Vec<String>,
-    /// The unit of times that are plain numbers [default: ns, or s if they have fractions]
+    /// The unit of timestamps that are plain numbers [default: ns, or s if they have fractions]
     #[arg(long, value_name = "UNIT", value_parser = one_of(UNITS))]
     pub time_unit: Option<i64>,
     #[command(flatten)]
     pub max_time: MaxTime,
     #[command(flatten)]
     pub max_memory: MaxMemory,
-    /// Skip the search for the operations that conflict
+    /// After a violation, skip the search for the operations that conflict
     #[arg(long, conflicts_with = "report")]
     pub no_explain: bool,
     #[command(flatten)]

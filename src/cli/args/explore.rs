@@ -9,34 +9,40 @@ use clap::Args;
 #[command(mut_arg(
     "strict",
     help(
-        "Fail also if a bound or a bug had no effect, a fault was not tried, or a promise was never judged"
+        "Also fail if a bound or a planted bug had no effect, a fault was not tried, or a \
+         promise was never checked"
     )
 ))]
-#[command(mut_arg("report", help("Write the first order that is shown as an HTML page")))]
+#[command(mut_arg(
+    "report",
+    help("Write an HTML report of the first order of events that the search shows")
+))]
 pub struct Explore {
-    /// A scenario file, a shipped scenario such as `paxos/explore`, or a protocol
+    /// A scenario file, a built-in scenario such as `paxos/explore`, or a protocol
     #[arg(required_unless_present = "protocol", value_name = "SCENARIO")]
     pub what: Option<String>,
-    /// The request of one client, such as `put x 1`, or `put x 1 @ n2` for one node; repeat it for more clients
+    /// The request of one client, such as `put x 1`, or `put x 1 @ n2` to send it to n2; repeat the option for more
+    /// clients
     #[arg(long, value_name = "TEXT")]
     pub request: Vec<String>,
-    /// Call at most N of the requests
+    /// Let clients send at most N of the requests
     #[arg(long, value_name = "N")]
     pub operations: Option<u8>,
     /// Let at most N timers expire
     #[arg(long, value_name = "N")]
     pub timeouts: Option<u8>,
-    /// Crash a node at most N times
+    /// Inject at most N crashes
     #[arg(long, value_name = "N")]
     pub crashes: Option<u8>,
-    /// Deliver at most N messages or requests once more
+    /// Duplicate at most N messages or requests
     #[arg(long, value_name = "N")]
     pub duplicates: Option<u8>,
-    /// Let Byzantine nodes send at most N wrong messages
+    /// Let Byzantine nodes send at most N false messages
     #[arg(long, value_name = "N")]
     pub lies: Option<u8>,
-    /// Show a shortest order in which a node claims this fact, such as `commits`, `concludes abort` or `leads @ n2`
-    #[arg(long, value_name = "FACT")]
+    /// Show a shortest order of events in which a node reports this event, such as `commits`, `concludes abort` or
+    /// `leads @ n2`
+    #[arg(long, value_name = "EVENT")]
     pub reach: Vec<String>,
     #[command(flatten)]
     pub subjects: Subjects,

@@ -17,10 +17,9 @@ const MAIN: [(&str, &str, &str); 4] = [
     (
         "run",
         "bug set seed seeds report",
-        "Examples:\n  \
-         splitbrain run mine.toml\n  \
+        "Examples:\n  splitbrain run mine.toml\n  \
          splitbrain run raft/soak --seeds 20 --bug vote-not-persisted\n\n\
-         For a long search, or to reduce failures to small scenarios, use `fuzz`.",
+         For a long search, or to shrink failures to small scenarios, use `fuzz`.",
     ),
     (
         "replay",
@@ -39,11 +38,10 @@ const MAIN: [(&str, &str, &str); 4] = [
     (
         "fuzz",
         "bug seeds max-time strict junit",
-        "Examples:\n  \
-         splitbrain fuzz mine.toml --max-time 10m --junit results.xml\n  \
+        "Examples:\n  splitbrain fuzz mine.toml --max-time 10m --junit results.xml\n  \
          splitbrain fuzz raft --seeds 50 --bug vote-not-persisted\n\n\
-         It takes the scenarios of `run`. It also reduces each failure of a model, and can\n\
-         divide a search among machines with --shard.",
+         `fuzz` takes the same scenarios as `run`. It also shrinks each failure (except those\n\
+         of real programs), and can split a search across machines with --shard.",
     ),
 ];
 

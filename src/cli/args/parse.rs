@@ -87,8 +87,12 @@ fn with_advice(error: clap::Error, all: &mut clap::Command, words: &[String]) ->
 /// Adds `--allow`. As a global option, its values after the command would replace those before it.
 fn with_allow(command: clap::Command) -> clap::Command {
     let allow = Arg::new("allow").long("allow").value_name("PATH").action(ArgAction::Append);
-    let allow =
-        allow.help("Let scenario and failure files start or build this program").help_heading(None);
+    let allow = allow
+        .help(
+            "Allow scenario and failure files to start or build this program; by default, they \
+             may not",
+        )
+        .help_heading(None);
     command.args(cfg!(feature = "programs").then_some(allow)).mut_subcommands(with_allow)
 }
 

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 /// Arguments of `replay`.
 #[derive(Debug, Args)]
-#[command(mut_arg("report", help("Write an HTML page about the run")))]
+#[command(mut_arg("report", help("Write an HTML report of the run")))]
 pub struct Replay {
     /// Failure files, scenarios together with `--seed`, or `last` for the latest failure
     #[arg(required = true, value_name = "FAILURE|SCENARIO|last", env = "SPLITBRAIN_REPLAY")]
@@ -28,7 +28,8 @@ pub struct Replay {
     pub views: Views,
     #[command(flatten)]
     pub junit: Junit,
-    /// Print only the states of the nodes before this step. A debugger can stop there, in `splitbrain_breakpoint`
+    /// Print only the state of each node just before step N. A debugger can stop there, at the function
+    /// `splitbrain_breakpoint`
     #[arg(long, value_name = "N")]
     #[arg(conflicts_with_all = ["until", "show", "tool", "report", "export", "trace", "junit"])]
     pub step: Option<u64>,
@@ -45,29 +46,31 @@ pub struct Replay {
 #[command(next_help_heading = "Look inside real programs")]
 #[command(group(ArgGroup::new("tool").args(["dump", "exec", "gdb"]).multiple(true)))]
 pub struct Inside {
-    /// Write the log, the files and the core files of each server or program into this new directory
+    /// Write the log, the files and the core dumps of each node into this new directory
     #[arg(long, value_name = "DIR")]
     pub dump: Option<PathBuf>,
-    /// With --dump: also write all system calls, as strace does, and the packets of servers with all their bytes
+    /// With --dump: also write all system calls, as strace does, and the complete network packets of servers
     #[arg(long, requires = "dump")]
     pub calls: bool,
-    /// Run this shell command on a copy of the machine of --on
+    /// Run this shell command on a copy of the simulated machine that --on names
     #[arg(long, value_name = "COMMAND", requires = "on")]
     pub exec: Option<String>,
-    /// Attach gdb to the program of --on. `--gdb=rust-gdb` starts another gdb
+    /// Attach gdb to the program on the node that --on names. To use another gdb, write `--gdb=rust-gdb`
     #[arg(long, value_name = "PROGRAM", requires = "on", num_args = 0..=1, require_equals = true)]
     #[arg(default_missing_value = "gdb")]
     pub gdb: Option<String>,
-    /// With --gdb: run the commands of this file, and end gdb
+    /// With --gdb: run the gdb commands in this file, and then quit
     #[arg(long, value_name = "FILE", requires = "gdb")]
     pub gdb_script: Option<PathBuf>,
-    /// With --gdb: the process, by its id or a part of its command line [default: the one that fails, or the server]
+    /// With --gdb: the process to attach to, by its id or a part of its command line [default: the one that fails, or
+    /// the server]
     #[arg(long, value_name = "ID|TEXT", requires = "gdb")]
     pub process: Option<String>,
-    /// The node or service for --exec, --gdb and core files
+    /// The node or service to inspect with --exec, --gdb and core dumps
     #[arg(long, value_name = "NODE", requires = "tool")]
     pub on: Option<String>,
-    /// The time to look at, such as `2.5s`; --exec takes several [default: that of the violation]
+    /// The virtual time at which to inspect it, such as `2.5s`; --exec accepts several [default: the time of the
+    /// violation]
     #[arg(long, value_name = "T", value_delimiter = ',', requires = "tool")]
     pub at: Vec<Span>,
 }

@@ -12,10 +12,10 @@ use std::path::PathBuf;
 /// What runs in a scenario.
 #[derive(Debug, Default, Args)]
 pub struct Subjects {
-    /// Take only these protocols
+    /// Run only these protocols
     #[arg(long, value_name = "P", value_delimiter = ',', alias = "protocols")]
     pub protocol: Vec<String>,
-    /// Plant these bugs, for example `vote-not-persisted`; `splitbrain list bugs` shows all
+    /// Switch on these planted bugs, such as `vote-not-persisted`; `splitbrain list bugs` shows all
     #[arg(long, value_name = "ID", value_delimiter = ',', alias = "bugs")]
     pub bug: Vec<String>,
 }
@@ -30,10 +30,10 @@ impl Subjects {
 /// Changes to a scenario.
 #[derive(Debug, Args)]
 pub struct Settings {
-    /// Number of nodes [default: that of the scenario]
+    /// Number of nodes [default: as in the scenario]
     #[arg(long, value_name = "N", alias = "node-count", value_parser = values::nodes)]
     pub nodes: Option<u32>,
-    /// Change a key of the scenario, such as `duration=5s`, `network.loss=5%` or `faults.1.at=2s`
+    /// Override a key of the scenario, such as `duration=5s`, `network.loss=5%` or `faults.1.at=2s`
     #[arg(long, value_name = "KEY=VALUE")]
     pub set: Vec<Setting>,
 }
@@ -70,7 +70,7 @@ impl SeedRange {
 /// `--max-time`.
 #[derive(Debug, Args)]
 pub struct MaxTime {
-    /// Stop after this real time, such as `90s`, `10m` or `8h`, and report what was done
+    /// Stop after this much real time, such as `90s`, `10m` or `8h`, and report the results so far
     #[arg(id = "max-time", long, value_name = "T")]
     pub limit: Option<Span>,
 }
@@ -86,7 +86,8 @@ pub struct MaxMemory {
 /// `--strict`.
 #[derive(Debug, Args)]
 pub struct Strict {
-    /// Fail also if a fault never had an effect, a promise was never judged, or a setting was changed or ignored
+    /// Also fail if the runs tested less than you asked for: a fault never had an effect, a promise was never checked,
+    /// or a setting was changed or ignored
     #[arg(id = "strict", long)]
     pub is_on: bool,
 }
@@ -94,7 +95,8 @@ pub struct Strict {
 /// `--no-shrink`.
 #[derive(Debug, Args)]
 pub struct NoShrink {
-    /// Show failures as they were found. By default, each failure of a model is reduced to a small scenario first
+    /// Show failures as they were found. By default, each one is first shrunk to a small scenario, except for real
+    /// programs, which are too slow
     #[arg(id = "no_shrink", long = "no-shrink")]
     is_on: bool,
 }
@@ -117,7 +119,7 @@ pub struct Junit {
 /// `--report`.
 #[derive(Debug, Args)]
 pub struct Report {
-    /// Write an HTML page about one run: the first that failed, or one that passed
+    /// Write an HTML report of one run: the first that failed, or else one that passed
     #[arg(id = "report", long, value_name = "FILE")]
     pub path: Option<PathBuf>,
 }
@@ -135,10 +137,11 @@ pub struct Output {
 pub struct Views {
     #[command(flatten)]
     pub report: Report,
-    /// Write the same run for another tool, for example `shiviz=run.log`; `splitbrain list exports` shows all
-    #[arg(long, value_name = "FORM=FILE")]
+    /// Export the run that --report shows to another tool, for example `shiviz=run.log`; `splitbrain list exports`
+    /// shows all formats
+    #[arg(long, value_name = "FORMAT=FILE")]
     pub export: Vec<Export>,
-    /// Write every step of the same run to a file, as JSON lines
+    /// Write every step of the run that --report shows to a file, as JSON lines
     #[arg(long, value_name = "FILE")]
     pub trace: Option<PathBuf>,
 }
@@ -146,8 +149,8 @@ pub struct Views {
 /// `--show`.
 #[derive(Debug, Args)]
 pub struct Show {
-    /// Show these measures, such as `committed,latency.p99`; `splitbrain list measures` shows all
-    #[arg(id = "show", long, value_name = "MEASURE", value_delimiter = ',')]
+    /// Show these metrics, such as `committed,latency.p99`; `splitbrain list measures` shows all
+    #[arg(id = "show", long, value_name = "METRIC", value_delimiter = ',')]
     pub measures: Vec<String>,
 }
 
@@ -163,7 +166,7 @@ pub struct Jobs {
 /// `--failures`.
 #[derive(Debug, Args)]
 pub struct Failures {
-    /// Directory of the failure files
+    /// Directory in which failures are saved, and in which `last` is looked up
     #[arg(id = "failures", long, value_name = "DIR", env = "SPLITBRAIN_FAILURES")]
     #[arg(default_value = "failures")]
     pub folder: PathBuf,
@@ -172,7 +175,7 @@ pub struct Failures {
 /// `--regressions`.
 #[derive(Debug, Args)]
 pub struct Regressions {
-    /// Directory of stored regression scenarios; those of the same protocols run first
+    /// Directory of regression scenarios; those for the same protocols run before any new seed
     #[arg(id = "regressions", long, value_name = "DIR", env = "SPLITBRAIN_REGRESSIONS")]
     #[arg(default_value = Regressions::DEFAULT)]
     pub folder: PathBuf,
@@ -183,7 +186,8 @@ pub struct Regressions {
 /// `--nearby`.
 #[derive(Debug, Args)]
 pub struct Nearby {
-    /// Number of runs with similar timing that test a fix; 0 turns them off [default: what `shrink` has chosen]
+    /// Number of reruns with perturbed timing. They test whether a failure is really fixed, or only hidden by a change
+    /// in timing; 0 turns them off [default: the number that `shrink` chose]
     #[arg(id = "nearby", long, value_name = "N", env = "SPLITBRAIN_NEARBY")]
     pub runs: Option<u16>,
 }
@@ -201,7 +205,7 @@ pub struct Runs {
     pub seeds: SeedRange,
     #[command(flatten)]
     pub max_time: MaxTime,
-    /// Run every seed twice and fail if the two runs differ
+    /// Test determinism: run every seed twice, and fail if the two runs differ
     #[arg(long, alias = "check-determinism")]
     pub twice: bool,
     #[command(flatten)]
@@ -211,7 +215,7 @@ pub struct Runs {
     pub dry_run: bool,
     #[command(flatten)]
     pub views: Views,
-    /// Write the measurements of each run (.csv or .json), or a summary of all runs (.md)
+    /// Write the metrics of each run (.csv or .json), or a summary of all runs (.md)
     #[arg(long, value_name = "FILE")]
     pub measures: Option<PathBuf>,
     #[command(flatten)]

@@ -14,11 +14,11 @@ const OWN: &str = "Options that Maelstrom does not have";
 /// The values of `--engine`.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub enum Engine {
-    /// splitbrain answers the system calls of the program
+    /// splitbrain intercepts and simulates the program's system calls
     Native,
     /// a Go package runs as WebAssembly
     Wasi,
-    /// Python or Node.js gets replaced clocks, and has real files
+    /// Python or Node.js runs with simulated clocks, but with real files
     LockStep,
 }
 
@@ -26,24 +26,24 @@ pub enum Engine {
 #[derive(Debug, Args)]
 #[command(mut_arg(
     "regressions",
-    help("Directory of stored regression scenarios; those of the same program run first")
+    help("Directory of regression scenarios; those for the same program run before any new seed")
 ))]
 #[command(mut_arg("nodes", node_count), mut_arg("seeds", test_count))]
 #[command(mut_arg("set", |arg| arg.help_heading(OWN)))]
 pub struct Test {
-    /// The program: any executable or script, a package of Cargo, Go, Python or JavaScript, or a .wasm file
+    /// The Maelstrom node to test: an executable or script, a Cargo, Go, Python or JavaScript package, or a .wasm file
     #[arg(long, value_name = "PATH")]
     pub bin: String,
     /// Arguments of the program; write `--` before them if one starts with `-`
     #[arg(value_name = "ARGUMENT")]
     args: Vec<String>,
-    /// What clients ask for
+    /// The workload: the service that the program implements, and the requests that clients send
     #[arg(short, long, value_name = "NAME", default_value = "lin-kv")]
     #[arg(value_parser = one_of(Vec::from_iter(Workload::every()).leak()), ignore_case = true)]
     pub workload: Workload,
     #[command(flatten)]
     pub settings: Settings,
-    /// Seconds in which clients send requests and faults occur
+    /// Seconds during which clients send requests and faults occur
     #[arg(long, value_name = "SECONDS", default_value = "60", value_parser = seconds)]
     pub time_limit: Span,
     /// Requests per second, of all clients together
@@ -55,41 +55,41 @@ pub struct Test {
     /// Mean delay of messages between nodes, and to and from services; with 0, most take less than 1 ms
     #[arg(long, value_name = "MILLISECONDS", default_value_t = 0)]
     pub latency: u32,
-    /// Distribution of this delay
+    /// Distribution of the delay of --latency
     #[arg(long, value_name = "NAME", value_enum, default_value_t, ignore_case = true)]
     pub latency_dist: Distribution,
     /// Faults to inject: `partition`, `kill`, `pause`, or others from `splitbrain list faults` [default: none]
     #[arg(long, value_name = "FAULT", value_delimiter = ',', value_parser = nemesis)]
     pub nemesis: Vec<Nemesis>,
-    /// Mean time for which a fault lasts, and until the next one [default: 10; except for partitions, at most a quarter
-    /// of the time limit]
+    /// Mean duration of a fault, and mean time until the next one [default: 10; for faults other than partitions, at
+    /// most a quarter of the time limit]
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]
     pub nemesis_interval: Option<Span>,
-    /// Share of the operations that must succeed: `total`, or a number from 0 to 1
+    /// Fraction of the operations that must succeed: `total`, or a number from 0 to 1
     #[arg(long, value_name = "SHARE", value_parser = availability)]
     pub availability: Option<Chance>,
-    /// What transactions must guarantee; the strictest one counts [default: strict-serializable]
+    /// Consistency models that transactions must satisfy; the strictest one is checked [default: strict-serializable]
     #[arg(long, value_name = "MODEL", value_delimiter = ',', value_parser = consistency)]
     pub consistency_models: Vec<Consistency>,
-    /// The neighbours that `broadcast` suggests to the nodes [default: grid]
+    /// The network topology that the `broadcast` workload suggests to the nodes [default: grid]
     #[arg(long, value_name = "NAME", value_parser = one_of(&Topology::ALL))]
     pub topology: Option<Topology>,
-    /// Number of keys that are in use at the same time [default: 1 to 10, by seed]
+    /// Number of keys that are in use at the same time [default: 1 to 10, depending on the seed]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
     pub key_count: Option<u32>,
     /// Maximum number of reads and writes in a transaction [default: 4]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
     pub max_txn_length: Option<u32>,
-    /// Number of writes after which a new key replaces a key [default: 16, and more for some keys]
+    /// Number of writes after which a key is replaced by a new one [default: 16, and more for some keys]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub max_writes_per_key: Option<u32>,
     /// Print what the nodes write to standard error, for the first run that failed, or else the first run
     #[arg(long)]
     pub log_stderr: bool,
-    /// Print each message of this run when it is sent
+    /// Print each message when it is sent, for the same run as --log-stderr
     #[arg(long)]
     pub log_net_send: bool,
-    /// Print each message of this run when it arrives
+    /// Print each message when it arrives, for the same run as --log-stderr
     #[arg(long)]
     pub log_net_recv: bool,
     #[command(flatten)]
@@ -101,17 +101,18 @@ pub struct Test {
     /// Also write the test as a scenario, for `run`, `fuzz`, `compare` and `play`
     #[arg(long, value_name = "FILE", help_heading = OWN)]
     pub save: Option<PathBuf>,
-    /// Run the program in real time, with real files and sockets; runs then do not repeat
+    /// Run the program in real time, with real files and sockets; such runs cannot be replayed exactly
     #[arg(long, help_heading = OWN)]
     pub real_time: bool,
-    /// How the program runs in virtual time [default: native; for Python and JavaScript, lock-step unless a fault
+    /// How to run the program in virtual time [default: native; for Python and JavaScript, lock-step unless a fault
     /// affects the disk]
     #[arg(long, value_name = "NAME", value_enum, ignore_case = true, conflicts_with = "real_time", help_heading = OWN)]
     pub engine: Option<Engine>,
-    /// Let any sync store all earlier new names, like ext4; by default, only a sync of their directory does
+    /// Let any fsync also persist all file names created before it, as ext4 does; by default, a new name is durable
+    /// only after an fsync of its directory
     #[arg(long, conflicts_with = "real_time", help_heading = OWN)]
     pub journal: bool,
-    /// Number of messages that a node may send in each second, on average [default: 10000]
+    /// Maximum number of messages that a node may send per second, on average [default: 10000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), help_heading = OWN)]
     pub max_messages: Option<u32>,
     #[command(flatten, next_help_heading = OWN)]
@@ -232,7 +233,7 @@ fn seconds(text: &str) -> Result<Span, String> {
     let span = text.parse::<Span>().or_else(|_| format!("{text}s").parse());
     span.ok()
         .filter(|span| *span >= Span::millis(1))
-        .ok_or("write seconds above 0, such as 20 or 0.5".into())
+        .ok_or("write a number of seconds above 0, such as 20 or 0.5".into())
 }
 
 fn rate(text: &str) -> Result<f64, String> {
@@ -246,7 +247,7 @@ fn concurrency(text: &str) -> Result<Concurrency, String> {
         Some(digits) => number(digits).map(Concurrency::PerNode),
         None => number(text).map(Concurrency::Total),
     };
-    read.ok_or("write a number from 1 to 10000, or one for each node, such as 2n".into())
+    read.ok_or("write a number from 1 to 10000, or a number per node, such as 2n".into())
 }
 
 fn availability(text: &str) -> Result<Chance, String> {
@@ -259,7 +260,7 @@ fn nemesis(text: &str) -> Result<Nemesis, String> {
     let kinds =
         FaultKind::ALL.into_iter().filter(|kind| !kind.is_lie() && *kind != FaultKind::Restart);
     let all = own.into_iter().chain(kinds.map(|kind| (kind.name(), Nemesis::Kind(kind))));
-    named(text, all.collect(), "a program cannot take this fault")
+    named(text, all.collect(), "this fault cannot be injected into a Maelstrom node")
 }
 
 fn consistency(text: &str) -> Result<Consistency, String> {
@@ -271,7 +272,7 @@ fn consistency(text: &str) -> Result<Consistency, String> {
     named(
         text,
         [&Consistency::ALL[..], &Consistency::STRONG_SNAPSHOTS].concat(),
-        "splitbrain cannot check this model",
+        "splitbrain cannot check this consistency model",
     )
 }
 

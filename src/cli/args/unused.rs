@@ -28,7 +28,7 @@ pub fn unused(cli: &Cli) -> Vec<(&'static str, &'static str)> {
                 (
                     args.by_topic && !has_topics,
                     "--by-topic",
-                    "only the text of `list scenarios` has topics",
+                    "only the text output of `list scenarios` is grouped by topic",
                 ),
             ]
         }
@@ -56,7 +56,11 @@ fn of_runs(args: &Runs) -> Vec<(bool, &'static str, &'static str)> {
     let names_regressions = args.regressions.folder != Path::new(Regressions::DEFAULT);
     if !args.dry_run {
         let is_unused = names_regressions && args.seeds.one.number.is_some();
-        return vec![(is_unused, "--regressions", "--seed runs only that seed; use --seeds")];
+        return vec![(
+            is_unused,
+            "--regressions",
+            "--seed runs only that seed, without regressions; use --seeds",
+        )];
     }
     let given = [
         (args.views.trace.is_some(), "--trace"),

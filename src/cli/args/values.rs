@@ -30,7 +30,9 @@ impl FromStr for Shard {
             }
             Some((0, of)) if of > 0 => Err(format!("shards are numbered from 1: write 1/{of}")),
             Some((index, of)) if index > of => Err(format!("there is no shard {index} of {of}")),
-            Some((_, of)) if of > MOST_SHARDS => Err(format!("at most {MOST_SHARDS} shards")),
+            Some((_, of)) if of > MOST_SHARDS => {
+                Err(format!("the maximum is {MOST_SHARDS} shards"))
+            }
             _ => Err("write 1/4 for the first of four shards".into()),
         }
     }
@@ -51,12 +53,15 @@ impl FromStr for Export {
         let names = || export::all().map(|(name, _)| name);
         let all = || names().collect::<Vec<_>>().join(", ");
         let Some((name, path)) = text.split_once('=') else {
-            return Err(format!("write FORM=FILE, for example shiviz=run.log; forms: {}", all()));
+            return Err(format!(
+                "write FORMAT=FILE, for example shiviz=run.log; the formats are {}",
+                all()
+            ));
         };
         let Some(form) = names().find(|known| near::is_same(known, name)) else {
             let help = near::did_you_mean(name, names());
             let help = help.unwrap_or_else(|| format!("use one of {}", all()));
-            return Err(format!("there is no form `{name}`; {help}"));
+            return Err(format!("there is no export format `{name}`; {help}"));
         };
         if path.is_empty() {
             return Err(format!("the file is missing: write {form}=FILE"));
@@ -73,7 +78,7 @@ pub fn one_seed(text: &str) -> Result<u64, String> {
         Err(_) if text.parse::<Seeds>().is_ok() => {
             Err(format!("--seed takes one number; for several seeds write --seeds {text}"))
         }
-        Err(_) => Err("a seed is a whole number from 0".into()),
+        Err(_) => Err("a seed is a whole number, 0 or higher".into()),
     }
 }
 
