@@ -79,7 +79,10 @@ fn run_with(
     if let Some(costs) = user_programs::take_costs()
         && !app.manner.quiet
     {
-        crate::cli::output::terminal::note(&costs);
+        // The first line only counts executions. The next one, if any, says why the runs were slow.
+        for line in costs.lines().skip(usize::from(!app.manner.verbose)) {
+            crate::cli::output::terminal::note(line);
+        }
     }
     exit_code(result.map(|exit| exit.and(junit_exit)))
 }
@@ -176,8 +179,8 @@ fn dispatch_in_page(app: &App, command: Command) -> Exit {
 /// The error for something that a web page cannot do.
 pub fn needs_program(what: &str) -> String {
     format!(
-        "{what} needs the installed splitbrain; this page has run, fuzz, replay, compare, shrink, \
-         play, new, list and explain for the built-in algorithms"
+        "{what} needs the installed splitbrain; the playground has only run, fuzz, replay, \
+         compare, shrink, play, new, list and explain, for the built-in protocols"
     )
 }
 
@@ -192,7 +195,7 @@ fn warn_of_report(app: &App) {
         let page = path.with_extension("html");
         let path = path.display();
         app.warn(&format!(
-            "--report writes HTML to {path}; browsers open it under a name such as {}",
+            "--report writes HTML to {path}, which a browser may not open; use a name such as {}",
             page.display()
         ));
     }
