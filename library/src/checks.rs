@@ -1,10 +1,11 @@
 //! Check properties of your own, and histories from other systems.
 //!
-//! A [`Property`] is a constant; [`properties`] has those that splitbrain checks itself. [`kit`] has parts for checks.
+//! Declare each [`Property`] as a constant. [`properties`] has those that splitbrain checks itself, and [`kit`] has
+//! building blocks for your own checks.
 //!
-//! An [`Invariant`] must hold after every step. It compares the [`Fact`]s that nodes claim, or looks into their state
-//! ([`Nodes`]). [`linearizable`] and [`serializable`] check what clients have seen, also for histories that other
-//! tools have recorded ([`recorded`](crate::recorded)).
+//! An [`Invariant`] must hold after every step. It either compares the events that nodes report ([`Fact`]), or inspects
+//! their state ([`Nodes`]). [`linearizable`] and [`serializable`] check the history that clients observed, which can
+//! also come from another tool ([`recorded`](crate::recorded)).
 
 #[doc(inline)]
 pub use checkers::safety::{

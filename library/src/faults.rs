@@ -1,8 +1,8 @@
 //! Name the faults that a protocol tolerates, or plan them yourself.
 //!
 //! A [promise](crate::node::Description::promise) lists a [`FaultKind`] for each kind of fault under which it holds;
-//! [`CRASH_RECOVERY`] and [`SYNCHRONOUS`] are the usual lists. [`Nemesis`] describes random faults. A [`Plan`] has
-//! each fault with its time.
+//! [`CRASH_RECOVERY`] and [`SYNCHRONOUS`] are the usual lists. [`Nemesis`] describes random faults. A [`Plan`] lists
+//! the faults of one run, each with its time.
 
 #[doc(inline)]
 pub use protocols::promise::{CRASH_RECOVERY, SYNCHRONOUS};

@@ -1,8 +1,8 @@
 //! Write the code of a node, and say what the protocol promises.
 //!
-//! [`Process`] is the code: splitbrain calls it with messages, timers and requests, and it acts through its
-//! [`Context`]. [`Protocol`] adds its invariants and its [`Description`]: promises, limits, and bugs that can be
-//! planted.
+//! A node is a state machine that implements [`Process`]. The simulator calls it for each message, timer and client
+//! request. The node does no I/O itself, but sends, writes and sets timers through its [`Context`]. [`Protocol`] adds
+//! the invariants and a [`Description`], which lists the promises, their limits, and the bugs that can be planted.
 
 #[doc(no_inline)]
 pub use crate::catalogue;

@@ -5,13 +5,13 @@
 //! | write the code of a node | [`Process`], with its [`Context`]; [`NodeId`], [`Time`], [`Span`], [`NoOptions`] |
 //! | say what the protocol promises | [`Protocol`], its [`Description`], and the faults: [`FaultKind`], [`CRASH_RECOVERY`] |
 //! | plant bugs that the tests must find | [`planted_bugs!`] |
-//! | answer clients | [`Request`], [`RequestId`], and the key-value store [`Kv`] with [`KvOp`] and [`KvReply`] |
-//! | let splitbrain check claims of the nodes | [`Fact`], [`SingleLeader`], [`Agreement`], [`ExactlyOnce`] |
+//! | respond to clients | [`Request`], [`RequestId`], and the key-value store [`Kv`] with [`KvOp`] and [`KvReply`] |
+//! | let splitbrain check the events that nodes report | [`Fact`], [`SingleLeader`], [`Agreement`], [`ExactlyOnce`] |
 //! | check a property of your own | a [`Property`], and an [`Invariant`] with [`Step`], [`Nodes`] and [`Violation`] |
 //! | run without clients | [`NoService`] |
 //! | write another service | [`Service`], [`Client`], [`Answer`], [`Model`] |
 //! | test | [`fuzz`](fn@fuzz), [`explore`](fn@explore), [`Nemesis`], [`SpanRange`], [`Chance`] |
-//! | get all commands for it | `splitbrain::main`, with a [`Catalogue`] |
+//! | run it from the command line | `splitbrain::main`, with a [`Catalogue`] |
 
 pub use crate::{explore, fuzz};
 pub use checkers::Model;

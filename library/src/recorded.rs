@@ -1,4 +1,4 @@
-//! Record what the clients of a real system see, and judge it.
+//! Record what the clients of a real system see, and check that history.
 //!
 //! ```
 //! # use splitbrain_lib as splitbrain;
@@ -36,7 +36,8 @@ use reports::Colour;
 use sim_core::outcome::Verdict;
 use std::time::Duration;
 
-/// Judges a history, as the command `check` does. It comes from a [`Recorder`], or from [`read::history`].
+/// Prepares to check a history, as the command `check` does. Get the history from a [`Recorder`], or from
+/// [`read::history`].
 pub fn check(history: &History) -> Check<'_> {
     Check { history, options: Options::default(), limits: Limits::default() }
 }
@@ -57,13 +58,13 @@ impl Check<'_> {
         self
     }
 
-    /// Sets the consistency that is demanded. By default, it is the strictest of the model.
+    /// Sets the consistency model to check. By default, it is the strictest one for the data type.
     pub fn level(mut self, level: Level) -> Self {
         self.options.level = Some(level);
         self
     }
 
-    /// Sets the first value of each register or counter, or the total of a bank.
+    /// Sets the initial value of each register or counter, or the total balance of a bank.
     pub fn initial(mut self, value: impl Into<Value>) -> Self {
         self.options.initial = value.into();
         self
@@ -87,21 +88,22 @@ impl Check<'_> {
         self
     }
 
-    /// Returns the verdict.
+    /// Runs the check, and returns its verdict.
     ///
     /// # Errors
     ///
-    /// If an operation or an option does not fit the model.
+    /// If an operation or an option does not fit the data type.
     pub fn run(self) -> Result<Checked, Error> {
         let reached = self.limits.start();
         histories::judge(self.history, &self.options, &|_| reached())
     }
 
-    /// Asserts that the history holds.
+    /// Asserts that the history satisfies the consistency model.
     ///
     /// # Panics
     ///
-    /// With the report, for each other verdict: also if it is undecided, or if there is nothing to judge.
+    /// If the history violates the model, if the check is undecided, or if there is nothing to check. The message is
+    /// the full report.
     #[track_caller]
     pub fn assert_holds(self) {
         match self.run() {
@@ -109,7 +111,7 @@ impl Check<'_> {
             Ok(checked) => {
                 panic!("{}", reports::checked::text(&checked, Colour::Never, reports::words::WIDTH))
             }
-            Err(error) => panic!("cannot judge the history: {error}"),
+            Err(error) => panic!("cannot check the history: {error}"),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Control a simulated cluster step by step.
 //!
-//! A [`World`] contains the nodes, the clients, the network and the faults. [`timed`] lets it run; an [`Observer`] sees
-//! every step. Tests seldom need this: [`fuzz`](crate::fuzz) does it for you.
+//! A [`World`] contains the nodes, the clients, the network and the faults. [`timed`] runs it in virtual time, and an
+//! [`Observer`] sees every step. Tests seldom need this: [`fuzz`](crate::fuzz) does it for you.
 
 #[doc(inline)]
 pub use sim_core::drive::{replay, scripted, timed};

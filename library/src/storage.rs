@@ -95,7 +95,8 @@ pub fn open(path: &Path) -> io::Result<(Box<dyn Read>, u64)> {
         let length = fs::metadata(path)?.len();
         return Ok((Box::new(fs::File::open(path)?), length));
     };
-    let missing = || io::Error::new(io::ErrorKind::NotFound, "open this file in the page first");
+    let missing =
+        || io::Error::new(io::ErrorKind::NotFound, "open this file in the playground first");
     let (_, bytes) = memory.find(path).ok_or_else(missing)?;
     let length = bytes.len() as u64;
     Ok((Box::new(io::Cursor::new(bytes)), length))

@@ -58,7 +58,7 @@ fn require_with(summary: &mut Summary, never: &[FaultKind]) {
     let form = form.filter(|tally| tally.unpromised > 0).map(|tally| {
         (
             "every reply is well-formed",
-            format!("not in {} of {} runs", tally.unpromised, summary.seeds.run),
+            format!("malformed in {} of {} runs", tally.unpromised, summary.seeds.run),
         )
     });
     let points = reports::text::untried_crash_points(summary)
@@ -126,7 +126,7 @@ fn idle(summary: &Summary, never: &[FaultKind]) -> String {
     let in_no_run = faults.iter().filter(|(_, (seeds, _))| *seeds >= summary.seeds.run);
     let mut reasons: Vec<String> = in_no_run
         .map(|(number, (_, fault))| {
-            format!("fault {number} ({}) had none: {}", fault.kind, fault.why)
+            format!("fault {number} ({}) had no effect: {}", fault.kind, fault.why)
         })
         .collect();
 

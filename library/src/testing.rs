@@ -1,8 +1,8 @@
 //! Search for failures, and run scenarios from your own code.
 //!
-//! [`fuzz()`] is the short way, for use in `cargo test`. To run a scenario file, [`read`] it, and make a [`Runner`]
-//! for its protocol: it runs one seed or many. [`hunt`] checks that a planted bug is found. [`explore()`] tries every
-//! order of events of a small cluster.
+//! Start with [`fuzz()`], which searches for failures inside `cargo test`. To run a scenario file, [`read`] it, and
+//! make a [`Runner`] for its protocol, which runs one seed or many. [`hunt`] checks that a planted bug is found.
+//! [`explore()`] tries every order of events of a small cluster.
 
 mod explore;
 mod fuzz;

@@ -166,14 +166,14 @@ impl App {
     pub fn report_panic(&self, payload: &(dyn Any + Send)) -> u8 {
         let words = payload.downcast_ref::<String>().map(String::as_str);
         let words = words.or_else(|| payload.downcast_ref::<&str>().copied());
-        let words = words.unwrap_or("without a message");
+        let words = words.unwrap_or("no message");
         let name = invocation::name();
         let is_ours = |entry: &dyn Entry| {
             entry.is_shipped() || crate::cli::runs::user_programs::needs_path(entry)
         };
         self.complain(match self.catalogue.iter().all(is_ours) {
             true => format!("{name} itself panicked; please report this: {words}"),
-            false => format!("{name} panicked outside of a run: {words}"),
+            false => format!("{name} panicked outside a simulated run: {words}"),
         });
         101
     }

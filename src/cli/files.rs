@@ -102,7 +102,7 @@ fn read(
     let _ = bytes.try_reserve_exact(expected);
     while from.by_ref().take(PART).read_to_end(&mut bytes).map_err(|e| e.to_string())? > 0 {
         if bytes.len() as u64 >= PART && !go_on() {
-            return Err("the reading was stopped".into());
+            return Err("reading was stopped".into());
         }
     }
 

@@ -46,7 +46,7 @@ fn tables(room: &Room, what: &str, columns: &[Column], heading: fn(&Value) -> &s
         }
     }
     let heads = Vec::from_iter(columns.iter().map(|column| column.0)).join(" | ");
-    let mut text = format!("`splitbrain list {what}` prints this list.\n");
+    let mut text = format!("This page is the output of `splitbrain list {what}`.\n");
     for (heading, rows) in groups {
         if !heading.is_empty() {
             text += &format!("\n## {heading}\n");
@@ -81,16 +81,21 @@ fn folder(entry: &Value) -> &str {
 fn the_catalogue_shows_what_the_program_lists() {
     let room = &Room::new();
     let properties = [NAME, ("Promised with the default options", "promised"), MEANING];
-    let bugs =
-        [("Bug", "id"), MEANING, ("Violates", "breaks"), ("Needs", "needs"), ("Origin", "origin")];
-    let measures = [NAME, ("Unit", "unit"), ("Many values in a run", "distribution"), MEANING];
+    let bugs = [
+        ("Bug", "id"),
+        MEANING,
+        ("Violates", "breaks"),
+        ("Faults that it needs", "needs"),
+        ("Origin", "origin"),
+    ];
+    let measures = [NAME, ("Unit", "unit"), ("Has percentiles", "distribution"), MEANING];
     let scenarios = [NAME, ("Title", "title"), ("Protocols", "protocols")];
     for (file, title, text) in [
         ("properties", "Properties", tables(room, "properties", &properties, protocol)),
         ("bugs", "Planted bugs", tables(room, "bugs", &bugs, protocol)),
         ("faults", "Faults", tables(room, "faults", &[NAME, MEANING], |_| "")),
-        ("measures", "Measures", tables(room, "measures", &measures, |_| "")),
-        ("scenarios", "Shipped scenarios", tables(room, "scenarios", &scenarios, folder)),
+        ("measures", "Metrics", tables(room, "measures", &measures, |_| "")),
+        ("scenarios", "Built-in scenarios", tables(room, "scenarios", &scenarios, folder)),
         ("commands", "Commands and options", commands(room)),
     ] {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("docs/catalogue/{file}.md"));

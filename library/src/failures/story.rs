@@ -84,7 +84,7 @@ pub fn at_step(
     let outcome = ran.outcome;
     let trace = ran.trace.unwrap_or_default();
     let Some(place) = trace.steps.iter().position(|traced| traced.number == step) else {
-        return Err(format!("this run has the steps 1 to {}; write one of them", outcome.steps));
+        return Err(format!("this run has the steps 1 to {}; choose one of them", outcome.steps));
     };
     let text = reports::steps::states_before(&trace, place, case.nodes, layout);
     Ok((outcome, text))
@@ -104,7 +104,7 @@ pub fn for_file(runner: &Runner<'_>, violation: &SeedViolation, trace: &Trace) -
 /// One sentence that describes a property.
 pub fn about_property(runner: &Runner<'_>, property: &str) -> &'static str {
     if property == "no-panic" && runner.external().is_some() {
-        return "no node exits, crashes or reaches a limit";
+        return "no node exits, crashes or exceeds a resource limit";
     }
     let promises = runner.entry().promises(runner.options());
     let own = promises.iter().find(|promise| promise.property == property);
@@ -139,7 +139,7 @@ pub fn about_general(property: &str) -> &'static str {
              limit"
         }
         "no-panic" => "the protocol's code does not panic",
-        "deterministic" => "a seed that fails gives the same run again",
+        "deterministic" => "a failing seed gives the same run when it is repeated",
         "monotonic-reads" => "a read reflects everything that its client has read before",
         "lease-disjointness" => "two nodes never hold a lease at the same time",
         "fenced" => checkers::safety::locks::FENCED.sentence,

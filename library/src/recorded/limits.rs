@@ -63,7 +63,8 @@ impl Limits {
                 && used.virtual_mem as u64 > allowed
             {
                 return Some(format!(
-                    "the memory limit of the process ({} MB, ulimit) allows no more",
+                    "the memory limit of the process ({} MB, set by ulimit) leaves no room to \
+                     continue",
                     limit / 1_000_000
                 ));
             }

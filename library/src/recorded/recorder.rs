@@ -42,19 +42,20 @@ impl Log {
 }
 
 impl Recorder {
-    /// A recorder without operations.
+    /// Creates a recorder with an empty history.
     pub fn new() -> Recorder {
         Recorder::default()
     }
 
-    /// The handle for one more client. Move it into the client's thread or task.
+    /// Returns the handle for a new client. Move it into the client's thread or task.
     pub fn client(&self) -> Client {
         let mut log = self.log();
         log.clients += 1;
         Client { recorder: self.clone(), number: log.clients - 1 }
     }
 
-    /// The operations so far, as a file for `splitbrain check`. Reports refer to its lines.
+    /// Returns the operations so far as JSON lines, which `splitbrain check` reads. Reports refer to these line
+    /// numbers.
     pub fn json_lines(&self) -> String {
         let line =
             |line: &Line| serde_json::to_string(line).expect("numbers, texts and JSON") + "\n";
@@ -62,7 +63,7 @@ impl Recorder {
         log.lines.iter().map(line).collect()
     }
 
-    /// The operations so far. Those that have not ended have an unknown result.
+    /// Returns the history so far. Operations that have not ended have an unknown result.
     ///
     /// # Errors
     ///
@@ -119,34 +120,35 @@ impl Client {
 
 /// An operation that has started. If it is dropped, for example by `?` or a panic, its result is unknown.
 #[derive(Debug)]
-#[must_use = "without an end, the result is unknown"]
+#[must_use = "record how the operation ended, or its result is unknown"]
 pub struct Call<'c> {
     recorder: &'c Recorder,
     line: usize,
 }
 
 impl Call<'_> {
-    /// It took effect.
+    /// Records that the operation succeeded.
     pub fn ok(self) {
         self.end("ok", None);
     }
 
-    /// It took effect and returned this value. `None` means no value. A transaction returns all its steps.
+    /// Records that the operation succeeded and returned this value. `None` means no value. For a transaction, pass all
+    /// its steps.
     pub fn returned(self, value: impl Into<Value>) {
         self.end("ok", Some(value.into()));
     }
 
-    /// The compare-and-set found another value.
+    /// Records that a compare-and-set found a different value than it expected.
     pub fn mismatch(self) {
         self.end("mismatch", None);
     }
 
-    /// It certainly had no effect. After a timeout, call [`Call::unknown`] instead.
+    /// Records that the operation certainly had no effect. After a timeout, call [`Call::unknown`] instead.
     pub fn failed(self) {
         self.end("fail", None);
     }
 
-    /// It may take effect at any later time, or never.
+    /// Records that the result is unknown: the operation may take effect at any later time, or never.
     pub fn unknown(self) {
         self.end("unknown", None);
     }

@@ -18,8 +18,8 @@ use std::time::Instant;
 /// Tests share the memory of their process, so the limit counts states.
 const MOST_STATES: u64 = 50_000_000;
 
-/// A search of all orders of events, with its bounds. [`explore`] creates it.
-#[must_use = "the search starts with `check`"]
+/// A bounded search through all orders of events (model checking). [`explore`] creates it.
+#[must_use = "call `check` to start the search"]
 pub struct Explore<P: Protocol> {
     base: Fuzz<P>,
     keys: scenarios::format::Explore,
@@ -27,7 +27,7 @@ pub struct Explore<P: Protocol> {
 }
 
 /// Prepares a search of all orders of events. By default, it has three nodes, two requests that conflict, one timeout
-/// and one crash. `docs/guides/explore.md` is the guide.
+/// and one crash. See the guide `docs/guides/explore.md`.
 ///
 /// ```no_run
 /// # use splitbrain_lib::{prelude::*, protocols::paxos::Paxos};
@@ -69,27 +69,27 @@ where
         self.keys.requests = Some(requests.iter().map(ToString::to_string).collect());
         self
     }
-    /// Sets how many of the requests are called.
+    /// Sets how many of the requests clients may send, at most.
     pub fn operations(mut self, most: u8) -> Self {
         self.keys.operations = Some(most);
         self
     }
-    /// Sets how many timers expire.
+    /// Sets the maximum number of timers that expire.
     pub fn timeouts(mut self, most: u8) -> Self {
         self.keys.timeouts = Some(most);
         self
     }
-    /// Sets how often a node crashes and restarts.
+    /// Sets the maximum number of crashes.
     pub fn crashes(mut self, most: u8) -> Self {
         self.keys.crashes = Some(most);
         self
     }
-    /// Sets how many messages or requests arrive once more.
+    /// Sets the maximum number of messages or requests that are duplicated.
     pub fn duplicates(mut self, most: u8) -> Self {
         self.keys.duplicates = Some(most);
         self
     }
-    /// Sets how many wrong messages the Byzantine nodes send.
+    /// Sets the maximum number of false messages that the Byzantine nodes send.
     pub fn lies(mut self, most: u8) -> Self {
         self.keys.lies = Some(most);
         self
@@ -99,17 +99,19 @@ where
         self.keys.liars = Some(nodes.iter().map(ToString::to_string).collect());
         self
     }
-    /// Sets how many of the first states within each set of bounds your own invariants see.
+    /// Sets how many states your own invariants are checked on: the first `states` that the search reaches within each
+    /// set of bounds.
     pub fn samples(mut self, states: u64) -> Self {
         self.keys.samples = Some(states);
         self
     }
-    /// Lets each link deliver in order, like a connection. This needs far fewer states.
+    /// Makes each link deliver messages in order, as TCP does. The search then has far fewer states.
     pub fn ordered_links(mut self) -> Self {
         self.base.scenario.network.transport = Transport::Stream;
         self
     }
-    /// Sets whether every message arrives before the next timeout. Default: if the protocol has a maximum delay.
+    /// Sets whether every message arrives before the next timeout. By default, it does if the protocol declares a
+    /// maximum delay.
     pub fn timely(mut self, is_timely: bool) -> Self {
         self.keys.timely = Some(is_timely);
         self
@@ -129,7 +131,7 @@ where
         self.keys.dead_ends = Some(finds);
         self
     }
-    /// Requires that these facts can occur, such as `commits` or `leads @ n2`.
+    /// Requires that some order of events makes a node report each of these events, such as `commits` or `leads @ n2`.
     pub fn reach(mut self, facts: &[&str]) -> Self {
         self.keys.reach = Some(facts.iter().map(ToString::to_string).collect());
         self
@@ -151,7 +153,7 @@ where
         }
     }
 
-    /// Runs the search, and returns the story of a failure.
+    /// Runs the search, and returns the counterexample if a promise was violated.
     ///
     /// # Panics
     ///
@@ -182,9 +184,9 @@ where
         let begun = Instant::now();
         let mut stops = |stage: &Stage| {
             if Span::from(begun.elapsed()) > *time {
-                Some(format!("`max_time` is {time}"))
+                Some(format!("the search reached its `max_time` of {time}"))
             } else if stage.states > MOST_STATES {
-                Some("a test has at most 50 million states".into())
+                Some("the search reached 50 million states, the maximum in a test".into())
             } else {
                 None
             }

@@ -1,4 +1,5 @@
-//! Tests your own protocol inside `cargo test`: it runs many seeds, and panics with the story of the first failure.
+//! Tests your own protocol inside `cargo test`: it runs many seeds, and panics with the counterexample of the first
+//! failure.
 //!
 //! ```no_run
 //! # use splitbrain_lib as splitbrain;
@@ -10,11 +11,11 @@
 //! ```
 //!
 //! [`check`](Fuzz::check) first runs the regression scenarios in `tests/regressions/TEST/`, then the seeds. It writes
-//! failures to `target/splitbrain/TEST/` and reduces the first one to a small scenario. Unless `CI` is set, this
+//! failures to `target/splitbrain/TEST/` and shrinks the first one to a small scenario. Unless `CI` is set, this
 //! scenario becomes a new regression, for you to commit. The panic ends with a command that replays only this failure:
 //! `SPLITBRAIN_REPLAY=… cargo test TEST -- --exact`. `SPLITBRAIN_SEEDS` replaces the seeds of the test.
 //!
-//! If a regression passes, runs with similar timing must pass too; `SPLITBRAIN_NEARBY` sets their number. With
+//! If a regression passes, reruns with perturbed timing must pass too; `SPLITBRAIN_NEARBY` sets their number. With
 //! `SPLITBRAIN_STEP=N`, a replay prints the nodes before step N, and calls `splitbrain_breakpoint` there.
 
 #![allow(clippy::disallowed_methods)] // the environment says what a test replays
@@ -46,7 +47,7 @@ use std::sync::{Arc, Mutex};
 pub(super) type Load<P> = <<<P as Process>::Service as Service>::Client as Client>::Load;
 
 /// A search for failures, with its settings. [`fuzz`] creates it.
-#[must_use = "the search starts with `check`"]
+#[must_use = "call `check` to start the search"]
 pub struct Fuzz<P: Protocol> {
     pub(super) catalogue: Catalogue,
     pub(super) scenario: Scenario,
@@ -64,8 +65,8 @@ pub struct Fuzz<P: Protocol> {
 }
 
 /// Prepares a search for failures of a protocol. By default, three nodes and three clients run for twelve seconds on
-/// 200 seeds, under random faults of all kinds that the protocol promises to tolerate. With a recovery time above
-/// ten seconds, the runs are longer in proportion.
+/// 200 seeds, under random faults of all kinds that the protocol promises to tolerate. If the protocol may take more
+/// than ten seconds to recover, the runs are proportionally longer.
 ///
 /// # Panics
 ///
@@ -103,7 +104,7 @@ impl<P: Protocol> Fuzz<P>
 where
     P::Config: Send + Sync,
 {
-    /// Sets the number of nodes. Each seed draws one from this range.
+    /// Sets the number of nodes, which is chosen at random from this range for each seed.
     pub fn nodes(mut self, nodes: RangeInclusive<u32>) -> Self {
         self.scenario.nodes = Count::Any(nodes.collect());
         self
@@ -113,8 +114,8 @@ where
         self.scenario.subjects[0].options = Arc::new(config);
         self
     }
-    /// Sets the options of the protocol as in its section of a scenario file, without the heading. Added options and
-    /// `like` need [`listed_in`](Self::listed_in) first.
+    /// Sets the options of the protocol as in its section of a scenario file, without the heading. To use `like`, or an
+    /// option that a catalogue adds to the protocol, call [`listed_in`](Self::listed_in) first.
     ///
     /// ```no_run
     /// # use splitbrain_lib as splitbrain;
@@ -160,8 +161,8 @@ where
     /// Replaces all settings and the seeds with those of a complete scenario file. Use it for the sections that have no
     /// method here, such as `[clocks]`, `[[faults]]` and `[swarm]`. Later calls change this scenario.
     ///
-    /// Its `protocol` is the name of the type, such as `my-protocol` for `MyProtocol`, or else the name that
-    /// [`listed_in`](Self::listed_in) got. The search judges `[expect]` as the command `fuzz` does.
+    /// In the file, `protocol` must be the name of the type, such as `my-protocol` for `MyProtocol`, or the name that
+    /// you passed to [`listed_in`](Self::listed_in). The search checks `[expect]` as the command `fuzz` does.
     ///
     /// # Panics
     ///
@@ -177,30 +178,30 @@ where
         (self.seeds, self.has_duration) = (self.scenario.own_seeds(), true);
         self
     }
-    /// Sets the number of clients, and their pause between an answer and the next request.
+    /// Sets the number of clients, and their think time: the wait between a response and the next request.
     pub fn clients(mut self, count: u32, think: SpanRange) -> Self {
         self.scenario.clients.count = count;
         self.scenario.clients.think = think;
         self
     }
-    /// Sets the operations of the clients, by the name of a load, such as `register` for only reads and writes.
+    /// Sets the workload by its name, such as `register` for only reads and writes.
     pub fn load(mut self, name: &str) -> Self {
         self.scenario.clients.load = Some(name.to_owned());
         self.scenario.subjects[0].load = None;
         self
     }
-    /// Sets how long a client waits for an answer.
+    /// Sets how long a client waits for a response.
     pub fn timeout(mut self, timeout: Span) -> Self {
         let clients = &mut self.scenario.clients;
         (clients.timeout, clients.patience) = (timeout, clients.patience.max(timeout * 2));
         self
     }
-    /// Sets the network.
+    /// Sets the network's behaviour, such as its delays and message loss.
     pub fn network(mut self, network: NetworkSettings) -> Self {
         self.scenario.network = network;
         self
     }
-    /// Sets the virtual time in which faults occur.
+    /// Sets for how much virtual time faults occur. After that, all faults heal.
     pub fn duration(mut self, duration: Span) -> Self {
         (self.scenario.duration, self.has_duration) = (duration, true);
         self
@@ -236,13 +237,14 @@ where
         self.seeds = seeds;
         self
     }
-    /// Sets how the search chooses its runs.
+    /// Sets how the search chooses its runs: independently at random, or guided by the states that earlier runs
+    /// reached.
     pub fn search(mut self, search: Search) -> Self {
         self.search = search;
         self
     }
 
-    /// Fails also if a promise was never judged, a fault never had an effect, or a setting was changed or ignored, as
+    /// Also fails if a promise was never checked, a fault never had an effect, or a setting was changed or ignored, as
     /// `--strict` does. Without it, a protocol that never decides passes with a warning.
     ///
     /// It applies to all seeds together, and not to a replay or a regression. [`find`](Self::find) panics in these
@@ -252,8 +254,8 @@ where
         self
     }
 
-    /// Sets the directory of regression scenarios, which run first. New ones are then stored there always. By default
-    /// it is `tests/regressions/TEST` in the package, where nothing is stored while `CI` is set.
+    /// Sets the directory of regression scenarios, which run before the seeds. New regressions are always stored there.
+    /// The default is `tests/regressions/TEST` in the package, where nothing is stored while the variable `CI` is set.
     pub fn regressions(mut self, folder: impl Into<PathBuf>) -> Self {
         self.regressions = Some(folder.into());
         self
@@ -272,8 +274,8 @@ where
         }
     }
 
-    /// Runs the search and returns the story of a failure. Use it where you expect one, for example with a planted bug.
-    /// It neither runs nor stores regression scenarios.
+    /// Runs the search and returns the counterexample of the first failure. Use it where you expect a failure, for
+    /// example with a planted bug. It neither runs nor stores regression scenarios.
     ///
     /// # Panics
     ///
@@ -372,7 +374,7 @@ where
         let mut text = format::write(&scenario, &self.catalogue, &[])?;
         if !self.faults.is_empty() {
             if !scenario.faults.is_empty() {
-                return Err("the scenario has faults already; write all faults in one place".into());
+                return Err("the scenario already has faults; write all faults in one place".into());
             }
             let lines =
                 Vec::from_iter(self.faults.iter().map(|fault| format!("    {{ {fault} }},\n")));
@@ -406,7 +408,8 @@ where
             let is_covered = promises.iter().any(|promise| promise.under.contains(&kind));
             if !promises.is_empty() && !is_covered {
                 return Err(format!(
-                    "no promise covers `{kind}`, so no violation would count; add it to a promise"
+                    "no promise covers the fault `{kind}`, so no violation would fail the test; \
+                     add it to the faults of a promise"
                 ));
             }
         }
@@ -470,7 +473,7 @@ where
             }
 
             // Show the small scenario, and store it as a regression.
-            story.push_str(&format!("\nThe smallest scenario that fails in this way:\n\n{text}\n"));
+            story.push_str(&format!("\nThe failure was shrunk to this scenario:\n\n{text}\n"));
             let regression = places.regressions.join(format!("{}.toml", failure.file_stem()));
             if places.keeps {
                 let written = write_whole(&regression, text.as_bytes());

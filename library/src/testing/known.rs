@@ -124,7 +124,9 @@ where
                     .map_err(|why| format!("SPLITBRAIN_STEP={step}: {why}"))?;
             let verb = if failure.compare(&outcome) == Replayed::Same { "is" } else { "is not" };
             return Err(format!(
-                "{nodes}\nThis {verb} the recorded run. With SPLITBRAIN_STEP, a test always fails."
+                "{nodes}\n\
+                 This {verb} the recorded run. The test always fails while SPLITBRAIN_STEP is \
+                 set."
             ));
         }
 

@@ -59,16 +59,16 @@ pub(super) fn objection(test: &str, summary: &Summary) -> Option<String> {
         match claim.state {
             State::Failed | State::Open if summary.expects("holds", name) => {
                 return Some(format!(
-                    "[expect] says that `{name}` holds, but no run could judge it: {why}"
+                    "[expect] says that `{name}` holds, but no run could check it: {why}"
                 ));
             }
-            State::Failed => return Some(format!("required, but not met: {name} ({why})")),
+            State::Failed => return Some(format!("expectation not met: {name} ({why})")),
             State::Undecided => return Some(format!("`{name}` is undecided: {why}")),
             // Not `eprintln!`: a test that passes would hide the text.
             State::Open => {
                 _ = writeln!(
                     std::io::stderr(),
-                    "warning: no run of `{test}` has judged `{name}`: {why}"
+                    "warning: no run of `{test}` checked `{name}`: {why}"
                 )
             }
             _ => {}

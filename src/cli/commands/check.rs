@@ -114,7 +114,7 @@ fn report(app: &App, args: &Check, checked: &Checked, (colour, width): (Colour, 
 
     match checked.verdict {
         Verdict::NotJudged if args.strict.is_on => {
-            app.junit.note(format!("--strict: {} has nothing to judge", checked.file));
+            app.junit.note(format!("--strict: {} has nothing to check", checked.file));
             Exit::Broken
         }
         Verdict::Unknown if app.is_stopped() => Exit::Interrupted,
@@ -152,8 +152,11 @@ fn judge(
         counter.show(|| {
             let total = count(history.operations() as u64);
             match ordered {
-                0 => format!("{name}: judging {total} operations"),
-                _ => format!("{name}: {} of {total} operations ordered", count(ordered)),
+                0 => format!("{name}: checking {total} operations"),
+                _ => format!(
+                    "{name}: found a valid order for {} of {total} operations",
+                    count(ordered)
+                ),
             }
         });
         stop()
@@ -175,7 +178,7 @@ fn judge(
 fn finish(app: &App, args: &Check, results: Results) -> Exit {
     let Results { checked, unread, page, reading, judging } = results;
     if app.manner.verbose {
-        terminal::note(&format!("reading took {reading:.1?}, judging took {judging:.1?}"));
+        terminal::note(&format!("reading took {reading:.1?}, checking took {judging:.1?}"));
     }
     if checked.len() + unread.len() > 1 && !app.is_json() && !app.manner.quiet {
         app.say(&checked::sum(&checked, unread.len()));
@@ -184,7 +187,7 @@ fn finish(app: &App, args: &Check, results: Results) -> Exit {
         && !checked.is_empty()
         && checked.iter().all(|history| history.model != "bank")
     {
-        app.warn("--allow-negative has no effect: only the model `bank` has balances");
+        app.warn("--allow-negative has no effect: only the data type `bank` has balances");
     }
 
     app.junit.add(|report| report.add_histories(&checked, &unread));

@@ -58,7 +58,7 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
     let members = variants::select(app, sources, &args.subjects)?;
     app.junit.expect(members.iter().map(Member::name));
     if !args.views.is_empty() {
-        single_run::warn_of_last(app, members.len(), "each file");
+        single_run::warn_of_last(app, members.len(), "each output file");
     }
 
     // Start the limits of time and memory, which all members share. The search calls `reason_to_stop` regularly.
@@ -156,7 +156,10 @@ fn stories(
     let views = &args.views;
     views.check(runner)?;
     if runs.is_empty() && !views.is_empty() {
-        app.warn("there is no order to show, so --report, --export and --trace write nothing; try --reach");
+        app.warn(
+            "the search found no order of events to show, so --report, --export and --trace \
+             write nothing; ask for one with --reach",
+        );
     }
 
     // Go backwards: the failure of the first witness must be stored last, so that `last` means it.

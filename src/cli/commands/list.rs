@@ -99,8 +99,8 @@ fn name_rows(entry: &dyn Entry, names: &[impl AsRef<str>]) -> Vec<Value> {
 fn products(entry: &dyn Entry) -> Vec<Value> {
     let row = |product: &protocols::Product| {
         let summary = match product.is_measured {
-            true => "compared with real servers",
-            false => "follows its documents",
+            true => "checked against the real servers",
+            false => "based on the product's documentation",
         };
         json!({ "name": product.name, "protocol": entry.name(), "summary": summary })
     };
@@ -165,13 +165,16 @@ fn targets(protocols: &[&dyn Entry]) -> Vec<Value> {
         ("n1, n2, …", "one node"),
         ("c1, c2, …", "one client"),
         ("random", "a random live node"),
-        ("rest", "all nodes that no other side of the cut names"),
+        ("rest", "all nodes that are on no other side of the partition"),
         ("all", "all nodes"),
         ("clients", "all clients"),
-        ("a site", "the nodes at a site of the topology; in cuts and on links, also its clients"),
+        (
+            "a site",
+            "the nodes at a site of the topology; for partitions and link faults, also its clients",
+        ),
         ("majority", "a random majority of the nodes"),
-        ("minority", "random nodes, fewer than half"),
-        ("doer", "the node that caused the event that the fault waited for"),
+        ("minority", "a random minority of the nodes"),
+        ("doer", "the node whose event triggered the fault"),
     ];
 
     let general =
@@ -192,7 +195,10 @@ fn targets(protocols: &[&dyn Entry]) -> Vec<Value> {
 /// The nodes that a role of a shipped protocol means; empty for other roles.
 fn about_role(name: &str) -> &'static str {
     match name {
-        "leader" => "the current leader; if several nodes lead, the one with the highest epoch",
+        "leader" => {
+            "the current leader; if there are several, the one with the highest term, ballot or \
+             view"
+        }
         "a-follower" => "one random follower",
         "followers" => "all followers",
         "candidate" => "one random candidate in an election",
@@ -205,7 +211,7 @@ fn about_role(name: &str) -> &'static str {
         "a-participant" => "one random participant",
         "participants" => "all participants",
         "orchestrator" => "the orchestrator of the sagas",
-        "a-service" => "one random node with services",
+        "a-service" => "one random node that runs services of a saga",
         "grantor" => "the node that grants the lease, `n1`",
         "first-commander" => "the first general, `n1`",
         _ => "",

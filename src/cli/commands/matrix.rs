@@ -202,7 +202,7 @@ fn keep_complete(app: &App, matrix: &mut Matrix, runners: &[Runner<'_>]) {
     };
 
     let complete = faults.iter().enumerate().take_while(is_complete).count();
-    terminal::note(&format!("Interrupted after {complete} of {} classes of faults", faults.len()));
+    terminal::note(&format!("Interrupted after {complete} of {} kinds of fault", faults.len()));
     faults.truncate(complete);
 
     for cell in rows.iter_mut().flat_map(|row| row.cells.split_off(complete)) {

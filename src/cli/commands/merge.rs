@@ -127,8 +127,8 @@ fn join(app: &App, paths: &[PathBuf]) -> Result<Share, String> {
 fn add(app: &App, whole: &mut Share, part: Share, path: &Path) -> Result<(), String> {
     if part.engine != whole.engine {
         return Err(format!(
-            "version {} ran this part, and version {} another one; the same seed can lead to \
-             different runs, so all parts need the same version",
+            "this shard was run with version {}, but another with version {}. A seed can give \
+             different runs in different versions, so run all shards with the same one",
             part.engine, whole.engine
         ));
     }
@@ -149,8 +149,8 @@ fn add(app: &App, whole: &mut Share, part: Share, path: &Path) -> Result<(), Str
         };
         if target.search == Search::Guided && known.began_otherwise(&target) {
             app.warn(&format!(
-                "{}: this part of {} started with another corpus, so the combined result differs \
-                 from that of one machine",
+                "{}: this shard of {} started from a different corpus, so the combined result \
+                 differs from that of an unsplit search",
                 path.display(),
                 target.name
             ));

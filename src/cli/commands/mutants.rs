@@ -40,7 +40,7 @@ pub fn run(app: &App, args: &Mutants) -> Exit {
 
     if app.is_stopped() {
         let bugs = counted(rows.len() as u64, "planted bug");
-        terminal::note(&format!("Interrupted after the search for {bugs}"));
+        terminal::note(&format!("Interrupted after searching for {bugs}"));
         return Exit::Interrupted;
     }
     judge(rows.iter().map(claim).collect()).verdict.into()

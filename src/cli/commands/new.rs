@@ -60,7 +60,7 @@ fn write_for(app: &App, compose: &str, file: &Path) -> Result<Exit, String> {
         return save.map(|_| Exit::Held);
     } else if file.exists() || file.is_symlink() {
         return Err(format!(
-            "{path} exists already; to write another file: {program} new {free} --from {compose}"
+            "{path} already exists; to write another file: {program} new {free} --from {compose}"
         ));
     }
 
@@ -85,7 +85,7 @@ fn write_for_terminals(app: &App, args: &New, file: &Path) -> Result<Exit, Strin
         return Ok(Exit::Held);
     } else if file.exists() || file.is_symlink() {
         return Err(format!(
-            "{path} exists already; to write another file: {program} new {free} --terminals …"
+            "{path} already exists; to write another file: {program} new {free} --terminals …"
         ));
     }
 
@@ -121,7 +121,8 @@ pub fn write(app: &App, args: &New) -> Result<Exit, String> {
         app.say(&text);
         if !programs.is_empty() {
             app.warn(&format!(
-                "this scenario needs programs; `{program} new {name}` writes them too"
+                "this scenario needs program files that are not printed; `{program} new {name}` \
+                 writes them too"
             ));
         }
         return Ok(Exit::Held);
@@ -135,7 +136,7 @@ pub fn write(app: &App, args: &New) -> Result<Exit, String> {
             _ => name,
         };
         return Err(format!(
-            "{} exists already; to write another file: {program} new {free} --protocol {name}",
+            "{} already exists; to write another file: {program} new {free} --protocol {name}",
             file.display()
         ));
     }
@@ -178,15 +179,18 @@ fn warn_of_file_name(app: &App, args: &New, file: &Path, name: &str, named: Opti
         let meant = meant.name();
         let free = free_name(file);
         app.warn(&format!(
-            "without --protocol, a scenario is for {name}; for {meant}: {program} new {} \
-             --protocol {meant}",
+            "this scenario is for {name}, because --protocol is missing; for {meant}: {program} \
+             new {} --protocol {meant}",
             invocation::quoted(&free.to_string_lossy())
         ));
     }
 
     // The file is named after a real server for which there is an example.
     if let Some(example) = servers::named(&file.to_string_lossy()) {
-        app.warn(&format!("for the real server: {program} new FOLDER --server {}", example.name));
+        app.warn(&format!(
+            "to test the real server instead: {program} new FOLDER --server {}",
+            example.name
+        ));
     }
 
     // The name may be a misspelt protocol.
@@ -196,7 +200,7 @@ fn warn_of_file_name(app: &App, args: &New, file: &Path, name: &str, named: Opti
         && let Some(help) = near::did_you_mean(&file.to_string_lossy(), names)
     {
         app.warn(&format!(
-            "there is no protocol `{}`, so this is the name of the file; {help}",
+            "there is no protocol `{}`, so it was used as the file name; {help}",
             file.display()
         ));
     }
@@ -207,7 +211,9 @@ fn write_programs(app: &App, programs: &[(&str, &str)]) -> Result<String, String
     for (name, text) in programs {
         let path = Path::new(name);
         if path.exists() || path.is_symlink() {
-            app.warn(&format!("{name} exists already and stays as it is; the scenario starts it"));
+            app.warn(&format!(
+                "{name} already exists and was not changed; the scenario will start that file"
+            ));
         } else {
             write_whole(path, text.as_bytes())?;
             app.say(&format!("Wrote {name}"));
@@ -308,9 +314,12 @@ fn explore(entry: &dyn Entry) -> Option<String> {
             _ => return None,
         };
     Some(format!(
-        "\n[explore]                           # the small cluster of `splitbrain explore`\n\
-         nodes    = {nodes}\nordered  = true\nrequests = [\"{request} @ n1\"]\n\
-         timeouts = {timeouts}\ncrashes  = {crashes}\n"
+        "\n[explore]                           # the bounds of `splitbrain explore`\n\
+         nodes    = {nodes}\n\
+         ordered  = true\n\
+         requests = [\"{request} @ n1\"]\n\
+         timeouts = {timeouts}\n\
+         crashes  = {crashes}\n"
     ))
 }
 
@@ -319,18 +328,18 @@ const HEAD: &str = r#"# A scenario: what runs, which faults occur, and what is e
 #:schema ./scenario.schema.json
 
 title    = "TITLE"
-protocol = NAME # `splitbrain list protocols`
+protocol = NAME # see `splitbrain list protocols`
 nodes    = SIZE # or { tolerate = 1 }, or { any = [3, 5, 7] }
-duration = "20s"                    # faults occur in this time; then all of them heal
-seeds    = 100                      # each seed is a run with other random choices
+duration = "20s"                    # virtual time with faults; then all of them heal
+seeds    = 100                      # 100 runs, each with different random choices
 "#;
 
 const LIKE: &str =
-    "like     = PRODUCT # the settings of a real system: `splitbrain list products`\n";
+    "like     = PRODUCT # copy a real system's settings: `splitbrain list products`\n";
 
 const BUGS: &str = r#"
 SECTION # `splitbrain explain PROTOCOL` shows all options
-bugs = []                           # known bugs to plant: `splitbrain list bugs`
+bugs = []                           # planted bugs to switch on: `splitbrain list bugs`
 "#;
 
 const NETWORK: &str = r#"
@@ -348,16 +357,16 @@ const LOSS: &str = "loss  = \"1%\"\n";
 const CLIENTS: &str = r#"
 [clients]
 count = 4
-load  = LOAD # `splitbrain list workloads`
-think = "5ms..15ms"                 # pause between an answer and the next request
+load  = LOAD # the workload: `splitbrain list workloads`
+think = "5ms..15ms"                 # wait between a response and the next request
 "#;
 
 const READS: &str =
-    "reads = \"nearest\"                   # by `network.sites`; or \"leader\", or \"any\"\n";
+    "reads = \"nearest\"                   # read at the nearest site; or \"leader\", or \"any\"\n";
 
 const CRASH: &str = r#"
-[[faults]]                          # `splitbrain list faults`
-at    = "4s..6s"                    # each seed draws a time from this range
+[[faults]]                          # a scripted fault: `splitbrain list faults`
+at    = "4s..6s"                    # chosen at random from this range for each seed
 crash = "random"                    # or n1, leader, a-follower: `splitbrain list targets`
 for   = "3s"                        # then the node restarts from its disk
 "#;
@@ -365,7 +374,7 @@ for   = "3s"                        # then the node restarts from its disk
 const CUT: &str = r#"
 [[faults]]
 at  = "10s"
-cut = SIDES             # no message passes between the two sides
+cut = SIDES             # a network partition between the two sides
 for = "2s"
 "#;
 
@@ -375,9 +384,9 @@ const NEMESIS: &str = r#"
 "#;
 
 const EXPECT: &str = r#"
-[expect.all]                        # about all seeds together: `splitbrain list measures`
+[expect.all]                        # metrics over all runs: `splitbrain list measures`
 latency.p50 = "< 1s"
 
-# [expect.each]                     # about every single seed
+# [expect.each]                     # metrics that each single run must meet
 # elections = ">= 2"
 "#;

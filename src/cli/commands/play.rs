@@ -51,12 +51,14 @@ pub fn start<'a>(app: &App, args: &'a Play) -> Result<(String, Option<&'a str>),
     // A lesson describes one fixed run, so no option may change it.
     if lesson.is_some() && has_run_options {
         return Err(
-            "a lesson has its own seed and protocol: leave out --seed, --protocol and --bug".into(),
+            "a lesson has its own seed and protocol, so leave out --seed, --protocol and --bug"
+                .into(),
         );
     }
     if lesson.is_some() && has_settings {
         return Err(
-            "a lesson has its own scenario: leave out --set and --nodes, and change it in the page"
+            "a lesson has its own scenario, so leave out --set and --nodes; you can change it \
+             in the browser"
                 .into(),
         );
     }
@@ -95,7 +97,7 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
         }
     }
     if !app.manner.quiet {
-        terminal::note("Ctrl-C ends the program.");
+        terminal::note("Press Ctrl-C to stop.");
     }
 
     // Answer one request for a run at a time, so that many requests do not need many times the memory.
@@ -112,7 +114,7 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
 /// Writes one run as the text of a scenario for the page.
 fn scenario_of_run(app: &App, runner: &Runner<'_>, case: &Case<'_>) -> Result<String, String> {
     if runner.is_real_time() {
-        return Err("this program runs in real time; `play` needs runs that repeat".to_owned());
+        return Err("this program runs in real time; `play` needs deterministic runs".to_owned());
     }
     live::first_scenario(app.catalogue, runner, case)
 }

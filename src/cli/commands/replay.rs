@@ -120,7 +120,7 @@ fn replay_seed(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
 
     let members = variants::select(app, std::slice::from_ref(&source), &args.subjects)?;
     if !args.views.is_empty() {
-        single_run::warn_of_last(app, members.len(), "each file");
+        single_run::warn_of_last(app, members.len(), "each output file");
     }
 
     let mut exit = Exit::Held;
@@ -285,10 +285,10 @@ fn judgement(runner: &Runner<'_>, summary: &Summary, file: Option<&FailureFile>)
 fn beside_properties(judgement: &Judgement) -> Vec<String> {
     let sentence = |Claim { name, why, source, state, .. }: &Claim| match (source, state) {
         (Source::Expectation, State::Failed) if why.is_empty() => {
-            Some(format!("required, but not met: {name}"))
+            Some(format!("expectation not met: {name}"))
         }
         (Source::Expectation, State::Failed) => {
-            Some(format!("required, but not met: {name} ({why})"))
+            Some(format!("expectation not met: {name} ({why})"))
         }
         (Source::Runs, State::Undecided) => Some(format!("undecided whether {name}: {why}")),
         _ => None,
@@ -333,14 +333,16 @@ fn show_step(
 ) -> Result<Exit, String> {
     if runner.external().is_some() {
         return Err(
-            "--step is for Rust nodes; for real programs, use --on NODE --gdb --at T".into()
+            "--step works only for nodes written in Rust against splitbrain; for real programs, \
+             use --on NODE --gdb --at T"
+                .into(),
         );
     }
 
     let (outcome, nodes) = at_step(runner, case, step, single_run::layout(app))
         .map_err(|why| format!("--step {step}: {why}"))?;
     if file.is_some_and(|file| file.failure.digest != scenarios::failure::hex(outcome.digest)) {
-        app.warn("this is not the recorded run; `replay` without --step says why");
+        app.warn("this run differs from the recorded one; run `replay` without --step to see why");
     }
 
     let outcome = runner
@@ -356,7 +358,8 @@ fn window(args: &Replay, trace: &Trace) -> Result<Option<(Time, Time)>, String> 
     if let Some(show) = &args.show {
         let bad = || {
             format!(
-                "--show {show}: write two times, for example 5s..5.4s; `run --show` takes measures"
+                "--show {show}: write two times, for example 5s..5.4s; to show metrics, use \
+                 `run --show`"
             )
         };
         let (from, until) = show.split_once("..").ok_or_else(bad)?;

@@ -300,7 +300,7 @@ impl Batch<'_> {
             Some(line) if app.is_json() => terminal::note(&line),
             Some(line) => app.say(&line),
             None if args.twice && !app.is_stopped() && runs > 0 => {
-                terminal::note("Both runs of every seed were identical");
+                terminal::note("Deterministic: both runs of every seed were identical");
             }
             None => {}
         }
@@ -339,8 +339,11 @@ impl Batch<'_> {
                 measures.see(outcome);
             }
         };
-        let show_time_of_first_seed =
-            |at: Time| progress.within(|| format!("seed {} is at {}", seeds.start, at.short()));
+        let show_time_of_first_seed = |at: Time| {
+            progress.within(|| {
+                format!("seed {} has reached {} of virtual time", seeds.start, at.short())
+            })
+        };
         let save = |case: &Case<'_>, outcome: &Outcome| store.save_unconfirmed(case, outcome);
 
         // Run the seeds. Each member that is left gets an equal share of the remaining time.
@@ -379,7 +382,10 @@ impl Batch<'_> {
             terminal::note(&format!("Interrupted {how_far}"));
         } else if is_stopped && summary.seeds.run == 0 {
             // Without a single run, the command must not pass.
-            app.warn(&format!("{}: no run was completed in time; allow more time", runner.name));
+            app.warn(&format!(
+                "{}: no run finished before the time limit; raise --max-time",
+                runner.name
+            ));
             self.exit = self.exit.and(Exit::Undecided);
         } else {
             if is_stopped && summary.seeds.run < count {

@@ -168,13 +168,13 @@ fn check_reducible(args: &Shrink, file: &FailureFile, runner: &Runner<'_>) -> Re
 
     if failure.order.is_some() {
         return Err(format!(
-            "`explore` has found this failure, so it is short already: {}",
+            "`explore` found this failure, so it is already short: {}",
             file.replay_line()
         )
         .into());
     }
     if runner.is_real_time() {
-        return Err("this program runs in real time; `shrink` needs runs that repeat".into());
+        return Err("this program runs in real time; `shrink` needs deterministic runs".into());
     }
     Ok(())
 }
@@ -194,7 +194,9 @@ fn measure(
             || limit.is_some_and(|limit| counter.elapsed() >= Duration::from_nanos(limit.0))
     };
 
-    let seen = |finished, all| counter.show(|| format!("{finished} of {all} nearby runs"));
+    let seen = |finished, all| {
+        counter.show(|| format!("{finished} of {all} reruns with perturbed timing"))
+    };
     let Shrunk { scenario, breaks, outcome, .. } = shrunk;
     let mut search = Search::new(app.catalogue, runner, scenario, &breaks.property, outcome.steps);
     (search.seen, search.is_stopped) = (&seen, &is_over);
@@ -225,7 +227,7 @@ fn watched(
     // Let a second thread show the latest state and check the time. It ends when the search drops its sender.
     let (sender, states) = mpsc::channel();
     let watch = move || {
-        let mut state = "repeating the failure".to_owned();
+        let mut state = "reproducing the failure".to_owned();
         loop {
             match states.recv_timeout(POLL) {
                 Ok(newer) => state = newer,
@@ -234,7 +236,7 @@ fn watched(
             }
             stop.store(is_over(), Ordering::Relaxed);
             counter.show(|| match time_left() {
-                _ if is_over() => format!("{state}; checking this result"),
+                _ if is_over() => format!("{state}; confirming this result"),
                 Some(left) => format!("{state}; at most {} left", rough(left)),
                 None => state.clone(),
             });
@@ -255,7 +257,10 @@ fn remains(best: &Scenario, runs: u64) -> String {
     let Size { faults, operations, messages, clients, .. } = Size::of(best);
     let are_drawn = best.operations.is_none() && clients > 0;
     let operations = if are_drawn { "random".into() } else { operations.to_string() };
-    format!("{runs} runs: {faults} faults, {operations} operations, {messages} messages")
+    format!(
+        "after {runs} runs, left: {faults} faults, {operations} operations, {messages} message \
+         faults"
+    )
 }
 
 /// What to type instead of a failure together with a bug that was not planted in it.
@@ -297,7 +302,8 @@ fn write(app: &App, args: &Shrink, failure: &Failure, shrunk: &Shrunk) -> Result
     }
     if let Regression { nearby: Some(runs), failed: Some(failed), .. } = scenario.keys.regression {
         out.push_str(&format!(
-            "  {failed} of {runs} nearby runs fail too; they will test your fix\n"
+            "  {failed} of {runs} reruns with perturbed timing also fail; they will test your \
+             fix\n"
         ));
     }
     let file = invocation::quoted(&path.to_string_lossy());
@@ -313,7 +319,7 @@ fn write_views(
     scenario: &Scenario,
     file: Option<&Path>,
 ) -> Result<(), Error> {
-    let name = file.map_or("the reduced scenario".into(), Path::to_string_lossy);
+    let name = file.map_or("the shrunk scenario".into(), Path::to_string_lossy);
     let runner = Runner::new(app.catalogue, &name, scenario, &scenario.subjects[0], &[])?;
     let replay = file.map(|path| replay_command(invocation::typed(), path)).unwrap_or_default();
     let case = runner.case(scenario.own_seeds().start);
@@ -332,18 +338,20 @@ fn place(output: &Path, failure: &Failure) -> PathBuf {
 fn why_not_minimal(shrunk: &Shrunk, is_interrupted: bool) -> Option<String> {
     match shrunk.end {
         End::Minimal => None,
-        End::Spent => Some(
-            "the maximum number of runs was reached; a higher --runs may reduce it further"
+        End::Spent => {
+            Some("shrinking used up its runs; a higher --runs may shrink it further".to_owned())
+        }
+        End::Rounds => Some(format!(
+            "shrinking was still making progress after its {ROUNDS} rounds; to continue, run \
+             this scenario and shrink its failure"
+        )),
+        End::Stopped if !is_interrupted => Some(
+            "shrinking reached its time limit; a higher --max-time may shrink it further"
                 .to_owned(),
         ),
-        End::Rounds => Some(format!(
-            "the last of {ROUNDS} rounds still removed something; run this scenario and shrink its \
-             failure to reduce it further"
-        )),
-        End::Stopped if !is_interrupted => {
-            Some("the time limit was reached; a higher --max-time may reduce it further".to_owned())
+        End::Stopped => {
+            Some("shrinking was interrupted, so a smaller scenario may exist".to_owned())
         }
-        End::Stopped => Some("interrupted; it can perhaps be reduced further".to_owned()),
     }
 }
 
@@ -365,7 +373,7 @@ fn story_of(
     let violation = SeedViolation { replay, ..tally::breach(&ran.outcome, finding) };
 
     if !scenario.expect.each.is_empty() {
-        return Ok(format!("required, but not met: {}\n  {}\n", finding.property, finding.why));
+        return Ok(format!("expectation not met: {}\n  {}\n", finding.property, finding.why));
     }
     let about = about_property(&runner, &breaks.property);
     Ok(story::story(&violation, about, &ran.trace.unwrap_or_default(), single_run::layout(app)))

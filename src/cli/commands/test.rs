@@ -74,7 +74,7 @@ fn check_options(app: &App, args: &Test) -> Result<(), Error> {
         let first = strictest.name();
         let second = unrelated.name();
         return Err(format!(
-            "--consistency-models: neither of {first} and {second} implies the other; run one test for each"
+            "--consistency-models: neither {first} nor {second} implies the other; run one test for each"
         ).into());
     }
 
@@ -86,7 +86,7 @@ fn check_options(app: &App, args: &Test) -> Result<(), Error> {
     let nodes = args.nodes();
     if clients < nodes {
         app.warn(&format!(
-            "only {clients} of {nodes} nodes have a client, because each client keeps to one node"
+            "only {clients} of {nodes} nodes have a client, because each client talks to one node"
         ));
     }
     if !app.manner.quiet

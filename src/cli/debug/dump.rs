@@ -14,7 +14,8 @@ pub fn check(folder: &Path, runner: &Runner<'_>) -> Result<(), String> {
     // Only programs with real files refuse some faults.
     if runner.external().is_none_or(|program| !program.refused.is_empty()) {
         return Err(
-            "--dump is for servers and programs with a simulated disk; for other runs, use --trace"
+            "--dump works only for real programs with a simulated disk; for other runs, use \
+             --trace"
                 .into(),
         );
     }

@@ -45,12 +45,12 @@ impl Inspection {
         }
         if runner.external().is_none() {
             return Err(
-                "--exec and --gdb are for servers and Linux programs; for Rust nodes, use --step N"
+                "--exec and --gdb work only for Linux programs; for Rust nodes, use --step N"
                     .into(),
             );
         }
         if args.at.len() > 1 && (dump.is_some() || args.gdb.is_some()) {
-            return Err("--dump and --gdb take one time in --at".into());
+            return Err("--dump and --gdb accept only one time in --at".into());
         }
         if args.exec.as_ref().is_some_and(|command| command.trim().is_empty()) {
             return Err("--exec needs a command, such as 'ls -l'".into());
@@ -173,9 +173,13 @@ impl Inspection {
         // The digest shows whether the user has looked at the same run.
         let is_same = digest == run.outcome.digest;
         text += &match is_same {
-            true => format!("Looking did not change the run: its digest is still {}.", hex(digest)),
+            true => format!(
+                "The inspection did not change the run: its digest is still {}.",
+                hex(digest)
+            ),
             false => format!(
-                "NOT DETERMINISTIC {}: two executions had the digests {} and {}, so you saw another run",
+                "NOT DETERMINISTIC {}: two executions had the digests {} and {}, so you \
+                 inspected a different run",
                 run.runner.name,
                 hex(run.outcome.digest),
                 hex(digest)
@@ -204,7 +208,8 @@ impl Inspection {
         // Reports round their times.
         if let Some(late) = self.request.at.iter().find(|at| **at > end + Span(end.0 / 200)) {
             return Err(format!(
-                "--at {late}: this run ends at {}; write an earlier time. `replay` alone shows why it ends",
+                "--at {late}: this run ends at {}, so choose an earlier time. Run `replay` \
+                 without these options to see why it ends",
                 end.short()
             ));
         }

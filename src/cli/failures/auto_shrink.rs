@@ -156,7 +156,7 @@ fn reduce(
     let removed = taken_away(&shrunk);
     let what_is_needed = |command: &str| match shrunk.end {
         End::Minimal => it_takes(&shrunk),
-        _ => format!("`{command}` may reduce it further"),
+        _ => format!("`{command}` may shrink it further"),
     };
     let notes = [removed.clone(), what_is_needed("shrink")];
     let Reduced { text, ran, scenario, setup } =
@@ -177,8 +177,8 @@ fn reduce(
         path,
         scenario,
         text,
-        size: format!("This run is reduced from seed {seed}. It has {setup}."),
-        note: format!("This run is reduced from seed {seed} ({removed}); {needed}."),
+        size: format!("This run was shrunk from seed {seed}. It has {setup}."),
+        note: format!("This run was shrunk from seed {seed} ({removed}); {needed}."),
     })
 }
 

@@ -28,7 +28,8 @@ pub fn departs(
         // The run is the same. Still warn of changed programs, because the digest does not cover their memory and logs.
         if let Some(files) = changes(failure, Vec::new(), outcome) {
             app.warn(&format!(
-                "{files} since this failure. The run still has the same messages, writes and times"
+                "{files} since this failure was recorded, but the run still has the same \
+                 messages, writes and timing"
             ));
         }
         return false;
@@ -63,8 +64,8 @@ pub fn departs(
         let then = &failure.engine;
         let now = env!("CARGO_PKG_VERSION");
         app.warn(&format!(
-            "this failure was recorded with version {then}, and runs differ since; this is the run of version \
-             {now} with the same faults"
+            "this failure was recorded with version {then}, whose runs are different; version \
+             {now} is replaying it with the same faults"
         ));
         return false;
     }
@@ -76,9 +77,15 @@ pub fn departs(
     }
     let second_digest = || runner.run_once(case, Extras::default(), None).outcome.digest;
     if is_known_unsteady || second_digest() != outcome.digest {
-        return stop("two executions here differ too, so its runs are not deterministic");
+        return stop(
+            "two executions on this machine also differ from each other, so the runs are not \
+             deterministic",
+        );
     }
-    let why = format!("{}. Two executions here agree, and {steps}", unnamed(runner));
+    let why = format!(
+        "{}. Two executions on this machine agree with each other, and {steps}",
+        unnamed(runner)
+    );
     report_same_faults(app, runner, failure, outcome, &why);
     false
 }
@@ -102,7 +109,9 @@ fn report_same_faults(
 
     let property =
         if property.contains(' ') { format!("\"{property}\"") } else { property.clone() };
-    let text = format!("The same faults {result} {property}. This is not the recorded run: {why}.");
+    let text = format!(
+        "The same faults {result} {property}. This run differs from the recorded one: {why}."
+    );
     if app.is_json() { app.warn(&text) } else { app.say(&text) }
 }
 

@@ -162,7 +162,7 @@ impl FailureFile {
         };
         if !(Time(duration.0)..=Time(duration.0) + start).contains(&failure.plan.heal) {
             return Err(format!(
-                "{}: its plan heals after {}, but its scenario after {duration}",
+                "{}: the recorded faults heal after {}, but the scenario's duration is {duration}",
                 path.display(),
                 failure.duration(),
             ));

@@ -32,8 +32,10 @@ impl Nearby<'_> {
         known: &mut Known,
     ) -> Result<(), String> {
         let counter = Counter::new(app.manner.quiet || app.is_json());
-        let show_progress =
-            |done, all| counter.show(|| format!("{}: {done} of {all} nearby runs", runner.name));
+        let show_progress = |done, all| {
+            counter
+                .show(|| format!("{}: {done} of {all} reruns with perturbed timing", runner.name))
+        };
         let is_stopped = || app.is_stopped();
         let mut search = Search::new(app.catalogue, runner, scenario, property, steps);
         search.seen = &show_progress;

@@ -33,7 +33,7 @@ impl Reduced {
         let mut scenario = shrunk.scenario.clone();
         let property = &shrunk.breaks.property;
         let (origin_name, _) = origin;
-        scenario.title = format!("{property} fails: reduced from {origin_name}");
+        scenario.title = format!("{property} fails: shrunk from {origin_name}");
 
         // The claim of the original scenario does not apply to the reduced one.
         scenario.claim = None;
@@ -50,7 +50,7 @@ impl Reduced {
         runner.add_missed_limits(&mut ran.outcome);
         if Breaks::of(&ran.outcome, property).as_ref() != Some(&shrunk.breaks) {
             return Err(format!(
-                "the reduced scenario no longer violates {property}; please report this"
+                "the shrunk scenario no longer violates {property}; please report this"
             )
             .into());
         }
@@ -72,10 +72,12 @@ fn comment((name, seed): (&str, u64), shrunk: &Shrunk, notes: &[String]) -> Vec<
     let mut lines = wrap(&format!("{property}: {why}"));
     lines.push(String::new());
     let runs = match own == seed {
-        true => "This scenario fails again when you run it.".to_owned(),
-        false => format!("This scenario fails in the same way on seed {own}, which needs less."),
+        true => "Run this scenario to reproduce the failure.".to_owned(),
+        false => {
+            format!("This scenario uses seed {own}, which fails in the same way in a smaller run.")
+        }
     };
-    lines.extend(wrap(&format!("Reduced from seed {seed} of {name}. {runs}")));
+    lines.extend(wrap(&format!("Shrunk from seed {seed} of {name}. {runs}")));
     for line in notes {
         lines.extend(wrap(line));
     }
@@ -103,7 +105,7 @@ pub fn taken_away(shrunk: &Shrunk) -> String {
     if !draws_requests {
         compare("operations", before.operations.to_string(), after.operations.to_string());
     }
-    compare("disturbed messages", before.messages.to_string(), after.messages.to_string());
+    compare("message faults", before.messages.to_string(), after.messages.to_string());
     compare("nodes", before.nodes.to_string(), after.nodes.to_string());
     compare("clients", before.clients.to_string(), after.clients.to_string());
     compare("time", before.duration.short(), after.duration.short());
@@ -116,7 +118,7 @@ pub fn it_takes(shrunk: &Shrunk) -> String {
     let faults = &shrunk.scenario.faults;
     let has_limit = !shrunk.scenario.expect.each.is_empty();
     if has_limit && shrunk.without.len() < faults.len() {
-        return "the faults stay, because the limit may depend on them".into();
+        return "the faults were kept, because the missed expectation may depend on them".into();
     }
 
     // Find the faults that shrinking has tried to remove. It may have ended before it has tried all.
@@ -133,7 +135,7 @@ pub fn it_takes(shrunk: &Shrunk) -> String {
     }
 
     let untried = reports::words::counted((faults.len() - needed.len()) as u64, "fault");
-    let mut text = format!("{untried} may not be needed, because no run has decided that");
+    let mut text = format!("{untried} may be unnecessary, because shrinking could not test that");
     if !needed.is_empty() {
         text += &format!("; needed: {}", needed.join(", "));
     }
@@ -173,11 +175,12 @@ fn describe_needed(shrunk: &Shrunk, named: &[String]) -> String {
 fn beside(shrunk: &Shrunk) -> String {
     let messages = match shrunk.after.messages {
         0 => None,
-        1 => Some("a disturbed message".to_owned()),
-        n => Some(format!("{n} disturbed messages")),
+        1 => Some("a dropped, delayed or duplicated message".to_owned()),
+        n => Some(format!("{n} dropped, delayed or duplicated messages")),
     };
-    let chances = (shrunk.after.chances > 0).then(|| "the chances of [network]".to_owned());
-    let clocks = shrunk.scenario.has_wrong_clocks().then(|| "clocks that are wrong".to_owned());
+    let chances =
+        (shrunk.after.chances > 0).then(|| "the random message faults of [network]".to_owned());
+    let clocks = shrunk.scenario.has_wrong_clocks().then(|| "inaccurate clocks".to_owned());
     let parts: Vec<String> = [messages, chances, clocks].into_iter().flatten().collect();
     parts.join(" and ")
 }

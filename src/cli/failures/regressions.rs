@@ -80,10 +80,10 @@ impl Regressions<'_> {
             if user_programs::is_other_program(&subject.options) {
                 // It may be this program under another path, or with other arguments.
                 terminal::note(&format!(
-                    "Skipped {}: it needs --allow for its program",
+                    "Skipped {}: its program is not allowed; add --allow to run it",
                     source.name
                 ));
-                app.junit.skip(&source.name, "it needs --allow for its program");
+                app.junit.skip(&source.name, "its program is not allowed; add --allow to run it");
                 continue;
             }
 
@@ -104,7 +104,7 @@ impl Regressions<'_> {
             }
             let has_known = summary.known_failures.iter().any(|known| known.runs > 0);
             if has_known && summary.verdict() == Verdict::NotJudged {
-                let why = "it has a known failure";
+                let why = "it ended in a failure that [known-failures] accepts";
                 terminal::note(&format!("Skipped {}: {why}", source.name));
                 app.junit.skip(&source.name, why);
                 continue;
@@ -149,7 +149,7 @@ pub fn check_folder(app: &App, folder: &Path, is_strict: bool) -> Result<(), Str
     {
         return Ok(());
     }
-    let problem = format!("{} does not exist, so no regression runs", folder.display());
+    let problem = format!("{} does not exist, so no regression scenario is run", folder.display());
     if is_strict {
         return Err(format!("{problem}; correct --regressions, or create the directory"));
     }
@@ -256,7 +256,7 @@ fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option
     if let Some((name, _)) = outcome.known_failures.first()
         && unresolved.is_none()
     {
-        let why = format!("it has the known failure {name}");
+        let why = format!("it ended in the known failure {name}");
         terminal::note(&format!("Skipped {file}: {why}"));
         app.junit.skip(&file, &why);
         return Ok(None);
@@ -282,7 +282,9 @@ fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option
             let after = place.after;
             let by = place.by;
             let why = divergence::why(failure, &runner, &outcome);
-            let place = format!("the run has changed between steps {after} and {by}");
+            let place = format!(
+                "the run first differs from the recorded one between steps {after} and {by}"
+            );
             (Fate::Holds, format!("{place}: {why}"))
         }
     };

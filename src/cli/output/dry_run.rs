@@ -24,7 +24,7 @@ pub fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit, String
     };
     let mut lines = format!("{} · seed {seed} · {nodes}\n", runner.name);
     for drawn in runner.scenario.swarm.told(&case.choices) {
-        lines.push_str(&format!("  drawn  {drawn}\n"));
+        lines.push_str(&format!("  chosen for this seed:  {drawn}\n"));
     }
     lines += &profile(runner, &case, app.manner.verbose);
 
@@ -38,7 +38,7 @@ pub fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit, String
     lines.push_str(&format!("  {:>9}  all faults heal\n", case.plan.heal.short()));
     if runner.waits_for_start() {
         lines +=
-            "A slow start of the servers delays the random faults, and the end of all faults.\n";
+            "If the servers start slowly, the random faults and the final healing come later.\n";
     }
 
     app.say(&lines);

@@ -92,7 +92,9 @@ impl Junit {
             Some(code @ (1 | 4)) => {
                 Some(Case::Failed(because(&format!("exit code {code}: a check failed"))))
             }
-            Some(2) => Some(Case::Error(because("exit code 2: the arguments or a file are wrong"))),
+            Some(2) => {
+                Some(Case::Error(because("exit code 2: invalid arguments, or an invalid file")))
+            }
             Some(3) => Some(Case::Error(because("exit code 3: the result is undecided"))),
             Some(130) => Some(Case::Error(because("exit code 130: the command was interrupted"))),
             Some(code) => {

@@ -91,7 +91,7 @@ impl Outputs {
     /// Checks that no output destroys an input, or another output.
     pub fn check(&self) -> Result<(), String> {
         if self.standard() > 1 {
-            return Err("only one file can be `-`, standard output".into());
+            return Err("only one output can go to standard output (`-`)".into());
         }
         self.all.iter().try_for_each(|output| self.check_one(output))?;
 
@@ -149,10 +149,10 @@ impl Outputs {
         let path = path.display();
         Err(match content {
             Some(_) => format!(
-                "--{option} would replace {path}, {reason}; write the name of another file after --{option}"
+                "--{option} would overwrite {path}, {reason}; give --{option} another file name"
             ),
             None => format!(
-                "--{option} needs a directory, and not {path}, {reason}; write its name after --{option}"
+                "--{option} needs a directory, but got {path}, {reason}; give --{option} the name of a directory"
             ),
         })
     }

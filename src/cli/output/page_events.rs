@@ -29,7 +29,7 @@ pub fn replay(summary: &Summary, judgement: &Judgement) {
     let verdict = judgement.verdict;
     let words = &match verdict == summary.verdict() {
         true => reports::verdict::headline(summary),
-        false => "the text of the command has the reason".to_owned(),
+        false => "see the command's output for the reason".to_owned(),
     };
     let is_expected = verdict == Verdict::Holds && reports::verdict::fails_as_expected(summary);
     page.report(&Event::Verdict { name: &summary.scenario, verdict, words, is_expected }, &[]);

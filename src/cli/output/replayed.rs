@@ -126,7 +126,7 @@ impl Replayed<'_> {
             let passed = self.with(Verdict::Holds).count();
             let operations = outcome.operations;
             text += &format!(
-                "all{other} checks passed: {passed} properties, {operations} operations in the checked history\n"
+                "all{other} checks passed: {passed} properties, on a history of {operations} operations\n"
             );
         }
         text += &self.open();
@@ -179,7 +179,7 @@ impl Replayed<'_> {
 
         let mut text = String::new();
         if !self.has_page {
-            text += &format!("As a page:  {reproduce} --report failure.html\n");
+            text += &format!("HTML report:  {reproduce} --report failure.html\n");
         }
         if !self.is_verbose {
             text += &format!("In detail:  {reproduce} --verbose\n");

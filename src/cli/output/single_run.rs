@@ -32,7 +32,8 @@ pub fn warn_if_huge(app: &App, case: &Case<'_>) {
         let nodes = reports::words::count(case.nodes.into());
         let seed = case.seed;
         app.warn(&format!(
-            "the steps of {nodes} nodes can need many gigabytes of memory; `run --seed {seed}` gives the results alone"
+            "recording every step of {nodes} nodes can need many gigabytes of memory; `run \
+             --seed {seed}` prints the results without recording"
         ));
     }
 }
@@ -77,8 +78,9 @@ impl Views {
         let wants_packets = self.export.iter().any(|export| export.form == export::PCAP);
         if wants_packets && !user_programs::has_packets(&runner.drawn(0).options) {
             return Err(format!(
-                "--export pcap is only for real servers (the protocol `server`), and this run has the protocol `{}`; \
-                 for its messages, use --export perfetto=FILE or --trace",
+                "--export pcap works only for unmodified programs (the protocol `server`), but \
+                 this run has the protocol `{}`; to see its messages, use --export \
+                 perfetto=FILE or --trace",
                 runner.entry().name()
             ));
         }
@@ -150,7 +152,7 @@ impl Views {
             write_whole(&name(path), run.page(app, violation.as_ref()).as_bytes())?;
             page_events::shown(app, run, &name(path));
             terminal::note(&format!(
-                "wrote the report of seed {} to {}",
+                "wrote the HTML report of seed {} to {}",
                 case.seed,
                 name(path).display()
             ));

@@ -142,7 +142,9 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
     }
     if store.steps_of(seed)? > MOST_STEPS && !app.manner.verbose {
         return Some(
-            "The runs are long. Add --verbose to see what happened in a typical one.\n".to_owned(),
+            "The timeline of a typical run is omitted, because the runs are long. Add --verbose \
+             to see it.\n"
+                .to_owned(),
         );
     }
 

@@ -196,7 +196,10 @@ pub fn report(
         exit = exit.and(nothing_to_do(app, runner, hunted.search, is_strict));
     }
     if has_no_runs && hunted.cut.is_some() && !app.is_stopped() {
-        app.warn(&format!("{}: no run was completed in time; allow more time", runner.name));
+        app.warn(&format!(
+            "{}: no run finished before the time limit; raise --max-time",
+            runner.name
+        ));
         exit = exit.and(if is_strict { Exit::Undecided } else { Exit::Held });
     }
     Reported { exit, summary, reduced }
@@ -270,7 +273,7 @@ pub fn between(
 fn nothing_to_do(app: &App, runner: &Runner<'_>, search: Search, is_strict: bool) -> Exit {
     let why = match search {
         Search::Uniform => "there are more shards than seeds".into(),
-        Search::Guided => format!("guided search divides the seeds in ranges of {RANGE}"),
+        Search::Guided => format!("guided search hands out seeds in blocks of {RANGE}"),
     };
     let words = format!(
         "{}: this shard has no seeds, because {why}; use fewer shards or more seeds",
@@ -312,7 +315,10 @@ fn reduced_story(smallest: &Smallest, original: &SeedViolation) -> String {
     let layout = reports::Layout::default();
     let story = smallest.story(false, layout) + &smallest.origin(layout);
     let replay = &smallest.violation.replay;
-    format!("{story}\nThe reduced run:  {replay}\nReplay it:  {}\n", original.replay)
+    format!(
+        "{story}\nShrunk run:  {replay}\nOriginal run (seed {}):  {}\n",
+        original.seed, original.replay
+    )
 }
 
 /// Writes the files that show one run of a search: the first failure, or else a run that passed.

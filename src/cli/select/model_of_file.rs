@@ -9,15 +9,20 @@ pub fn source(catalogue: Catalogue, file: &Source, entry: &dyn Entry) -> Result<
     let name = format!("{}+{}", file.name, entry.name());
     let Some(text) = scenarios::format::with_model(&file.text, &file.scenario, entry) else {
         return Err(format!(
-            "{name} needs a file of servers or of a model, without variants; write a second file"
+            "{name} works only if the file runs unmodified programs or a built-in protocol, and \
+             has no variants; write a second scenario file instead"
         )
         .into());
     };
     read(catalogue, &name, text.as_bytes()).map_err(|why| {
         let file = &file.name;
         let model = entry.name();
-        format!("{file} does not fit {model}; remove these parts, or write a second file\n\n{why}")
-            .into()
+        format!(
+            "{model} cannot run {file}; remove the parts below, or write a second scenario \
+             file\n\n\
+             {why}"
+        )
+        .into()
     })
 }
 
@@ -31,7 +36,7 @@ pub fn fitting(catalogue: Catalogue, file: &str, models: &[&'static dyn Entry]) 
     for (entry, form) in typed.iter().zip(&forms) {
         if entry.name() != form.name() {
             terminal::note(&format!(
-                "{} runs in its form {}, which fits the others",
+                "{} runs as its variant {}, which is comparable with the others",
                 entry.name(),
                 form.name()
             ));

@@ -87,12 +87,12 @@ fn with_advice(error: Error, name: &str, before: &Scenario, catalogue: Catalogue
     let other = other.name();
     let own = own.name();
     let mut text = format!(
-        "{name} is written for {own}, and does not fit {other}:\n{}\n",
+        "{name} is written for {own}, and {other} cannot run it:\n{}\n",
         error.to_string().trim_end()
     );
     if is_comparable {
-        text += &format!("\nBoth under the same faults:  {program} compare {other} {own}");
+        text += &format!("\nCompare both under the same faults:  {program} compare {other} {own}");
     }
-    text += &format!("\nRandom faults:  {program} fuzz --protocol {other}");
-    format!("{text}\nA scenario to edit:  {program} new {other}").into()
+    text += &format!("\nTest it with random faults:  {program} fuzz --protocol {other}");
+    format!("{text}\nWrite a scenario for it:  {program} new {other}").into()
 }

@@ -83,7 +83,7 @@ pub fn protocol(catalogue: Catalogue, name: &str) -> Result<&'static dyn Entry, 
         let known: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
         let help = scenarios::library::left_out(name).filter(|_| host::page().is_some());
         let help = help.or_else(|| near::did_you_mean(name, known.iter().copied()));
-        let help = help.unwrap_or_else(|| format!("there are {}", known.join(", ")));
+        let help = help.unwrap_or_else(|| format!("the protocols are {}", known.join(", ")));
         format!("there is no protocol `{name}`; {help}")
     })
 }
@@ -137,18 +137,21 @@ fn correct_measures(catalogue: Catalogue, measures: &mut [String]) -> Result<(),
             let help = near::did_you_mean(name, all.iter().map(|measure| measure.name));
             let help = help
                 .unwrap_or_else(|| format!("`{} list measures` shows all", invocation::typed()));
-            return Err(format!("there is no measure `{name}`; {help}"));
+            return Err(format!("there is no metric `{name}`; {help}"));
         };
 
         // Check the statistic. Only a measure with many values in a run has one.
         let Some(statistic) = statistic else { continue };
         if !measure.distribution {
-            return Err(format!("`{name}` is one number in each run; write `{name}`"));
+            return Err(format!(
+                "the metric `{name}` is a single number in each run, so it has no statistics; \
+                 write `{name}`"
+            ));
         }
         let known = Statistic::ALL.map(Statistic::name);
         if !known.contains(&statistic) {
             let known = known.join(", ");
-            return Err(format!("there is no statistic `{statistic}`; there are {known}"));
+            return Err(format!("there is no statistic `{statistic}`; use one of {known}"));
         }
     }
     Ok(())

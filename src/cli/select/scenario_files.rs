@@ -52,7 +52,11 @@ pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
         && storage::is_file(file)
     {
         return super::classes_of_faults::source(catalogue, &read_file(catalogue, file)?)
-            .ok_or_else(|| format!("{what} needs a file of servers without variants"))?;
+            .ok_or_else(|| {
+                format!(
+                    "{what} works only if the file runs unmodified programs and has no variants"
+                )
+            })?;
     }
 
     // `FILE+PROTOCOL` runs a shipped protocol in the scenario of a file.
@@ -115,7 +119,14 @@ pub fn or_protocol(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
         Some(shipped) => read(catalogue, shipped.name, shipped.text.as_bytes())?,
         None => read(catalogue, entry.name(), campaign::swarm_of(entry).as_bytes())?,
     };
-    say_choice(entry, if source.name == entry.name() { "a swarm test" } else { &source.name });
+    say_choice(
+        entry,
+        if source.name == entry.name() {
+            "a swarm test, with random faults and settings"
+        } else {
+            &source.name
+        },
+    );
     overrides::apply(catalogue, source)
 }
 
@@ -124,7 +135,8 @@ pub fn say_choice(entry: &dyn Entry, chosen: &str) {
     let program = invocation::typed();
     let name = entry.name();
     terminal::note(&format!(
-        "{name} is a protocol, so this runs {chosen}. For others: {program} list scenarios --protocol {name}"
+        "{name} is a protocol, so this runs {chosen}. To see its other scenarios: {program} \
+         list scenarios --protocol {name}"
     ));
 }
 
@@ -144,8 +156,8 @@ fn family(catalogue: Catalogue, typed: &[&'static dyn Entry]) -> Result<Source, 
         .zip(forms(catalogue, typed))
         .filter(|(entry, _)| !names.contains(&entry.name()))
     {
-        let change = format!("{} runs in its form {}", entry.name(), form.name());
-        terminal::note(&format!("{change}, which fits the others"));
+        let change = format!("{} runs as its variant {}", entry.name(), form.name());
+        terminal::note(&format!("{change}, which is comparable with the others"));
         // Files and pages show the title.
         source.scenario.title += &format!("; {change}");
     }
@@ -222,7 +234,10 @@ fn advice_on_peers(catalogue: Catalogue, entry: &'static dyn Entry) -> String {
 
     if peers.is_empty() {
         let list = format!("{} list scenarios --protocol", invocation::typed());
-        format!("\n  {name} has a service of its own; compare its variants: {list} {name}")
+        format!(
+            "\n  no other protocol offers the service of {name}; compare its variants: {list} \
+             {name}"
+        )
     } else {
         format!("\n  {name} can be compared with {}", reports::words::join(&peers))
     }
@@ -357,8 +372,9 @@ fn unknown(catalogue: Catalogue, what: &str) -> String {
     let files = neighbours(what);
     let names = LIBRARY.iter().map(|shipped| shipped.name);
     let help = near::did_you_mean(what, names.chain(files.iter().map(String::as_str)));
-    let help = help.unwrap_or_else(|| format!("`{program} list scenarios` shows the shipped ones"));
-    format!("there is no file and no shipped scenario `{what}`; {help}")
+    let help =
+        help.unwrap_or_else(|| format!("`{program} list scenarios` shows the built-in ones"));
+    format!("there is no file and no built-in scenario `{what}`; {help}")
 }
 
 /// The scenario files in the directory in which a file was expected.

@@ -83,7 +83,7 @@ pub fn select<'a>(
     for source in sources {
         if !members.iter().any(|member| std::ptr::eq(member.source, source)) {
             let why = format!("it does not run {}", either(&subjects.protocol));
-            app.warn(&format!("{} is left out: {why}", source.name));
+            app.warn(&format!("{} is skipped: {why}", source.name));
             app.junit.skip(&source.name, &why);
         }
     }
@@ -106,7 +106,10 @@ pub fn check_bugs(app: &App, members: &[Member<'_>], bugs: &[String]) -> Result<
                 "`{bug}` is a bug of another protocol; for the bug of the same name, write `--bug {id}`"
             ));
         }
-        app.ignore(&format!("--bug {bug}"), "no protocol of this command has it; see `list bugs`");
+        app.ignore(
+            &format!("--bug {bug}"),
+            "none of the selected protocols has this bug; see `list bugs`",
+        );
     }
     Ok(())
 }

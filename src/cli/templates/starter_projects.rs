@@ -103,7 +103,10 @@ pub fn write(
         files.ours
     ));
     if cfg!(not(unix)) && matches!(language, Language::Python) {
-        app.warn("Python cannot run on this operating system; use Linux, or `--language rust`");
+        app.warn(
+            "splitbrain cannot simulate Python programs on this operating system; use Linux, or \
+             `--language rust`",
+        );
     }
     Ok(Exit::Held)
 }
@@ -114,7 +117,8 @@ fn manifest(app: &App, family: &str) -> String {
     if !Path::new(checkout).join("Cargo.toml").is_file() {
         checkout = "../splitbrain";
         app.warn(&format!(
-            "Cargo.toml expects the sources of splitbrain in {checkout}; or change its `path`"
+            "Cargo.toml expects the source code of splitbrain in {checkout}; put it there, or \
+             change `path`"
         ));
     }
     let path = serde_json::Value::from(checkout).to_string();

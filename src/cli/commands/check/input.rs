@@ -145,8 +145,8 @@ impl Input {
             }
 
             Input::Empty(_) => Err(format!(
-                "{}: this folder has no test; expected {}, a {LOG} with operations, or client-*/{OPERATIONS} in \
-                 it. Name other files directly",
+                "{}: this folder has no recorded history; expected {}, a {LOG} with operations, \
+                 or client-*/{OPERATIONS} in it. Name other files directly",
                 self.name(),
                 STORED.join(", "),
             )),

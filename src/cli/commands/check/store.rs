@@ -62,7 +62,7 @@ impl Store {
         let mut history = file(&self.history)?;
         if let Some(skipped) = &self.skipped {
             history.note(&format!(
-                "{} has no operations, so {} is judged",
+                "{} has no operations, so {} is checked instead",
                 name(skipped),
                 name(&self.history)
             ));
