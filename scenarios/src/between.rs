@@ -51,7 +51,7 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
             all.push(Expectation {
                 scope: "between".into(),
                 text: comparison.to_string(),
-                measured: "no two of them differ only in this".into(),
+                measured: "no two protocols or variants differ only in this".into(),
                 met: has_all_runs.then_some(false),
                 ..Expectation::default()
             });
@@ -126,7 +126,11 @@ fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expect
     let left_text = describe(left, left_reading);
     let right_text = describe(right, right_reading);
     let has_values = left_reading.is_some() && right_reading.is_some();
-    let doubt = if met.is_none() && has_values { "; some waits have no known end" } else { "" };
+    let doubt = if met.is_none() && has_values {
+        "; some waits had not ended when their run did"
+    } else {
+        ""
+    };
 
     Expectation {
         scope: "between".into(),

@@ -72,8 +72,8 @@ pub fn with_witnesses<'a>(
     result.omits_draws = search.has_drawn();
     if result.omits_draws {
         result.assumptions.push(format!(
-            "A step that draws random numbers was tried up to {draws} times. Of thousands of \
-             possible results, only one of each kind was followed."
+            "A step that uses random numbers was tried up to {draws} times. Where it had \
+             thousands of possible results, only one of each kind was followed."
         ));
     }
     let idle =
@@ -112,7 +112,9 @@ fn add_witnesses<'a>(
     let violation = result.witnesses.first().filter(|witness| witness.shows == Shows::Violation);
     result.violation = violation.map(|witness| (witness.name.clone(), witness.why.clone()));
     if result.witnesses.iter().any(|witness| witness.is_dead_end) {
-        let assumption = format!("From a dead end, none of {ATTEMPTS} runs reaches the goal.");
+        let assumption = format!(
+            "A state counts as a dead end if none of {ATTEMPTS} runs from it reaches the goal."
+        );
         result.assumptions.push(assumption);
     }
     runs
@@ -202,7 +204,8 @@ fn assumptions(runner: &Runner<'_>, setup: &Setup<'_>) -> Vec<String> {
     let sentences = [
         (
             *is_timely,
-            "Every message arrives before the next timeout; `--set explore.timely=false` lifts this.",
+            "Every message arrives before the next timeout; `--set explore.timely=false` \
+             removes this assumption.",
         ),
         (
             *has_streams,
@@ -211,15 +214,16 @@ fn assumptions(runner: &Runner<'_>, setup: &Setup<'_>) -> Vec<String> {
         (!has_streams && !is_timely, "Messages arrive in any order, or never."),
         (*is_timely, "Messages take no time, and all clocks agree."),
         (!is_timely, "The clock of a node moves only when one of its timers expires."),
-        (true, "A mistake that needs a certain time on a clock can be missed."),
+        (true, "The search can miss a bug that depends on a particular clock value."),
         (*stays_down, "A node that crashes never restarts."),
-        (!spared.is_empty(), &format!("No crash hits {}.", names(spared))),
-        (!liars.is_empty(), &format!("Byzantine: {}.", names(liars))),
+        (!spared.is_empty(), &format!("These nodes never crash: {}.", names(spared))),
+        (!liars.is_empty(), &format!("These nodes are Byzantine: {}.", names(liars))),
         (
             *judges_combinations,
-            "Own invariants see each combination of node states, along one order each.",
+            "The protocol's own invariants are checked on each combination of node states, but \
+             along only one order of events each.",
         ),
-        (has_faults, "The bounds replace the faults of the scenario."),
+        (has_faults, "The scenario's faults are not used; the bounds decide which faults occur."),
         (!scenario.swarm.draws.is_empty(), "[swarm] is not used."),
     ];
 

@@ -100,10 +100,10 @@ pub struct Asked {
 pub struct Overrides {
     /// Bugs that were planted in addition to those of the scenario.
     pub bugs: Vec<String>,
-    /// The values of the keys in `[swarm]`, if a search changed what the seed draws.
+    /// The values of the keys in `[swarm]`, if a search changed the seed's random choice.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub choices: Option<Choices>,
-    /// The number of nodes, if a search changed what the seed draws.
+    /// The number of nodes, if a search changed the seed's random choice.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub nodes: Option<u32>,
 }
@@ -142,7 +142,7 @@ impl Failure {
         outcome: &Outcome,
         finding: &Finding,
     ) -> Failure {
-        // Store the choices and the nodes only if a search has changed what the seed draws.
+        // Store the choices and the nodes only if a search has changed the seed's random choice.
         let drawn = runner.drawn(case.seed);
         let has_other_choices = drawn.choices != case.choices;
         let choices = if has_other_choices { Some(case.choices.clone()) } else { None };
@@ -266,14 +266,11 @@ impl Failure {
         // The file may have been edited, so check what a replay relies on.
         let strikes = failure.plan.strikes.len();
         if strikes as u64 > limits::STRIKES {
-            return Err(format!(
-                "its plan has {strikes} faults; the maximum is {}",
-                limits::STRIKES
-            ));
+            return Err(format!("it has {strikes} faults; the maximum is {}", limits::STRIKES));
         }
         let digests = failure.waypoints.iter().map(|(_, digest)| digest);
         if let Some(digest) = digests.chain([&failure.digest]).find(|d| from_hex(d).is_none()) {
-            return Err(format!("`{digest}` is no digest"));
+            return Err(format!("`{digest}` is not a digest"));
         }
         Ok(failure)
     }
@@ -319,7 +316,7 @@ impl Failure {
         let asked = self.asked.as_ref().unwrap_or(&now);
         let parts = [
             (asked.scenario != now.scenario, "its scenario"),
-            (asked.plan != now.plan, "its plan"),
+            (asked.plan != now.plan, "its list of faults"),
             (asked.run != now.run, "its seed, its protocol or the changes to its scenario"),
             (asked.outcome != now.outcome, "its record of the run"),
         ];
@@ -352,14 +349,17 @@ impl Failure {
         let changed = self.changed();
         let this = env!("CARGO_PKG_VERSION");
         if !changed.is_empty() {
-            return format!("someone has changed the file: {}", changed.join(", and "));
+            return format!("the file was edited: {}", changed.join(", and "));
         }
         if self.is_from_another_version() {
-            return format!("version {} recorded it, and runs differ since", self.engine);
+            return format!(
+                "it was recorded with version {}, whose runs are different",
+                self.engine
+            );
         }
         format!(
-            "the file is as it was written, also by version {this}: the code of the protocol has \
-             changed, or its runs are not deterministic"
+            "the file is unedited and was written by this version ({this}), so either the code \
+             of the protocol has changed, or its runs are not deterministic"
         )
     }
 

@@ -46,7 +46,10 @@ pub fn left_out(protocol: &str) -> Option<String> {
     let quoted = format!("\"{protocol}\"");
     let mut lines = LIBRARY.iter().flat_map(|shipped| shipped.text.lines());
     lines.any(|line| line.starts_with("protocol") && line.contains(&quoted)).then(|| {
-        format!("this build leaves `{protocol}` out; it needs the installed splitbrain, with its default features")
+        format!(
+            "this build does not include `{protocol}`; it needs the installed splitbrain, with \
+             its default features"
+        )
     })
 }
 

@@ -237,7 +237,8 @@ impl Found {
 
     /// Both counts, as the end of a sentence.
     pub fn counts(&self, before: &Regression) -> String {
-        let mut text = format!("{} of {} nearby runs fail", self.failed, self.runs);
+        let mut text =
+            format!("{} of {} reruns with perturbed timing fail", self.failed, self.runs);
         if self.failed_otherwise > 0 {
             text += &format!(" in the same way, and {} in another way", self.failed_otherwise);
         }
@@ -245,12 +246,13 @@ impl Found {
             text += &format!(" ({} without a verdict)", self.not_judged);
         }
         let Some((failed, runs)) = before.failed.zip(before.nearby) else {
-            return text + "; the number before the fix is unknown";
+            return text + "; how many failed before the fix is unknown";
         };
         text += &format!("; {failed} of {runs} failed before the fix");
         let judged = u32::from(self.runs - self.not_judged);
         if self.failure.is_none() && u32::from(failed) * judged < 3 * u32::from(runs) {
-            text += ". That is too few to trust a pass: also search the original scenario again";
+            text += ". So few failures mean that a pass could be chance, so also search the \
+                 original scenario again";
         }
         text
     }

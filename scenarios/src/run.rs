@@ -268,7 +268,7 @@ impl<'a> Runner<'a> {
         if let Some(why) = entry.refuses(FaultKind::Duplicate)
             && scenario.network.duplicate != sim_core::Chance::NEVER
         {
-            return Err(format!("{} cannot take `network.duplicate`: {why}", entry.name()));
+            return Err(format!("{} does not support `network.duplicate`: {why}", entry.name()));
         }
 
         let idle_bugs = bugs::Idle::of(entry.planted(&options));
@@ -622,5 +622,7 @@ fn cut_short(outcome: &mut Outcome) {
     outcome.is_cut_short = true;
     outcome.open_claims.clear();
     outcome.excuses.clear();
-    outcome.notes.add("a run was stopped after its violation; its replay goes on to the end", None);
+    outcome
+        .notes
+        .add("a run was stopped early, after its violation; a replay runs it to the end", None);
 }

@@ -414,7 +414,7 @@ impl Bench<'_> {
             let is_confirmed = self.breaks_in_full();
             if !is_confirmed {
                 if !self.is_short() {
-                    return Err(format!("the small scenario does not violate {property} any more"));
+                    return Err(format!("the shrunk scenario no longer violates {property}"));
                 }
                 self.begin_in_full(first.clone());
                 continue;

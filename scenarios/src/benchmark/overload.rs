@@ -15,12 +15,14 @@ pub(super) fn add(case: &Case<'_>, window: &Range<Time>, outcome: &mut Outcome) 
     let healthy = window.start..window.end.min(requests.first_fault.unwrap_or(Time::NEVER));
 
     if case.scenario.clients.interval.is_some() && has_growing_queue(&requests.calls, healthy) {
-        let note = "the cluster is overloaded: requests come faster than it answers, so latencies grow with `duration`";
+        let note = "the cluster is overloaded: requests arrive faster than it responds, so latencies \
+             grow with `duration`";
         outcome.notes.add(note, None);
     } else if requests.overloaded.is_some() {
-        outcome
-            .notes
-            .add("the processor of a node was overloaded, so latencies include its queue", None);
+        outcome.notes.add(
+            "the CPU of a node was overloaded, so latencies include the time in its queue",
+            None,
+        );
     }
 }
 

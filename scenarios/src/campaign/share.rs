@@ -124,8 +124,8 @@ impl Hunted {
             || self.bugs != other.bugs
         {
             return Err(format!(
-                "the shards of {} belong to different campaigns: run all with the same program, \
-                 seeds, number of shards, search, bugs and scenario",
+                "the shards of {} belong to different searches; run all with the same program, \
+                 seeds, number of shards, --search, bugs and scenario",
                 self.name
             ));
         }

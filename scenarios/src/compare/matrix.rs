@@ -295,7 +295,7 @@ fn standstill(rhythm: &Rhythm, longest: Span) -> Option<String> {
     let time = |bins: usize| Span(rhythm.bin.0.saturating_mul(bins as u64));
     let half = Some(time(last - first).0 / 2).filter(|half| *half > 0)?;
     if longest.0 > half {
-        return Some(format!("clients waited for {} without an answer", longest.short()));
+        return Some(format!("clients waited for {} without a response", longest.short()));
     }
     // A rare success ends an outage, but does not make a protocol available.
     let successes = Vec::from_iter((first..last).map(|bin| rhythm.ok.get(bin).map_or(0, |n| *n)));
@@ -304,7 +304,7 @@ fn standstill(rhythm: &Rhythm, longest: Span) -> Option<String> {
     let outages = Vec::from_iter(gaps.filter(|gap| *gap >= OUTAGE));
     let total = Span(outages.iter().map(|outage| outage.0).sum());
     (total.0 > half).then(|| {
-        format!("clients got no answer for {}, in {} outages", total.short(), outages.len())
+        format!("clients got no response for {}, in {} outages", total.short(), outages.len())
     })
 }
 
@@ -323,7 +323,7 @@ mod tests {
     #[test]
     fn a_rare_success_does_not_hide_outages() {
         let why = blocked("....x....x....xx", 2_000);
-        assert_eq!(why.as_deref(), Some("clients got no answer for 6s, in 3 outages"));
+        assert_eq!(why.as_deref(), Some("clients got no response for 6s, in 3 outages"));
         assert_eq!(blocked("....xxxxxxxx....", 2_000), None);
     }
 

@@ -110,7 +110,7 @@ fn together<'a>(each: impl Iterator<Item = (&'a Contender, String)>) -> String {
     let mut lines = Vec::from_iter(
         values[..shown].iter().map(|(value, names)| format!("{}: {value}", join(names))),
     );
-    lines.extend((shown < values.len()).then(|| "the others differ from this".to_owned()));
+    lines.extend((shown < values.len()).then(|| "the others have different values".to_owned()));
     lines.join("\n")
 }
 
@@ -170,11 +170,12 @@ fn describe(sites: &Sites) -> String {
 fn load(Contender { summary, .. }: &Contender, runner: &Runner<'_>) -> String {
     match (summary.most_clients(), summary.listed) {
         (0, _) => "no clients".to_owned(),
-        (_, Some(written)) => drawn(&[written as u32], "written operation"),
+        (_, Some(written)) => drawn(&[written as u32], "scripted request"),
         _ => {
             let format::Clients { interval, think, .. } = &runner.scenario.clients;
-            let pace = interval
-                .map_or(format!("pauses of {think}"), |every| format!("a request every {every}"));
+            let pace = interval.map_or(format!("a think time of {think}"), |every| {
+                format!("a request every {every}")
+            });
             format!("{} ({}) with {pace}", drawn(&summary.clients, "client"), summary.load)
         }
     }

@@ -43,7 +43,7 @@ pub(super) fn routes(routes: [Option<Route>; 2], summary: &Summary) -> String {
     let words = |route| match route {
         Route::Leader if has("transactions") => "the node that starts transactions",
         Route::Leader if has("elections") => "the leader",
-        Route::Leader => "the node that answered last",
+        Route::Leader => "the node that responded last",
         Route::Random => "a random node",
         Route::Nearest => "the nearest node",
         Route::All => "all nodes",
@@ -72,7 +72,10 @@ pub(super) fn caveats(
     let timed_out = outages.values().flatten().filter(|outage| is_timeout(outage, timeout)).count();
     let shows_outages = Service::of(summary) != Service::Election;
     if shows_outages && 2 * timed_out > outages.len() {
-        all.push(format!("the outage is as long as `clients.timeout` ({timeout}); lower it to see the cluster's own"));
+        all.push(format!(
+            "the measured outage is as long as `clients.timeout` ({timeout}), so it shows the \
+             clients' wait; lower the timeout to measure the cluster's recovery"
+        ));
     }
 
     // Warn about random routes across sites, because the route then decides the latency of reads.
@@ -80,7 +83,8 @@ pub(super) fn caveats(
     let [_, read_route] = routes;
     if is_store && read_route == Some(Route::Random) && runner.scenario.network.topology.is_some() {
         all.push(
-            "reads go to random sites; to measure speed, set `clients.reads = \"nearest\"`"
+            "reads go to random sites, so their latency mostly shows the distance; set \
+             `clients.reads = \"nearest\"`"
                 .to_owned(),
         );
     }
@@ -92,7 +96,8 @@ pub(super) fn caveats(
         entry.promises(runner.options()).iter().any(|promise| promise.property == "serializable");
     if entry.is_shipped() && !has_lists && bank.is_some_and(|load| load.lists > 0) {
         all.push(
-            "it has no transactions on lists, so these abort; set `clients.load = \"bank\"`"
+            "it does not support transactions on lists, so these abort; set `clients.load = \
+             \"bank\"`"
                 .to_owned(),
         );
     }
@@ -102,7 +107,7 @@ pub(super) fn caveats(
     if entry.liars(runner.options(), needed) > 0
         && summary.nodes.iter().any(|nodes| *nodes < needed)
     {
-        all.push(format!("it needs {needed} nodes to tolerate a Byzantine one"));
+        all.push(format!("it needs {needed} nodes to tolerate one Byzantine node"));
     }
     all
 }

@@ -57,9 +57,10 @@ impl<'a> Setup<'a> {
         let refused = |why: &str| format!("{} cannot be explored: {why}; use `fuzz`", entry.name());
         let Some(explorable) = entry.explorable() else {
             let why = if entry.is_foreign() {
-                "the state of foreign code cannot be copied or compared"
+                "the state of code that runs through an adapter cannot be copied or compared"
             } else {
-                "the search has no true time, and only some shipped protocols are prepared for that"
+                "the search does not model elapsed time, and only some built-in protocols are \
+                 prepared for that"
             };
             return Err(refused(why));
         };
@@ -256,7 +257,7 @@ fn liars(runner: &Runner<'_>, case: &Case<'_>, keys: &Explore) -> Result<Vec<Nod
     };
 
     if entry.lies().is_empty() {
-        return Err(format!("{} defines no wrong messages; set `lies` to 0", entry.name()));
+        return Err(format!("{} defines no Byzantine messages; set `lies` to 0", entry.name()));
     }
 
     let most = entry.liars(&case.options, nodes);
@@ -288,7 +289,7 @@ fn sought(text: &str, nodes: u32) -> Result<Sought, String> {
     let Some(known) = Fact::EVENTS.into_iter().find(|known| *known == name) else {
         let help = near::did_you_mean(name, Fact::EVENTS)
             .unwrap_or_else(|| format!("write one of {}", Fact::EVENTS.join(", ")));
-        return Err(format!("`reach` has the unknown fact `{name}`; {help}"));
+        return Err(format!("`reach` has the unknown event `{name}`; {help}"));
     };
     sought.name = known;
 
@@ -346,7 +347,7 @@ fn scope(
     }
     let count = scope.sought.len();
     if count > MOST.into() {
-        return Err(format!("{count} facts in `reach` are too many; write at most {MOST}"));
+        return Err(format!("{count} events in `reach` are too many; write at most {MOST}"));
     }
     Ok(scope)
 }

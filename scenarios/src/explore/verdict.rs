@@ -110,7 +110,7 @@ fn sum_up(outcome: Outcome, idle_bugs: &[String], judge: &Judge<'_>) -> Summary 
 fn reword(expectation: &mut Expectation, result: &Exploration, is_complete: bool) {
     let met = expectation.met;
     (expectation.met, expectation.measured) = match (expectation.scope.as_str(), met) {
-        ("each" | "all", _) => (None, "only `run` measures".into()),
+        ("each" | "all", _) => (None, "only `run` records metrics".into()),
 
         // One order is enough to decide these.
         ("holds", _) if expectation.missed_by.is_some() => (met, "it fails".into()),
@@ -124,7 +124,7 @@ fn reword(expectation: &mut Expectation, result: &Exploration, is_complete: bool
         ("reach", _) => (met, "it never happens within these bounds".into()),
         ("breaks", _) => {
             match result.unchecked.iter().find(|(name, _)| *name == expectation.text) {
-                Some((_, why)) => (met, format!("never judged: {why}")),
+                Some((_, why)) => (met, format!("never checked: {why}")),
                 None => (met, "it never fails within these bounds".into()),
             }
         }
@@ -150,7 +150,8 @@ fn sort_properties(result: &mut Exploration, judge: &Judge<'_>, outcome: &mut Ou
 
             // No run has had a finding for the rest.
             None if is_goal && result.continued == 0 => {
-                let why = "liveness needs the search for dead ends".to_owned();
+                let why =
+                    "liveness needs the search for dead ends (`explore.dead-ends`)".to_owned();
                 result.unchecked.push((name.clone(), why.clone()));
                 let verdict = Verdict::NotJudged;
                 let promised = judge.properties.promised.contains(&&*name);

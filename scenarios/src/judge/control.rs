@@ -35,7 +35,8 @@ pub(crate) fn test_excuses(
     for Refutation { finding, excuse, .. } in refutations(runner, case, outcome, go_on) {
         let property = finding.property.clone();
         let note = format!(
-            "{property} counts, because the same seed fails it {}; `shrink` reduces that run",
+            "the violation of {property} counts, because the same seed also violates it {}; \
+             `shrink` uses that run",
             excuse.control()
         );
         outcome.notes.add(&note, None);

@@ -91,8 +91,8 @@ pub(crate) fn set_aside(
         if cases >= outcome.reason(finding).failed_cases {
             known.extend(entries.into_iter().map(|(name, _)| (name.clone(), finding.clone())));
         } else if !entries.is_empty() {
-            let note =
-                "more cases of a suite failed than are known; list the others, or raise `cases`";
+            let note = "more test cases failed than [known-failures] accepts; list the others, or \
+                 raise `cases`";
             outcome.notes.add(note, None);
         }
     }

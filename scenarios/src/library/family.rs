@@ -98,7 +98,8 @@ pub fn choose_scenario(catalogue: Catalogue, protocols: &[&dyn Entry]) -> Chosen
     // A protocol can lack what the scenario needs, such as a leader to crash.
     let why = problems.problems.first().map_or("", |problem| &problem.message);
     let note = format!(
-        "the faults are a crash and a partition, because these protocols cannot run {}: {why}",
+        "this comparison uses a crash and a partition, because these protocols cannot run {}: \
+         {why}",
         family.scenario
     );
     Chosen { text: general(protocols), note: Some(note) }

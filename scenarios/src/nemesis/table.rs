@@ -49,21 +49,23 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
     Pattern {
         name: "all-crash-points",
         share: Dealt { applications: 0, servers: 0 },
-        about: "Only crashes, at one crash point after the other. It takes all seeds if `crash-points` is `all`.",
+        about: "Only crashes, at each crash point in turn. All seeds use this schedule if \
+                `crash-points` is `all`.",
         applies: |setup| setup.crash_points == Some(CrashPoints::All) && has_crashes(setup),
         generate: |draft, rng| draft.all_crash_points(rng),
     },
     Pattern {
         name: "mixed",
         share: Dealt { applications: 0, servers: 2 },
-        about: "Up to 8 nemeses draw independent faults. It also takes the seeds of patterns that do not apply.",
+        about: "Up to 8 nemeses inject random faults independently. Seeds whose own schedule does \
+                not apply also use this one.",
         applies: |setup| !needs_points(setup),
         generate: |draft, _| draft.nemeses(&draft.setup.allowed),
     },
     Pattern {
         name: "mixed-crash-points",
         share: Dealt { applications: 1, servers: 2 },
-        about: "The same, with further crashes at crash points.",
+        about: "The faults of `mixed`, plus crashes at crash points.",
         applies: |setup| has_points(setup) && has_crashes(setup),
         generate: |draft, rng| {
             draft.nemeses(&draft.setup.allowed);
@@ -73,16 +75,16 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
     Pattern {
         name: "failed-syncs",
         share: Dealt { applications: 1, servers: 1 },
-        about: "Some syncs fail, and the power fails only at the end. An early restart would repair the loss from \
-            a log.",
+        about: "Some fsyncs fail, and power is lost only at the end, because an earlier restart \
+                would repair the damage from a log.",
         applies: |setup| is_free(setup) && has_points(setup) && setup.allows(&[IoError, Crash]),
         generate: |draft, rng| draft.failed_syncs(rng),
     },
     Pattern {
         name: "crash-points",
         share: Dealt { applications: 0, servers: 3 },
-        about: "Crashes and errors of the disk at crash points. Without other faults, a server reaches more of \
-            them.",
+        about: "Only crashes and disk errors at crash points, because a server reaches more of \
+                these points without other faults.",
         applies: |setup| is_free(setup) && has_points(setup) && has_crashes(setup),
         generate: |draft, rng| draft.some_crash_points(rng),
     },
@@ -101,7 +103,8 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
     Pattern {
         name: "outages",
         share: Dealt { applications: 1, servers: 2 },
-        about: "Only one node has faults. With the default of `for`, one of them lasts up to half of `duration`.",
+        about: "Only one node has faults. With the default of `nemesis.for`, one fault lasts up to \
+                half of `duration`.",
         applies: |setup| {
             is_free(setup) && !needs_points(setup) && !setup.allowed_of(&OUTAGES).is_empty()
         },
@@ -110,7 +113,8 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
     Pattern {
         name: "long-lives",
         share: Dealt { applications: 1, servers: 2 },
-        about: "Mixed faults, lost clients and restless clocks, but no server restarts. Leaks have time to show.",
+        about: "Mixed faults, lost clients and clock jumps, but no server restarts, so that leaks \
+                have time to show.",
         applies: |setup| is_free(setup) && !setup.kinds_without_restart().is_empty(),
         generate: |draft, rng| draft.long_lives(rng),
     },
@@ -128,8 +132,8 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
     Pattern {
         name: "unsteady-network",
         share: Dealt { applications: 1, servers: 0 },
-        about: "The services take turns, and a quarter of their messages are up to 0.5 s late. Concurrent requests \
-            change their order.",
+        about: "One service after another has a quarter of its messages delayed by up to 0.5 s, \
+                which reorders concurrent requests.",
         applies: |setup| is_free(setup) && setup.allows(&[Reorder]),
         generate: |draft, rng| draft.unsteady_network(rng),
     },
@@ -150,36 +154,38 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
     Pattern {
         name: "senders-stall",
         share: Dealt { applications: 2, servers: 0 },
-        about: "Before each kind of request, the sender stalls for the longest time of `for`. Its lease can \
-            expire.",
+        about: "Before each kind of request, the sender stalls for the upper bound of \
+                `nemesis.for`, so that its lease can expire.",
         applies: |setup| can_try(setup, requests::STALLS),
         generate: |draft, rng| draft.stalls(rng),
     },
     Pattern {
         name: "resets",
         share: Dealt { applications: 1, servers: 0 },
-        about: "At each kind of request, a reset of the connection takes the request or its answer.",
+        about: "At each kind of request, a connection reset loses the request or its response.",
         applies: |setup| can_try(setup, requests::RESETS),
         generate: |draft, rng| draft.resets(rng),
     },
     Pattern {
         name: "late-messages",
         share: Dealt { applications: 1, servers: 0 },
-        about: "Each kind of request, or its answer, arrives after the sender has given up or tried again.",
+        about: "Each kind of request, or its response, arrives after the sender has given up or retried.",
         applies: |setup| can_try(setup, requests::HOLDS),
         generate: |draft, rng| draft.at_each_request(requests::HOLDS, rng),
     },
     Pattern {
         name: "repeated-failures",
         share: Dealt { applications: 1, servers: 0 },
-        about: "Each kind of request fails 4 to 11 times in a row. This uses up attempts and pools.",
+        about: "Each kind of request fails 4 to 11 times in a row, which exhausts retries and \
+                connection pools.",
         applies: |setup| can_try(setup, requests::FAILURES),
         generate: |draft, rng| draft.repeated_failures(rng),
     },
     Pattern {
         name: "failed-recovery",
         share: Dealt { applications: 1, servers: 0 },
-        about: "One service is killed at its work. Its peers are killed at the requests of its recovery.",
+        about: "One service is killed while it works, and its peers are killed at the requests \
+                that it sends to recover.",
         applies: |setup| is_free(setup) && has_points(setup) && setup.allows(&[Kill]),
         generate: |draft, rng| draft.failed_recovery(rng),
     },
@@ -190,8 +196,8 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
 pub(super) const LATE_WORK: Pattern<Dealt> = Pattern {
     name: "late-work",
     share: Dealt { applications: 0, servers: 0 },
-    about: "The faults wait for the first full minute, and hit the jobs that are due then. An application has it in \
-        the seeds 16 to 27, and then in 4 of 20.",
+    about: "The faults wait for the first full minute, to hit the periodic jobs that are due then. \
+         Applications use this schedule in seeds 16 to 27, and then in 4 of every 20.",
     applies: |setup| is_free(setup) && has_points(setup) && setup.can_have_late_work(),
     generate: |draft, rng| draft.late_work(rng),
 };
@@ -200,8 +206,8 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "clocks-at-the-bound",
         share: Added { seeds: AllButOneIn(4), to: MIXED, stream: 7 },
-        about: "If a protocol limits the drift of clocks, a few run that much too slow, and all others that much \
-            too fast.",
+        about: "If a protocol assumes a bound on clock drift, a few clocks run slow by that bound, \
+                and all others run fast by it.",
         applies: |setup| {
             swarm_with(setup, 1, &[ClockDrift])
                 && setup.cluster.nodes <= NAMED
@@ -226,14 +232,14 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "power-failures",
         share: Added { seeds: OneIn(6), to: MIXED, stream: 18 },
-        about: "All nodes crash at once, so no other copy hides a missing sync.",
+        about: "All nodes crash at once, so that no other replica can hide a missing fsync.",
         applies: |setup| swarm_with(setup, 1, &[Crash]) && setup.nemesis.at_once > 1,
         generate: |draft, rng| draft.power_failures(rng),
     },
     Pattern {
         name: "cluster-restarts",
         share: Added { seeds: OneIn(2), to: MIXED, stream: 52 },
-        about: "All real servers are killed at once, several times. The cluster must form again from its disks.",
+        about: "All servers are killed at once, several times, so the cluster must form again from its disks.",
         applies: |setup| {
             is_free(setup)
                 && swarm_with(setup, 2, &[Kill])
@@ -245,16 +251,16 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "earlier-lives",
         share: Added { seeds: OneIn(6), to: MIXED, stream: 20 },
-        about: "A node restarts quickly, and old answers arrive after its first new requests. Not for real \
-            servers.",
+        about: "A node restarts quickly, and responses from before its crash arrive after its \
+                first new requests. Not for unmodified programs.",
         applies: |setup| swarm_with(setup, 2, &[Crash, Delay]) && !setup.has_servers(),
         generate: |draft, rng| draft.earlier_lives(rng),
     },
     Pattern {
         name: "torn-steps",
         share: Added { seeds: OneIn(8), to: MIXED, stream: 21 },
-        about: "A node crashes between the writes of one step, and sometimes again while it recovers. Not for real \
-            servers.",
+        about: "A node crashes between the writes of one step, and sometimes again while it \
+                recovers. Not for unmodified programs.",
         applies: |setup| {
             swarm_with(setup, 2, &[TornCrash]) && !setup.has_servers() && has_events(setup)
         },
@@ -263,35 +269,38 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "long-absence",
         share: Added { seeds: OneIn(16), to: MIXED, stream: 22 },
-        about: "One node is away for most of the run, and then has much to catch up. Not for real servers.",
+        about: "One node is cut off for most of the run, and then has much to catch up on. Not for \
+                unmodified programs.",
         applies: |setup| swarm_with(setup, 2, &[Cut]) && !setup.has_servers(),
         generate: |draft, rng| draft.long_absence(rng),
     },
     Pattern {
         name: "lost-clients",
         share: Added { seeds: OneIn(3), to: MIXED, stream: 23 },
-        about: "A client of real servers dies, or a client or test is cut off. It does not learn a result.",
+        about: "A client of the servers dies, or a client or test is cut off, so it never learns \
+                the result of a request.",
         applies: |setup| setup.nemesis.swarm && setup.has_servers() && !setup.callers().is_empty(),
         generate: |draft, rng| draft.lost_clients(rng),
     },
     Pattern {
         name: "restless-clocks",
         share: Added { seeds: OneIn(4), to: MIXED, stream: 24 },
-        about: "The wall clock of a real server jumps often, so that some jumps fall into a short lease.",
+        about: "The wall clock of a server jumps often, so that some jumps occur during a short lease.",
         applies: |setup| swarm_with(setup, 1, &[ClockJump]) && setup.has_servers(),
         generate: |draft, rng| draft.restless_clocks(rng),
     },
     Pattern {
         name: "slow-disks",
         share: Added { seeds: OneIn(3), to: ANY, stream: 25 },
-        about: "The disks of real servers are slow. This widens the time between a write and its sync.",
+        about: "The servers' disks are slow, which widens the window between a write and its fsync.",
         applies: |setup| is_free(setup) && setup.allows(&[SlowDisk]),
         generate: |draft, _| draft.slow_disks(),
     },
     Pattern {
         name: "wrong-order",
         share: Added { seeds: OneIn(1), to: &["each-kind"], stream: 26 },
-        about: "At the end, all services of an application are killed, and one that was at work starts first.",
+        about: "At the end, all services of an application are killed, and one that was busy \
+                restarts before the others.",
         applies: |setup| {
             setup.is_application
                 && has_points(setup)
@@ -310,14 +319,14 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "holds",
         share: Added { seeds: OneIn(1), to: &["failed-syncs"], stream: 28 },
-        about: "An application also has late messages, which need no restart.",
+        about: "Some messages of an application also arrive late, a fault that needs no restart.",
         applies: |setup| setup.is_application && can_try(setup, requests::HOLDS),
         generate: |draft, rng| draft.two_series(requests::HOLDS, draft.turn + 2, rng),
     },
     Pattern {
         name: "lost-answers",
         share: Added { seeds: OneIn(1), to: &["outages"], stream: 29 },
-        about: "That service of an application is also killed just before some of its answers.",
+        about: "The service that has the outages is also killed just before some of its responses.",
         applies: |setup| setup.is_application && has_points(setup) && setup.allows(&[Kill]),
         generate: |draft, rng| draft.lost_answers(rng),
     },
@@ -331,15 +340,16 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "failed-answers",
         share: Added { seeds: OneIn(1), to: &["peers-fail", "outages"], stream: 31 },
-        about: "Other servers lose some requests and answers in a reset, or answer after a timeout.",
+        about: "Servers outside an application lose some requests and responses in a connection \
+                reset, or respond after a timeout.",
         applies: |setup| !setup.is_application && can_try(setup, requests::ANSWERS),
         generate: |draft, rng| draft.failed_answers(rng),
     },
     Pattern {
         name: "short-holds",
         share: Added { seeds: OneIn(2), to: MIXED, stream: 41 },
-        about: "If at least three of four operations are reads, the messages to one node wait, and then arrive in \
-            order.",
+        about: "If at least three of four operations are reads, the messages to one node are held \
+                back, and then arrive in order.",
         applies: |setup| {
             setup.nemesis.swarm
                 && setup.can_hold()
@@ -351,21 +361,24 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "holds-for-programs",
         share: Added { seeds: OneIn(8), to: MIXED, stream: 41 },
-        about: "The same for programs that exchange JSON, with any load.",
+        about: "The messages to one Maelstrom node are held back, and then arrive in order, with \
+                any workload.",
         applies: |setup| setup.nemesis.swarm && setup.can_hold() && exchanges_json(setup),
         generate: |draft, rng| draft.short_holds(rng),
     },
     Pattern {
         name: "at-messages",
         share: Added { seeds: OfTen(aimed::SEEDS), to: MIXED, stream: 40 },
-        about: "The faults of such a program wait for a type of message, instead of a time.",
+        about: "The faults of a Maelstrom node are triggered by a type of message, instead of at a \
+                time.",
         applies: |setup| !setup.aimed_kinds().is_empty() && !setup.types().is_empty(),
         generate: |draft, rng| draft.at_messages(rng),
     },
     Pattern {
         name: "bursts",
         share: Added { seeds: OfTen(&[1, 3, 4]), to: MIXED, stream: 42 },
-        about: "Instead of those faults, each link of such a program delivers its messages in bursts.",
+        about: "Each link of a Maelstrom node delivers its messages in bursts. This replaces the \
+                earlier timed faults.",
         applies: |setup| setup.aimed_kinds().contains(&Delay),
         generate: |draft, rng| {
             draft.replace_timed(bursts::draw(
@@ -379,8 +392,9 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "at-facts",
         share: Added { seeds: OfTen(facts::SEEDS), to: ANY, stream: 43 },
-        about: "Instead of all those faults, a server fails as it logs a fact, such as a vote. This can last to the \
-                end of `duration`. The leader fails too, sometimes forever.",
+        about: "A server fails just as it logs an event, such as a vote, at most until the end of \
+                `duration`. The leader fails too, sometimes forever. This replaces the earlier \
+                faults.",
         applies: |setup| {
             is_free(setup)
                 && !setup.cluster.services().facts.is_empty()
@@ -391,14 +405,16 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "successions",
         share: Added { seeds: OfTen(&[0]), to: ANY, stream: 46 },
-        about: "Instead, if servers name their algorithm: each leader is cut off as the previous one returns.",
+        about: "If the servers name their algorithm, each leader is cut off just as the previous \
+                one returns. This replaces the earlier faults.",
         applies: |setup| has_algorithm(setup, &[Cut]),
         generate: |draft, rng| draft.successions(rng),
     },
     Pattern {
         name: "lone-decisions",
         share: Added { seeds: OfTen(&[8]), to: ANY, stream: 47 },
-        about: "Or only one of them learns a decision, and is cut off.",
+        about: "If the servers name their algorithm, only one of them learns a decision, and is \
+                then cut off. This replaces the earlier faults.",
         applies: |setup| {
             has_algorithm(setup, &[Cut, Loss]) && !setup.cluster.services().facts.is_empty()
         },
@@ -407,21 +423,24 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "torn-broadcasts",
         share: Added { seeds: OfTen(&[4]), to: ANY, stream: 48 },
-        about: "Or they crash as they send, and only some of their messages leave.",
+        about: "If the servers name their algorithm, they crash while they send, so only some of \
+                their messages leave. This replaces the earlier faults.",
         applies: |setup| has_algorithm(setup, &[Crash]) && !setup.cluster.services().has_no_disk,
         generate: |draft, rng| draft.torn_broadcasts(rng),
     },
     Pattern {
         name: "stale-messages",
         share: Added { seeds: OfTen(&[7, 9]), to: ANY, stream: 49 },
-        about: "Or many messages are lost, repeated, or seconds late.",
+        about: "If the servers name their algorithm, many messages are lost, duplicated, or \
+                seconds late. This replaces the earlier faults.",
         applies: |setup| has_algorithm(setup, &[Loss, Reorder]),
         generate: |draft, rng| draft.stale_messages(rng),
     },
     Pattern {
         name: "failed-election",
         share: Added { seeds: OfTen(&[0, 7]), to: ANY, stream: 50 },
-        about: "Or, in Bully and Ring, the leader crashes forever, and then a node of the election.",
+        about: "In Bully and Ring, the leader crashes forever, and then another node crashes \
+                during the election. This replaces the earlier faults.",
         applies: |setup| {
             has_algorithm(setup, &[Crash]) && can_lose_node(setup) && can_lose_most_nodes(setup)
         },
@@ -430,15 +449,16 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "returning-leader",
         share: Added { seeds: OfTen(&[3]), to: ANY, stream: 51 },
-        about: "Or only their leader crashes, and returns at the end.",
+        about: "In Bully and Ring, only the leader crashes, and it returns at the end. This \
+                replaces the earlier faults.",
         applies: |setup| has_algorithm(setup, &[Crash]) && can_lose_most_nodes(setup),
         generate: |draft, rng| draft.returning_leader(rng),
     },
     Pattern {
         name: "first-start",
         share: Added { seeds: OfTen(Services::FIRST_START_SEEDS), to: ANY, stream: 53 },
-        about: "An early power cut takes the files that real servers did not sync at their first start. In other \
-            seeds, these files are safe.",
+        about: "An early power loss destroys the files that servers did not fsync at their first \
+                start. In other seeds, these files are safe.",
         applies: |setup| {
             is_free(setup) && setup.allows(&[Crash]) && !setup.cluster.services().has_safe_start
         },
@@ -447,8 +467,8 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "actions",
         share: Added { seeds: AllButOneIn(3), to: ANY, stream: 54 },
-        about: "Up to four actions of real servers run, and a fault follows half of them. At most one removes its \
-            node.",
+        about: "Up to four of the servers' actions run, and a fault follows half of them. At most \
+                one action removes its node.",
         applies: |setup| setup.has_servers() && !setup.random_actions().is_empty(),
         generate: |draft, rng| draft.run_actions(rng),
     },
@@ -462,7 +482,8 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "blackout",
         share: Added { seeds: OfTen(&[0, 4]), to: ANY, stream: 45 },
-        about: "Servers that log facts are all cut off from each other at the end. Only retries bring them back.",
+        about: "Servers that log events are all cut off from each other at the end, so only \
+                retries can reconnect them.",
         applies: |setup| {
             is_free(setup)
                 && swarm_with(setup, 2, &[Cut])

@@ -23,8 +23,8 @@ fn all_nodes(case: &Case<'_>, outcome: &mut Outcome) {
     if random.any(|planned| planned.lasts == Lasts::Forever && planned.fault.kind().is_crash())
         && outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken).all(is_late)
     {
-        let note = "the swarm may crash one node for ever, and a run with such a fault did not recover. If the system \
-                    needs all its nodes, write `forever = false` in [nemesis]";
+        let note = "a run did not recover after the swarm had crashed one node forever. If the system \
+             needs all its nodes, write `forever = false` in [nemesis]";
         outcome.notes.add(note, None);
     }
 }

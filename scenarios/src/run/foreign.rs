@@ -35,13 +35,13 @@ pub(super) fn refusal(
         .as_ref()
         .is_some_and(|nemesis| !matches!(nemesis.kinds, FaultKinds::These(_)));
     if has_others && entry.adapter().takes_only_named_faults {
-        let help = "write them in [nemesis], for example kinds = [\"cut\"]";
-        return Some(format!("a program gets only the faults that are named; {help}"));
+        let help = "list them in [nemesis], for example kinds = [\"cut\"]";
+        return Some(format!("a Maelstrom node gets only the random faults that you name; {help}"));
     }
 
     let kinds = named(scenario);
     let (kind, why) = external.refused.iter().find(|(kind, _)| kinds.contains(kind))?;
-    Some(format!("this program cannot take the fault `{kind}`: {why}"))
+    Some(format!("the fault `{kind}` cannot be injected into this program: {why}"))
 }
 
 /// The options of foreign code under the faults of a scenario.

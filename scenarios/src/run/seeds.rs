@@ -76,8 +76,8 @@ impl Runner<'_> {
             if !others.is_empty() {
                 let Range { start: from, end: to } = others;
                 let note = format!(
-                    "the first seed did not work, so the others were left out; \
-                     `--seeds {from}..{to}` runs them"
+                    "the first seed did not work, so the others were skipped; `--seeds \
+                     {from}..{to}` runs them"
                 );
                 summary.notes.add(&note, None);
             }

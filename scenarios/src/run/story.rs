@@ -63,7 +63,7 @@ impl Runner<'_> {
         let sizes = [
             (case.nodes as usize, "node"),
             (case.plan.strikes.len(), "fault"),
-            (case.plan.messages.len(), "disturbed message"),
+            (case.plan.messages.len(), "message fault"),
             (scenario.operations.as_ref().map_or(0, Vec::len), "operation"),
         ];
         let mut parts = Vec::new();
@@ -71,7 +71,7 @@ impl Runner<'_> {
             parts.push(format!("{count} {noun}{}", if count == 1 { "" } else { "s" }));
         }
         if scenario.has_wrong_clocks() {
-            parts.push("wrong clocks".to_owned());
+            parts.push("inaccurate clocks".to_owned());
         }
 
         let size = parts.join(", ");

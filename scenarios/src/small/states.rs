@@ -40,7 +40,7 @@ fn after(steps: &[TraceStep], nodes: u32, at: Time) -> States {
     }
 
     for (state, _) in states.nodes.iter_mut().zip(is_down).filter(|(_, is_down)| *is_down) {
-        state.insert_str(0, "is down; it had in memory: ");
+        state.insert_str(0, "is down; its state before the crash: ");
     }
     states
 }

@@ -106,9 +106,9 @@ impl Collector {
     fn doubt(&self, wanted: &Wanted) -> String {
         match self.unended.get(&wanted.measure) {
             Some(it) if wanted.measure == "latency" => {
-                format!("; requests without an answer: {}", count(it.count()))
+                format!("; requests without a response: {}", count(it.count()))
             }
-            Some(it) => format!("; waits without an end: {}", count(it.count())),
+            Some(it) => format!("; waits that never ended: {}", count(it.count())),
             None => String::new(),
         }
     }
@@ -158,7 +158,7 @@ impl Collector {
         let measured = if tally.not_judged == 0 {
             String::new()
         } else if is_never_judged {
-            format!("never judged: {why_not}")
+            format!("never checked: {why_not}")
         } else {
             format!("not judged in {} of {} runs", count(tally.not_judged), count(run))
         };
@@ -205,7 +205,8 @@ impl Collector {
         let mut measured = span_of(wanted, unit, self.open_waits(wanted), tally.least, tally.most);
         if tally.not_judged > 0 && tally.most.is_some() {
             let runs = count(self.tally.run);
-            measured += &format!("; nothing in {} of {runs} runs", count(tally.not_judged));
+            measured +=
+                &format!("; nothing measured in {} of {runs} runs", count(tally.not_judged));
         }
 
         // One run can miss the limit, but it is met only if all judged runs have met it.

@@ -92,7 +92,11 @@ impl Warnings {
             !has_draws && scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.swarm);
         if keys.forever.is_some() && is_steady {
             let key = "nemesis.forever".to_owned();
-            add(&key, runs, &SettingWarning::ignored(&key, "only a swarm crashes a node for ever"));
+            add(
+                &key,
+                runs,
+                &SettingWarning::ignored(&key, "only a swarm test crashes a node forever"),
+            );
             all.entry(key).and_modify(|summary| summary.strict = false);
         }
 
@@ -121,7 +125,7 @@ impl Warnings {
 
 /// The warning about a planted bug that acted in none of the runs.
 pub(super) fn idle_bug(runner: &Runner<'_>, bug: &str, runs: u64) -> WarningSummary {
-    about_bug(runner, bug, "it never acted: each run is the same without it", runs)
+    about_bug(runner, bug, "it never changed anything: every run is the same without it", runs)
 }
 
 /// The warning about a planted bug that does harm only under faults of which none occurred.
