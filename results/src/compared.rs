@@ -50,7 +50,7 @@ pub struct Guarantee {
     /// The property and the faults: `linearizable in a partition`.
     #[serde(default)]
     pub label: String,
-    /// The result of each contender.
+    /// The result of each column.
     pub results: Vec<Survival>,
 }
 
@@ -60,18 +60,18 @@ pub struct Guarantee {
 #[non_exhaustive]
 #[doc(hidden)]
 pub struct Survival {
-    /// The place of the contender.
+    /// The index in `contenders`.
     pub contender: usize,
-    /// Whether it declares that it stays safe.
+    /// Whether the protocol promises the property under these faults.
     pub is_promised: bool,
-    /// Whether it has no check for this property.
+    /// Whether the protocol has no check for this property.
     #[serde(default)]
     pub is_unchecked: bool,
-    /// The number of runs that put it to the test.
+    /// The number of runs that tested the property.
     pub runs: u64,
-    /// Those in which it was unsafe.
+    /// The number of these runs in which the property failed.
     pub unsafe_runs: u64,
-    /// Those in which it was safe, but gave no answer for more than half of the time.
+    /// The number of runs that were safe, but gave no response for more than half of the time.
     pub blocked_runs: u64,
     /// The property that failed first. Empty if none did.
     pub property: String,
@@ -187,7 +187,7 @@ pub struct Declared {
 /// The value of a formula beside the measured one. Ratios are plain numbers here, not thousandths.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Theory {
-    /// The measure.
+    /// The metric.
     pub measure: String,
     /// The formula as text.
     pub formula: String,
@@ -288,7 +288,7 @@ pub struct Difference {
     pub widest: u64,
 }
 
-/// A median with its 95 % confidence interval.
+/// A median with its 95% confidence interval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Between<T> {
     /// The median of the samples.

@@ -13,11 +13,15 @@ use results::judge::State;
 use results::measure::Better;
 use results::outage::{Cause, End};
 use results::outcome::Verdict;
+use results::summary::{SeedViolation, Summary};
 
 pub(super) const DASH: &str = "-";
 pub(super) const YES: &str = "yes";
 pub(super) const PROMISED: &str = "promised";
 pub(super) const NO_PROMISE: &str = "no promise";
+pub(super) const ALL_RUNS: &str = "(all runs)";
+pub(super) const MORE: &str = "more";
+pub(super) const LESS: &str = "less";
 
 /// Returns one row of a table, with a cell for each of the contenders at `places`.
 pub(super) fn row(
@@ -48,10 +52,10 @@ pub(super) fn row(
 
             // These cells show what the protocol declares, and how the contender is set up.
             Source::Crashes => {
-                declared(contender.declared.crashes.map(u64::from), "count", "(declared)")
+                declared(contender.declared.crashes.map(u64::from), "count", "(by design)")
             }
             Source::ByzantineNodes => {
-                declared(contender.declared.byzantine_nodes.map(u64::from), "count", "(declared)")
+                declared(contender.declared.byzantine_nodes.map(u64::from), "count", "(by design)")
             }
             Source::Timeout => declared(contender.declared.timeout.map(|time| time.0), "time", ""),
             Source::Nodes => {
@@ -114,19 +118,37 @@ fn verdict(Contender { summary, .. }: &Contender) -> Cell {
         Verdict::NotJudged => ("not judged".into(), Tone::Plain),
     };
 
-    // Name what has failed. If no promise has, name the other properties that failed.
-    let mut failed = Vec::from_iter(judgement.with(State::Failed).map(|claim| claim.name.clone()));
-    let mut how = "fails";
+    // Name what has failed. If no promise has, name the other properties that failed, and say why they do not count.
+    let failed = Vec::from_iter(judgement.with(State::Failed).map(|claim| claim.name.clone()));
     if failed.is_empty() {
-        let others = summary.properties.iter().filter(|tally| tally.broken + tally.unpromised > 0);
-        (how, failed) = ("but fails", others.map(|tally| tally.property.clone()).collect());
+        let broken = summary.properties.iter().filter(|tally| tally.broken > 0);
+        let expected = Vec::from_iter(broken.map(|tally| tally.property.clone()));
+        for (names, why) in [
+            (unpromised(summary), "which it does not promise here"),
+            (expected, "as the scenario expects"),
+        ] {
+            if !names.is_empty() {
+                cell.notes.push(format!("but fails {}, {why}", listed(&names)));
+            }
+        }
+    } else {
+        cell.notes.push(format!("fails {}", listed(&failed)));
     }
 
-    cell.notes.extend((!failed.is_empty()).then(|| format!("{how} {}", listed(&failed))));
-    cell.replay.extend(
-        summary.failures().chain(&summary.broken).next().map(|violation| &*violation.replay),
-    );
+    cell.replay.extend(first_violation(summary).map(|violation| &*violation.replay));
     cell
+}
+
+/// The properties that failed only in runs in which they were not promised.
+pub(super) fn unpromised(summary: &Summary) -> Vec<String> {
+    let failed =
+        summary.properties.iter().filter(|tally| tally.unpromised > 0 && tally.broken == 0);
+    failed.map(|tally| tally.property.clone()).collect()
+}
+
+/// The violation that the command in the first row replays.
+pub(super) fn first_violation(summary: &Summary) -> Option<&SeedViolation> {
+    summary.failures().chain(&summary.broken).next()
 }
 
 fn guarantee(result: &Survival) -> Cell {
@@ -176,7 +198,7 @@ fn measured(series: &Series<'_>, unit: &str) -> Cell {
     if series.pooled.is_some()
         && let Some(all) = series.contender.summary.measure(series.name)
     {
-        cell.spread = "(all runs)".to_owned();
+        cell.spread = ALL_RUNS.to_owned();
         cell.notes.extend(in_some_runs(series));
         cell.notes.extend(too_few(all, series.statistic()));
         return cell;
@@ -206,7 +228,7 @@ fn format_spread(series: &Series<'_>, unit: &str, [median, least, most]: [u64; 3
         if from == to {
             return String::new();
         }
-        return format!("({}–{})", from.trim_end_matches(" %"), to.trim_end_matches(" %"));
+        return format!("({}–{to})", from.trim_end_matches('%'));
     }
 
     let percent = (100.0 * widest as f64 / median as f64).ceil();
@@ -245,7 +267,7 @@ fn before_faults(series: &Series<'_>, shown: u64) -> Option<u64> {
 }
 
 fn percent(thousandths: u64) -> String {
-    format!("{} %", thousandths as f64 / 10.0)
+    format!("{}%", thousandths as f64 / 10.0)
 }
 
 /// The sites or clients that lost their service, if most runs with an outage agree on them.
@@ -323,7 +345,7 @@ fn add_ratio(cell: &mut Cell, own: &Series<'_>, first: &Series<'_>, better: Opti
         Some(times @ 2.0..) => format!("{times:.1}×"),
         Some(times @ 0.01..) => format!("{times:.2}×"),
         Some(_) => "<0.01×".to_owned(),
-        None => if is_more { "more" } else { "less" }.to_owned(),
+        None => if is_more { MORE } else { LESS }.to_owned(),
     };
 
     if is_open {

@@ -1,10 +1,11 @@
 //! The tables below the main ones.
 
-use super::cells::number;
+use super::cells::{first_violation, number};
 use super::overview::grouped;
+use super::rows::PROMISES;
 use crate::small::tables::{self, Table};
 use results::compared::table::{Overview, Plot, Tone};
-use results::compared::{Compared, Theory};
+use results::compared::{Compared, Contender, Theory};
 
 /// Returns the main plot as numbers, and the formulas. With `all`, also the causes of costs and the whole set-up.
 pub(super) fn of(compared: &Compared, overview: &Overview, all: bool) -> Vec<Table> {
@@ -19,10 +20,12 @@ pub(super) fn of(compared: &Compared, overview: &Overview, all: bool) -> Vec<Tab
         }
     }
     for (formula, rows) in grouped(rows_by_formula.into_iter()) {
-        let notes = vec![formula + " ± is twice the standard error, about a 95 % interval."];
+        let notes = vec![
+            formula + " ± is twice the standard error, which is about a 95% confidence interval.",
+        ];
         tables.push(Table {
             title: "Theory",
-            heads: &["contender", "formula", "mean of the seeds", "difference"],
+            heads: &["protocol", "predicted", "mean of the seeds", "difference"],
             rows,
             notes,
         });
@@ -52,24 +55,26 @@ fn curves(Plot { key, x, y, curves, .. }: &Plot) -> Table {
             }
         });
         let mut text = Vec::from_iter(points).join(", ");
-        text.extend(curve.power.map(|power| format!("; like {key}^{:.1}", power as f64 / 1e3)));
+        text.extend(
+            curve.power.map(|power| format!("; scales like {key}^{:.1}", power as f64 / 1e3)),
+        );
 
         if let Some((formula, values)) = &curve.formula {
             text += &format!(
-                "; {formula} gives {}",
+                "; the formula {formula} predicts {}",
                 Vec::from_iter(values.iter().map(|value| number(&y.1, *value))).join(", ")
             );
         }
         rows.push(vec![curve.name.clone(), format!("{} by {key} = {text}", y.0)]);
     }
-    Table { title: "Sweep", heads: &["contender", "medians"], rows, notes: Vec::new() }
+    Table { title: "Sweep", heads: &["protocol", "median at each value"], rows, notes: Vec::new() }
 }
 
-/// Each failure's command, with its column and its row. The first row gives way to a guarantee, unless it is BROKEN.
-pub(super) fn commands(overview: &Overview) -> Vec<(String, &str)> {
+/// Each failure in words, with its command. The first row gives way to a guarantee, unless it is BROKEN.
+pub(super) fn commands<'a>(compared: &Compared, overview: &'a Overview) -> Vec<(String, &'a str)> {
     let mut all: Vec<(String, &str)> = Vec::new();
     for table in &overview.tables {
-        for (column, head) in table.heads.iter().enumerate() {
+        for (column, place) in table.contenders.iter().enumerate() {
             let failed = Vec::from_iter(
                 table.rows.iter().filter(|row| !row.cells[column].replay.is_empty()),
             );
@@ -78,12 +83,22 @@ pub(super) fn commands(overview: &Overview) -> Vec<(String, &str)> {
                 if (cell.tone == Tone::Bad || failed.len() == 1)
                     && all.iter().all(|command| command.1 != cell.replay)
                 {
-                    all.push((format!("{head}, {}", row.label), &cell.replay));
+                    all.push((failure(&compared.contenders[*place], &row.label), &cell.replay));
                 }
             }
         }
     }
     all
+}
+
+/// Says which failure the command in the row with this label replays.
+fn failure(Contender { name, summary, .. }: &Contender, label: &str) -> String {
+    match first_violation(summary).filter(|_| label == PROMISES) {
+        Some(found) => format!("{name} violated {} in seed {}", found.property, found.seed),
+        None => {
+            format!("{name} violated \"{label}\" in an extra run that tests only this guarantee")
+        }
+    }
 }
 
 fn row(name: &str, &Theory { predicted, mean, margin, .. }: &Theory) -> [String; 4] {

@@ -24,8 +24,8 @@ pub fn markdown(compared: &Compared) -> String {
     for note in [&overview.legend].into_iter().chain(&overview.notes) {
         out += &format!("\n{}\n", cell(note));
     }
-    for (label, command) in details::commands(&overview) {
-        out += &format!("\n{}:\n\n    {}\n", cell(&label), crate::words::whole(command));
+    for (label, command) in details::commands(compared, &overview) {
+        out += &format!("\n{}. Replay it:\n\n    {}\n", cell(&label), crate::words::whole(command));
     }
     out + &tables::markdown(&details::of(compared, &overview, true))
 }

@@ -50,7 +50,7 @@ pub(super) fn of(table: &Table, without: Without) -> (Table, String) {
         text += &format!("[{}] {note}. ", place + 1);
     }
     if has_maybe {
-        text += "maybe: no promise, and no run failed. ";
+        text += "\"maybe\" means not promised, although no run failed. ";
     }
     text += match without {
         Without::Nothing => "",

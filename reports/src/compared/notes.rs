@@ -26,7 +26,7 @@ pub(super) fn of(compared: &Compared) -> Vec<String> {
     if services.len() > 1 && have_all_run {
         let names = join(&services);
         all.push(format!(
-            "The services differ ({names}), so the table has only the rows that they share."
+            "The protocols offer different services ({names}), so the table has only the rows that apply to all."
         ));
     }
 
@@ -57,27 +57,34 @@ fn group_caveats(contenders: &[Contender]) -> Vec<String> {
 
     let mut notes = Vec::new();
     for (caveat, names) in grouped(named_caveats.into_iter()) {
-        let who = if names.len() == contenders.len() { "all".to_owned() } else { join(&names) };
+        let who =
+            if names.len() == contenders.len() { "all columns".to_owned() } else { join(&names) };
         notes.push(format!("Note for {who}: {}.", caveat.trim_end_matches('.')));
     }
     notes
 }
 
-/// The common set-up in one sentence: "Set-up: 10s; …; they retry after 1s; faults: crash; what varies: load."
+/// The common set-up in a few sentences: the duration, the network, the workload, the faults, and what varies.
 fn setup(compared: &Compared) -> Option<String> {
     let common = |name| common_setting(compared, name);
-    let mut parts = Vec::from_iter(["duration", "network", "load"].into_iter().filter_map(common));
-    parts.extend(describe_routes(&compared.contenders));
-    parts.extend(timeouts(compared));
-    if let Some(kinds) = common("faults tried") {
-        parts.push(format!("faults: {kinds}"));
+    let mut parts = Vec::new();
+    parts.extend(common("duration").map(|time| format!("{time} of simulated time per run")));
+    parts.extend(common("network").map(|network| format!("The network has {network}")));
+    parts.extend(common("load").map(|load| format!("The workload has {load}")));
+
+    let mut clients = describe_routes(&compared.contenders);
+    let subject = if clients.is_empty() { "clients" } else { "they" };
+    clients.extend(timeouts(compared).map(|retry| format!("{subject} {retry}")));
+    if !clients.is_empty() {
+        parts.push(format!("The {}", clients.join("; ")));
     }
+    parts.extend(common("faults tried").map(|kinds| format!("Injected faults: {kinds}")));
 
     let varying = varying_settings(compared);
     if !varying.is_empty() {
-        parts.push(format!("what varies: {}", varying.join(", ")));
+        parts.push(format!("The runs differ in their {}", join(&varying)));
     }
-    (!parts.is_empty()).then(|| format!("Set-up: {}.", parts.join("; ")))
+    (!parts.is_empty()).then(|| format!("Set-up: {}.", parts.join(". ")))
 }
 
 /// Returns the value of a setting if all contenders share it. A setting that varies has a line for each value.
@@ -104,19 +111,27 @@ fn describe_routes(contenders: &[Contender]) -> Vec<String> {
 }
 
 /// Returns the settings that differ between the contenders, except those that heads and rows show.
-fn varying_settings(compared: &Compared) -> Vec<&'static str> {
-    let mut names = vec!["duration", "network", "costs", "load", "load options", "written faults"];
+fn varying_settings(compared: &Compared) -> Vec<String> {
+    // Each setting has its name in `Compared::setup`, and its words in the sentence.
+    let mut names = vec![
+        ("duration", "duration"),
+        ("network", "network"),
+        ("costs", "costs"),
+        ("load", "workload"),
+        ("load options", "workload options"),
+        ("written faults", "scripted faults"),
+    ];
     let protocol = |place: usize| &compared.contenders[place].summary.protocol;
     if (0..compared.contenders.len()).all(|place| protocol(place) == protocol(0)) {
-        names.push("options");
+        names.push(("options", "protocol options"));
     }
 
-    names.retain(|name| compared.setup.iter().any(|(key, _)| key == name));
-    names.retain(|name| common_setting(compared, name).is_none());
-    names
+    names.retain(|(name, _)| compared.setup.iter().any(|(key, _)| key == name));
+    names.retain(|(name, _)| common_setting(compared, name).is_none());
+    names.into_iter().map(|(_, words)| words.to_owned()).collect()
 }
 
-/// The timeouts of the clients, as far as all contenders share them. A timeout that differs has a row instead.
+/// What the clients do after their timeouts, as far as all contenders share these. One that differs has a row instead.
 fn timeouts(compared: &Compared) -> Option<String> {
     let shared = |key: &str| {
         let all = compared.contenders.iter().flat_map(|contender| &contender.settings);
@@ -126,10 +141,10 @@ fn timeouts(compared: &Compared) -> Option<String> {
 
     match (shared("clients.timeout"), shared("clients.patience")) {
         (Some(timeout), Some(patience)) => {
-            Some(format!("they retry after {timeout}, and give up after {patience}"))
+            Some(format!("retry after {timeout}, and give up after {patience}"))
         }
-        (Some(timeout), None) => Some(format!("they retry after {timeout}")),
-        (None, Some(patience)) => Some(format!("they give up after {patience}")),
+        (Some(timeout), None) => Some(format!("retry after {timeout}")),
+        (None, Some(patience)) => Some(format!("give up after {patience}")),
         (None, None) => None,
     }
 }
@@ -160,20 +175,20 @@ fn caveats(Contender { summary, declared, caveats, .. }: &Contender) -> Vec<Stri
         }
     }
     for bug in &summary.idle_bugs {
-        all.push(format!("the planted bug {bug} never acted"));
+        all.push(format!("the planted bug {bug} was never triggered"));
     }
 
     // Requests without an answer distort latencies and costs.
     if unserved(summary) > 0 {
         let runs = counted(unserved(summary), "run");
-        all.push(format!("the cluster never served again in {runs}"));
+        all.push(format!("the cluster never resumed serving clients in {runs}"));
     }
     if let Some(run) = &summary.small
         && let Some(operation) =
             run.operations.iter().find(|op| op.at.is_some() && op.answer.is_none())
     {
         all.push(format!(
-            "in seed {}, {} got no answer, so the costs of this run are not compared",
+            "in seed {}, {} got no response, so the costs of this run are not compared",
             run.seed, operation.id
         ));
     }
@@ -183,7 +198,7 @@ fn caveats(Contender { summary, declared, caveats, .. }: &Contender) -> Vec<Stri
         && start_up.p50 > (summary.duration.0 / 4).max(1_000_000_000)
     {
         let waited = crate::text::measure_tables::bound(start_up, start_up.p50);
-        all.push(format!("clients waited {waited} for a first answer"));
+        all.push(format!("clients waited {waited} for their first response"));
     }
 
     all.extend(warnings(summary, false));

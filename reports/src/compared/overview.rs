@@ -1,6 +1,7 @@
 //! Builds what all formats show.
 
 use super::{cells, notes, plots, rows, tables};
+use crate::verdict::listed;
 use crate::words::{count, counted, join};
 use results::compared::Compared;
 use results::compared::table::{Cell, Overview, Row, Table};
@@ -39,23 +40,43 @@ pub(super) fn of(compared: &Compared, detail: Detail) -> Overview {
     overview
 }
 
-/// Explains the cells, and those signs that occur in these tables.
-fn legend(tables: &[Table]) -> String {
+/// Explains the parts of the cells and the marks that occur in these tables.
+pub(super) fn legend(tables: &[Table]) -> String {
     let rows = || tables.iter().flat_map(|table| &table.rows);
     let cells = || rows().flat_map(|row| &row.cells);
+    let measured = || rows().filter(|row| !row.measure.is_empty()).flat_map(|row| &row.cells);
+    let has_ratio = |mark: &str| cells().any(|cell| cell.ratio.contains(mark));
+    let has_range =
+        measured().any(|cell| !cell.spread.is_empty() && cell.spread != cells::ALL_RUNS);
 
-    let mut legend = "Median, range, ratio to column 1. ~ no clear difference".to_owned();
-    for (is_used, words) in [
-        (cells().any(|cell| cell.text == cells::DASH), ", - not measured"),
-        (cells().any(|cell| cell.ratio.ends_with('?')), ", ? fewer than 6 seeds"),
-        (cells().any(|cell| cell.text.starts_with('≥')), ", ≥ the wait never ended"),
-        (rows().any(|row| row.label.contains(".p")), ", p50 the 50th percentile"),
-    ] {
-        if is_used {
-            legend += words;
-        }
+    let parts = used(&[
+        (measured().next().is_some(), "its median over the seeds"),
+        (has_range, "its range"),
+        (has_ratio("×"), "its ratio (×) to the first column"),
+    ]);
+    let marks = used(&[
+        (has_ratio("~"), "~ means no clear difference from the first column"),
+        (has_ratio(cells::MORE), "\"more\" means higher than in the first column"),
+        (has_ratio(cells::LESS), "\"less\" means lower than in the first column"),
+        (has_ratio("?"), "? means too few seeds (under 6) to rule out chance"),
+        (cells().any(|cell| cell.text == cells::DASH), "- means not measured"),
+        (cells().any(|cell| cell.text.starts_with('≥')), "≥ means that the wait never ended"),
+        (rows().any(|row| row.label.contains(".p")), ".pN means the Nth percentile"),
+    ]);
+
+    let mut sentences = Vec::new();
+    if !parts.is_empty() {
+        sentences.push(format!("Each metric shows {}.", join(&parts)));
     }
-    legend + "."
+    if !marks.is_empty() {
+        sentences.push(format!("In the table, {}.", marks.join("; ")));
+    }
+    sentences.join(" ")
+}
+
+/// The texts whose condition is true.
+fn used(texts: &[(bool, &str)]) -> Vec<String> {
+    texts.iter().filter(|(is_used, _)| *is_used).map(|(_, text)| (*text).to_owned()).collect()
 }
 
 /// The items by their keys, in the order of the first of each.
@@ -86,7 +107,7 @@ pub fn verdict(compared: &Compared) -> (Verdict, String) {
     // The worst verdict counts, and the sentence names all who have it.
     let worst = all.iter().map(|(verdict, _)| *verdict).max().unwrap_or(Verdict::NotJudged);
     let names = all.into_iter().filter(|(verdict, _)| *verdict == worst).map(|(_, name)| name);
-    let who = crate::verdict::listed(&Vec::from_iter(names));
+    let who = listed(&Vec::from_iter(names));
 
     let completed = contenders().map(|contender| contender.summary.seeds.run).min().unwrap_or(0);
     let wanted = compared.seeds.1 - compared.seeds.0;
@@ -96,16 +117,66 @@ pub fn verdict(compared: &Compared) -> (Verdict, String) {
         Verdict::Holds
             if contenders().any(|contender| contender.summary.nothing_promised().is_some()) =>
         {
-            format!("In {seeds}, no promise failed, but little is promised under these faults.")
+            format!(
+                "In {seeds}, no promise failed, but at least one protocol promises almost nothing under these faults."
+            )
         }
-        Verdict::Holds => {
-            format!("In {seeds}, each contender kept what it promises for this scenario.")
-        }
-        Verdict::Broken => format!("In {seeds}, {who} failed."),
+        Verdict::Holds => format!("In {seeds}, every promise for this scenario was kept."),
+        Verdict::Broken => format!("In a comparison over {seeds}, {who} failed."),
         Verdict::Unknown => format!("In {seeds}, {who} stayed undecided."),
-        Verdict::NotJudged => format!("In {seeds}, {who} gave too little evidence."),
+        Verdict::NotJudged => format!("In {seeds}, {who} could not be fully checked."),
+    };
+
+    // A violation is more surprising than a pass, so it comes first even if it does not decide the verdict.
+    let violation = violation_in_extra_runs(compared, true)
+        .or_else(|| unpromised_violation(compared))
+        .or_else(|| violation_in_extra_runs(compared, false));
+    let sentence = match violation {
+        Some(violation) if worst == Verdict::Broken => format!("{sentence} {violation}"),
+        Some(violation) => format!("{violation} {sentence}"),
+        None => sentence,
     };
     (worst, sentence)
+}
+
+/// Says which contenders have violated a property that they do not promise in this scenario.
+fn unpromised_violation(compared: &Compared) -> Option<String> {
+    let mut violations = Vec::new();
+    for contender in &compared.contenders {
+        let properties = cells::unpromised(&contender.summary);
+        if !properties.is_empty() {
+            violations.push((listed(&properties), contender.name.clone()));
+        }
+    }
+
+    let names = Vec::from_iter(violations.iter().map(|(_, name)| name.clone()));
+    let who = listed(&names);
+    let they_do = if names.len() == 1 { "it does" } else { "they do" };
+    match grouped(violations.into_iter()).as_slice() {
+        [] => None,
+        [(what, _)] => Some(format!("{who} violated {what}, which {they_do} not promise here.")),
+        _ => Some(format!("{who} violated properties that they do not promise here.")),
+    }
+}
+
+/// Names the first guarantee that has failed in its extra runs, among those that are promised or those that are not.
+fn violation_in_extra_runs(compared: &Compared, is_promised: bool) -> Option<String> {
+    compared.guarantees.iter().find_map(|guarantee| {
+        let mut names = Vec::new();
+        for (result, contender) in guarantee.results.iter().zip(&compared.contenders) {
+            if result.unsafe_runs > 0 && !result.is_unchecked && result.is_promised == is_promised {
+                names.push(contender.name.clone());
+            }
+        }
+
+        let remark = match (names.len(), is_promised) {
+            (0, _) => return None,
+            (_, true) => "which is promised, in extra runs that do not change the verdict",
+            (1, false) => "which it does not promise",
+            (_, false) => "which they do not promise",
+        };
+        Some(format!("{} violated \"{}\", {remark}.", listed(&names), guarantee.label))
+    })
 }
 
 /// Describes the first guarantee for which the contenders have different answers.

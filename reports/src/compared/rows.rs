@@ -26,6 +26,7 @@ use Source::{ByzantineNodes, Crashes, Measure, Nodes, Timeout};
 pub(super) const GUARANTEES: &str = "Guarantees";
 pub(super) const SETTINGS: &str = "Settings";
 pub(super) const OTHERS: &str = "All others";
+pub(super) const PROMISES: &str = "promises in this scenario";
 pub(super) const BYZANTINE: &str = "Byzantine nodes tolerated";
 const ANY: &[Service] = &[Store, Election, Transactions, Lock, Other];
 const WITH_LOAD: &[Service] = &[Store, Transactions, Lock, Other];
@@ -44,22 +45,22 @@ const FIXED: &[(&str, &str, Source<'_>, &[Service])] = &[
     ("Availability", "outage at the worst client", Measure("client-outage.p50"), WITH_LOAD),
     ("Availability", "longest time in doubt", Measure("in-doubt.max"), &[Transactions]),
     ("Availability", "longest wait for a lock", Measure("lock-wait.max"), &[Transactions]),
-    ("Availability", "until the next holder", Measure("takeover-time.max"), &[Lock]),
+    ("Availability", "longest lock handover", Measure("takeover-time.max"), &[Lock]),
     ("Availability", "longest failover", Measure("failover.max"), &[Store, Lock]),
-    ("Availability", "timeout for a silent node", Timeout, &[Store, Election, Transactions, Lock]),
+    ("Availability", "failure-detection timeout", Timeout, &[Store, Election, Transactions, Lock]),
     ("Speed", "longest re-election", Measure("election-time.max"), &[Election]),
     ("Speed", "read latency", Measure("read-response-time.p50"), &[Store]),
     ("Speed", "write latency", Measure("write-response-time.p50"), &[Store]),
     ("Speed", "latency", Measure("response-time.p50"), &[Transactions, Lock, Other]),
-    ("Speed", "latency of the slowest 1 %", Measure("response-time.p99"), WITH_LOAD),
+    ("Speed", "p99 latency", Measure("response-time.p99"), WITH_LOAD),
     ("Speed", "operations per second", Measure("goodput"), &[Store, Transactions, Other]),
     ("Cost", "nodes", Nodes, ANY),
     ("Cost", "elections", Measure("elections"), &[Store, Election]),
     ("Cost", "messages per election", Measure("messages-per-election"), &[Election]),
     ("Cost", "messages per operation", Measure("messages-per-op"), WITH_LOAD),
     ("Cost", "bytes per operation", Measure("bytes-per-op"), &[Store]),
-    ("Cost", "disk syncs per operation", Measure("syncs-per-op"), &[Store, Transactions, Lock]),
-    ("Cost", "messages in all", Measure("messages"), &[Election]),
+    ("Cost", "fsyncs per operation", Measure("syncs-per-op"), &[Store, Transactions, Lock]),
+    ("Cost", "total messages", Measure("messages"), &[Election]),
 ];
 
 /// The rows that scripts may read in JSON and CSV, although people get others in their place: the measure that people
@@ -73,13 +74,16 @@ pub(super) const RELEASED: [(&str, &str, &str); 6] = [
     ("abort-rate", "transactions aborted", "aborted"),
 ];
 
+/// The row of the timeout has no measure, so scripts can find it only by this label. JSON and CSV keep a row with it.
+pub(super) const RELEASED_TIMEOUT: &str = "timeout for a silent node";
+
 /// The costs of written operations replace the rates.
 const SMALL: [&str; 3] = ["request-messages", "request-syncs", "request-delays"];
 
 /// The group, the label and the source of each fixed row.
 pub(super) fn fixed(compared: &Compared) -> Vec<(&str, &str, Source<'_>)> {
     let services = Service::all_of(&compared.contenders);
-    let mut all = vec![(GUARANTEES, "promises in this scenario", Source::Verdict)];
+    let mut all = vec![(GUARANTEES, PROMISES, Source::Verdict)];
     all.extend(
         compared
             .guarantees

@@ -1,6 +1,6 @@
 //! Chooses the columns and the rows of each table.
 
-use super::cells::{self, DASH};
+use super::cells::{self, DASH, LESS};
 use super::overview::{Detail, grouped};
 use super::rows::{self, OTHERS, RELEASED, SETTINGS, Source};
 use results::compared::table::{Row, Table};
@@ -34,6 +34,10 @@ pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
         for (label, measure) in &successes {
             sources.push((OTHERS, label, Source::Measure(measure)));
         }
+    }
+    let has_timeout = sources.iter().any(|(.., source)| matches!(source, Source::Timeout));
+    if detail == Detail::Stable && has_timeout {
+        sources.push((OTHERS, rows::RELEASED_TIMEOUT, Source::Timeout));
     }
 
     // Contenders that differ only in the first axis share a table.
@@ -89,8 +93,15 @@ fn head(contender: &Contender) -> String {
     format!("{} = {value}", key.rsplit('.').next().unwrap_or(key))
 }
 
-/// Removes the rows that say nothing. A measure that `--show` names stays.
+/// Removes the rows and the ratios that say nothing. A measure that `--show` names stays.
 pub(super) fn shorten(table: &mut Table, chosen: &[String]) {
+    // "0 less" would read as "no difference".
+    for cell in table.rows.iter_mut().flat_map(|row| &mut row.cells) {
+        if cell.ratio.starts_with(LESS) && cell.values.is_some_and(|values| values[0] == 0) {
+            cell.ratio.clear();
+        }
+    }
+
     let outage = table.rows.iter().find(|row| row.measure == "unavailable.p50").cloned();
     table.rows.retain(|row| {
         let name = row.measure.split('.').next().unwrap_or_default();

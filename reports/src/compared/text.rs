@@ -7,7 +7,7 @@ use crate::colour::{BAD, DIM, GOOD, NAME};
 use crate::columns::blocks;
 use crate::layout::Layout;
 use crate::small::tables;
-use crate::words::{WIDTH, pad, whole, width, wrap};
+use crate::words::{WIDTH, counted, pad, whole, width, wrap};
 use anstyle::Style;
 use results::compared::Compared;
 use results::compared::table::{Cell, Overview, Table, Tone};
@@ -61,35 +61,42 @@ fn write(
     }
 
     // Each main table is followed by the footnotes that it needs to fit the terminal.
+    let mut shown = Vec::new();
     for whole in &overview.tables {
         let (fitted, marks) =
             if all { (whole.clone(), String::new()) } else { fit(whole, layout, has_footnotes) };
         out += &table(&fitted, layout);
         out += &lines(DIM, &marks);
+        shown.push(fitted);
     }
 
-    out += &lines(DIM, &overview.legend);
+    // A fitted table may lack the ranges and the ratios, so it needs a legend of its own.
+    out += &lines(DIM, &overview::legend(&shown));
     out += &tables::text(&details::of(compared, overview, all), layout);
     out.push('\n');
     out.extend(overview.notes.iter().map(|note| lines(Style::new(), note)));
 
-    out + &replay_commands(compared, overview, all)
+    out + &replay_commands(compared, overview, all, layout)
 }
 
 /// Lists the replay commands. A long list is cut to one, unless `all` are wanted or a promise has failed.
-fn replay_commands(compared: &Compared, overview: &Overview, all: bool) -> String {
+fn replay_commands(compared: &Compared, overview: &Overview, all: bool, layout: Layout) -> String {
     let mut guarantees = compared.guarantees.iter().flat_map(|row| &row.results);
     let is_broken = overview.verdict == Verdict::Broken
         || guarantees.any(|cell| cell.is_promised && cell.unsafe_runs > 0);
 
     let mut out = String::new();
-    let commands = details::commands(overview);
+    let commands = details::commands(compared, overview);
     let shown = if all || is_broken || commands.len() <= COMMANDS { commands.len() } else { 1 };
-    for (_, command) in &commands[..shown] {
+    for (failure, command) in &commands[..shown] {
+        for line in wrap(&format!("{failure}."), layout.width) {
+            out += &format!("{line}\n");
+        }
         out += &format!("Replay it:  {command}\n");
     }
     if shown < commands.len() {
-        out += &format!("--verbose has {} more such commands.\n", commands.len() - shown);
+        let more = counted((commands.len() - shown) as u64, "more violation");
+        out += &format!("--verbose shows how to replay {more}.\n");
     }
     out
 }

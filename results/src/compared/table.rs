@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 #[non_exhaustive]
 pub struct Overview {
     pub title: String,
-    /// The worst verdict of the contenders and of `[expect.between]`.
+    /// The worst verdict of the columns and of `[expect.between]`.
     pub verdict: Verdict,
     /// The verdict, and a guarantee that differs, if one does.
     pub sentences: Vec<String>,
@@ -27,7 +27,7 @@ pub struct Overview {
 pub struct Table {
     /// The values on the other axes: `nodes = 5`. Empty if there is one table.
     pub title: String,
-    /// The place of the contender in each column.
+    /// For each column, its index in `contenders`.
     pub contenders: Vec<usize>,
     pub heads: Vec<String>,
     pub rows: Vec<Row>,
@@ -40,7 +40,7 @@ pub struct Row {
     /// `Guarantees`, `Availability`, `Speed`, `Cost`, `More`, `Settings` or `All others`.
     pub group: String,
     pub label: String,
-    /// With its statistic. Empty if the row shows no measure.
+    /// The metric, with its statistic. Empty if the row shows no metric.
     pub measure: String,
     /// count, time (nanoseconds) or ratio (thousandths). Empty if the cells have no number.
     pub unit: String,
@@ -60,14 +60,14 @@ pub struct Cell {
     pub text: String,
     pub spread: String,
     pub ratio: String,
-    /// Such as the cause of an outage.
+    /// Remarks, such as the cause of an outage.
     pub notes: Vec<String>,
     pub tone: Tone,
     /// The command that shows a failure.
     pub replay: String,
 }
 
-/// A guarantee is good or bad by itself, and a measure beside the first column.
+/// Whether a cell is good or bad. For a metric, this is relative to the first column.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -93,7 +93,7 @@ pub struct Plot {
 #[non_exhaustive]
 pub struct Curve {
     pub name: String,
-    /// For each value of the swept key: its text, the place on the axis `x`, and the median, smallest and largest `y`.
+    /// For each value of the swept key: its text, its `x` coordinate, and the median, smallest and largest `y`.
     pub points: Vec<(String, f64, [u64; 3])>,
     /// The power of the key with which it grows, in thousandths.
     pub power: Option<i64>,
