@@ -11,15 +11,15 @@ use std::fmt;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Bounds {
-    /// Clients call their operation.
+    /// The number of operations that clients start.
     pub operations: u8,
-    /// Timers expire.
+    /// The number of timers that expire.
     pub timeouts: u8,
-    /// Nodes crash and restart.
+    /// The number of times that a node crashes and restarts.
     pub crashes: u8,
-    /// Messages or requests arrive once more.
+    /// The number of messages or requests that arrive a second time.
     pub duplicates: u8,
-    /// Byzantine nodes send a wrong message.
+    /// The number of wrong messages that Byzantine nodes send.
     pub lies: u8,
 }
 
@@ -46,22 +46,25 @@ impl Bounds {
     }
 }
 
-/// `2 operations, 1 timeout, 0 crashes, 0 duplicates and 0 lies`.
+/// `2 operations and 1 timeout`. Bounds of 0 are left out.
 impl fmt::Display for Bounds {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let words = [
             ("operation", "s"),
             ("timeout", "s"),
             ("crash", "es"),
-            ("duplicate", "s"),
-            ("lie", "s"),
+            ("duplicated message", "s"),
+            ("Byzantine message", "s"),
         ];
         let counted = |(count, (word, plural))| {
             format!("{count} {word}{}", if count == 1 { "" } else { plural })
         };
-        f.write_str(&crate::words::join(&Vec::from_iter(
-            self.all().into_iter().zip(words).map(counted),
-        )))
+        let allowed = self.all().into_iter().zip(words).filter(|(count, _)| *count > 0);
+        let parts: Vec<String> = allowed.map(counted).collect();
+        if parts.is_empty() {
+            return f.write_str("no operations, timeouts or faults");
+        }
+        f.write_str(&crate::words::join(&parts))
     }
 }
 
@@ -74,7 +77,7 @@ pub struct Stage {
     pub bounds: Bounds,
     /// The number of different states of the cluster that it has reached.
     pub states: u64,
-    /// It has checked all orders of up to this many events.
+    /// The search has checked all orders of up to this many events.
     pub depth: u32,
     /// Whether it has checked all states.
     pub is_complete: bool,
@@ -105,7 +108,7 @@ pub struct Exploration {
     pub bounds: Bounds,
     /// What else limits the search, in sentences.
     pub assumptions: Vec<String>,
-    /// Whether a step or a lie drew random numbers, of which the search tries only some.
+    /// Whether a step or a Byzantine message used random numbers. The search tries only some of their values.
     pub omits_draws: bool,
     /// The searches in their order. Only the last one can be incomplete.
     pub stages: Vec<Stage>,
@@ -123,7 +126,7 @@ pub struct Exploration {
     pub violation: Option<(String, String)>,
     /// The command that replays this failure.
     pub replay: Option<String>,
-    /// A shortest order for each property that has failed, and for each fact of `reach` that has occurred.
+    /// A shortest order for each property that has failed, and for each event of `reach` that has occurred.
     #[serde(default)]
     pub witnesses: Vec<Witness>,
     /// The liveness properties that can be reached from every state.
@@ -132,7 +135,7 @@ pub struct Exploration {
     /// The number of states from which a normal run continued, to find dead ends.
     #[serde(default)]
     pub continued: u64,
-    /// Those of them in which a goal was open, and only further timeouts or requests were needed.
+    /// The number of these states in which liveness needed further timeouts or requests.
     #[serde(default)]
     pub ran_out: u64,
     /// The promises that failed only in such a run, beyond the bounds.
@@ -141,13 +144,13 @@ pub struct Exploration {
     /// The bounds that had no effect.
     #[serde(default)]
     pub idle_bounds: Vec<String>,
-    /// The planted bugs that never acted.
+    /// The planted bugs that were never triggered.
     #[serde(default)]
     pub idle_bugs: Vec<String>,
     /// The kinds of fault in the scenario that the search did not try.
     #[serde(default)]
     pub untried: Vec<String>,
-    /// Each requirement, such as `breaks linearizable`, and whether it was met; null if it was not checked.
+    /// Each expectation, such as `breaks linearizable`, and whether it was met; null if it was not checked.
     #[serde(default)]
     pub requirements: Vec<(String, Option<bool>)>,
     /// The whole search as one run, from which the verdict follows.
@@ -209,7 +212,7 @@ impl Exploration {
 pub struct Witness {
     /// What it shows.
     pub shows: Shows,
-    /// The property, or the fact.
+    /// The property, or the event of `reach`.
     pub name: String,
     /// Why the property fails.
     pub why: String,
@@ -235,7 +238,7 @@ pub enum Shows {
     Violation,
     /// A property of `breaks` fails.
     Expected,
-    /// A fact of `reach` occurs.
+    /// An event of `reach` occurs.
     Reached,
     /// A property fails that is not promised.
     Unpromised,

@@ -47,13 +47,13 @@ pub fn text(checked: &Checked, colour: Colour, columns: usize) -> String {
     }
 
     if !conflict.is_empty() {
-        lines.push(format!("Conflict ({}):", counted(conflict.len() as u64, "operation")));
+        lines.push(format!("Operations that conflict ({}):", count(conflict.len() as u64)));
         lines.extend(listed(conflict, conflict.len()));
     }
 
     if !order.is_empty() {
         let length = counted(order.len() as u64, "operation");
-        lines.push(format!("Longest order that works ({length}):"));
+        lines.push(format!("Longest valid order ({length}):"));
         lines.extend(listed(order_end, order.len()));
     }
 
@@ -73,7 +73,7 @@ pub fn sum(all: &[Checked], unread: usize) -> String {
 
 fn size(checked: &Checked) -> String {
     format!(
-        "{}: {} ({} failed, {} unknown), {}{}",
+        "{} format: {} ({} failed, {} with unknown outcome), {}{}",
         checked.format,
         counted(checked.operations, "operation"),
         count(checked.failed),
@@ -95,7 +95,7 @@ fn remarks(checked: &Checked) -> Vec<String> {
         figures.push(format!("{name} {value}"));
     }
     if !figures.is_empty() {
-        lines.push(format!("Figures: {}", figures.join(", ")));
+        lines.push(format!("Metrics: {}", figures.join(", ")));
     }
 
     // Add each note with its place in the file. Line 0 means that the note is about the whole file.
@@ -113,8 +113,8 @@ fn remarks(checked: &Checked) -> Vec<String> {
         lines.push(match theirs == checked.verdict {
             true => format!("results.edn agrees: {}", word(theirs)),
             false => format!(
-                "results.edn differs: {}. Compare the model, the level and the initial value with \
-                 those of the test.",
+                "results.edn differs: {}. Check that the data type (--model), the consistency level and \
+                 the initial value match those of the Jepsen test.",
                 word(theirs)
             ),
         });

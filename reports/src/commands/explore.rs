@@ -4,7 +4,7 @@ use crate::Layout;
 use crate::text::headline::{USE_STRICT, lines, verdict, word};
 use crate::verdict::listed;
 use crate::words::{count, counted, fill, join};
-use results::explored::{Exploration, Shows, Stage, Witness};
+use results::explored::{Bounds, Exploration, Shows, Stage, Witness};
 use results::outcome::Verdict;
 use results::summary::Expectation;
 
@@ -18,13 +18,14 @@ pub fn text(result: &Exploration, story: &str, layout: impl Into<Layout>) -> Str
         Some(witness) if result.violation.is_some() => witness.bounds,
         _ => result.bounds,
     };
-    let bounds = format!("Bounds: {}, {bounds}.", counted(result.nodes.into(), "node"));
+    let bounds =
+        format!("Bounds: {}, with {}.", counted(result.nodes.into(), "node"), at_most(bounds));
 
     // The lines below the verdict say what was searched, and what limits the result.
     let mut intro = vec![result.title.clone(), bounds];
     intro.extend(result.assumptions.first().cloned());
     if !result.bugs.is_empty() {
-        intro.push(format!("Planted: {}.", join(&result.bugs)));
+        intro.push(format!("Planted bugs: {}.", join(&result.bugs)));
     }
     intro.extend(limits(result));
     intro.extend(samples(result));
@@ -50,6 +51,11 @@ pub fn text(result: &Exploration, story: &str, layout: impl Into<Layout>) -> Str
     out
 }
 
+/// The bounds in a sentence: "at most 2 operations and 1 crash".
+fn at_most(bounds: Bounds) -> String {
+    if bounds == Bounds::default() { bounds.to_string() } else { format!("at most {bounds}") }
+}
+
 /// Returns the result of a search in one short sentence, with its most important limit.
 pub(crate) fn headline(result: &Exploration) -> String {
     let states = result.stages.last().map_or(0, |last| last.states);
@@ -66,7 +72,11 @@ pub(crate) fn headline(result: &Exploration) -> String {
     let expectations = &result.summary.expectations;
     if let Some(missed) = expectations.iter().find(|expected| expected.met == Some(false)) {
         if missed.scope == "reach" {
-            return format!("`{}` happens in none of {all}", missed.text);
+            return format!(
+                "`{}` happens in none of the {}",
+                missed.text,
+                counted(states, "state")
+            );
         }
         return crate::verdict::missed(&result.summary);
     }
@@ -100,7 +110,7 @@ fn add_first_limit(text: String, result: &Exploration) -> String {
         (&result.untried, "the search did not try ", ""),
         (&open, "the search did not check ", ""),
         (&result.idle_bounds, "the bound on ", " had no effect"),
-        (&result.idle_bugs, "", " never acted"),
+        (&result.idle_bugs, "", " never took effect"),
     ];
     match limits.iter().find(|(names, ..)| !names.is_empty()) {
         Some((names, before, after)) => format!("{text}, but {before}{}{after}", listed(names)),
@@ -142,13 +152,16 @@ pub fn limits(result: &Exploration) -> Vec<String> {
     let also_violated = Vec::from_iter(witnesses_of(Shows::Violation).into_iter().skip(1));
     let idle = Vec::from_iter(result.idle_bounds.iter().map(|name| explain_idle_bound(name)));
 
-    // Each list of names becomes one line, such as "Bounds without an effect: crashes."
+    // Each list of names becomes one line, such as "Bounds that had no effect: crashes."
     for (label, names) in [
         ("Also violated", &also_violated),
         ("Failed, but not promised here", &witnesses_of(Shows::Unpromised)),
-        ("Failed on the way to a goal; raise the bounds to see how", &result.fails_beyond),
-        ("Faults of the scenario that only `run` tries", &result.untried),
-        ("Bounds without an effect", &idle),
+        (
+            "Failed beyond the bounds, during the check of liveness (raise the bounds to see how)",
+            &result.fails_beyond,
+        ),
+        ("Faults of the scenario that `explore` cannot inject (use `run`)", &result.untried),
+        ("Bounds that had no effect", &idle),
     ] {
         if !names.is_empty() {
             all.push(format!("{label}: {}.", join(names)));
@@ -165,9 +178,11 @@ pub fn limits(result: &Exploration) -> Vec<String> {
 fn explain_idle_bound(name: &str) -> String {
     match name {
         "duplicates" => {
-            format!("{name} (ordered links have none; try `--set explore.ordered=false`)")
+            format!(
+                "{name} (ordered links never duplicate messages; try `--set explore.ordered=false`)"
+            )
         }
-        "operations" => format!("{name} (no node took a request; try more timeouts)"),
+        "operations" => format!("{name} (no node accepted a request; allow more timeouts)"),
         _ => name.to_owned(),
     }
 }
@@ -175,8 +190,11 @@ fn explain_idle_bound(name: &str) -> String {
 /// Where the search is only a sample.
 fn samples(result: &Exploration) -> Option<String> {
     let parts = [
-        (!result.sampled.is_empty(), "Some promises were checked only along some orders."),
-        (result.omits_draws, "Only some random values were tried."),
+        (
+            !result.sampled.is_empty(),
+            "Some promises were checked only in a sample of the orders of events.",
+        ),
+        (result.omits_draws, "For random choices, only some values were tried."),
     ];
     let parts = Vec::from_iter(parts.iter().filter(|(applies, _)| *applies).map(|(_, text)| *text));
     (!parts.is_empty() && result.violation.is_none()).then(|| parts.join(" "))
@@ -194,14 +212,21 @@ fn covered(result: &Exploration) -> Vec<String> {
         earlier.iter().filter(|other| other.bounds.include(stage.bounds)).count() == 1
     };
     let complete = |stage: &Stage| {
-        format!("Complete: {} with {}.", counted(stage.states, "state"), stage.bounds)
+        format!(
+            "Complete: with {}, the search checked every order of events ({}).",
+            at_most(stage.bounds),
+            counted(stage.states, "state")
+        )
     };
 
     let events = counted(last.depth.into(), "event");
     let states = counted(last.states, "state");
-    let partly = format!("Only up to {events}: {states} with {}.", last.bounds);
+    let partly = format!(
+        "Incomplete: with {}, the search checked only the orders of up to {events}. It stopped after {states}.",
+        at_most(last.bounds)
+    );
     let fewer = format!(
-        "For fewer states, {}lower a bound, send each request to one node with `@ n1`, or \
+        "To make the search smaller, {}lower a bound, send each request to one node with `@ n1`, or \
          add `--set explore.ordered=true`.",
         result.fewer_nodes.map_or(String::new(), |nodes| format!("use `--nodes {nodes}`, "))
     );
@@ -216,8 +241,8 @@ fn checked(result: &Exploration) -> Vec<String> {
     }
     if !result.sampled.is_empty() {
         lines.push(format!(
-            "Checked only along {} of the orders: {}.",
-            count(result.orders),
+            "Checked only in a sample of {} of events: {}.",
+            counted(result.orders, "order"),
             join(&result.sampled)
         ));
     }
@@ -227,14 +252,15 @@ fn checked(result: &Exploration) -> Vec<String> {
         let ran_out = match result.ran_out {
             0 => String::new(),
             some => format!(
-                " In {} of them, only further timeouts or requests were missing.",
+                " In {} of these states, it needed further timeouts or requests.",
                 count(some)
             ),
         };
         let goals = join(&result.goals);
         let states = counted(result.continued, "state");
         lines.push(format!(
-            "No dead end for {goals}: a run without bounds continued from {states}.{ran_out}"
+            "No dead end for {goals}: the cluster ran on from {states}, without faults or bounds, and did \
+             not get stuck.{ran_out}"
         ));
     }
 
@@ -249,12 +275,13 @@ fn checked(result: &Exploration) -> Vec<String> {
 fn cluster(result: &Exploration) -> Vec<String> {
     let requests = match Vec::from_iter(result.requests.iter().map(|text| format!("`{text}`"))) {
         all if all.is_empty() => "without requests".to_owned(),
-        all => format!("with {}", join(&all)),
+        all if all.len() == 1 => format!("with the request {}", all[0]),
+        all => format!("with the requests {}", join(&all)),
     };
     let protocol = &result.protocol;
     let nodes = counted(result.nodes.into(), "node");
     let warning = if result.verdict == Verdict::Holds {
-        " This is no proof beyond these bounds."
+        " The result proves nothing beyond these bounds."
     } else {
         ""
     };

@@ -66,7 +66,7 @@ impl Known {
             (Fate::Broken, Kind::Regression) => "FAILS AGAIN",
             (Fate::Holds, _) => "NO LONGER FAILS",
             (Fate::Unknown, _) => "UNDECIDED",
-            (Fate::Unplayable, _) => "CANNOT BE PLAYED",
+            (Fate::Unplayable, _) => "CANNOT REPLAY",
         };
         let Known { file, why, .. } = self;
         let property = self.property.as_ref().map(|property| format!(": {property}"));

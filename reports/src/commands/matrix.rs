@@ -23,9 +23,11 @@ fn sign(state: State) -> (&'static str, &'static str) {
         State::Live => ("✓", "safe, and clients were served"),
         State::Blocked => (
             "▮",
-            "safe, but clients were not served for more than half of the time, or not at the end",
+            "safe, but clients got no responses for over half of the time with faults, or at the end",
         ),
-        State::Undecided => ("?", "undecided: a checker reached its limit, or a run flooded"),
+        State::Undecided => {
+            ("?", "undecided: a checker reached its limit, or a run had a message storm")
+        }
         State::Unsafe => ("✗", "unsafe: a safety property failed"),
     }
 }
@@ -92,12 +94,21 @@ fn legend(matrix: &Matrix) -> String {
         }
     }
 
+    let cells = || matrix.rows.iter().flat_map(|row| &row.cells);
+    let has_unpromised = cells().any(|cell| !is_promised(cell));
+    let has_broken = cells().any(|cell| !cell.kept && cell.state != State::None);
     let notes = [
-        ("( )", "the protocol does not promise both safety and service under these faults"),
-        ("!", "a promise was broken"),
+        (
+            has_unpromised,
+            "( )",
+            "the protocol does not promise both safety and liveness under these faults",
+        ),
+        (has_broken, "!", "a promise was broken"),
     ];
-    for (sign, about) in notes {
-        let _ = writeln!(out, "  {sign:<3}  {about}");
+    for (is_there, sign, about) in notes {
+        if is_there {
+            let _ = writeln!(out, "  {sign:<3}  {about}");
+        }
     }
     out
 }
@@ -121,7 +132,7 @@ fn examples(matrix: &Matrix, all: bool, layout: Layout) -> String {
 
 /// The matrix of one cluster of real programs. It has a single column, so there is room for words instead of signs.
 fn of_servers(matrix: &Matrix, row: &Row, layout: Layout) -> String {
-    let title = layout.colour.paint(NAME, "What your code survives");
+    let title = layout.colour.paint(NAME, "Which faults your program tolerates");
     let seeds = words::counted(matrix.seeds.1 - matrix.seeds.0, "seed");
     let mut out = format!("{title}, with {seeds} for each row\n\n");
     let mut details = String::new();
@@ -202,7 +213,7 @@ fn not_judged(matrix: &Matrix, layout: Layout) -> String {
     });
     let notes = cells.map(|(row, class, (property, why))| {
         let text =
-            format!("{} under {}: {property} was not judged: {why}", row.protocol, class.name);
+            format!("{} under {}: {property} was not checked: {why}", row.protocol, class.name);
         let lines = words::wrap(&text, layout.width - 6);
         format!("  {}\n", lines.join("\n      "))
     });
@@ -256,8 +267,8 @@ pub fn markdown(matrix: &Matrix) -> String {
     let _ = writeln!(
         out,
         "\n{} runs for each cell. Live: safe in every run, and clients were served. Blocked: safe, \
-         but clients were not served for more than half of the time of the faults, or not at the \
-         end. In brackets: not promised under these faults.",
+         but clients got no responses for over half of the time with faults, or at the end. In \
+         brackets: the protocol does not promise both safety and liveness under these faults.",
         count(to - from)
     );
     out

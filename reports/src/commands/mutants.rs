@@ -59,15 +59,15 @@ pub fn table(rows: &[MutantRow], verbose: bool, layout: impl Into<Layout>) -> St
 
     // After a race of the two kinds of search, explain its numbers and say which kind has won.
     if widths.is_race {
-        let text = "The numbers are runs until the bug was found: the median of all searches. \
-                    `(16/20)` means that 16 of 20 searches found it.";
+        let text = "Each number is how many runs a search needed to find the bug, as the median of all \
+                    searches. `(16/20)` means that 16 of 20 searches found it.";
         out.extend(wrap(text, layout.width).into_iter().map(|line| line + "\n"));
     }
     if let Some((factor, hard)) = gain(rows) {
         let of = if hard == 1 { "bug" } else { "bugs" };
         let text = format!(
-            "Guided search needs {factor:.2} times as many runs as uniform search: the median of \
-             {hard} {of} for which uniform search needs more than {HARD} runs."
+            "Guided search needs {factor:.2} times as many runs as uniform search. This is the \
+             median over the {hard} {of} for which uniform search needs more than {HARD} runs."
         );
         out.extend(wrap(&text, layout.width).into_iter().map(|line| line + "\n"));
     }
