@@ -41,12 +41,12 @@ pub struct Shown<'a> {
 pub const FORMS: [Form; 8] = [
     Form {
         name: "story",
-        about: "how the first violation happened, as text with a diagram",
+        about: "the counterexample of the first violation, as text with a diagram",
         write: story,
     },
     Form {
         name: "jepsen-edn",
-        about: "the operations of the clients, one EDN map a line: for Jepsen, Knossos, Elle",
+        about: "the operations of the clients, one EDN map per line, for Jepsen, Knossos, Elle",
         write: jepsen::edn,
     },
     Form {
@@ -56,7 +56,7 @@ pub const FORMS: [Form; 8] = [
     },
     Form {
         name: "shiviz",
-        about: "every step with its vector clock, for ShiViz; the first line is its parser",
+        about: "every step with its vector clock, for ShiViz; the first line is the regex that parses it",
         write: shiviz::write,
     },
     Form {
@@ -81,14 +81,14 @@ pub const FORMS: [Form; 8] = [
     },
 ];
 
-/// The format for the packets of real servers. It is no [`Form`], because a trace lacks most of their bytes.
+/// The format for the packets of unmodified programs. It is no [`Form`], because a trace lacks most of their bytes.
 #[doc(hidden)]
 pub const PCAP: &str = "pcap";
 
 /// The name and the description of each format of the command line.
 #[doc(hidden)]
 pub fn all() -> impl Iterator<Item = (&'static str, &'static str)> + Clone {
-    let pcap = (PCAP, "the TCP and UDP packets of real servers, for Wireshark and tcpdump");
+    let pcap = (PCAP, "the TCP and UDP packets of unmodified programs, for Wireshark and tcpdump");
     FORMS.iter().map(|form| (form.name, form.about)).chain([pcap])
 }
 

@@ -429,7 +429,7 @@ fn with_failed_claims(outcome: &Outcome, judgement: &Judgement) -> Outcome {
                 property: format!("expected {}", claim.name),
                 verdict: Verdict::Broken,
                 promised: true,
-                why: format!("required, but not met: {} ({})", claim.name, claim.why),
+                why: format!("expectation not met: {} ({})", claim.name, claim.why),
                 at: None,
                 step: None,
                 beyond: Vec::new(),

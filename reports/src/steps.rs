@@ -203,7 +203,7 @@ pub(crate) fn caused(cause: &TraceCause) -> String {
         TraceCause::Boot => "starts".to_owned(),
         TraceCause::Message { from, kind, text } => format!("◄ {from} {}", message(kind, text)),
         TraceCause::Request { text, .. } => format!("◄ request {text}"),
-        TraceCause::Answer { from, text } => format!("◄ {from} answers {text}"),
+        TraceCause::Answer { from, text } => format!("◄ {from} responds: {text}"),
         TraceCause::Timer { text } => format!("timer {}", plain(text)),
         TraceCause::Synced => "synced".to_owned(),
         TraceCause::Killed => "is killed".to_owned(),

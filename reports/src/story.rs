@@ -78,7 +78,7 @@ pub fn text(
     // A run in an exact order is as short as possible, so all its events are shown.
     let heading = layout.colour.paint(NAME, "How it happened:");
     if let Some(until) = trace.details.ordered_until {
-        out += &format!("\n{heading} every event, by its number\n");
+        out += &format!("\n{heading} all events, numbered in order\n");
         out += &draw(&outline, &violation.property, Words::Sentences, layout);
         if until != Time::NEVER {
             out += &(wrap(LATER, layout.width).join("\n") + "\n");
@@ -130,8 +130,8 @@ fn of_servers(violation: &SeedViolation, trace: &Trace, layout: Layout) -> Strin
     out
 }
 
-const LATER: &str = "After the last event, the messages that have not arrived are lost, a node that is down stays \
-    down, and the others run without further faults. `later` marks their first different steps, if any.";
+const LATER: &str = "After the last event, messages in flight are lost, a node that is down stays down, and the \
+    other nodes run on without faults. Rows marked `later`, if any, are their first distinct steps.";
 
 /// An exact order of events in which a node claims this fact.
 #[doc(hidden)]
@@ -139,7 +139,7 @@ pub fn reached(fact: &str, trace: &Trace, layout: Layout) -> String {
     let heading = layout.colour.paint(NAME, &format!("How `{fact}` can happen:"));
     let outline = Outline::of(&SeedViolation::default(), trace);
     let diagram = outline.map(|outline| draw(&outline, "", Words::Sentences, layout));
-    format!("{heading} every event, by its number\n{}", diagram.unwrap_or_default())
+    format!("{heading} all events, numbered in order\n{}", diagram.unwrap_or_default())
 }
 
 /// Events under a heading. Empty if there are none.
@@ -200,7 +200,7 @@ fn first_line(property: &str, violation: &SeedViolation, trace: &Trace, layout: 
     let mut place = " failed".to_owned();
     if trace.details.ordered_until.is_none() {
         if trace.details.is_reduced {
-            place += " in the reduced run";
+            place += " in the shrunk run";
         } else {
             let _ = write!(place, " in seed {}", violation.seed);
         }
@@ -246,7 +246,11 @@ fn head(violation: &SeedViolation, about: &str, trace: &Trace, layout: Layout) -
         }
     }
     if trace.details.needs_no_fault.contains(&violation.property) {
-        let _ = writeln!(out, "  {}", layout.colour.paint(NAME, "This failure needs no fault."));
+        let _ = writeln!(
+            out,
+            "  {}",
+            layout.colour.paint(NAME, "This failure occurs without any injected fault.")
+        );
     }
     out
 }

@@ -82,7 +82,7 @@ pub enum Fault {
         /// The messages that take longer.
         #[serde(flatten)]
         of: Messages,
-        /// The additional time, drawn for each message.
+        /// The additional time, chosen at random for each message.
         by: SpanRange,
     },
     /// Messages arrive twice. Has no effect on streams.
@@ -92,9 +92,9 @@ pub enum Fault {
         of: Messages,
         /// The probability for each message.
         rate: Chance,
-        /// How much later the copy arrives, drawn for each message. The message also counts as delayed. Without
-        /// this field, the copy gets a delay like any new message. Late copies find code that accepts outdated
-        /// messages.
+        /// How much later the copy arrives, chosen at random for each message. The message also counts as delayed.
+        /// Without this field, the copy gets a delay like any new message. Late copies find code that accepts
+        /// outdated messages.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         by: Option<SpanRange>,
     },
@@ -105,7 +105,7 @@ pub enum Fault {
         of: Messages,
         /// The probability for each message.
         rate: Chance,
-        /// How long such a message is held back, drawn for each message.
+        /// How long such a message is held back, chosen at random for each message.
         by: SpanRange,
     },
     /// Messages are damaged. The receiver's checksum detects this and drops them.
@@ -168,7 +168,7 @@ pub enum Fault {
     BigMac {
         /// The clients.
         clients: Targets,
-        /// The nodes for which the codes are wrong. If the list is empty, they are drawn.
+        /// The nodes for which the codes are wrong. If the list is empty, they are chosen at random.
         at: Targets,
     },
     /// Two copies of a node run under its identity. Each exchanges messages with some of the other nodes.
@@ -182,13 +182,13 @@ pub enum Fault {
         /// The links on which they wait.
         links: Links,
     },
-    /// The processes of a real server or client end at once, as with `kill -9`. Its disk keeps all writes.
+    /// The processes of an unmodified program end at once, as with `kill -9`. Their unsynced writes survive.
     #[non_exhaustive]
     Kill {
         /// The nodes or clients.
         nodes: Targets,
     },
-    /// A real server gets SIGTERM, and starts again when the fault heals.
+    /// An unmodified program gets SIGTERM, and starts again when the fault heals.
     #[non_exhaustive]
     Stop {
         /// The nodes.
@@ -196,13 +196,13 @@ pub enum Fault {
         /// The time after which it is killed.
         grace: Option<SpanRange>,
     },
-    /// A real server gets SIGSTOP, and SIGCONT when the fault heals. Its kernel keeps working.
+    /// An unmodified program gets SIGSTOP, and SIGCONT when the fault heals. Its kernel keeps working.
     #[non_exhaustive]
     Freeze {
         /// The nodes.
         nodes: Targets,
     },
-    /// Real servers stop and start again, one after the other.
+    /// The nodes of an unmodified program stop and start again, one after the other.
     #[non_exhaustive]
     Upgrade {
         /// The nodes.
@@ -212,7 +212,7 @@ pub enum Fault {
         /// The time after which a server is killed.
         grace: Option<SpanRange>,
     },
-    /// A command runs beside a real server.
+    /// A command runs on a node of an unmodified program.
     #[non_exhaustive]
     Command {
         /// The nodes.
@@ -225,7 +225,7 @@ pub enum Fault {
     IoError {
         /// The nodes.
         nodes: Targets,
-        /// A pattern for the files, such as `*.wal`.
+        /// A glob for the files, such as `*.wal`.
         files: Option<String>,
     },
     /// The stored bytes of one file change. It counts as bit rot.
@@ -233,7 +233,7 @@ pub enum Fault {
     Damage {
         /// The nodes.
         nodes: Targets,
-        /// A pattern for the files, such as `*.wal`.
+        /// A glob for the files, such as `*.wal`.
         files: Option<String>,
         /// `flip` for a bit, which is the default, `zero` for a sector, or `truncate`.
         how: Option<String>,
@@ -244,13 +244,13 @@ pub enum Fault {
         /// The nodes.
         nodes: Targets,
     },
-    /// The next TCP message of a real server is lost, and both ends of its connection get a reset.
+    /// The next TCP message of an unmodified program is lost, and both ends of its connection get a reset.
     #[non_exhaustive]
     Reset {
         /// The nodes.
         nodes: Targets,
     },
-    /// The next TCP message of a real server waits, until the caller closes that connection or sends again.
+    /// The next TCP message of an unmodified program waits, until the caller closes that connection or sends again.
     #[non_exhaustive]
     HoldConnection {
         /// The nodes.
@@ -275,7 +275,7 @@ pub enum Lie {
     Replay,
     /// It sends them late.
     Dawdle(SpanRange),
-    /// It sends wrong answers to clients.
+    /// It sends wrong responses to clients.
     FalseReply,
 }
 
@@ -284,7 +284,7 @@ pub enum Lie {
 pub struct About {
     /// Only messages to these nodes. If the list is empty: to all nodes.
     pub to: Targets,
-    /// Only messages of these kinds. If the list is empty: all kinds, and answers to clients.
+    /// Only messages of these kinds. If the list is empty: all kinds, and responses to clients.
     pub kinds: Vec<String>,
     /// The probability for each of these messages.
     pub rate: Chance,
@@ -309,7 +309,7 @@ pub struct About {
 pub enum DiskLoss {
     /// All writes, synced or not.
     Kept,
-    /// All synced writes.
+    /// All writes that an fsync has made durable.
     #[default]
     Synced,
     /// All synced writes, and a part of the later ones.
@@ -335,7 +335,7 @@ pub enum Target {
     Every(Role),
     /// A random live node.
     Random,
-    /// All nodes that no other side of the cut names. If a side names a site, also all such clients.
+    /// All nodes that no other side of the partition names. If a side names a site, also all such clients.
     Rest,
     /// All nodes.
     All,
@@ -354,7 +354,7 @@ pub enum Target {
     Site(String),
 }
 
-/// The current role of a node, according to its latest claims.
+/// The current role of a node, as the node last reported it.
 #[derive(
     Clone,
     Copy,
@@ -525,7 +525,7 @@ pub struct PlannedFault {
     pub fault: Fault,
     /// How long it lasts.
     pub lasts: Lasts,
-    /// A name for the nodes that this fault hits; later faults can use it as a target. For a cut, it means the
+    /// A name for the nodes that this fault hits; later faults can use it as a target. For a partition, it means the
     /// first side.
     pub name: Option<String>,
 }

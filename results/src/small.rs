@@ -17,13 +17,13 @@ pub const MOST_STEPS: usize = 200_000;
 pub struct SmallRun {
     /// Its seed.
     pub seed: u64,
-    /// The written operations, in the order of their calls.
+    /// The scripted requests, in the order of their calls.
     pub operations: Vec<Operation>,
     /// The elections, in the order of time.
     pub elections: Vec<Election>,
-    /// Each message between nodes and each sync is in one of these parts.
+    /// Each message between nodes and each fsync is in one of these parts.
     pub costs: Vec<Cost>,
-    /// The answers and winners of the first 1 000 seeds, the most frequent first.
+    /// The responses and election winners of the first 1,000 seeds, the most frequent first.
     pub endings: Vec<Ending>,
     /// With operations: the same for the winner of the last election, if it came after the start-up.
     pub winners: Vec<Ending>,
@@ -42,7 +42,7 @@ pub struct States {
     pub nodes: Vec<String>,
 }
 
-/// A written operation.
+/// A scripted request, from `operations` in the scenario.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -55,19 +55,19 @@ pub struct Operation {
     pub at: Option<Time>,
     /// The nodes that it asked, each once.
     pub asked: Vec<String>,
-    /// The answer, which can be a refusal or an abort.
+    /// The response, which can be a refusal or an abort.
     pub answer: Option<String>,
-    /// The nodes that gave this answer until the client accepted it.
+    /// The nodes that sent this response until the client accepted it.
     pub answered_by: Vec<String>,
-    /// When the client accepted the answer, or gave up.
+    /// When the client accepted the response, or gave up.
     pub ended: Option<Time>,
     /// The steps and compensations of its saga, or the outcome of its transaction at each node.
     pub steps: Vec<String>,
-    /// The measure `request-messages`.
+    /// The metric `request-messages`.
     pub messages: u64,
-    /// The measure `request-syncs`.
+    /// The metric `request-syncs`.
     pub syncs: u64,
-    /// The measure `request-delays`.
+    /// The metric `request-delays`.
     pub delays: Option<u64>,
 }
 
@@ -88,11 +88,11 @@ pub struct Election {
     pub won: Option<Time>,
     /// When its last message arrived.
     pub ended: Option<Time>,
-    /// The measure `election-messages`.
+    /// The metric `election-messages`.
     pub messages: u64,
-    /// The measure `election-syncs`.
+    /// The metric `election-syncs`.
     pub syncs: u64,
-    /// The measure `election-delays`.
+    /// The metric `election-delays`.
     pub delays: u64,
 }
 
@@ -107,13 +107,13 @@ pub struct Cost {
     pub messages: Vec<(String, u64)>,
     /// Those of them that did not arrive.
     pub lost: Vec<(String, u64)>,
-    /// The messages from and to clients by kind, and the syncs of answers. They are not among `messages` and `syncs`.
+    /// The messages from and to clients by kind, and the fsyncs for responses. `messages` and `syncs` omit them.
     pub with_clients: Vec<(String, u64)>,
     /// The syncs by node.
     pub syncs: Vec<(String, u64)>,
 }
 
-/// Why nodes did some work. The numbers are places in the lists of the run, from 0.
+/// Why nodes did some work. The numbers are indices into the lists of the run, from 0.
 #[derive(
     Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
 )]
@@ -124,11 +124,11 @@ pub enum Cause {
     Operations(Vec<usize>),
     /// An election.
     Election(usize),
-    /// What an election causes beside its own messages.
+    /// The side effects of an election: work that it causes besides its own messages.
     BesideElection(usize),
     /// Restarts, and late work for operations that have ended.
     Repair,
-    /// Operations that are not written.
+    /// Operations of the random workload.
     RandomOperations,
     /// Messages that a Byzantine node did not send.
     Withheld,
@@ -143,7 +143,7 @@ pub enum Cause {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Ending {
-    /// The answer to each operation; without operations, the last winner of an election.
+    /// The response to each operation; without operations, the last winner of an election.
     pub results: Vec<String>,
     /// The number of these runs.
     pub runs: u64,

@@ -77,7 +77,7 @@ pub fn markdown(all: &[MeasuredRuns]) -> String {
             count(summary.seeds.run),
         );
 
-        out.push_str("| measure | samples | min | p50 | p90 | p99 | max | total |\n");
+        out.push_str("| metric | samples | min | p50 | p90 | p99 | max | total |\n");
         out.push_str("|---|--:|--:|--:|--:|--:|--:|--:|\n");
 
         // A measure that was always 0 gets no row. One sentence below the table names all of these.
@@ -95,7 +95,7 @@ pub fn markdown(all: &[MeasuredRuns]) -> String {
 
         let idle: Vec<String> = idle.into_iter().map(|measure| cell(&measure.name)).collect();
         if !idle.is_empty() {
-            let _ = writeln!(out, "\nNothing was seen of {}.", join(&idle));
+            let _ = writeln!(out, "\nAlways 0: {}.", join(&idle));
         }
     }
     out

@@ -79,8 +79,8 @@ impl Logs {
 
         // Explain the labels of the cells.
         let mut about = match details.log_label {
-            "" => "each cell has the value that the node has decided".to_owned(),
-            label => format!("each cell has its {label}"),
+            "" => "each cell shows the value that the node has decided".to_owned(),
+            label => format!("each cell shows its {label}"),
         };
         if rows.iter().flat_map(|row| &row.cells).flatten().any(|cell| cell.label == SNAPSHOT) {
             about += &format!("; {SNAPSHOT}: in a snapshot");

@@ -12,9 +12,6 @@ const LANE: usize = 4;
 /// With less room for the words, the lanes are left out.
 const WORDS: usize = 36;
 
-const LEGEND: &str =
-    "○ sends, ● sends after a disk sync, × does not arrive, · is down. Rows go by time of sending.";
-
 /// Draws the diagram, with its legend below.
 pub(super) fn text(diagram: &Diagram, layout: Layout) -> String {
     // A narrow terminal gets only the words.
@@ -41,13 +38,27 @@ pub(super) fn text(diagram: &Diagram, layout: Layout) -> String {
             names.push(format!("{node}: {name}"));
         }
     }
-    let legend = if lanes.is_empty() { "" } else { LEGEND };
-    for note in [&names.join("; "), legend].into_iter().filter(|note| !note.is_empty()) {
+    let legend = if lanes.is_empty() { String::new() } else { legend(&diagram.rows) };
+    for note in [names.join("; "), legend].iter().filter(|note| !note.is_empty()) {
         for line in wrap(note, layout.width - 2) {
             out += &format!("  {}\n", layout.colour.paint(DIM, &line));
         }
     }
     out
+}
+
+/// Explains the signs that occur in these rows.
+fn legend(rows: &[Row]) -> String {
+    let sent = || rows.iter().filter(|row| !row.to.is_empty());
+    let signs = [
+        (sent().any(|row| !row.is_synced), "○ sends"),
+        (sent().any(|row| row.is_synced), "● sends after an fsync"),
+        (sent().any(|row| row.to.iter().any(|(_, arrives)| !arrives)), "× never arrives"),
+        (rows.iter().any(|row| !row.down.is_empty()), "· node is down"),
+    ];
+    let signs = Vec::from_iter(signs.iter().filter(|(is_used, _)| *is_used).map(|(_, sign)| *sign));
+    let order = if sent().next().is_some() { ". Times are those of sending." } else { "" };
+    signs.join(", ") + order
 }
 
 /// Draws the event of a row, and then its message, with `room` characters for the words.

@@ -29,7 +29,7 @@ pub fn story(outcome: &Outcome, trace: &Trace, replay: &str, layout: Layout) -> 
     let mut diagram = rows::Diagram::of(outcome, trace)?;
     let mut heading = format!("What happened (seed {})", outcome.seed);
     let mut more = format!(
-        "All steps on a page:  {}",
+        "HTML report of all steps:  {}",
         layout.colour.paint(NAME, &format!("{replay} --report run.html"))
     );
     if diagram.rows.len() > BRIEF {

@@ -163,7 +163,7 @@ impl Diagram {
     fn end_after(&mut self, most: usize) {
         if let Some(at) = self.rows.get(most).map(|row| row.at) {
             self.rows.truncate(most);
-            let event = "this list ends here; the run goes on".to_owned();
+            let event = "the diagram ends here, but the run continues".to_owned();
             self.rows.push(Row { at, event, ..Row::default() });
         }
     }
@@ -295,9 +295,14 @@ fn of_client(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> V
             continue;
         };
         says.push(match operation.answer.as_ref().filter(|_| operation.delays.is_some()) {
-            Some(answer) => format!("has the answer to `{}`: {}", operation.request, plain(answer)),
+            Some(answer) => {
+                format!("gets the response to `{}`: {}", operation.request, plain(answer))
+            }
             None => {
-                format!("gives up `{}`, with {up} of {} nodes up", operation.request, outcome.nodes)
+                format!(
+                    "gives up on `{}`, with {up} of {} nodes up",
+                    operation.request, outcome.nodes
+                )
             }
         });
     }

@@ -26,8 +26,8 @@ const LAST_ELECTIONS: usize = 2;
 
 const WINNER: &str = "result of the last election";
 const COSTS: [&str; 5] = ["cause", "messages", "syncs", "delays", "messages by kind"];
-const LEGEND: &str = "Messages are those between nodes, also lost ones. Delays count the messages that follow one \
-    after another; those of an operation include its request and its answer.";
+const LEGEND: &str = "Messages are counted between nodes, including lost ones. Syncs are fsyncs. Delays are the \
+    message hops in sequence; for an operation, they include its request and its response.";
 
 /// The last column can have long texts.
 #[derive(Serialize)]
@@ -44,9 +44,10 @@ pub(crate) fn of(run: &SmallRun) -> Vec<Table> {
     all.extend(states(run));
     all.push(costs(run));
     all.retain(|table| !table.rows.is_empty());
-    all[0]
-        .notes
-        .extend(endings(&run.endings, if run.operations.is_empty() { WINNER } else { "answers" }));
+    all[0].notes.extend(endings(
+        &run.endings,
+        if run.operations.is_empty() { WINNER } else { "responses" },
+    ));
     all
 }
 
@@ -88,7 +89,7 @@ pub(crate) fn compared(compared: &Compared) -> Vec<Table> {
         }
 
         if !run.operations.is_empty() && run.endings.len() > 1 {
-            let note = endings(&run.endings, "answers");
+            let note = endings(&run.endings, "responses");
             notes.extend(note.map(|note| format!("{}: {note}", contender.name)));
         }
     }
@@ -139,7 +140,7 @@ pub(crate) fn operations(run: &SmallRun) -> Table {
     }
     Table {
         title: "Operations",
-        heads: &["operation", "at", "asked", "messages", "answer"],
+        heads: &["operation", "at", "sent to", "messages", "response"],
         rows,
         notes: Vec::new(),
     }
@@ -155,7 +156,9 @@ fn nodes(all: &[String]) -> String {
 
 fn answer(operation: &Operation) -> String {
     let Some(at) = operation.at else { return "not sent before the run ended".to_owned() };
-    let Some(ended) = operation.ended else { return "no answer until the run ended".to_owned() };
+    let Some(ended) = operation.ended else {
+        return "no response by the end of the run".to_owned();
+    };
     let when = when(at, ended);
     match (&operation.answer, operation.delays) {
         (Some(answer), Some(_)) => {
@@ -164,7 +167,7 @@ fn answer(operation: &Operation) -> String {
         (Some(answer), None) => {
             format!("{answer} by {}; the client gave up {when}", join(&operation.answered_by))
         }
-        (None, _) => format!("no answer; the client gave up {when}"),
+        (None, _) => format!("no response; the client gave up {when}"),
     }
 }
 
@@ -183,7 +186,7 @@ fn elections(run: &SmallRun) -> Table {
             ]);
         } else if place == folded.start {
             let messages = run.elections[folded.clone()].iter().map(|row| row.messages).sum();
-            let hint = "--format json lists each".to_owned();
+            let hint = "--format json lists them".to_owned();
             rows.push(vec![folded_name(run), at.short(), String::new(), count(messages), hint]);
         }
     }
@@ -226,7 +229,7 @@ fn folded_costs(run: &SmallRun, cost: &Cost, indent: &str) -> Option<Vec<String>
         }
     }
 
-    let beside = if is_beside(cost) { "beside " } else { "" };
+    let beside = if is_beside(cost) { "side effects of " } else { "" };
     let name = format!("{indent}{beside}{}", folded_name(run));
     Some(vec![name, count(messages), count(syncs), String::new(), String::new()])
 }
@@ -318,13 +321,17 @@ fn costs(run: &SmallRun) -> Table {
     let is_shared = |cost: &Cost| matches!(&cost.cause, Cause::Operations(all) if all.len() > 1);
     if run.costs.iter().any(is_shared) {
         notes.push(
-            "In its row and in the measures, each operation takes an equal part of shared work."
+            "In the table of operations and in the metrics, operations split shared work equally."
                 .into(),
         );
     }
     let is_beside_election = |cost: &Cost| matches!(cost.cause, Cause::BesideElection(_));
     if run.costs.iter().filter(has_work).any(is_beside_election) {
-        notes.push("Beside an election: other work that it causes, such as acknowledgements or a first entry.".into());
+        notes.push(
+            "Side effects are other work that an election causes, such as acknowledgements or a \
+             first entry."
+                .into(),
+        );
     }
     Table { title: "Cost by cause", heads: &COSTS, rows, notes }
 }
@@ -345,7 +352,7 @@ fn cost_row(run: &SmallRun, cost: &Cost) -> Vec<String> {
             (format!("shared by {}", nodes(&ids)), None)
         }
         Cause::Election(place) => (election(run, *place), Some(run.elections[*place].delays)),
-        Cause::BesideElection(place) => (format!("beside election {}", place + 1), None),
+        Cause::BesideElection(place) => (format!("side effects of election {}", place + 1), None),
         Cause::Repair => ("restarts and late work".into(), None),
         Cause::RandomOperations => ("random operations".into(), None),
         Cause::Withheld => ("withheld (Byzantine)".into(), None),

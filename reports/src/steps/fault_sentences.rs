@@ -88,8 +88,8 @@ fn crashes(kind: &str, hit: &[NodeId], keeps_all: bool) -> String {
         _ if is(kind, FaultKind::WipedCrash) && is_one => " and loses its disk",
         _ if is(kind, FaultKind::WipedCrash) => " and lose their disks",
         false => "",
-        _ if is_one => " and keeps all writes",
-        _ => " and keep all writes",
+        _ if is_one => " (its unsynced writes survive)",
+        _ => " (their unsynced writes survive)",
     };
     format!("{} {}{how}", nodes(hit), if is_one { "crashes" } else { "crash" })
 }
@@ -105,18 +105,18 @@ pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
     match kind {
         FaultKind::Cut | FaultKind::OneWayCut => "the network partition heals".to_owned(),
         // Other faults may still do the same, so these sentences are about this one.
-        FaultKind::Loss => "it loses no more messages".to_owned(),
-        FaultKind::Delay | FaultKind::Reorder => "it delays no more messages".to_owned(),
-        FaultKind::HoldConnection => "the time limit of the hold ends".to_owned(),
-        FaultKind::Duplicate => "it duplicates no more messages".to_owned(),
-        FaultKind::Corrupt => "it damages no more messages".to_owned(),
+        FaultKind::Loss => "it stops dropping messages".to_owned(),
+        FaultKind::Delay | FaultKind::Reorder => "it stops delaying messages".to_owned(),
+        FaultKind::HoldConnection => "it stops holding the connection".to_owned(),
+        FaultKind::Duplicate => "it stops duplicating messages".to_owned(),
+        FaultKind::Corrupt => "it stops corrupting messages".to_owned(),
         _ if hit.is_empty() => text,
         FaultKind::Stop => format!("{who} may start again"),
         FaultKind::Pause | FaultKind::Freeze => format!("{who} continue{s}"),
         FaultKind::SlowNode => format!("{who} run{s} at normal speed again"),
-        FaultKind::SlowDisk => format!("it no longer slows the disk of {who}"),
+        FaultKind::SlowDisk => format!("it stops slowing the disk of {who}"),
         FaultKind::FullDisk => format!("{who} {has} free disk space again"),
-        FaultKind::IoError => format!("the syncs of {who} succeed again"),
+        FaultKind::IoError => format!("the fsyncs of {who} succeed again"),
         FaultKind::ClockDrift => format!("{who} {has} a clock with normal speed again"),
         kind if kind.makes_liars() => format!("{who} follow{s} the protocol again"),
         _ => text,
@@ -162,7 +162,7 @@ mod tests {
             "messages from n1 no longer reach n2 and n3"
         );
         assert_eq!(nodes(&Vec::from_iter((0..50).map(NodeId))), "n1, n2, n3 and 47 others");
-        assert_eq!(crashes("crash", &[n1], true), "n1 crashes and keeps all writes");
+        assert_eq!(crashes("crash", &[n1], true), "n1 crashes (its unsynced writes survive)");
         assert_eq!(crashes("crash", &[n1, n2], false), "n1 and n2 crash");
     }
 
@@ -172,7 +172,7 @@ mod tests {
         let two = [NodeId(0), NodeId(1)];
         assert_eq!(ends("pause", &one, "healed: pause n1"), "n1 continues");
         assert_eq!(ends("slow-node", &two, ""), "n1 and n2 run at normal speed again");
-        assert_eq!(ends("loss", &[], "healed: lose messages"), "it loses no more messages");
+        assert_eq!(ends("loss", &[], "healed: lose messages"), "it stops dropping messages");
         assert_eq!(ends("silence", &one, ""), "n1 follows the protocol again");
     }
 }

@@ -140,7 +140,8 @@ impl<'a> Explainer<'a> {
         }
         missed.compact_sort_by(Ord::cmp);
         missed.dedup();
-        (!missed.is_empty()).then(|| format!("; not all of it reaches {}", names(&missed)))
+        (!missed.is_empty())
+            .then(|| format!("; some of these messages never reach {}", names(&missed)))
     }
 
     /// Quotes the first message that has arrived in another form than the node of the row has sent it.
@@ -153,7 +154,7 @@ impl<'a> Explainer<'a> {
             is_from_row && !crate::story::causal_past::sends(&trace.steps[sender], later)
         };
         let receipt = trace.steps[row.step..].iter().find(is_changed)?;
-        Some(format!("; changed or added on the way: {} {}", receipt.node?, cause(&receipt.cause)))
+        Some(format!("; forged on the way: {} {}", receipt.node?, cause(&receipt.cause)))
     }
 
     /// Shows the state before and after a restart, unless the run has too many restarts.
@@ -235,14 +236,14 @@ impl<'a> Explainer<'a> {
             Fact::Recovers { slot, .. } => format!("loads its snapshot up to {place} {slot}"),
             Fact::Truncates { slot } => format!("removes its log from {place} {slot} on"),
             Fact::Compacts { slot } => {
-                format!("replaces its log up to {place} {slot} by a snapshot")
+                format!("replaces its log up to {place} {slot} with a snapshot")
             }
 
             // These facts are about requests.
-            Fact::Reads { by } => format!("answers a read {}", read_path(*by)),
-            Fact::Leases { .. } => "has a lease to answer reads alone".to_owned(),
+            Fact::Reads { by } => format!("serves a read {}", read_path(*by)),
+            Fact::Leases { .. } => "has a lease to serve reads locally".to_owned(),
             Fact::Deduplicates { client, number } => {
-                format!("repeats its old answer to {}", request(*client, *number))
+                format!("repeats its earlier response to {}", request(*client, *number))
             }
             Fact::Executes { slot, client, number } => {
                 format!("executes {} at {place} {slot}", request(*client, *number))
@@ -320,9 +321,9 @@ fn writes(step: &TraceStep, has_synced: bool) -> Option<String> {
         .filter(|more| *more > 0)
         .map_or(String::new(), |more| format!(" and {more} more"));
     let sync = match step.effects.contains(&TraceEffect::Sync) {
-        true if has_synced => "with a sync",
-        true => "(its sync ends only later)",
-        false => "without a sync",
+        true if has_synced => "with an fsync",
+        true => "(its fsync finishes later)",
+        false => "without an fsync",
     };
     Some(format!("writes `{first}`{more} {sync}"))
 }
@@ -335,7 +336,7 @@ fn all_sent(step: &TraceStep, wanted: Option<(NodeId, &str)>) -> Vec<String> {
     for effect in &step.effects {
         let (kind, text, to) = match effect {
             TraceEffect::Send { to, kind, text } => (*kind, text, *to),
-            TraceEffect::Reply { client, text } => ("an answer", text, Some(*client)),
+            TraceEffect::Reply { client, text } => ("a response", text, Some(*client)),
             _ => continue,
         };
 
@@ -391,7 +392,7 @@ fn read_path(by: ReadPath) -> &'static str {
         ReadPath::ReadIndex => "as the leader, at its read index",
         ReadPath::FollowerReadIndex => "after asking the leader for its index",
         ReadPath::Lease => "because it has a lease",
-        ReadPath::Local => "from its own state alone",
+        ReadPath::Local => "from its local state",
     }
 }
 
@@ -430,7 +431,7 @@ fn sends(step: &TraceStep, to: NodeId, kind: &str) -> String {
     let (request, says) = text.split_once(' ').unwrap_or((&text, ""));
     let begins = step.effects.iter().any(|effect| matches!(effect, TraceEffect::Invoke { .. }));
     match kind {
-        "answer" if to.is_client() => format!("answers {request}: {says}"),
+        "answer" if to.is_client() => format!("responds to {request}: {says}"),
         // The same line says what it asks for, because the operation starts there.
         "request" if begins || text.is_empty() => format!("asks {to}"),
         "request" => format!("asks {to}: {text}"),
@@ -458,10 +459,10 @@ fn cause(cause: &TraceCause) -> String {
         }
         TraceCause::Request { text, .. } => format!("receives {}", quote_with_id(text)),
         TraceCause::Answer { from, text } => {
-            format!("receives an answer from {from}: {}", cut(text, QUOTED))
+            format!("receives a response from {from}: {}", cut(text, QUOTED))
         }
         TraceCause::Timer { text } => format!("has a timeout ({})", cut(&plain(text), QUOTED)),
-        TraceCause::Synced => "finishes a disk sync".to_owned(),
+        TraceCause::Synced => "finishes an fsync".to_owned(),
         TraceCause::Killed => "is killed".to_owned(),
         TraceCause::Client => "acts".to_owned(),
         TraceCause::Fault { text, .. } => cut(text, QUOTED),

@@ -85,7 +85,7 @@ impl<'a> Captions<'a> {
             Part::DisturbedMessages => return self.disturbed(node, row),
             Part::EndOfSync => {
                 return (
-                    format!("{node} finishes a disk sync, and its last steps take effect"),
+                    format!("{node} finishes an fsync, and its last steps take effect"),
                     Vec::new(),
                 );
             }
@@ -177,7 +177,7 @@ impl<'a> Captions<'a> {
             _ if self.acts.is_wake_up(row.origin) => "wakes up".to_owned(),
             TraceCause::Timer { text } if text == "()" => "times out".to_owned(),
             TraceCause::Timer { text } => format!("times out ({})", cut(&plain(text), QUOTED)),
-            TraceCause::Synced => "finishes a disk sync".to_owned(),
+            TraceCause::Synced => "finishes an fsync".to_owned(),
             TraceCause::Killed => "is killed".to_owned(),
             _ => return self.receipt(node, row),
         })
@@ -246,7 +246,7 @@ impl<'a> Captions<'a> {
 
         // Say whether the write is safe yet, where that can matter.
         Some(match effects.contains(&TraceEffect::Sync) {
-            false => need.clause(text + " without a sync"),
+            false => need.clause(text + " without an fsync"),
             true if is_about_disk && sends_at_once && row.places.len() == 1 => {
                 need.clause(text + " (not yet synced)")
             }

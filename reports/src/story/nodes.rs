@@ -160,7 +160,7 @@ fn timers(trace: &Trace, until: usize, node: NodeId) -> String {
         running.iter().map(|(name, length)| format!("{} ({})", plain(name), length.short())),
     );
     if all.is_empty() {
-        "no timer runs".to_owned()
+        "no timer is set".to_owned()
     } else {
         cut(&format!("timers: {}", all.join(", ")), STATE)
     }
@@ -190,7 +190,7 @@ fn traffic(steps: &[TraceStep], node: NodeId, at: Time, words: Words) -> String 
                     sent.add(kind, text, &format!("to {to}"))
                 }
                 TraceEffect::Reply { client, text } => {
-                    sent.add("answer", text, &format!("to {client}"))
+                    sent.add("response", text, &format!("to {client}"))
                 }
                 _ => {}
             }

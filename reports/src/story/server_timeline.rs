@@ -207,9 +207,9 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
     log.compact_sort_by_key(|row| row.at);
     out.extend(log.iter().map(|row| line(row.at, &with_own_paths(&row.text), layout)));
 
-    out += "  All log lines are in the `.log` file beside the failure. The page of --report can filter them.\n";
+    out += "  All log lines are in the `.log` file next to the failure file. The HTML report can filter them.\n";
     if has_left_out {
-        out += "  The cause can be among the other events. `shrink` finds the faults that this failure needs.\n";
+        out += "  The cause may be among the omitted events. `shrink` finds the faults that this failure needs.\n";
     }
     out
 }

@@ -139,19 +139,19 @@ fn describe(silence: &Silence, steps: &[TraceStep], at: Time) -> Option<String> 
     let Silence { peer, port, .. } = silence;
     let since = silence.since.short();
     let request = silence.request.as_ref().map_or("its request".into(), |name| format!("[{name}]"));
-    let lost = silence
-        .lost_in
-        .filter(|(_, lost)| *lost <= at)
-        .map(|(id, lost)| format!("{peer} lost its end in fault {id} at {}", lost.short()));
+    let lost = silence.lost_in.filter(|(_, lost)| *lost <= at).map(|(id, lost)| {
+        format!("{peer} lost its end of the connection in fault {id} at {}", lost.short())
+    });
     let unanswered =
-        format!("has had no answer from {peer}, port {port}, to {request} since {since}");
+        format!("has had no response from {peer}, port {port}, to {request} since {since}");
 
     match (silence.awaits, lost) {
         (Awaits::Answer, Some(lost)) => Some(format!("{unanswered}. {lost}")),
         (Awaits::Answer, None) => Some(unanswered),
-        (Awaits::Acceptance, _) => down(steps, *peer)
-            .map(|_| format!("got no answer when it connected to {peer}, port {port}, at {since}")),
-        (_, lost) => Some(format!("keeps a silent connection with {peer}, port {port}. {}", lost?)),
+        (Awaits::Acceptance, _) => down(steps, *peer).map(|_| {
+            format!("got no response when it connected to {peer}, port {port}, at {since}")
+        }),
+        (_, lost) => Some(format!("keeps an idle connection with {peer}, port {port}. {}", lost?)),
     }
 }
 

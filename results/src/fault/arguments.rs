@@ -97,12 +97,13 @@ pub(super) fn several(nodes: &mut Targets) -> Argument<'_> {
 }
 
 pub(super) fn kept(disk: &mut DiskLoss) -> Argument<'_> {
-    let about = "What the disk keeps: all writes, synced writes, synced writes and some later ones, or nothing.";
+    let about = "What survives on disk: all writes (`kept`), those before the last fsync (`synced`), these and some \
+                 later ones (`torn`), or nothing (`wiped`).";
     argument("disk", about, ArgumentValue::Disk(disk))
 }
 
 pub(super) fn times(factor: &mut u32, drawn: RangeInclusive<u32>) -> Argument<'_> {
-    let about = "How many times as long everything takes.";
+    let about = "The slowdown: with 10, everything takes ten times as long.";
     argument("factor", about, ArgumentValue::Factor(factor, drawn))
 }
 
@@ -143,8 +144,8 @@ pub(super) fn time<'a>(
 }
 
 pub(super) fn later(by: &mut Option<SpanRange>) -> Argument<'_> {
-    let about = "How long after the first the copy arrives, drawn for each message. Such a copy also counts as \
-                 delayed. Default: the copy takes as long as any message.";
+    let about = "How long after the original the copy arrives, chosen at random for each message. Such a copy also \
+                 counts as delayed. Default: the copy takes as long as any message.";
     argument("by", about, ArgumentValue::Later(by))
 }
 
@@ -154,7 +155,7 @@ pub(super) fn jump<'a>(by: &'a mut Span, back: &'a mut bool) -> Argument<'a> {
 }
 
 pub(super) fn drift(ppm: &mut i32) -> Argument<'_> {
-    let about = "How many millionths the clock runs fast, or slow if negative.";
+    let about = "The drift in parts per million. The clock runs fast if it is positive, and slow if it is negative.";
     argument("ppm", about, ArgumentValue::Drift(ppm))
 }
 
@@ -177,7 +178,7 @@ pub(super) fn lying<'a>(
 
 pub(super) fn named(lie: &mut Option<String>) -> Argument<'_> {
     let about =
-        "The kind of false message; `splitbrain explain PROTOCOL` lists them. Default: any.";
+        "The kind of Byzantine message; `splitbrain explain PROTOCOL` lists them. Default: any.";
     argument("lie", about, ArgumentValue::Lie(lie))
 }
 
@@ -186,7 +187,7 @@ pub(super) fn spoiled(clients: &mut Targets) -> Argument<'_> {
 }
 
 pub(super) fn rejected(at: &mut Targets) -> Argument<'_> {
-    let about = "The nodes that reject the requests. Default: the seed draws them.";
+    let about = "The nodes that reject the requests. Default: chosen at random for each seed.";
     argument("at", about, ArgumentValue::Others(at))
 }
 
@@ -196,12 +197,14 @@ pub(super) fn patience(grace: &mut Option<SpanRange>) -> Argument<'_> {
 }
 
 pub(super) fn overtime(longer: &mut Option<SpanRange>) -> Argument<'_> {
-    let about = "How long the message still waits after that, so that a retry can overtake it. Default: `\"0s\"`.";
+    let about = "How much longer the message waits after the caller gives up or retries, so that a retry can \
+                 overtake it. Default: `\"0s\"`.";
     argument("longer", about, ArgumentValue::Later(longer))
 }
 
 pub(super) fn version(to: &mut Option<String>) -> Argument<'_> {
-    let about = "A name in `[server.versions]`, or `original`. Default: the version that runs.";
+    let about =
+        "A name in `[server.versions]`, or `original`. Default: the version that is running.";
     argument("to", about, ArgumentValue::Version(to))
 }
 
@@ -210,11 +213,11 @@ pub(super) fn action(run: &mut String) -> Argument<'_> {
 }
 
 pub(super) fn pattern(files: &mut Option<String>) -> Argument<'_> {
-    let about = "A pattern for the end of a path, such as `*.log` or `wal/*`. Default: any file.";
+    let about = "A glob for the end of a path, such as `*.log` or `wal/*`. Default: any file.";
     argument("files", about, ArgumentValue::Text(files, &[]))
 }
 
 pub(super) fn manner(how: &mut Option<String>) -> Argument<'_> {
-    let about = "`flip` changes a bit, `zero` clears a sector, and `truncate` cuts the file. Default: `\"flip\"`.";
+    let about = "`flip` changes a bit, `zero` clears a sector, and `truncate` shortens the file. Default: `\"flip\"`.";
     argument("how", about, ArgumentValue::Text(how, &["flip", "zero", "truncate"]))
 }

@@ -246,7 +246,11 @@ mod tests {
         for kind in FaultKind::every() {
             let mut fault = kind.fault();
             assert_eq!(fault.kind(), kind);
-            assert_eq!(kind.is_for_servers(), kind.about().contains("real server"), "{kind}");
+            assert_eq!(
+                kind.is_for_servers(),
+                kind.about().contains("unmodified program"),
+                "{kind}"
+            );
             assert_eq!(serde_json::to_value(kind).unwrap(), kind.name());
             assert_eq!(fault.messages().is_some(), kind.is_about_messages(), "{kind}");
             assert!(kind.example().starts_with(&format!("{} = ", kind.verb())), "{kind}");

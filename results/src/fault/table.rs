@@ -20,7 +20,7 @@ const NONE: SpanRange = SpanRange::exactly(Span::ZERO);
 macro_rules! kinds {
     ($($kind:ident { $($field:ident: $value:expr,)+ } $fault:pat => $arguments:expr;)+) => {
         /// The kinds of fault, with the names that promises, scenarios and reports use. What a crash leaves on disk
-        /// decides its kind. A one-way cut has its own kind.
+        /// decides its kind. A one-way partition has its own kind.
         #[derive(
             Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
         )]
@@ -29,7 +29,7 @@ macro_rules! kinds {
         pub enum FaultKind { $($kind,)+ }
 
         impl FaultKind {
-            /// [`ALL`](Self::ALL), the kinds that only real servers can take, and `timeout`.
+            /// [`ALL`](Self::ALL), the kinds that apply only to unmodified programs, and `timeout`.
             pub const WITH_SERVERS: &[FaultKind] = &[$(FaultKind::$kind),+];
 
             pub(super) const fn declared(self) -> &'static Declaration {
@@ -67,7 +67,7 @@ macro_rules! kinds {
 /// No kind of its own: each list of tolerated faults that users have written would lack it.
 pub(super) static HOLD: Declaration = Declaration {
     name: "hold",
-    about: "messages wait in the network, also those on their way, and arrive in order when it heals; it counts as \
+    about: "messages, including those in flight, wait until the fault heals and then arrive in order; it counts as \
             a `delay`",
     text: "hold the messages {links}",
     disturbs: Disturbs::Messages,
@@ -81,7 +81,7 @@ pub(super) static HOLD: Declaration = Declaration {
 /// A form of bit rot.
 pub(super) static DAMAGE: Declaration = Declaration {
     name: "damage",
-    about: "the stored bytes of one file of a program change; it counts as `bit-rot`",
+    about: "the stored bytes of one file of an unmodified program change; it counts as `bit-rot`",
     text: "damage a file{files} on {nodes}{how}",
     disturbs: Disturbs::SyncedData,
     lasts: false,
@@ -94,7 +94,7 @@ pub(super) static DAMAGE: Declaration = Declaration {
 kinds! {
     Crash {
         name: "crash",
-        about: "the process stops and loses all data that it has not synced",
+        about: "the process stops and loses all writes that it has not synced (fsync)",
         text: "crash {nodes}{disk}",
         disturbs: Disturbs::Process,
         lasts: true,
@@ -107,7 +107,7 @@ kinds! {
 
     TornCrash {
         name: "torn-crash",
-        about: "the process stops and keeps only a part of the data that it has not synced",
+        about: "the process stops, and only a part of its unsynced writes survives",
         text: "crash {nodes}{disk}",
         disturbs: Disturbs::Process,
         lasts: true,
@@ -172,7 +172,7 @@ kinds! {
 
     Cut {
         name: "cut",
-        about: "no message passes between groups of nodes",
+        about: "a network partition: no message passes between groups of nodes",
         text: "cut {sides}",
         disturbs: Disturbs::Links,
         lasts: true,
@@ -185,7 +185,7 @@ kinds! {
 
     OneWayCut {
         name: "one-way-cut",
-        about: "no message passes in one direction between groups of nodes",
+        about: "a one-way partition: messages between groups of nodes are lost in one direction",
         text: "cut {sides}",
         disturbs: Disturbs::Links,
         lasts: true,
@@ -221,7 +221,7 @@ kinds! {
         default: Fault::Delay { of: ANY, by: NONE },
     }
     Fault::Delay { of, by } => messages(of, [
-        time("How much longer a message takes, drawn for each message.", by, 50..=400),
+        time("How much longer a message takes, chosen at random for each message.", by, 50..=400),
     ]);
 
     Duplicate {
@@ -250,7 +250,7 @@ kinds! {
     }
     Fault::Reorder { of, rate, by } => messages(of, [
         share(rate, 5..=40),
-        time("How long such a message is held back, drawn for each message.", by, 1..=100),
+        time("How long such a message is held back, chosen at random for each message.", by, 1..=100),
     ]);
 
     Corrupt {
@@ -268,7 +268,7 @@ kinds! {
 
     SlowDisk {
         name: "slow-disk",
-        about: "disk syncs take many times longer",
+        about: "fsyncs take many times longer",
         text: "make the {disks} of {nodes} {factor} times slower",
         disturbs: Disturbs::Disk,
         lasts: true,
@@ -294,7 +294,7 @@ kinds! {
 
     LyingSync {
         name: "lying-sync",
-        about: "disk syncs report success but write nothing",
+        about: "fsyncs report success but write nothing",
         text: "let disk syncs of {nodes} report success without writing",
         disturbs: Disturbs::SyncedData,
         lasts: true,
@@ -409,13 +409,13 @@ kinds! {
         default: Fault::Lie { nodes: Vec::new(), lie: Lie::Dawdle(NONE), about: EVERY },
     }
     Fault::Lie { nodes, lie: Lie::Dawdle(by), about } => {
-        let by = time("How late the node sends them, drawn for each message.", by, 50..=400);
+        let by = time("How late the node sends them, chosen at random for each message.", by, 50..=400);
         lying(nodes, Some(by), about)
     };
 
     FalseReply {
         name: "false-reply",
-        about: "a Byzantine node sends wrong answers to clients",
+        about: "a Byzantine node sends wrong responses to clients",
         text: "make {nodes} send wrong answers to clients",
         disturbs: Disturbs::Honesty,
         lasts: true,
@@ -454,7 +454,7 @@ kinds! {
 
     Kill {
         name: "kill",
-        about: "a real server gets SIGKILL; its connections are closed, and its disk keeps all writes",
+        about: "an unmodified program gets SIGKILL; its connections close, and its unsynced writes survive",
         text: "kill {nodes}",
         disturbs: Disturbs::Process,
         lasts: true,
@@ -467,7 +467,7 @@ kinds! {
 
     Stop {
         name: "stop",
-        about: "a real server gets SIGTERM, and SIGKILL if it does not exit in time",
+        about: "an unmodified program gets SIGTERM, and SIGKILL if it does not exit in time",
         text: "stop {nodes} with SIGTERM",
         disturbs: Disturbs::Process,
         lasts: true,
@@ -480,7 +480,7 @@ kinds! {
 
     Freeze {
         name: "freeze",
-        about: "a real server gets SIGSTOP, while its kernel still accepts connections and data",
+        about: "an unmodified program gets SIGSTOP, while its kernel still accepts connections and data",
         text: "freeze {nodes} with SIGSTOP",
         disturbs: Disturbs::Process,
         lasts: true,
@@ -493,7 +493,7 @@ kinds! {
 
     Upgrade {
         name: "upgrade",
-        about: "real servers restart one after the other, with another binary or other arguments",
+        about: "the nodes of an unmodified program restart one by one, with another binary or other arguments",
         text: "restart {nodes}{to}",
         disturbs: Disturbs::Process,
         lasts: false,
@@ -506,7 +506,7 @@ kinds! {
 
     Command {
         name: "command",
-        about: "a command runs beside a real server",
+        about: "a command runs on a node of an unmodified program",
         text: "run the action {run} on {nodes}",
         disturbs: Disturbs::Process,
         lasts: false,
@@ -519,7 +519,7 @@ kinds! {
 
     IoError {
         name: "io-error",
-        about: "the syncs of a real server or tokio node fail, and later syncs do not store what they missed",
+        about: "the fsyncs of an unmodified program or tokio node fail, and later fsyncs do not store the lost writes",
         text: "let the syncs of files{files} on {nodes} fail",
         disturbs: Disturbs::Disk,
         lasts: true,
@@ -532,7 +532,7 @@ kinds! {
 
     Timeout {
         name: "timeout",
-        about: "these nodes are the first to miss their leader: they start an election now, and the others wait for it",
+        about: "the election timers of these nodes expire first, so they start an election while the others wait",
         text: "let {nodes} time out first",
         disturbs: Disturbs::Clock,
         lasts: false,
@@ -545,7 +545,7 @@ kinds! {
 
     Reset {
         name: "reset",
-        about: "the next TCP message of a real server is lost, and both ends of its connection get a reset",
+        about: "the next TCP message of an unmodified program is lost, and both ends of its connection get a reset",
         text: "reset a connection of {nodes}",
         disturbs: Disturbs::Links,
         lasts: false,
@@ -558,7 +558,7 @@ kinds! {
 
     HoldConnection {
         name: "hold-connection",
-        about: "the next TCP message of a real server waits until the caller gives up or tries again",
+        about: "the next TCP message of an unmodified program waits until the caller gives up or tries again",
         text: "hold a connection of {nodes}",
         disturbs: Disturbs::Links,
         lasts: true,

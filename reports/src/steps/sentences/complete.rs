@@ -39,12 +39,12 @@ impl Explainer<'_> {
                         in_brackets(&cut(&content(kind, text), LONGEST))
                     ))
                 }
-                TraceEffect::Reply { text, .. } => Some(format!("answers {text}")),
+                TraceEffect::Reply { text, .. } => Some(format!("responds: {text}")),
                 TraceEffect::Claim { fact } => self.fact(fact, row.step),
                 TraceEffect::Write { text } => {
                     Some(format!("writes `{}`", cut(&plain(text), LONGEST)))
                 }
-                TraceEffect::Sync => Some("starts a sync".to_owned()),
+                TraceEffect::Sync => Some("starts an fsync".to_owned()),
                 other => client_act(other),
             });
         }

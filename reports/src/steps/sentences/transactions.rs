@@ -15,7 +15,7 @@ pub(crate) fn transaction(fact: &Fact, wording: &Wording) -> Option<String> {
     Some(match fact {
         // These facts are about an atomic commit.
         Fact::Begins { transaction } => {
-            let does = if wording.steps.is_empty() { "coordinates" } else { "takes up" };
+            let does = if wording.steps.is_empty() { "coordinates" } else { "starts handling" };
             format!("{does} {}", name(transaction))
         }
         Fact::Ends { transaction } => {
@@ -51,10 +51,10 @@ pub(crate) fn transaction(fact: &Fact, wording: &Wording) -> Option<String> {
             format!("compensates {} of {}", named(step), name(transaction))
         }
         Fact::Declines { transaction, step, .. } => {
-            format!("refuses {} of {} for good", named(step), name(transaction))
+            format!("permanently refuses {} of {}", named(step), name(transaction))
         }
         Fact::DeadLetters { transaction, .. } => {
-            format!("gives up an event of {} (dead letter)", name(transaction))
+            format!("gives up on an event of {} (dead letter)", name(transaction))
         }
 
         // These facts are about a lock and its fencing tokens.

@@ -68,7 +68,7 @@ impl Captions<'_> {
             }
             TraceCause::Answer { from, text } => {
                 format!(
-                    "gets {from}'s {how}answer ({})",
+                    "gets {from}'s {how}response ({})",
                     quote_with_id(sent.map_or(text, |sent| sent.text))
                 )
             }
@@ -213,7 +213,7 @@ impl Captions<'_> {
 
         let words = match kind {
             ANSWER if to.is_client() => {
-                format!("answers {}", quote_with_id(text).replacen(' ', ": ", 1))
+                format!("responds to {}", quote_with_id(text).replacen(' ', ": ", 1))
             }
             REQUEST if node.is_client() && starts => format!("asks {to}"),
             REQUEST if node.is_client() => format!("sends request {} to {to}", quote_with_id(text)),
