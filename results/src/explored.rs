@@ -144,7 +144,7 @@ pub struct Exploration {
     /// The bounds that had no effect.
     #[serde(default)]
     pub idle_bounds: Vec<String>,
-    /// The planted bugs that were never triggered.
+    /// The planted bugs that never changed anything.
     #[serde(default)]
     pub idle_bugs: Vec<String>,
     /// The kinds of fault in the scenario that the search did not try.

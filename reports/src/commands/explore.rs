@@ -110,7 +110,7 @@ fn add_first_limit(text: String, result: &Exploration) -> String {
         (&result.untried, "the search did not try ", ""),
         (&open, "the search did not check ", ""),
         (&result.idle_bounds, "the bound on ", " had no effect"),
-        (&result.idle_bugs, "", " never took effect"),
+        (&result.idle_bugs, "", " never changed anything"),
     ];
     match limits.iter().find(|(names, ..)| !names.is_empty()) {
         Some((names, before, after)) => format!("{text}, but {before}{}{after}", listed(names)),

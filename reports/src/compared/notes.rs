@@ -175,7 +175,7 @@ fn caveats(Contender { summary, declared, caveats, .. }: &Contender) -> Vec<Stri
         }
     }
     for bug in &summary.idle_bugs {
-        all.push(format!("the planted bug {bug} was never triggered"));
+        all.push(format!("the planted bug {bug} never changed anything"));
     }
 
     // Requests without an answer distort latencies and costs.
