@@ -6,7 +6,7 @@ use sim_core::Property;
 /// Checked for every service whose clients see single operations.
 pub const LINEARIZABLE: Property = Property::safety(
     "linearizable",
-    "each operation takes effect at one instant between its call and its return",
+    "operations appear atomic, in an order that respects real time",
 );
 /// Checked for every service whose clients see transactions.
 pub const SERIALIZABLE: Property =

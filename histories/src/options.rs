@@ -241,7 +241,7 @@ fn has_name(history: &History, name: &str) -> bool {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Level {
-    /// Each operation takes effect at one instant between its call and its return.
+    /// Operations appear atomic, in an order that respects real time.
     Linearizable,
     /// One order explains all results, and keeps the order of each client's operations.
     Sequential,
@@ -299,7 +299,7 @@ impl Level {
         self == other || next.iter().any(|weaker| weaker.implies(other))
     }
 
-    /// Whether each operation takes effect at one instant between its call and its return.
+    /// Whether operations must appear atomic, in an order that respects real time.
     pub(crate) fn is_real_time(self) -> bool {
         matches!(self, Level::Linearizable | Level::StrictSerializable)
     }

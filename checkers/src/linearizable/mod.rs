@@ -1,6 +1,6 @@
-//! Linearizability: whether the operations of all clients can be put into one order, in which each takes effect at
-//! some instant between its call and its return, and in which a single copy of the service would have given the same
-//! replies (Herlihy and Wing, 1990).
+//! Linearizability (Herlihy and Wing, 1990): whether a single copy of the service, executing one operation at a time,
+//! could have given all the replies. It may execute overlapping operations in any order, but an operation that ended
+//! before another one started must come first.
 //!
 //! This question is NP-complete (Gibbons and Korach), so several techniques work together. A history is linearizable
 //! exactly when the operations on each key are (the locality theorem of Herlihy and Wing). Each key goes to the

@@ -11,7 +11,7 @@ common::planted_bugs! {
         "compare Jepsen, etcd 3.4.3: the first revision of a watch";
     WatchSplitsTransaction "watch-splits-transaction" [GAPLESS_WATCHES] []
         "A watch reports only one of several keys that a transaction has changed.",
-        "breaks etcd's API guarantees: a list of events is complete";
+        "breaks etcd's API guarantees: a watch gets all changes of a revision together";
     ResumesWithoutReading "resumes-without-reading" [GAPLESS_WATCHES] []
         "A client whose watch was ended by a compaction watches from now on, without reading the keys again.",
         "Cilium, discussion in pull request 3011";

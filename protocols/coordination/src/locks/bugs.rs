@@ -14,7 +14,7 @@ common::planted_bugs! {
         "breaks a rule in the Redis documentation, \"Distributed Locks\": the clock drift";
     UnlocksForOthers "unlocks-for-others" [MUTUAL_EXCLUSION] []
         "A client releases the lock with a plain `DEL`, without comparing the value.",
-        "Redis documentation, \"Distributed Locks\": the correct implementation with a single instance";
+        "Redis documentation, \"Distributed Locks\": only the owner may delete the key";
     ExtendsOnMinority "extends-on-minority" [MUTUAL_EXCLUSION] [Cut]
         "A client believes that its lock is extended when one instance has agreed.",
         "breaks a rule in the Redis documentation, \"Distributed Locks\": extending the lock";

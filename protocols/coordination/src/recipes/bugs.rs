@@ -12,10 +12,10 @@ common::planted_bugs! {
         "Hunt and others, \"ZooKeeper\", 2010, section 2.4: simple locks";
     SortsByName "sorts-by-name" [FIRST_COME] []
         "Clients sort the queue by the names of the keys, and not by the revisions that created them.",
-        "breaks a rule in ZooKeeper recipes, \"Locks\": the lowest sequence number has the lock";
+        "breaks a rule in ZooKeeper recipes, \"Locks\": sequence numbers decide who is first in the queue";
     EntersWithoutCheck "enters-without-check" [MUTUAL_EXCLUSION] [Cut]
         "A client takes the lock when the key before its own is gone, without listing the queue again.",
-        "ZooKeeper recipes, \"Locks\": after the notification, go to step 2";
+        "ZooKeeper recipes, \"Locks\": a client that is woken must list the queue again";
     SuspensionIgnored "suspension-ignored" [MUTUAL_EXCLUSION] [Cut]
         "A client that cannot renew its session continues until the service answers that it has ended.",
         "CURATOR-206; Consul #1843";

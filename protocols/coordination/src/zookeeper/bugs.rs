@@ -32,10 +32,10 @@ common::planted_bugs! {
         "Hunt and others, \"ZooKeeper\", 2010, section 2.4: simple locks";
     SortsWholeNames "sorts-whole-names" [MUTUAL_EXCLUSION FIRST_COME] []
         "Clients sort the queue by the whole names, which start with the session, and not by the numbers.",
-        "ZooKeeper recipes: the lowest sequence number has the lock; Kazoo's lock explains the mistake";
+        "ZooKeeper recipes: sequence numbers decide who is first in the queue; Kazoo's lock explains the mistake";
     EntersWithoutCheck "enters-without-check" [MUTUAL_EXCLUSION] [Cut]
         "A client takes the lock when the node before its own is gone, without listing the queue again.",
-        "ZooKeeper recipes, \"Locks\": after the notification, go to step 2";
+        "ZooKeeper recipes, \"Locks\": a client that is woken must list the queue again";
     SuspensionIgnored "suspension-ignored" [MUTUAL_EXCLUSION] [Cut]
         "A client without a connection still believes that it holds the lock.",
         "CURATOR-206";

@@ -23,7 +23,7 @@ common::planted_bugs! {
         "breaks the contract in Consul's documentation of sessions";
     TtlNotReset "ttl-not-reset" [SESSION_TTL] []
         "A renewal succeeds, but does not extend the session.",
-        "breaks a rule in Consul's documentation of sessions: the TTL is a lower bound";
+        "breaks a rule in Consul's documentation of sessions: a renewed session lasts for its whole TTL";
     LockOutlivesSession "lock-outlives-session" [SESSION_HEALTH] [Cut]
         "A session ends, but its lock stays taken.",
         "breaks the behavior `release` in Consul's documentation of sessions";

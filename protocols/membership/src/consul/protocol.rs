@@ -40,7 +40,7 @@ const ALWAYS: &[Property] = &[
 
 const UNLESS_STALE: &[Property] = &[
     LINEARIZABLE
-        .means("in each data center, an operation takes effect at one instant during its call"),
+        .means("in each data center, operations appear atomic and respect real time"),
     HEALTHY_LOOKUPS,
     ACCESS_RULES,
 ];
