@@ -157,13 +157,15 @@ impl Books {
             (Verdict::Broken, Some(last)) => return self.explain(last, unknown),
             (Verdict::Holds, _) => String::new(),
             (Verdict::Unknown, _) => format!(
-                "the search among {unknown} transfers with an unknown result reached its limit"
+                "the search reached its limit, because {unknown} transfers have an unknown result"
             ),
-            _ => "no final read had all accounts".to_owned(),
+            _ => "no final read covered all accounts".to_owned(),
         };
         let mut truth = FinalVerdict::new(TOLD_THE_TRUTH, verdict, &why);
-        truth.evidence =
-            Some(Evidence::new((self.transfers.len() - unknown) as u64, "answered transfers"));
+        truth.evidence = Some(Evidence::new(
+            (self.transfers.len() - unknown) as u64,
+            "transfers with a known result",
+        ));
         [truth, FinalVerdict::new(RUNS_ONCE, verdict, &why)]
     }
 

@@ -160,7 +160,7 @@ impl Exam {
         let passed = self.time - (self.deadline - self.now);
         self.now = self.now + PAUSE.max(Span(passed.0 / 16));
         if !cluster.run_until(self.now) {
-            self.obstacle = Some("the run reached its limit of steps");
+            self.obstacle = Some("the run reached its step limit");
         }
         true
     }

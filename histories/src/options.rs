@@ -4,21 +4,21 @@ use crate::history::{History, Operation, Verb};
 use crate::read::Test;
 use crate::value::Value;
 
-/// How a history is judged.
+/// How a history is checked.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Options {
     /// The data type. By default, it is guessed from the operations.
     pub model: Option<Model>,
-    /// The consistency that is demanded. By default, it is that of the stored test, or [`Model::default_level`].
+    /// The required consistency level. By default, it is that of the recorded test, or [`Model::default_level`].
     pub level: Option<Level>,
-    /// The first value of each register or counter, or the total of a bank.
+    /// The initial value of each register or counter, or the total of a bank.
     pub initial: Value,
     /// Whether the balances of a bank may be negative.
     pub allow_negative: bool,
     /// Whether to skip the search for the operations that conflict.
     pub no_explain: bool,
-    /// What the test demanded that recorded the history.
+    /// What the test that recorded the history required.
     pub test: Test,
     /// Whether explanations show times as they are. Otherwise they count from the first operation.
     #[doc(hidden)]
@@ -58,11 +58,11 @@ pub enum Model {
     VersionedRegister,
     /// `broadcast` of a message, and `read` of all messages.
     Broadcast,
-    /// A set that only grows, and may be stale.
+    /// A grow-only set, whose reads may be stale.
     GSet,
-    /// A counter that only grows, and may be stale.
+    /// A grow-only counter, whose reads may be stale.
     GCounter,
-    /// A counter that may be stale.
+    /// A counter that goes up and down, and whose reads may be stale.
     PnCounter,
     /// `generate` of an id.
     UniqueIds,
@@ -101,7 +101,8 @@ impl Model {
         Self::ALL[self as usize].0
     }
 
-    /// The levels at which it can be judged, each before those that it implies. Some models have an invariant instead.
+    /// The levels at which it can be checked, each before those that it implies. Some data types have an invariant
+    /// instead.
     pub fn levels(self) -> &'static [Level] {
         use {Level::*, Model::*};
         match self {
@@ -237,7 +238,7 @@ fn has_name(history: &History, name: &str) -> bool {
     history.operations.iter().any(|operation| history.names.value(operation.name).text() == name)
 }
 
-/// The consistency that is demanded.
+/// The required consistency level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Level {

@@ -64,7 +64,7 @@ fn judge_at(
     // A history that was read only in part cannot be judged.
     let mut found = match &history.stopped {
         Some(reason) => Finding::undecided(&format!(
-            "{reason}; until then, {} operations were read",
+            "{reason}; up to that point, {} operations were read",
             count(all.len() as u64)
         )),
         None => {
@@ -121,7 +121,7 @@ fn unless_interrupted(task: &Task<'_>, found: Finding) -> Finding {
     let may_be_late = found.verdict == Verdict::Broken && found.anomalies.iter().all(is_missing);
     match test.is_interrupted && !test.has_recovered && needs_final_reads && may_be_late {
         true => Finding::undecided(
-            "the test ended before its final reads, so an update that is missing may be lost or only late",
+            "the test ended before its final reads, so a missing update may be lost or only late",
         ),
         false => found,
     }
@@ -188,20 +188,20 @@ fn note_stored_level(task: &Task<'_>) {
     let note = match test.isolation.as_slice() {
         _ if task.options.level.is_some() => return,
         _ if task.model == Model::Queue && test.forbids_duplicates => {
-            "the stored test allows any order, but no duplicates".into()
+            "the recorded test allows any order, but no duplicates".into()
         }
         _ if task.level == Level::Eventual && test.is_eventual => {
-            "the stored test allows stale reads".into()
+            "the recorded test allows stale reads".into()
         }
         all if all.is_empty() || !is_transactional(task.model) => return,
         all if all.iter().all(|demand| demand.is_exact) => {
-            format!("the stored test demands {names}")
+            format!("the recorded test requires {names}")
         }
         all if all.iter().all(|demand| demand.level == task.level) => {
-            format!("the stored test demands {names}, but only {level} is checked")
+            format!("the recorded test requires {names}, but only {level} is checked")
         }
         _ => format!(
-            "the stored test demands {names}, but only the levels that they imply are checked"
+            "the recorded test requires {names}, but only the levels that they imply are checked"
         ),
     };
 
@@ -227,8 +227,9 @@ fn note_doubtful_keys(task: &Task<'_>) {
 
 /// Returns a note for each key that is missing, or that has the same plain text as an earlier one.
 fn doubts_about_keys(keys: &[Value]) -> Vec<Option<&'static str>> {
-    let missing = "an operation has no key, but others have one; it is judged apart from them";
-    let alike = "a key differs from another only by blanks or quotes; they are judged apart";
+    let missing =
+        "an operation has no key, although others have one; it is checked separately from them";
+    let alike = "two keys differ only in spaces or quotes; they are checked as separate keys";
 
     let mut seen = rustc_hash::FxHashSet::default();
     let doubt = |key: &Value| {
@@ -248,13 +249,10 @@ fn note_stored_end(task: &Task<'_>) {
     let test = &task.options.test;
     let mut notes = task.notes.borrow_mut();
     if test.is_interrupted {
-        notes.add(
-            "the log ends before the end of its test; only the logged operations are judged",
-            0,
-        );
+        notes.add("the log ends before its test did; only the logged operations are checked", 0);
     }
     if let Some(failure) = &test.failure {
-        notes.add(&format!("the stored test {failure}"), 0);
+        notes.add(&format!("the recorded test {failure}"), 0);
     }
 }
 
@@ -272,8 +270,8 @@ fn check_verbs(history: &History, model: Model, options: &Options) -> Result<(),
     let name = history.names.value(operation.name).name();
     let verbs: Vec<_> = verbs.iter().map(|verb| format!("{verb:?}").to_lowercase()).collect();
     let message = format!(
-        "the {}model {} has no operation `{name:.60}`; expected {}. Choose another --model, or \
-         write --ignore {name:.60} if it changes no data",
+        "the {}data type {} has no operation `{name:.60}`; expected {}. Choose another --model, or write --ignore \
+         {name:.60} if it changes no data",
         if options.model.is_none() { "guessed " } else { "" },
         model.name(),
         either(&verbs),
@@ -284,7 +282,7 @@ fn check_verbs(history: &History, model: Model, options: &Options) -> Result<(),
 fn level(model: Model, options: &Options) -> Result<Level, Error> {
     let levels = model.levels();
     let refuse =
-        |problem: String| Err(Error::new(0, format!("the model {} {problem}", model.name())));
+        |problem: String| Err(Error::new(0, format!("the data type {} {problem}", model.name())));
     match (options.level, levels.first()) {
         (None, _) => {
             let isolation = options.test.isolation.first().filter(|_| is_transactional(model));
@@ -294,14 +292,15 @@ fn level(model: Model, options: &Options) -> Result<Level, Error> {
             let stored = isolation.map(|demand| &demand.level).or(eventual).copied();
             Ok(stored.or(model.default_level()).unwrap_or(Level::Linearizable))
         }
-        (Some(_), None) => {
-            refuse("checks an invariant, and has no levels; leave out --level".into())
-        }
+        (Some(_), None) => refuse(
+            "is checked against an invariant, and has no consistency levels; leave out --level"
+                .into(),
+        ),
         (Some(level), Some(first)) if level.is_real_time() => Ok(*first),
         (Some(level), _) if levels.contains(&level) => Ok(level),
         (Some(level), _) => {
             let names: Vec<_> = levels.iter().map(|level| level.name().to_owned()).collect();
-            refuse(format!("has no level {}; use {}", level.name(), either(&names)))
+            refuse(format!("does not support the level {}; use {}", level.name(), either(&names)))
         }
     }
 }

@@ -4,15 +4,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Rng, Span, SpanRange};
 
-/// Exponential backoff. These are added options of `[clients]`.
+/// Exponential backoff. These options belong to `[clients]`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Backoff {
-    /// The pause after a failed request or attempt: it starts at the lower limit, and doubles after each failure up to
-    /// the upper limit. Not set: no backoff.
+    /// How long a client waits after a failed request or attempt. The wait starts at the lower end of this range, and
+    /// doubles after each failure, up to the upper end. By default, there is no backoff.
     pub backoff: Option<SpanRange>,
-    /// If true, each pause of `backoff` is drawn between zero and its full length, so that clients do not retry in
-    /// step ("full jitter").
+    /// If true, each `backoff` wait is chosen at random between zero and its full length (full jitter), so that clients
+    /// do not all retry at once.
     pub jitter: bool,
 }
 

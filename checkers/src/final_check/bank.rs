@@ -22,7 +22,7 @@ pub(crate) fn check(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
         Some(obstacle) => exam.skip(PROPERTIES, obstacle),
         None if !exam.is_whole => exam.skip(PROPERTIES, "a node stayed down"),
         None if accounts > MOST_ACCOUNTS => {
-            exam.skip(PROPERTIES, "there were more than 10000 accounts")
+            exam.skip(PROPERTIES, "there were more than 10,000 accounts")
         }
         None => audit(cluster, exam, accounts),
     }
@@ -101,7 +101,7 @@ fn audit(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam, accounts: u32) {
         (_, Some(obstacle)) => exam.skip(PROPERTIES, obstacle),
         (Some(books), _) => exam.verdicts.extend(books.judge()),
         (None, _) => {
-            exam.skip(PROPERTIES, "no final audit succeeded");
+            exam.skip(PROPERTIES, "no final read of all accounts succeeded");
             if !exam.is_new_question {
                 keys::report(exam, &Bank::show_op(&op));
             }

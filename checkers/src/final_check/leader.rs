@@ -20,7 +20,7 @@ pub(crate) fn check(cluster: &mut dyn Cluster<Election>, exam: &mut Exam) {
     let verdict = if why.is_some() { Verdict::Broken } else { Verdict::Holds };
     let why = why.map(|why| format!("{why}, long after all faults had healed"));
     let mut found = FinalVerdict::new(LEADER_AGAIN, verdict, &why.unwrap_or_default());
-    found.evidence = Some(Evidence::new(exam.live.len() as u64, "asked nodes"));
+    found.evidence = Some(Evidence::new(exam.live.len() as u64, "nodes asked for their leader"));
     exam.verdicts.push(found);
 }
 

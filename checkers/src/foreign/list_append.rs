@@ -42,7 +42,7 @@ pub fn read(text: &str) -> Result<Vec<Transaction>, Error> {
             if earlier.is_some() {
                 return Err(Error::new(
                     map.line,
-                    "a transaction starts before the last one of its process has ended",
+                    "a transaction starts before the previous one of its process has ended",
                 ));
             }
             let number = process.unwrap_or(next_unused);

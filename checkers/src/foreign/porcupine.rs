@@ -16,14 +16,14 @@ pub fn text_kv(text: &str) -> Result<History<TextKv>, Error> {
 
 fn op(event: &Event) -> Result<TextOp, Error> {
     let Some(Value::Text(key)) = event.map.get("key").map(|key| &key.value) else {
-        return Err(event.error("this map has no `:key` with a text"));
+        return Err(event.error("this map needs a `:key` that is a string"));
     };
     let action = match (event.f.as_str(), event.value()) {
         ("get", _) => TextAction::Get,
         ("put", Value::Text(text)) => TextAction::Put(text.clone()),
         ("append", Value::Text(text)) => TextAction::Append(text.clone()),
         ("put" | "append", _) => {
-            return Err(event.error("the `:value` of a `:put` or `:append` must be a text"));
+            return Err(event.error("the `:value` of a `:put` or `:append` must be a string"));
         }
         (other, _) => {
             let message =
@@ -37,7 +37,7 @@ fn op(event: &Event) -> Result<TextOp, Error> {
 fn reply(event: &Event) -> Result<Option<TextReply>, Error> {
     match (event.f.as_str(), event.value()) {
         ("get", Value::Text(text)) => Ok(Some(TextReply::Text(text.clone()))),
-        ("get", _) => Err(event.error("the `:value` of a finished `:get` must be a text")),
+        ("get", _) => Err(event.error("the `:value` of a finished `:get` must be a string")),
         _ => Ok(Some(TextReply::Done)),
     }
 }

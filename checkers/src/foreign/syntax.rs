@@ -340,7 +340,7 @@ impl<'t> Parser<'t> {
             at += 1;
         }
         self.at = self.text.len();
-        Err(Error::new(line as usize, "the text that starts here has no closing quote"))
+        Err(Error::new(line as usize, "the string that starts here has no closing quote"))
     }
 }
 

@@ -92,7 +92,7 @@ impl Judgement {
             (None, Verdict::Holds | Verdict::NotJudged) => String::new(),
             (None, Verdict::Broken) => "no order of the operations explains the replies".into(),
             (None, Verdict::Unknown) => format!(
-                "{} of {} keys not decided within the budget of {} configurations per key",
+                "the search reached its limit on {} of {} keys ({} search states per key)",
                 self.undecided, self.keys, self.budget
             ),
         }

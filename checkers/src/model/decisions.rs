@@ -127,7 +127,11 @@ impl Model for Decisions {
 
     fn warnings(clients: &ClientsOf<Self>, settings: &Settings) -> Vec<SettingWarning> {
         let lowered = || {
-            SettingWarning::changed("clients.rivals", settings.clients, "there are no more clients")
+            SettingWarning::changed(
+                "clients.rivals",
+                settings.clients,
+                "the scenario has only that many clients",
+            )
         };
         (clients.load.rivals > settings.clients).then(lowered).into_iter().collect()
     }
@@ -148,13 +152,14 @@ impl Model for Decisions {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct DecisionLoad {
-    /// How many clients propose values for the same decision, each its own value; 0 means all.
+    /// How many clients compete for each decision, each proposing a different value. 0 means all clients.
     pub rivals: u32,
     /// The weight of proposals, relative to reads.
     pub proposals: u32,
     /// The weight of reads, relative to proposals.
     pub reads: u32,
-    /// Whether clients with a fixed interval start at the same time, and therefore stay in step.
+    /// Whether clients with a fixed `interval` start together, so that they keep sending their requests at the same
+    /// moments.
     pub in_step: bool,
 }
 

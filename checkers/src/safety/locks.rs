@@ -17,12 +17,12 @@ use sim_core::{ClientEffect, Evidence, Fact, FaultStep, NodeId, Property, Servic
 /// Checked by [`Locks`].
 pub const MUTUAL_EXCLUSION: Property = Property::safety(
     "mutual-exclusion",
-    "two clients never believe at the same time that they hold the same lock, unless one was paused",
+    "two clients never believe they hold the same lock, unless one was paused",
 );
 /// Checked by [`Locks`].
 pub const FENCED: Property = Property::safety(
     "fenced",
-    "the database accepts no write with an old fencing token after one with a newer token",
+    "the database rejects a write once it has accepted a newer fencing token",
 );
 
 /// What clients and protected systems have claimed about locks.

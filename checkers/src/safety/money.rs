@@ -53,7 +53,8 @@ impl<P: Process<Service = Bank>> Invariant<P> for AuditsAddUp {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == AUDITS_ADD_UP.name).then(|| Evidence::new(self.audits, "answered audits"))
+        (property == AUDITS_ADD_UP.name)
+            .then(|| Evidence::new(self.audits, "reads of all accounts"))
     }
 }
 

@@ -174,7 +174,7 @@ fn an_exceeded_budget_is_reported() {
     assert_eq!(judgement.verdict, Verdict::Unknown);
     assert_eq!(
         judgement.why(),
-        "1 of 1 keys not decided within the budget of 5 configurations per key"
+        "the search reached its limit on 1 of 1 keys (5 search states per key)"
     );
     assert!(judgement.spent <= 5);
 }

@@ -55,7 +55,9 @@ fn violation(
     let expected = given.map_or(first_total, i128::from);
     let reference = &history.operations[first];
     if given.is_none() {
-        let note = format!("assumed the total {expected} of the first read; --initial sets it");
+        let note = format!(
+            "assumed that the total is {expected}, as in the first read; set it with --initial"
+        );
         task.notes.borrow_mut().add(&note, reference.end_line);
     }
 

@@ -41,8 +41,7 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
 
     // Warn that a single file may look broken only because it lacks the writes of other clients.
     if found.verdict == Verdict::Broken && task.history.files.is_empty() {
-        let note =
-            "assumed that this file has the operations of all clients; if not, check their folder";
+        let note = "assumed that this file has the operations of all clients; if it does not, check the whole folder";
         task.notes.borrow_mut().add(note, 1);
     }
     Ok(found)

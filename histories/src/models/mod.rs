@@ -58,9 +58,9 @@ impl Progress {
     pub fn stopped(&self) -> Option<String> {
         let reason = self.reason.take()?;
         Some(match self.ordered.get() {
-            0 => format!("{reason}; until then, no violation was found"),
+            0 => format!("{reason}; up to that point, no violation was found"),
             ordered => format!(
-                "{reason}; until then, an order was found for {} operations",
+                "{reason}; up to that point, an order was found for {} operations",
                 count(ordered)
             ),
         })
@@ -98,7 +98,8 @@ impl Finding {
     }
 
     pub fn nothing_to_judge() -> Finding {
-        let why = "no operation returned a result that could be wrong, such as a finished read";
+        let why = "there is nothing to check: no operation returned a result that could be wrong, \
+                   such as a completed read";
         Finding { verdict: Verdict::NotJudged, why: why.into(), ..Finding::default() }
     }
 }
@@ -196,7 +197,7 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         // Refuse an initial value for the remaining models, which always start empty.
         model if !task.options.initial.is_nil() => Err(Error::new(
             0,
-            format!("the model {} starts empty; leave out --initial", model.name()),
+            format!("the data type {} always starts empty; leave out --initial", model.name()),
         )),
         Model::ListAppend => transactions::judge(task),
         Model::Set | Model::GSet | Model::Broadcast => set::judge(task),

@@ -22,7 +22,8 @@ pub fn decode(bytes: Vec<u8>) -> Result<String, String> {
 ///
 /// Also if `go_on` returns false.
 pub fn decode_while(bytes: Vec<u8>, go_on: &dyn Fn() -> bool) -> Result<String, String> {
-    let bytes = unpack(bytes, go_on).map_err(|error| format!("cannot unpack it: {error}"))?;
+    let bytes =
+        unpack(bytes, go_on).map_err(|error| format!("cannot decompress the file: {error}"))?;
     let utf16 = results::utf16::decode(&bytes)
         .map(|chars| chars.map(|c| c.unwrap_or(char::REPLACEMENT_CHARACTER)).collect());
     let text = match utf16 {
@@ -66,7 +67,7 @@ fn append(from: &mut dyn Read, plain: &mut Vec<u8>, go_on: &dyn Fn() -> bool) ->
     const PART: usize = 1 << 20;
     while from.take(PART as u64).read_to_end(plain)? == PART && plain.len() <= MOST_BYTES {
         if !go_on() {
-            return Err(io::Error::other("the caller ended it"));
+            return Err(io::Error::other("reading was cancelled"));
         }
     }
     match plain.len() > MOST_BYTES {

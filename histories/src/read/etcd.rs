@@ -37,7 +37,7 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
     let wanted = input.get("Range").and_then(|range| range.get("Revision")?.int());
     let current = output.get("Revision").and_then(Node::int);
     if wanted > Some(0) && wanted < current {
-        let note = "did not check the content of a read of an earlier revision";
+        let note = "did not check what a read at an earlier revision returned";
         reader.history.notes.add(note, line);
     }
 

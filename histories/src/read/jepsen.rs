@@ -50,7 +50,10 @@ fn by_index(events: &[Event<'_>], reader: &mut Reader<'_>) -> impl Iterator<Item
         let before = order.last().map_or(i64::MIN, |(index, _)| *index);
         let index = event.index.unwrap_or(before);
         if index < before {
-            reader.history.notes.add("sorted an event by its index", event.line);
+            reader
+                .history
+                .notes
+                .add("an event was out of order, and was sorted by its index", event.line);
         }
         order.push((index, at));
     }
@@ -146,7 +149,10 @@ fn lines<'t>(
         match columns(words).map(|columns| row(columns, line, &mut parser)) {
             Some(Ok(event)) => {
                 if !is_whole {
-                    reader.history.notes.add("the last line has no end, and may be cut off", line);
+                    reader
+                        .history
+                        .notes
+                        .add("the last line has no line break, and may be truncated", line);
                 }
                 pairing.take(event, reader)?;
             }

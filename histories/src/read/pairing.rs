@@ -7,9 +7,9 @@ use crate::history::{Fault, History, NEVER, Operation, Status, Verb};
 use crate::value::{Numbering, Value};
 use std::mem::take;
 
-const ONLY_ENDS: &str = "the history has only completions, so it is judged as sequential: each operation starts \
-                         after the one before it has ended";
-const NO_CALL: &str = "ignored an `info` event without a call";
+const ONLY_ENDS: &str = "the history has completions but no invocations, so it is checked as if \
+                         each operation started after the previous one had ended";
+const NO_CALL: &str = "ignored an `info` event that has no `invoke`";
 
 /// A call, the end of an operation, or a fault.
 #[derive(Default)]
@@ -106,7 +106,7 @@ impl<'t> Pairing<'t> {
             let previous = self.last_index.replace(index);
             if previous >= Some(index) {
                 let message =
-                    format!("the index {index} occurs twice; expected one test in a file");
+                    format!("the index {index} occurs twice; a file must contain only one test");
                 return Err(Error::new(event.line as usize, message));
             }
         }
@@ -158,7 +158,7 @@ impl<'t> Pairing<'t> {
     ) -> Result<(), Error> {
         // Refuse an end that lacks something that only its call would show.
         let missing = match name.verb {
-            Verb::Echo => "what was sent; expected its `invoke` before",
+            Verb::Echo => "what was sent; expected an `invoke` before it",
             verb if event.f.is_empty() && verb != Verb::Txn => "the operation; expected an `f`",
             _ => "",
         };
@@ -185,7 +185,7 @@ impl<'t> Pairing<'t> {
         let text = format!("{:.60} {}", event.f.trim_start_matches(':'), event.value);
         let time = event.time.or(self.last_time).unwrap_or(0);
         history.faults.push(Fault { line: event.line, place: self.place, time, text });
-        history.notes.add("ignored an event of the nemesis", event.line);
+        history.notes.add("ignored a nemesis event", event.line);
     }
 
     /// Starts an operation.
@@ -202,11 +202,12 @@ impl<'t> Pairing<'t> {
             let before = history.operations[before].line;
             if event.process.is_nil() {
                 let message = format!(
-                    "this call overlaps that of line {before}; expected a `process` in both"
+                    "this call overlaps the call on line {before}; expected a `process` in both"
                 );
                 return Err(Error::new(event.line as usize, message));
             }
-            history.notes.add("a process went on without the end of this operation", before);
+            let note = "an operation never completed before its process started the next one";
+            history.notes.add(note, before);
         }
 
         let verb = if is_transaction(&event.value) { Verb::Txn } else { name.verb };
@@ -293,7 +294,10 @@ impl<'t> Pairing<'t> {
         operation.is_final |= event.is_final;
         let contradicts_call = complete(operation, event.value);
         if contradicts_call {
-            history.notes.add("took the value of an `ok` that differs from its call", event.line);
+            history.notes.add(
+                "an `ok` has a different value than its `invoke`; used the value of the `ok`",
+                event.line,
+            );
         }
 
         // Count the successful polls whose results are missing in this file.
@@ -319,12 +323,10 @@ impl<'t> Pairing<'t> {
             if let Some(operation) =
                 history.operations.iter().find(|operation| operation.times[1] < operation.times[0])
             {
-                let message = "this end has a time before its call; expected a monotonic clock, or an `index`";
+                let message = "this completion is earlier than its call; expected a monotonic clock, or an `index`";
                 return Err(Error::new(operation.end_line as usize, message));
             }
-            history
-                .notes
-                .add("the events are not in the order of their times, and were sorted", line);
+            history.notes.add("the events were out of order, and were sorted by time", line);
         }
 
         if self.has_tuples && !self.has_plain {
@@ -340,8 +342,9 @@ impl<'t> Pairing<'t> {
 fn without_call(event: &Event<'_>, name: Name, history: &History) -> Error {
     let process = &event.process;
     let name = history.names.value(name.number);
-    let message =
-        format!("process {process} ends {name} without a call; expected its `invoke` before");
+    let message = format!(
+        "process {process} completes {name} without a call; expected an `invoke` before it"
+    );
     Error::new(event.line as usize, message)
 }
 

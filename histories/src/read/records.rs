@@ -4,8 +4,8 @@ use crate::Error;
 use crate::history::Notes;
 use checkers::foreign::syntax::{Node, Parser};
 
-pub const NO_EVENT: &str = "ignored a line that is no operation";
-pub const CUT_OFF: &str = "ignored the last event, which is cut off";
+pub const NO_EVENT: &str = "ignored a line that is not an operation";
+pub const CUT_OFF: &str = "ignored the last event, which is truncated";
 
 /// Whether a text starts with a map, or with a tagged one such as `#jepsen.history.Op{`.
 pub fn starts_map(text: &str) -> bool {
@@ -59,7 +59,7 @@ pub fn each<'t>(
             let (other, after) = rest.split_once('\n').unwrap_or((rest, ""));
             let is_comment = other.starts_with(['#', '/']);
             if !is_comment && has_event(other) {
-                let message = "this line has a part of an event; expected `{` at its start";
+                let message = "this line has only a part of an event; expected `{` at its start";
                 return Err(Error::new(line, message));
             }
             notes.add(NO_EVENT, line as u32);

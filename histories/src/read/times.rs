@@ -40,9 +40,11 @@ impl Clock {
             None => self.of_text(node.text().trim()),
         };
         let help = match time {
-            None => "expected a number, a text such as \"12.5ms\", or \"2025-01-31T12:00:00.5Z\"",
+            None => {
+                "expected a number, or a string such as \"12.5ms\" or \"2025-01-31T12:00:00.5Z\""
+            }
             Some(_) if self.is_guessed && self.has_numbers && self.has_others => {
-                "some times have a unit and others have none; name it with --time-unit"
+                "some times have a unit and others have none; give the missing unit with --time-unit"
             }
             Some(time) => return Ok(time),
         };
@@ -145,8 +147,7 @@ pub fn order(history: &mut History) {
 
         let last_called = called - 1;
         if last_called != index && all[last_called].times[0] == end_time {
-            let note =
-                "an operation ends at the time when another starts; they count as concurrent";
+            let note = "one operation ends exactly when another starts; they count as concurrent";
             history.notes.add(note, all[index].end_line);
         }
     }

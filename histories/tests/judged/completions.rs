@@ -33,7 +33,7 @@ fn they_run_one_after_another_and_the_report_says_so() {
         for text in ends(events) {
             let checked = judged(&text);
             assert_eq!(checked.verdict, verdict, "{text}");
-            assert!(checked.notes[0].what.contains("only completions"), "{text}");
+            assert!(checked.notes[0].what.contains("no invocations"), "{text}");
         }
     }
 }

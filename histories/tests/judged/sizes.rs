@@ -227,7 +227,7 @@ fn the_watch_ends_reading_and_judging_for_every_model() {
         for history in [part, whole] {
             let checked = histories::judge(&history, &Options::default(), &stop).unwrap();
             assert!(
-                checked.verdict == Unknown && checked.why.starts_with("enough; until then"),
+                checked.verdict == Unknown && checked.why.starts_with("enough; up to that point"),
                 "{first}: {checked:?}"
             );
         }

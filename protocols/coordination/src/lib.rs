@@ -41,11 +41,11 @@ use zookeeper::{ZooKeeperService, tree::Tree};
 #[inline]
 pub fn all() -> Catalogue {
     family! {
-        "etcd" => Raft<EtcdService> as "the store of etcd on Raft: revisions, transactions, leases and watches";
+        "etcd" => Raft<EtcdService> as "etcd's key-value store on Raft: revisions, transactions, leases and watches";
             adds etcd::added::STORE,
-        "zookeeper" => Zab<ZooKeeperService> as "the tree and the lock of ZooKeeper on Zab";
+        "zookeeper" => Zab<ZooKeeperService> as "ZooKeeper's data tree and lock recipe, on Zab";
             adds zookeeper::added::TREE,
-        "keeper" => Raft<ZooKeeperService> as "the tree and the lock of ZooKeeper on Raft, as in ClickHouse Keeper";
+        "keeper" => Raft<ZooKeeperService> as "ZooKeeper's data tree and lock recipe on Raft, as in ClickHouse Keeper";
             adds session::application::NO_PRODUCT,
         "etcd-recipes" => Raft<Recipes<Store>> as "locks, elections, barriers, queues and other recipes on etcd";
             adds etcd::added::RECIPES,

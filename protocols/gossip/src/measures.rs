@@ -12,13 +12,13 @@ pub(crate) fn all() -> Vec<OwnMeasure> {
             "time from an update to its arrival at the last node that receives it")
             .means(Stake::Cost)
             .follows(&["spread-rounds"])
-            .labelled("from an update to its last arrival"),
+            .labelled("time until an update's last arrival"),
         own_measure!("spread-delay", Time, "mean time from an update to its arrival at another node")
             .means(Stake::Cost)
             .follows(&["spread-rounds"])
             .asks("How long does a node wait for an update?", Better::Less),
         own_measure!("spread-rounds", Ratio,
-            "rounds from an update to its arrival at the last node that receives it, as a mean")
+            "mean number of rounds until an update arrives at the last node that receives it")
             .means(Stake::Cost)
             .first()
             .asks("How many rounds does an update need to reach its last node?", Better::Less)
@@ -30,7 +30,7 @@ pub(crate) fn all() -> Vec<OwnMeasure> {
             .labelled("share of nodes that an update misses")
             .first()
             .asks("What share of the nodes does an update miss?", Better::Less),
-        own_measure!("missed-updates", Count, "pairs of an update and a node that it never reaches")
+        own_measure!("missed-updates", Count, "nodes that an update never reaches, summed over all updates")
             .means(Stake::Harm)
             .follows(&["residue"]),
 
@@ -42,7 +42,7 @@ pub(crate) fn all() -> Vec<OwnMeasure> {
         own_measure!("resurrections", Count, "times that a deleted value came back to a node")
             .means(Stake::Loss)
             .labelled("deleted values that came back"),
-        own_measure!("repeated-updates", Count, "updates that were applied again because their request arrived again")
+        own_measure!("repeated-updates", Count, "updates that were applied twice because their request arrived twice")
             .means(Stake::Effort),
     ]
 }

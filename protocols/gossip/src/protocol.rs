@@ -27,6 +27,6 @@ pub(crate) fn draws(written: Option<&[Written]>) -> bool {
 pub(crate) fn unused_load(written: Option<&[Written]>, keys: &[&str]) -> Vec<SettingWarning> {
     let unused = keys.iter().filter(|_| !draws(written));
     unused
-        .map(|key| SettingWarning::ignored(key, "clients call only the written operations"))
+        .map(|key| SettingWarning::ignored(key, "clients send only the scripted requests"))
         .collect()
 }

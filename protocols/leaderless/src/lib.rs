@@ -25,7 +25,7 @@ use consensus::raft::Raft;
 pub fn all() -> Catalogue {
     family! {
         "dynamo" => dynamo::Dynamo; adds dynamo::added::ADDITIONS,
-        "raft-store" => Raft<store::Store> as "Raft with the clients of `dynamo`, to compare the two",
+        "raft-store" => Raft<store::Store> as "Raft with the workloads of `dynamo`, for comparing the two",
         "logical-clocks" => clocks::Clocks,
         "snapshots" => snapshots::ChandyLamport,
     }

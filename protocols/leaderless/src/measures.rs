@@ -30,23 +30,23 @@ pub(crate) fn dynamo() -> Vec<OwnMeasure> {
 
         // Conflicts between writes.
         own_measure!("lost-writes", Count,
-            "acknowledged writes that are gone although no remaining write had seen them")
+            "acknowledged writes that were lost, and not replaced by a write that had seen them")
             .means(Stake::Loss)
-            .labelled("acknowledged writes that are gone"),
+            .labelled("acknowledged writes lost"),
         own_measure!("siblings", Count samples, "concurrent versions that a read returned")
             .means(Stake::Cost)
             .labelled("versions that a read returned"),
 
         // Repairs and hints.
-        own_measure!("divergent-keys", Count, "keys of which a replica lacked a version when the last fault healed")
+        own_measure!("divergent-keys", Count, "keys for which some replica lacked a version when the last fault healed")
             .means(Stake::Effort),
         own_measure!("repair-time", Time samples,
             "time from the end of the last fault until all replicas have all earlier versions")
             .means(Stake::Cost)
-            .labelled("from the last fault to repaired replicas"),
-        own_measure!("handoffs", Count, "hints that substitutes removed after a handoff")
+            .labelled("time to repair replicas after the faults"),
+        own_measure!("handoffs", Count, "hints that substitute nodes removed after a handoff")
             .means(Stake::Neutral),
-        own_measure!("hints-replayed", Count, "hints that coordinators removed after their replica had them")
+        own_measure!("hints-replayed", Count, "hints that coordinators removed after delivering them")
             .means(Stake::Neutral),
 
         // Tombstones, and changes of the ring.
@@ -66,7 +66,7 @@ pub(crate) fn dynamo() -> Vec<OwnMeasure> {
 #[rustfmt::skip]
 pub(crate) fn store() -> Vec<OwnMeasure> {
     vec![
-        own_measure!("unserved", Count, "operations that were refused, or that their client gave up")
+        own_measure!("unserved", Count, "operations that were refused, or that their client abandoned")
             .means(Stake::Harm)
             .total()
             .first()
@@ -83,9 +83,9 @@ pub(crate) fn store() -> Vec<OwnMeasure> {
             .first()
             .asks("How many seats are oversold?", Better::Less),
         own_measure!("lost-likes", Count,
-            "likes that the last read lacks although they were confirmed at least 2 s earlier")
+            "likes missing from the last read, although confirmed at least 2 s before it")
             .means(Stake::Loss)
-            .labelled("confirmed likes that are gone")
+            .labelled("confirmed likes lost")
             .first()
             .asks("How many likes are lost?", Better::Less),
     ]
@@ -111,7 +111,7 @@ pub(crate) fn snapshots() -> Vec<OwnMeasure> {
         own_measure!("snapshot-time", Time samples,
             "time from the start of a global snapshot until its initiator has all parts")
             .means(Stake::Cost)
-            .labelled("from the start of a snapshot to its end"),
+            .labelled("time to complete a snapshot"),
         own_measure!("markers-per-snapshot", Ratio, "markers per complete global snapshot, without retransmissions")
             .means(Stake::Cost),
         own_measure!("money-counted", Count samples, "money at the nodes and in the channels of a global snapshot")

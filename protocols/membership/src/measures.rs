@@ -12,7 +12,7 @@ pub(crate) fn swim() -> Vec<OwnMeasure> {
             "times that a running node was declared dead; each incarnation counts once")
             .means(Stake::Harm)
             .first()
-            .labelled("running nodes declared dead in a run")
+            .labelled("running nodes declared dead per run")
             .asks("How often is a running node declared dead?", Better::Less),
         own_measure!("first-suspicion", Time samples,
             "time from a crash until the first member suspects the node or declares it dead")
@@ -25,19 +25,20 @@ pub(crate) fn swim() -> Vec<OwnMeasure> {
             "time from a crash until all running members list the node as dead")
             .means(Stake::Cost)
             .follows(&["first-detection"])
-            .labelled("from a crash until all nodes know"),
+            .labelled("time until all nodes know of a crash"),
         own_measure!("false-suspicions", Count,
             "times that a running node was suspected; each incarnation counts once")
             .means(Stake::Effort),
-        own_measure!("healthy-deaths", Count, "false deaths of nodes that were never crashed, paused or slow")
+        own_measure!("healthy-deaths", Count,
+            "times that a node was declared dead although it never crashed, paused or was slow")
             .means(Stake::Harm)
             .follows(&["false-deaths"]),
 
         // Probes.
         own_measure!("failed-probes", Ratio,
-            "share of the probes of running nodes that got no answer, directly or through a relay")
+            "share of probes of running nodes that got no response, directly or through a relay")
             .means(Stake::Effort),
-        own_measure!("messages-per-probe", Ratio, "pings, requests to relays and their answers, per probe")
+        own_measure!("messages-per-probe", Ratio, "pings, requests to relays and their responses, per probe")
             .means(Stake::Cost),
         own_measure!("probe-gap", Count samples,
             "protocol periods between two probes of the same member by the same node")
@@ -46,14 +47,14 @@ pub(crate) fn swim() -> Vec<OwnMeasure> {
         // Joins and leaves.
         own_measure!("join-time", Time samples, "time from the start of a join until all members list the node")
             .means(Stake::Cost)
-            .labelled("from a join until all members know"),
+            .labelled("time until all members know of a join"),
         own_measure!("leave-time", Time samples,
             "time from the start of a leave until all members list the node as left")
             .means(Stake::Cost)
-            .labelled("from a leave until all members know"),
-        own_measure!("suspected-leaves", Count, "leaves after which a member accused the node")
+            .labelled("time until all members know of a leave"),
+        own_measure!("suspected-leaves", Count, "graceful leaves after which a member accused the node")
             .means(Stake::Effort),
-        own_measure!("failed-leaves", Count, "leaves after which a member declared the node dead")
+        own_measure!("failed-leaves", Count, "graceful leaves after which a member declared the node dead")
             .means(Stake::Harm),
     ]
 }
@@ -64,23 +65,23 @@ pub(crate) fn consul() -> Vec<OwnMeasure> {
         own_measure!("deregistration-time", Time samples,
             "time from a fault at an instance or its node until the catalog stops listing it")
             .means(Stake::Harm)
-            .labelled("until a failed instance is unlisted"),
-        own_measure!("unserved-calls", Ratio, "share of the calls to instances from the catalog that got no answer")
+            .labelled("time to unlist a failed instance"),
+        own_measure!("unserved-calls", Ratio, "share of calls to instances listed in the catalog that got no response")
             .means(Stake::Harm)
             .first(),
-        own_measure!("remote-lookups", Count, "lookups that another data center answered")
+        own_measure!("remote-lookups", Count, "lookups that another data center served")
             .means(Stake::Neutral),
         own_measure!("denied-requests", Count, "requests that the access rules refused")
             .means(Stake::Neutral),
         own_measure!("invalidated-sessions", Count,
-            "sessions that ended because a health check failed or their time ran out")
+            "sessions that ended because a health check failed or their TTL expired")
             .means(Stake::Harm),
         own_measure!("lock-delay-wait", Time samples,
             "time from the end of a session that held a lock until the next session acquires it")
             .means(Stake::Cost),
         own_measure!("lost-updates", Count, "increments of a counter that wrote the same number as an earlier one")
             .means(Stake::Loss),
-        own_measure!("watch-wakeups", Count, "answers to blocking queries that had a new index")
+        own_measure!("watch-wakeups", Count, "responses to blocking queries that had a new index")
             .means(Stake::Effort),
         own_measure!("watch-delay", Time samples, "time from a change until a blocking query returns its index")
             .means(Stake::Cost),

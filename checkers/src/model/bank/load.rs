@@ -10,21 +10,21 @@ use sim_core::{Chance, SettingWarning};
 pub struct BankLoad {
     /// The weight of transfers, relative to the other weights.
     pub transfers: u32,
-    /// The weight of audits of all accounts.
+    /// The weight of audits, which read all accounts in one transaction.
     pub audits: u32,
-    /// The weight of transactions on lists.
+    /// The weight of transactions that read and append to lists, which test the isolation level.
     pub lists: u32,
-    /// The number of accounts. Each opens with 100.
+    /// The number of accounts. Each opens with a balance of 100.
     pub accounts: u32,
     /// The highest amount of a transfer.
     pub amount: u64,
-    /// The number of lists. Clients of `two-phase-commit` move to new ones every 64 s; one read in eight goes to an
-    /// earlier list.
+    /// The number of lists. Clients of `two-phase-commit` switch to a new set of lists every 64 s, and send one read in
+    /// eight to an earlier list.
     pub keys: u32,
     /// The highest number of reads and appends in a transaction on lists.
     pub steps: u32,
-    /// How often a transaction uses the first account or the first list instead of a random one. This creates
-    /// contention. The account pays and receives equally often.
+    /// The probability that a transaction uses the first account or list instead of a random one, which creates
+    /// contention. That account pays and receives equally often.
     pub hot: Chance,
 }
 
@@ -47,11 +47,11 @@ impl BankLoad {
     pub(super) fn warnings(&self) -> Vec<SettingWarning> {
         let BankLoad { transfers, audits, lists, accounts, amount, keys, steps, .. } = *self;
         let mut all = SettingWarning::all_ignored(&[
-            (transfers == 0, "clients.amount", "there are no transfers"),
+            (transfers == 0, "clients.amount", "the workload has no transfers"),
             (
                 transfers == 0 && audits == 0 && lists > 0,
                 "clients.accounts",
-                "clients only use lists",
+                "the workload uses only lists",
             ),
             (lists == 0, "clients.keys clients.steps", "`clients.lists` is 0"),
         ]);
@@ -67,7 +67,7 @@ impl BankLoad {
         }
 
         if [transfers, audits, lists] == [0; 3] {
-            all.push(SettingWarning::changed("clients.audits", 1, "all weights are 0"));
+            all.push(SettingWarning::changed("clients.audits", 1, "all operation weights are 0"));
         }
         all
     }

@@ -9,9 +9,10 @@ use sim_core::{Chance, SettingWarning};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct KvLoad {
-    /// What clients do.
+    /// The workload: what the clients do.
     pub recipe: Recipe,
-    /// The number of keys. With `puts = 0` and a built-in protocol, a new key replaces each one that has 100 values.
+    /// The number of keys. With `puts = 0` and a built-in protocol, a key that has reached 100 values is replaced by a
+    /// new key.
     pub keys: u32,
     /// The weight of reads, relative to the other weights.
     pub gets: u32,
@@ -21,34 +22,35 @@ pub struct KvLoad {
     pub appends: u32,
     /// The weight of compare-and-swap operations.
     pub cas: u32,
-    /// The node that a client sends its reads to.
+    /// Which node a client sends its reads to.
     pub reads: Reads,
-    /// How often a client requests new members for the cluster, or asks who the members are. For protocols that can
-    /// change their members.
+    /// The probability that an operation changes the cluster's membership or reads it. Only for protocols that support
+    /// membership changes.
     pub reconfigure: Chance,
-    /// How many members a client requests with `reconfigure`. The nodes are random. 0 means a random number of members.
+    /// The size of the membership that a client requests with `reconfigure`. The nodes are chosen at random. With 0, so
+    /// is their number.
     pub members: u32,
-    /// The key of the account that clients withdraw from.
+    /// With the workload `debits`: the key of the account that clients withdraw from.
     pub account: u32,
-    /// The opening balance of the account.
+    /// With the workload `debits`: the opening balance of the account.
     pub opening: u64,
-    /// The amounts that clients withdraw, each once. The first client withdraws the first amount, and so on. The list
-    /// repeats if there are more clients.
+    /// With the workload `debits`: the amount that each client withdraws, once. The first client takes the first
+    /// amount, and so on. The list repeats if there are more clients.
     pub debits: Vec<u64>,
-    /// A planted bug (`client-retry-new-seq`): after a timeout, the client sends its request again under a new
-    /// number. Servers cannot recognise the repetition, so they may execute the request twice.
+    /// A planted bug (`client-retry-new-seq`): after a timeout, the client retries its request with a new sequence
+    /// number. Servers cannot recognise the retry, so they may execute the request twice.
     pub retry_as_new: bool,
 }
 
-/// What clients do.
+/// The workload: what the clients do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Recipe {
     /// Random reads and writes, chosen by their weights. No number is written twice.
     #[default]
     Mixed,
-    /// Each client withdraws once from the same account: it reads the balance and, if this is enough, swaps it for
-    /// the remaining amount.
+    /// Each client withdraws once from the same account. It reads the balance and, if that is enough, writes the
+    /// remaining amount with compare-and-swap.
     Debits,
 }
 
@@ -59,9 +61,9 @@ pub enum Reads {
     /// A random node for each read. This includes followers and deposed leaders.
     #[default]
     Any,
-    /// The node that the client takes for the leader.
+    /// The node that the client believes to be the leader.
     Leader,
-    /// The node with the shortest round trip from the site of the client. If it fails, the next nearest one.
+    /// The node with the shortest round trip from the client's site. If that node fails, the next nearest one.
     Nearest,
 }
 
@@ -105,7 +107,7 @@ impl KvLoad {
             (
                 !withdraws,
                 "clients.account clients.opening clients.debits",
-                "only the load `debits` uses it",
+                "only the workload `debits` uses it",
             ),
             (!reconfigures, "clients.members", "`clients.reconfigure` is 0"),
         ]);
@@ -115,7 +117,7 @@ impl KvLoad {
         );
         all.extend(SettingWarning::raised("clients.keys", self.keys.into(), 1));
         if [self.gets, self.puts, self.appends, self.cas] == [0; 4] && !withdraws {
-            all.push(SettingWarning::changed("clients.gets", 1, "all weights are 0"));
+            all.push(SettingWarning::changed("clients.gets", 1, "all operation weights are 0"));
         }
         all
     }

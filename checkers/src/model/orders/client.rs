@@ -12,17 +12,18 @@ use sim_core::ClientContext;
 pub struct OrderLoad {
     /// The weight of orders that can succeed, relative to the other weights.
     pub good: u32,
-    /// The weight of orders from customers with little money, for articles of which few are left.
+    /// The weight of orders that compete for scarce resources: the customer has little money, and the article is nearly
+    /// sold out.
     pub tight: u32,
-    /// The weight of orders for zero pieces, which cannot be created.
+    /// The weight of orders for zero items, which fail when the order is created.
     pub empty: u32,
-    /// The weight of orders from a customer without money, which cannot be charged.
+    /// The weight of orders from a customer without money, which fail at the payment.
     pub poor: u32,
-    /// The weight of orders for an article that is sold out, which cannot be reserved.
+    /// The weight of orders for a sold-out article, which fail at the reservation.
     pub sold_out: u32,
-    /// The weight of orders to a place without delivery, which cannot be shipped.
+    /// The weight of orders to an address without delivery, which fail at shipping.
     pub unreachable: u32,
-    /// The weight of questions about the status of an order, or about the stock of an article.
+    /// The weight of queries for the status of an order or the stock of an article.
     pub questions: u32,
 }
 

@@ -195,12 +195,12 @@ impl Stopwatch {
     }
 
     pub fn evidence(&self) -> Evidence {
-        Evidence::new(self.steps, "steps long after the last fault")
+        Evidence::new(self.steps, "steps at which the election had to be over")
     }
 
     pub fn doubt(&self) -> Option<&'static str> {
         self.is_doubtful
-            .then_some("an election took far too long, but new faults kept disturbing it")
+            .then_some("an election took far too long, but new faults may have caused that")
     }
 }
 

@@ -51,7 +51,8 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     if task.model == Model::GCounter
         && let Some(operation) = all.iter().find(subtracts)
     {
-        return Err(operation.expected("no negative number; --model pn-counter allows it"));
+        return Err(operation
+            .expected("a number that is not negative; --model pn-counter allows negative ones"));
     }
 
     if task.level == Level::Eventual {

@@ -94,7 +94,7 @@ fn worst(task: &Task<'_>, judge: &mut dyn FnMut(&[usize]) -> Finding) -> Finding
 
 fn without_final_read() -> Finding {
     Finding::undecided(
-        "no final read has finished after the last update, so an update that is missing may be lost or only late. \
-         End the test with a pause, and then with a read on each node",
+        "no final read finished after the last update, so a missing update may be lost or only late. End the test \
+         with a quiet period, followed by a read on each node",
     )
 }

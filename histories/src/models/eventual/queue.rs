@@ -84,13 +84,13 @@ fn one_queue(task: &Task<'_>, indices: &[usize], counts: &mut Counts) -> Finding
     let unreceived = missing(history, &values, u32::MAX);
     if unreceived.len() > unseen {
         return Finding::undecided(
-            "some values were not received, and no `drain` after them shows whether they are lost",
+            "some values were never dequeued, and no later `drain` shows whether they are lost",
         );
     }
 
     counts.possibly_lost += unreceived.len() as u64;
     let note =
-        "a value was never received, but an operation with an unknown result can have taken it";
+        "a value was never received, but an operation with an unknown result may have taken it";
     for &enqueue in &unreceived {
         task.notes.borrow_mut().add(note, all[enqueue].line);
     }

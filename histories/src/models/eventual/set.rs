@@ -50,7 +50,7 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         task.history.operations.iter().find(|operation| operation.verb == Verb::Remove)
     {
         let message =
-            "the level eventual is for sets that only grow; use another --level for `remove`";
+            "the level eventual supports only grow-only sets; use another --level for `remove`";
         return Err(Error::new(operation.line as usize, message));
     }
 

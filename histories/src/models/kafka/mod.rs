@@ -52,7 +52,9 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         }
         if steps.contains(&Step::Unstored) {
             logs.unstored_until = logs.unstored_until.max(operation.end);
-            task.notes.borrow_mut().add("the result of a poll is not stored", operation.end_line);
+            task.notes
+                .borrow_mut()
+                .add("the result of a poll is not stored in the file", operation.end_line);
         }
 
         logs.steps.push(steps);

@@ -48,12 +48,12 @@ fn check_values(history: &History) -> Result<(), Error> {
         match (operation.verb, &operation.value) {
             _ if operation.status == Status::Fail => {}
             (Verb::Enqueue, Value::Nil) => {
-                let expected = "another one, because nil means that the queue is empty";
+                let expected = "a value other than nil, because nil means that the queue is empty";
                 return Err(operation.expected(expected));
             }
             (Verb::Drain, Value::Nil | Value::List(_)) => {}
             (Verb::Drain, _) if operation.is_ok() => {
-                return Err(operation.expected("a list of all values that it received"));
+                return Err(operation.expected("a list of all drained values"));
             }
             _ => {}
         }

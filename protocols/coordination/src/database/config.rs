@@ -10,31 +10,33 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// If true, transactions take no locks, and check at their end that the rows they read are unchanged.
+    /// If true, transactions take no locks. Instead, each one checks before it commits that the rows it read are
+    /// unchanged.
     pub optimistic: bool = false,
-    /// What the database does about deadlocks.
+    /// How the database prevents or resolves deadlocks.
     pub deadlocks: Deadlocks = Deadlocks::Detection,
-    /// The smallest thing that has a lock.
+    /// The smallest unit that can be locked.
     pub granularity: Granularity = Granularity::Row,
-    /// If true, a scan locks its whole table, and other statements announce their locks on the levels above their row,
-    /// with `IS` or `IX`.
+    /// If true, a scan locks its whole table, and other statements take intention locks (`IS` or `IX`) on the levels
+    /// above their row.
     pub intention_locks: bool = true,
     /// The time that a statement takes.
     pub statement: SpanRange = SpanRange::millis(2, 6),
     /// The time that it takes to get a free lock.
     pub lock_cost: Span = Span::micros(100),
-    /// With `detection`: the time between two searches for deadlocks.
+    /// With `deadlocks = "detection"`: the time between two searches for deadlocks.
     pub detect_every: Span = Span::millis(20),
-    /// With `timeout`: how long a transaction waits for a lock.
+    /// With `deadlocks = "timeout"`: how long a transaction waits for a lock.
     pub lock_timeout: Span = Span::millis(100),
-    /// The longest pause after the first abort. It doubles with each further one, up to 64 times as long.
+    /// The longest wait before a transaction retries after its first abort. It doubles with each further abort, up to
+    /// 64 times this value.
     pub back_off: Span = Span::millis(10),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }
 
-/// What the database does about deadlocks.
+/// How the database prevents or resolves deadlocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Deadlocks {
@@ -48,11 +50,11 @@ pub enum Deadlocks {
     Detection,
     /// A transaction aborts when it has waited too long.
     Timeout,
-    /// Nothing.
+    /// Deadlocks are neither prevented nor resolved.
     Ignore,
 }
 
-/// The smallest thing that has a lock.
+/// The smallest unit that can be locked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Granularity {

@@ -19,7 +19,7 @@ impl Protocol for Database {
     type Safety = (CompatibleLocks, Cycles, Queues, Attempts);
 
     fn about() -> &'static str {
-        "one database server with two-phase locking or optimistic validation"
+        "one database server with two-phase locking or optimistic concurrency control"
     }
 
     /// Declares the promises, limits and measures of the database for these options.
@@ -28,13 +28,13 @@ impl Protocol for Database {
         let Config { optimistic, deadlocks, .. } = *config;
         let prevents = [Deadlocks::Ordering, Deadlocks::WaitDie, Deadlocks::WoundWait];
         let liveness = [
-            ALL_END.means("after all faults have healed, every attempt commits or aborts"),
-            LIVE_AGAIN.means("after all faults have healed, new transactions commit"),
+            ALL_END.means("after the faults heal, every transaction attempt commits or aborts"),
+            LIVE_AGAIN.means("after the faults heal, new transactions commit"),
         ];
 
         let mut measures = crate::measures::database();
         for measure in measures.iter_mut().filter(|own| own.measure.name == "deadlock-time") {
-            measure.label = Some("from a deadlock to its end");
+            measure.label = Some("time to resolve a deadlock");
         }
 
         Description::<Self>::new()
@@ -95,7 +95,7 @@ fn warnings(setup: &Setup<'_, Database>) -> Vec<SettingWarning> {
             (
                 deadlocks != Deadlocks::Detection,
                 "detect-every",
-                "only the strategy `detection` has a detector",
+                "only the strategy `detection` has a deadlock detector",
             ),
             (
                 deadlocks != Deadlocks::Timeout,
@@ -106,7 +106,7 @@ fn warnings(setup: &Setup<'_, Database>) -> Vec<SettingWarning> {
             (
                 granularity == Granularity::Database,
                 "intention-locks",
-                "the database has only one lock",
+                "there is only one lock, for the whole database",
             ),
         ]
     };

@@ -18,7 +18,7 @@ pub struct Load {
     pub statements: NonZeroU8 = const { NonZeroU8::new(3).unwrap() },
     /// The share of statements that read a whole table.
     pub scans: Chance = Chance::percent(0),
-    /// The share of the other statements that read and change their row.
+    /// Of the statements that are not scans, the share that read and update their row.
     pub updates: Chance = Chance::percent(50),
 }
 }

@@ -39,8 +39,9 @@ pub const RECIPES: Additions = Additions {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Locking {
-    /// `race`: the lock is one key, and all waiting workers try to create it when it is deleted. `queue`: each worker
-    /// has a key, and waits for the one that was created before its own, as in `concurrency.Mutex`.
+    /// How workers compete for the lock. `race`: the lock is one key, and all waiting workers try to create it when it
+    /// is deleted. `queue`: each worker creates its own key, and waits for the one created before it, as in
+    /// `concurrency.Mutex`.
     pub mutex: Mutex,
 }
 
@@ -58,16 +59,17 @@ pub enum Mutex {
 }
 
 common::with_defaults! {
-/// The times of the load `kubernetes`.
+/// The timing of the workload `kubernetes`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Election {
-    /// `kubernetes`: a candidate takes over a lease that it has seen unchanged for this time.
+    /// With the workload `kubernetes`: a candidate takes over a lease that it has seen unchanged for this long.
     pub lease_duration: Span = Span::secs(15),
-    /// `kubernetes`: a leader that has tried to renew its lease for this time exits, and starts again as a new
-    /// candidate.
+    /// With the workload `kubernetes`: a leader that has failed to renew its lease for this long exits, and restarts as
+    /// a new candidate.
     pub renew_deadline: Span = Span::secs(10),
-    /// `kubernetes`: the time between two attempts. Candidates add up to 1.2 times this time.
+    /// With the workload `kubernetes`: the time between two attempts to acquire or renew the lease. Candidates add a
+    /// random delay of up to 1.2 times this value.
     pub retry_period: Span = Span::secs(2),
 }
 }

@@ -4,16 +4,16 @@ use crate::declared::{FENCED, GAPLESS_WATCHES, LINEARIZABLE, MUTUAL_EXCLUSION};
 
 common::planted_bugs! {
     ExpireIgnoresRenewal "expire-ignores-renewal" [LINEARIZABLE MUTUAL_EXCLUSION] []
-        "The store ends a lease although it was renewed after the leader had proposed its end.",
+        "The store expires a lease although it was renewed after the leader had proposed the expiry.",
         "etcd #12528 and #15247, fixed in pull request 16822";
     WatchSkipsRevision "watch-skips-revision" [GAPLESS_WATCHES] []
-        "A watch that continues after a revision skips the next one.",
+        "A watch that resumes after a revision skips the next revision.",
         "compare Jepsen, etcd 3.4.3: the first revision of a watch";
     WatchSplitsTransaction "watch-splits-transaction" [GAPLESS_WATCHES] []
         "A watch reports only one of several keys that a transaction has changed.",
         "breaks etcd's API guarantees: a watch gets all changes of a revision together";
     ResumesWithoutReading "resumes-without-reading" [GAPLESS_WATCHES] []
-        "A client whose watch was ended by a compaction watches from now on, without reading the keys again.",
+        "After a compaction cancels its watch, a client watches only for new changes, without reading the keys again.",
         "Cilium, discussion in pull request 3011";
     LockOverwrites "lock-overwrites" [MUTUAL_EXCLUSION] []
         "A client takes the lock without checking that no other client has it.",
@@ -31,12 +31,13 @@ common::planted_bugs! {
         "The database makes payments without comparing the fencing tokens.",
         "Kleppmann, \"How to do distributed locking\", 2016";
     TokenPerConnection "token-per-connection" [FENCED] [Cut]
-        "The database compares a fencing token only with those of the same client.",
+        "The database compares a fencing token only with earlier tokens of the same client.",
         "breaks a rule in Kleppmann, \"How to do distributed locking\", 2016";
     TokenInMemory "token-in-memory" [FENCED] [Crash Pause]
         "The database keeps the newest fencing token only in memory, and forgets it in a crash.",
         "breaks a rule in Kleppmann, \"How to do distributed locking\", 2016";
     CompactionDropsDeletion "compaction-drops-deletion" [GAPLESS_WATCHES] []
-        "A compaction at the revision of a deletion removes it, so a watch that starts at this revision misses it.",
+        "A compaction at the revision of a deletion discards that deletion, so a watch that starts at this revision \
+         misses it.",
         "etcd #18089, fixed in 3.5.16; measured in 3.4.23";
 }

@@ -10,15 +10,15 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Load {
-    /// What the clients do.
+    /// The workload: what the clients do.
     pub recipe: Recipe = Recipe::Lock,
-    /// The time after which the lock is free if its holder does not renew it.
+    /// The time after which the lock expires if its holder does not renew it.
     pub expiry: Span = Span::secs(30),
-    /// How long a worker holds the lock before it pays.
+    /// How long a worker holds the lock before it makes a payment, which is the write that the lock protects.
     pub work: SpanRange = SpanRange::millis(200, 500),
-    /// Whether the database refuses payments with old fencing tokens.
+    /// Whether the database refuses payments with outdated fencing tokens.
     pub fenced: bool = true,
-    /// `copies`: the number of keys that clients copy.
+    /// With the workload `copies`: the number of keys of which each client keeps a cached copy.
     pub keys: u32 = 3,
     /// The planted bugs, from the options of the protocol.
     #[serde(skip)]
@@ -26,15 +26,15 @@ pub struct Load {
 }
 }
 
-/// What the clients do.
+/// The workload: what the clients do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Recipe {
-    /// They take a lock, and pay while they hold it.
+    /// Clients take a lock, and make a payment while they hold it.
     #[default]
     Lock,
-    /// They keep copies of keys, and change the keys.
+    /// Clients change keys, and keep cached copies of them up to date with watches.
     Copies,
-    /// They elect a leader as the controllers of Kubernetes do. It pays while it leads.
+    /// Clients elect a leader as Kubernetes controllers do. The leader makes payments.
     Kubernetes,
 }

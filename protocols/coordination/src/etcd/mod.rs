@@ -124,7 +124,11 @@ impl Model for EtcdService {
         ];
         let mut all = unused_settings(&options, true);
         if copies && clients.load.keys == 0 {
-            all.push(SettingWarning::changed("clients.keys", 1, "clients need a key to copy"));
+            all.push(SettingWarning::changed(
+                "clients.keys",
+                1,
+                "clients need at least one key to copy",
+            ));
         }
         all
     }
@@ -132,11 +136,11 @@ impl Model for EtcdService {
         let locks = clients.load.recipe == Recipe::Lock;
         let mut all = application::warnings(locks, clients.load.recipe != Recipe::Copies, added);
         all.extend(SettingWarning::all_ignored(&[
-            (!locks, "mutex", "only the load `lock` uses it"),
+            (!locks, "mutex", "only the workload `lock` uses it"),
             (
                 locks && added.get::<Locking>().mutex == Mutex::Race,
                 "reads",
-                "the log treats all operations of this load as writes",
+                "the log treats all operations of this workload as writes",
             ),
         ]));
         all

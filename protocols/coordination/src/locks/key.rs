@@ -93,7 +93,8 @@ common::with_defaults! {
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct KeyOptions {
-    /// Whether the owner can take its lock again. `SET NX` fails, so a client that repeats it waits for its own key.
+    /// Whether the owner can take its own lock again. In Redis, a second `SET NX` fails, so a client that retries it
+    /// has to wait for its own key.
     pub owner_retakes: bool = true,
 }
 }

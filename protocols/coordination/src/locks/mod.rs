@@ -92,7 +92,7 @@ impl<K: Kind> Model for Lock<K> {
         let mut all = vec![
             SettingWarning::ignored(
                 "clients.interval",
-                "a worker waits for `think` between its attempts",
+                "a worker waits for the think time (`think`) between its attempts",
             ),
             SettingWarning::ignored(".operations", "the workers choose their own requests"),
         ];
@@ -100,7 +100,7 @@ impl<K: Kind> Model for Lock<K> {
             all.push(SettingWarning::changed(
                 "clients.think",
                 "1us",
-                "this is the shortest pause of a worker",
+                "that is the shortest think time of a worker",
             ));
         }
         all

@@ -7,9 +7,9 @@ use sim_core::Property;
 use sim_core::fault::FaultKind;
 
 const EXCLUSIVE: Property = MUTUAL_EXCLUSION.means(
-    "two clients never believe at the same time that they hold the lock; a holder renews it, and stops if that fails",
+    "two clients never both believe they hold the lock, if holders stop when a renewal fails",
 );
-const SERVED_AGAIN: Property = LIVE_AGAIN.means("clients are served again after the faults");
+const SERVED_AGAIN: Property = LIVE_AGAIN.means("after the faults heal, clients are served again");
 
 /// Describes servers whose lock is exclusive under these faults.
 pub(super) fn exclusive_under<'a, P: Protocol>(under: &[FaultKind]) -> Description<'a, P> {

@@ -410,8 +410,8 @@ fn warnings(setup: &Setup<'_, Redis>) -> Vec<SettingWarning> {
         if options.wait_replicas > 0
             && setup.clients.is_some_and(|clients| clients.timeout <= options.wait_timeout)
         {
-            let why = "a worker repeats its take after clients.timeout, and its own key then blocks it; \
-                    write a shorter wait-timeout or a longer clients.timeout";
+            let why = "a worker retries its request for the lock after clients.timeout, and is then \
+                       blocked by its own key; write a shorter wait-timeout or a longer clients.timeout";
             all.push(SettingWarning::changed("wait-timeout", "clients.timeout", why));
         }
         return all;

@@ -29,10 +29,11 @@ impl Kind for Independent {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// If true, a crash loses the key (`appendonly no`). Otherwise each change is on disk before it is answered
+    /// If true, a crash loses the key (`appendonly no`). Otherwise each change is on disk before the response is sent
     /// (`appendfsync always`).
     pub in_memory: bool,
-    /// How long an instance does not answer after a restart. With `in-memory`, it must be longer than the expiry.
+    /// How long an instance ignores requests after a restart. With `in-memory`, the lock is safe only if this is longer
+    /// than its expiry.
     pub restart_delay: Span,
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
     #[schemars(with = "Vec<Bug>")]

@@ -21,12 +21,12 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Load {
-    /// The time after which the lock is free if its holder does not extend it.
+    /// The time after which the lock expires if its holder does not extend it.
     pub expiry: Span = Span::secs(30),
-    /// How long a worker holds the lock before it pays.
+    /// How long a worker holds the lock before it makes a payment, which is the write that the lock protects.
     pub work: SpanRange = SpanRange::millis(200, 500),
-    /// Whether the database refuses payments with old fencing tokens. Redis and Redlock have no such tokens, and refuse
-    /// `true`. Default: true for `lock-service`, otherwise false.
+    /// Whether the database refuses payments with outdated fencing tokens. Redis and Redlock have no such tokens, so
+    /// `true` is an error for them. Default: true for `lock-service`, otherwise false.
     pub fenced: bool = true,
     /// The planted bugs, from the options of the protocol.
     #[serde(skip)]

@@ -151,14 +151,14 @@ impl Progress {
     }
 
     pub fn not_judged() -> Evidence {
-        Evidence::new(0, "conditions under which all clients could work")
+        Evidence::new(0, "conditions in which the clients could be expected to make progress")
     }
 
     /// If work is missing with an excuse, the promise is not judged.
     pub fn evidence(&self, is_missing: bool) -> Evidence {
         match is_missing && self.is_hindered() || !self.all().any(|client| self.runs(client)) {
             true => Progress::not_judged(),
-            false => Evidence::new(self.completed, "completed pieces of work"),
+            false => Evidence::new(self.completed, "completed units of work"),
         }
     }
 }

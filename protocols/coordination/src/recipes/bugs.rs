@@ -5,19 +5,19 @@ use checkers::model::BugAbout;
 
 common::planted_bugs! {
     CreateRetriedBlindly "create-retried-blindly" [NO_ORPHANS] []
-        "A client whose `create` was not answered joins the queue again under a new name.",
+        "A client whose `create` got no response joins the queue again under a new name.",
         "CURATOR-45 and CURATOR-79";
     WatchesHolder "watches-holder" [NO_HERD] []
-        "All waiting clients watch the first key of the queue, so that its end wakes the herd.",
+        "All waiting clients watch the first key of the queue, so its deletion wakes them all (a thundering herd).",
         "Hunt and others, \"ZooKeeper\", 2010, section 2.4: simple locks";
     SortsByName "sorts-by-name" [FIRST_COME] []
-        "Clients sort the queue by the names of the keys, and not by the revisions that created them.",
+        "Clients sort the queue by key name, instead of by the revision that created each key.",
         "breaks a rule in ZooKeeper recipes, \"Locks\": sequence numbers decide who is first in the queue";
     EntersWithoutCheck "enters-without-check" [MUTUAL_EXCLUSION] [Cut]
         "A client takes the lock when the key before its own is gone, without listing the queue again.",
         "ZooKeeper recipes, \"Locks\": a client that is woken must list the queue again";
     SuspensionIgnored "suspension-ignored" [MUTUAL_EXCLUSION] [Cut]
-        "A client that cannot renew its session continues until the service answers that it has ended.",
+        "A client that cannot renew its session keeps working until the service reports that the session has ended.",
         "CURATOR-206; Consul #1843";
     ReaderChecksNeighbour "reader-checks-neighbour" [MUTUAL_EXCLUSION] []
         "A reader waits only for a writer that is directly before it in the queue.",
@@ -41,13 +41,13 @@ common::planted_bugs! {
         "A leader sends its tasks without a fencing token, so that a deposed leader can still execute one.",
         "Kleppmann, \"How to do distributed locking\", 2016";
     RoundsShareFolder "rounds-share-folder" [ALL_TOGETHER] []
-        "All rounds of a barrier use the same key `ready`, which is never deleted.",
+        "All rounds of a barrier use the same `ready` key, which is never deleted.",
         "breaks a rule in ZooKeeper recipes, \"Double Barriers\", for a barrier that is used again";
     LeavesWhenWoken "leaves-when-woken" [ALL_TOGETHER] []
         "A member leaves a barrier at its first notification, without listing the members again.",
         "compare Curator, pull request 416";
     PutRetriedBlindly "put-retried-blindly" [EACH_ONCE] []
-        "A producer whose request was not answered puts the item into the queue again.",
+        "A producer whose request got no response puts the item into the queue again.",
         "Jepsen, jetcd 0.8.2: retries of requests that are not idempotent";
     TakesWithoutClaim "takes-without-claim" [EACH_ONCE] []
         "A consumer gets the first item and then deletes it, without checking that it is still there.",
@@ -62,13 +62,13 @@ common::planted_bugs! {
         "A configuration is published without a check that it is valid.",
         "breaks the rule that a version is validated before its release";
     RollbackIgnored "rollback-ignored" [WHOLE_CONFIG] []
-        "A client applies only versions that are higher than its own, and so ignores a roll-back.",
+        "A client applies only versions that are higher than its own, and so ignores a rollback.",
         "breaks the rule that changes are ordered by their revision";
     PersistentEntry "persistent-entry" [NO_DEAD_ENTRIES] [Cut]
         "An instance is registered with a key that stays when the session ends.",
         "breaks a rule in Hunt and others, \"ZooKeeper\", 2010, section 2.4: group membership";
     PublishOverwrites "publish-overwrites" [SAME_MESSAGES] []
-        "A member writes the next message of its group without checking that the place is still free.",
+        "A member writes its group's next message without checking that this position in the sequence is still free.",
         "a lost update: breaks the rule of compare-and-set";
     GetThenDelete "get-then-delete" [MUTUAL_EXCLUSION] [Cut]
         "A client reads that the lock is its own and then deletes it, although another client may hold it by then.",

@@ -10,27 +10,30 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Load {
-    /// What the clients do. `load` sets this.
+    /// The workload: what the clients do. The key `load` sets this.
     pub recipe: Recipe = Recipe::Lock,
-    /// The time after which a session ends if its client does not renew it. Clients renew it after a third.
+    /// The time after which a session expires if its client does not renew it. Clients renew after a third of this
+    /// time.
     pub expiry: Span = Span::secs(30),
-    /// How long a piece of work takes, for example under a lock.
+    /// How long one unit of work takes, such as the work done under a lock.
     pub work: SpanRange = SpanRange::millis(200, 500),
-    /// Whether the outside system refuses payments and tasks with old fencing tokens.
+    /// Whether the external system refuses payments and tasks with outdated fencing tokens.
     pub fenced: bool = true,
-    /// `shared-lock`: the share of turns in which a client only reads.
+    /// With the workload `shared-lock`: the share of lock acquisitions that are only for reading.
     pub readers: Chance = Chance::percent(70),
-    /// `semaphore`: the most holders at a time. `rate-limit`: the most requests in a period.
+    /// With the workload `semaphore`: the maximum number of holders at a time. With `rate-limit`: the maximum number of
+    /// requests per `period`.
     pub permits: u32 = 2,
-    /// `rate-limit`: the length of a window. `config`: the time between polls. `registry`: between health checks.
+    /// With the workload `rate-limit`: the length of a window. With `config`: the time between polls. With `registry`:
+    /// the time between health checks.
     pub period: Span = Span::secs(1),
-    /// `config`: how clients learn of a new version.
+    /// With the workload `config`: how clients learn of a new version.
     pub updates: Updates = Updates::Push,
-    /// `config`: whether one client tries each version before the others get it.
+    /// With the workload `config`: whether one client, the canary, tries each version before the others get it.
     pub staged: bool = false,
-    /// `registry`: who registers an instance.
+    /// With the workload `registry`: who registers an instance.
     pub registration: Registration = Registration::Itself,
-    /// `registry`: who chooses the instance for a call.
+    /// With the workload `registry`: who chooses the instance for a call.
     pub discovery: Discovery = Discovery::ClientSide,
     /// The planted bugs, from the options of the protocol.
     #[serde(skip)]
@@ -38,33 +41,33 @@ pub struct Load {
 }
 }
 
-/// What the clients do.
+/// The workload: what the clients do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Recipe {
-    /// They take an exclusive lock, and pay while they hold it.
+    /// Clients take an exclusive lock, and make a payment while they hold it.
     Lock,
-    /// The same, but readers share the lock.
+    /// Like `lock`, but readers share the lock.
     SharedLock,
-    /// The same as `lock`, but the holder calls a function that takes the lock again.
+    /// Like `lock`, but the holder calls a function that takes the lock again.
     ReentrantLock,
-    /// A limited number of them work at a time.
+    /// Clients share a semaphore, so that only a limited number work at a time.
     Semaphore,
-    /// Together, they send a limited number of requests in each period.
+    /// Clients share a limit on the number of requests in each period.
     RateLimit,
-    /// They elect a leader, which executes tasks.
+    /// Clients elect a leader, which executes tasks.
     Election,
-    /// All get the same orders, and only one may process each.
+    /// All clients receive the same orders, and each order must be processed by only one.
     Orders,
-    /// They start and end each round of work together.
+    /// Clients start and end each round of work together.
     Barrier,
-    /// Half of them put items into a queue, and the others process them.
+    /// Half of the clients put items into a queue, and the others process them.
     Queue,
-    /// One publishes versions of a configuration, and the others use them.
+    /// One client publishes versions of a configuration, and the others use them.
     Config,
     /// Instances of a service are registered, discovered and called.
     Registry,
-    /// They deliver the same messages and the same views of their group.
+    /// Clients form a group, and all deliver the same messages and membership views.
     Group,
 }
 
@@ -72,11 +75,11 @@ pub enum Recipe {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Updates {
-    /// By a watch.
+    /// Clients watch the configuration.
     Push,
-    /// By a read in each period.
+    /// Clients poll once per `period`.
     Pull,
-    /// By both.
+    /// Clients both watch and poll.
     Hybrid,
 }
 
@@ -84,7 +87,7 @@ pub enum Updates {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Registration {
-    /// The instance. Its entry ends with its session.
+    /// The instance registers itself. Its entry is removed when its session ends.
     #[serde(rename = "self")]
     Itself,
     /// A process beside each instance, which checks its health.

@@ -25,14 +25,14 @@ common::with_defaults! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Application {
-    /// If false, a holder neither renews its lock nor looks at the time, as with a plain `SET NX PX`.
+    /// If false, a holder neither renews its lock nor checks whether it has expired, as with a plain `SET NX PX`.
     /// `mutual-exclusion` is then not promised. ZooKeeper's client always renews.
     pub renew: bool = true,
     /// What a holder does when it has lost the lock or may have lost it.
     pub on_lost: OnLost = OnLost::Stop,
-    /// A worker gives up its turn if it does not get the lock in this time. Until then, one that polls tries every 100
-    /// ms, or with `backoff`. Without this key, a worker in a queue waits without a limit, and one that polls tries
-    /// once in each turn.
+    /// How long a worker tries to get the lock before it gives up. Until then, a polling worker retries every 100 ms,
+    /// or as `backoff` says. Without this key, a queued worker waits indefinitely, and a polling worker gives up after
+    /// one attempt.
     pub acquire_timeout: Option<Span> = None,
 }
 }
@@ -42,20 +42,21 @@ common::with_defaults! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Holder {
-    /// `election` and the three locks: what a client does when its session has ended or may have ended.
+    /// With `election` and the three lock workloads: what a client does when its session has ended or may have ended.
     pub on_lost: OnLost = OnLost::Stop,
 }
 }
 
 impl AddedConfig for Holder {}
 
-/// What a holder does without its lock.
+/// What a holder does when it has lost its lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum OnLost {
-    /// It stops its work.
+    /// The holder stops its work.
     Stop,
-    /// It finishes its work, and pays. An elected leader works on until a write is refused or gets no answer.
+    /// The holder finishes its work, and makes its payment. An elected leader keeps working until a write is refused or
+    /// gets no response.
     Continue,
 }
 
@@ -134,9 +135,9 @@ pub fn limit(expiry: &mut Span, added: &mut Added) -> Vec<SettingWarning> {
         *added = added.with(Timely(Span(expiry.0 / 10)));
     }
     let why = if *expiry < asked {
-        "the servers grant no longer one"
+        "the servers grant no longer expiry"
     } else if asked < rules.shortest {
-        "the servers grant no shorter one"
+        "the servers grant no shorter expiry"
     } else {
         "the servers grant only whole seconds"
     };
@@ -150,9 +151,17 @@ pub fn warnings(has_workers: bool, has_holders: bool, added: &Added) -> Vec<Sett
     let application = added.get::<Application>();
     let stays = added.get::<SessionRules>().watches != common::front::Watches::Move;
     SettingWarning::all_ignored(&[
-        (!has_workers, "clients.renew clients.acquire-timeout", "only the load `lock` uses it"),
-        (!has_holders, "clients.on-lost", "only the loads for locks and elections use it"),
-        (!application.renew, "clients.on-lost", "a holder that does not renew notices no loss"),
-        (!stays, "clients.require-leader", "watches move each second without `watch-keepalive`"),
+        (!has_workers, "clients.renew clients.acquire-timeout", "only the workload `lock` uses it"),
+        (!has_holders, "clients.on-lost", "only the lock and election workloads use it"),
+        (
+            !application.renew,
+            "clients.on-lost",
+            "a holder that does not renew never notices that it has lost the lock",
+        ),
+        (
+            !stays,
+            "clients.require-leader",
+            "without `watch-keepalive`, watches move to another member every second anyway",
+        ),
     ])
 }

@@ -310,20 +310,20 @@ pub fn unused_settings(options: &[(&str, bool)], has_reads: bool) -> Vec<Setting
     let mut all = vec![
         SettingWarning::ignored(
             "clients.interval",
-            "these clients start a turn only after the last one has ended",
+            "these clients start new work only after the previous work has ended",
         ),
         SettingWarning::ignored(".operations", "these clients choose their own operations"),
     ];
     for (key, _) in options.iter().filter(|(_, is_used)| !is_used) {
         all.push(SettingWarning::ignored(
             &format!("clients.{key}"),
-            "this load does not use it with these settings",
+            "this workload does not use it with these settings",
         ));
     }
     if !has_reads {
         all.push(SettingWarning::ignored(
             "reads",
-            "the log treats all operations of this load as writes",
+            "the log treats all operations of this workload as writes",
         ));
     }
     all

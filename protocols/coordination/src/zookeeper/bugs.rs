@@ -4,7 +4,7 @@ use crate::declared::*;
 
 common::planted_bugs! {
     ExpiresActiveSession "expires-active-session" [LINEARIZABLE] []
-        "The tree ends a session although it had a request after the leader had proposed its end.",
+        "A session expires although it sent a request after the leader had proposed the expiry.",
         "breaks the rule that the session's last request counts";
     ReadsDoNotRenew "reads-do-not-renew" [LINEARIZABLE] []
         "A request that only reads does not renew the session.",
@@ -13,25 +13,25 @@ common::planted_bugs! {
         "The ephemeral nodes of a session stay when it ends.",
         "compare ZOOKEEPER-2355";
     MultiPartial "multi-partial" [LINEARIZABLE] []
-        "If one of several changes is refused, the changes before it stay.",
+        "If one operation of a `multi` fails, the operations before it are not rolled back.",
         "breaks a rule of `multi` in ZooKeeper's Programmer's Guide";
     VersionNotChecked "version-not-checked" [LINEARIZABLE] []
-        "The data of a node is replaced although its version is not the expected one.",
+        "A node's data is replaced although its version is not the expected one.",
         "breaks the conditional updates in ZooKeeper's Programmer's Guide";
     ReadsOldState "reads-old-state" [SESSION_ORDER] []
-        "A replica answers a read although the client has already seen a newer state.",
+        "A replica serves a read although the client has already seen a newer state.",
         "breaks the single system image in ZooKeeper's Programmer's Guide";
     CreateRetriedBlindly "create-retried-blindly" [NO_ORPHANS] []
-        "A client whose `create` was not answered joins the queue again, without looking for its first node.",
+        "A client whose `create` got no response joins the queue again, without looking for its first node.",
         "ZooKeeper recipes, \"Recoverable Errors and the GUID\"; zk-ruby, issue 54";
     ReleaseNotRepeated "release-not-repeated" [NO_ORPHANS] []
-        "A client forgets its node although the request to delete it was not answered.",
+        "A client forgets its node although the request to delete it got no response.",
         "CURATOR-678";
     WatchesHolder "watches-holder" [NO_HERD] []
-        "All waiting clients watch the node of the client that has the lock, so that its end wakes the herd.",
+        "All waiting clients watch the lock holder's node, so its deletion wakes them all (a thundering herd).",
         "Hunt and others, \"ZooKeeper\", 2010, section 2.4: simple locks";
     SortsWholeNames "sorts-whole-names" [MUTUAL_EXCLUSION FIRST_COME] []
-        "Clients sort the queue by the whole names, which start with the session, and not by the numbers.",
+        "Clients sort the queue by the full node names, which start with the session, instead of by sequence number.",
         "ZooKeeper recipes: sequence numbers decide who is first in the queue; Kazoo's lock explains the mistake";
     EntersWithoutCheck "enters-without-check" [MUTUAL_EXCLUSION] [Cut]
         "A client takes the lock when the node before its own is gone, without listing the queue again.",
@@ -40,7 +40,8 @@ common::planted_bugs! {
         "A client without a connection still believes that it holds the lock.",
         "CURATOR-206";
     AdoptsOldNode "adopts-old-node" [MUTUAL_EXCLUSION] [Cut]
-        "A client with a new session takes the lock by the node of its last one, which is about to be deleted.",
+        "A client with a new session takes the lock through its previous session's node, which is about to be \
+         deleted.",
         "CURATOR-604";
     WatchFiresEarly "watch-fires-early" [TRUE_EVENTS] []
         "A replica that has not caught up reports that a watched node was deleted, because it does not have it yet.",

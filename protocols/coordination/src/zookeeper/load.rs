@@ -10,15 +10,17 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Load {
-    /// What the clients do.
+    /// The workload: what the clients do.
     pub recipe: Recipe = Recipe::Lock,
-    /// Whether a worker lists the queue at any replica. Otherwise, all its reads go through the log.
+    /// If true, a worker lists the lock's queue at any replica, which may be stale. If false, all its reads go through
+    /// the log.
     pub local_reads: bool = true,
-    /// The time after which a session ends if its client sends nothing. Its place in the queue is then free.
+    /// The time after which a session expires if its client sends nothing. The client then loses its place in the
+    /// lock's queue.
     pub expiry: Span = Span::secs(30),
-    /// How long a worker holds the lock before it pays.
+    /// How long a worker holds the lock before it makes a payment, which is the write that the lock protects.
     pub work: SpanRange = SpanRange::millis(200, 500),
-    /// Whether the database refuses payments with old fencing tokens.
+    /// Whether the database refuses payments with outdated fencing tokens.
     pub fenced: bool = true,
     /// The planted bugs, from the options of the protocol.
     #[serde(skip)]
@@ -26,13 +28,13 @@ pub struct Load {
 }
 }
 
-/// What the clients do.
+/// The workload: what the clients do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Recipe {
-    /// They take a lock, and pay while they hold it.
+    /// Clients take a lock, and make a payment while they hold it.
     #[default]
     Lock,
-    /// They read and change nodes at random.
+    /// Clients read and change nodes of the tree at random.
     Nodes,
 }

@@ -103,7 +103,8 @@ impl Model for ZooKeeperService {
         let mut all =
             unused_settings(&[("work", locks), ("fenced", locks), ("local-reads", locks)], false);
         if locks && patience != clients.patience {
-            let why = "ZooKeeper's client gives up a request after two thirds of the expiry";
+            let why =
+                "ZooKeeper's client abandons a request after two thirds of the session's expiry";
             all.push(SettingWarning::changed("clients.patience", patience, why));
         }
         all

@@ -115,7 +115,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
                 "acknowledged updates",
             ),
             _ if property == CONVERGENCE.name => {
-                (self.made_by(self.due.get()).count(), "updates before the faults had healed")
+                (self.made_by(self.due.get()).count(), "updates made before the faults healed")
             }
             _ => return None,
         };

@@ -92,8 +92,7 @@ impl Invariant<Node> for NoLostUpdate {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == NO_LOST_UPDATE.name)
-            .then(|| Evidence::new(self.compared, "arrivals of updates"))
+        (property == NO_LOST_UPDATE.name).then(|| Evidence::new(self.compared, "received updates"))
     }
 }
 

@@ -47,7 +47,7 @@ impl Protocol for Gossip<Objects> {
     const ENDINGS: &'static [&'static str] = &[CONVERGENCE.name];
 
     fn about() -> &'static str {
-        "a counter, a set, a register and a list that merge without conflicts, spread by gossip"
+        "CRDTs (a counter, a set, a register and a list) that are replicated by gossip"
     }
 
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {

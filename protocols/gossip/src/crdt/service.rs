@@ -137,13 +137,13 @@ impl Model for Objects {
 }
 
 common::with_defaults! {
-/// The options of the load `objects`.
+/// The options of the workload `objects`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Collaborator {
-    /// The only object that clients use. Default: all four.
+    /// The only data type that clients use. Default: all four.
     pub object: Option<DataType> = None,
-    /// Probability that a request writes.
+    /// The probability that a request is a write.
     pub writing: Chance = Chance::percent(80),
 }
 }

@@ -49,11 +49,11 @@ impl Invariant<Gossip<Entries>> for Versions {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         if property == NO_RESURRECTION.name {
-            return Some(Evidence::new(self.deletes, "arrivals of deletes"));
+            return Some(Evidence::new(self.deletes, "received deletes"));
         }
         Self::PROPERTIES
             .contains(&property)
-            .then(|| Evidence::new(self.arrivals, "arrivals of entries"))
+            .then(|| Evidence::new(self.arrivals, "received entries"))
     }
 
     fn highlights(&self) -> Vec<Highlight> {

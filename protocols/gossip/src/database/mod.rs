@@ -27,10 +27,10 @@ use sim_core::{SettingWarning, Span};
 options! {
     /// The options of `gossip`.
     GossipOptions {
-        /// Age at which nodes drop a death certificate. Default: never.
+        /// The age at which nodes drop a death certificate, which is the tombstone of a deleted key. Default: never.
         keep_certificates: Option<Span>,
-        /// Number of nodes that keep a dormant copy of each expired certificate, and spread it again when they meet the
-        /// deleted value.
+        /// The number of nodes that keep a dormant copy of each expired death certificate. They spread it again if they
+        /// receive the deleted value.
         dormant: u32,
         /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
         bugs: Vec<Bug>,
@@ -97,7 +97,7 @@ fn validate(config: &GossipOptions) -> Option<String> {
     let why = match config.keep_certificates {
         Some(Span::ZERO) => "keep-certificates must be longer than 0s",
         None if config.dormant > 0 => {
-            "only expired certificates are dormant; set keep-certificates"
+            "only expired certificates become dormant; set keep-certificates"
         }
         _ => return config.rules().validate(),
     };

@@ -99,13 +99,13 @@ pub(super) fn can_delete(clients: &ClientsOf<Directory>) -> bool {
 }
 
 common::with_defaults! {
-/// The options of the load `entries`.
+/// The options of the workload `entries`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Editor {
     /// Number of keys.
     pub keys: NonZeroU16 = NonZeroU16::new(8).expect("not zero"),
-    /// Probability that a request writes.
+    /// The probability that a request is a write.
     pub writing: Chance = Chance::percent(70),
     /// Probability that a write deletes its key.
     pub deleting: Chance = Chance::percent(25),

@@ -76,7 +76,7 @@ impl Invariant<Gossip<News>> for Hearsay {
     fn evidence(&self, property: &str) -> Option<Evidence> {
         Self::PROPERTIES
             .contains(&property)
-            .then(|| Evidence::new(self.receipts, "arrivals of the news"))
+            .then(|| Evidence::new(self.receipts, "deliveries of the news"))
     }
 
     /// Nodes store nothing, so a damaged disk causes no violation.

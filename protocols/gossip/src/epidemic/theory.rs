@@ -20,17 +20,17 @@ fn rounds(rules: &Rules, n: f64) -> Option<Prediction> {
         (Exchange::Push, _) => (
             log(n) / log(f + 1.0) + log(n) / f,
             "ln n / ln(f + 1) + ln n / f",
-            "rounds of push with fanout f, up to a constant (for f = 1: Pittel, 1987)",
+            "rounds that push needs with fanout f, up to a constant (for f = 1: Pittel, 1987)",
         ),
         (Exchange::Pull, 1) => (
             log2(n) + log2(log(n)),
             "log2 n + log2 ln n",
-            "rounds of pull, up to a constant (Doerr and Kostrygin, 2017)",
+            "rounds that pull needs, up to a constant (Doerr and Kostrygin, 2017)",
         ),
         (Exchange::PushPull, 1) => (
             log(n) / log(3.0) + log2(log(n)),
             "log3 n + log2 ln n",
-            "rounds of push-pull, up to a constant (Doerr and Kostrygin, 2017)",
+            "rounds that push-pull needs, up to a constant (Doerr and Kostrygin, 2017)",
         ),
         _ => return None,
     };
@@ -49,14 +49,14 @@ fn rumour(rules: &Rules) -> Vec<Prediction> {
         true => (
             f64::from(rules.k) + 1.0,
             "exp(-(k + 1)(1 - residue))",
-            "nodes that a pushed rumour with feedback misses, for large n (Demers et al., 1987)",
+            "share of nodes that a pushed rumour with feedback misses, for large n (Demers et al., 1987)",
         ),
         // A single chain of messages is no epidemic.
         false if rules.k == 1 => return Vec::new(),
         false => (
             f64::from(rules.k),
             "exp(-k(1 - residue))",
-            "nodes that a blindly pushed rumour misses, for large n",
+            "share of nodes that a pushed rumour without feedback misses, for large n",
         ),
     };
 

@@ -12,10 +12,11 @@ pub const ADDITIONS: Additions =
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct RumourOptions {
-    /// With `feedback` and a counter: the counter of a rumour counts rounds. It restarts after a round in which any
-    /// peer needed the rumour, and grows after a round in which all peers knew it.
+    /// If true, a rumour's counter counts rounds instead of contacts. It is reset after a round in which any peer
+    /// needed the rumour, and grows after a round in which all peers knew it. Needs `feedback` and a counter.
     pub reset_counter: bool,
-    /// With `feedback` in `lockstep`: a peer that first heard a rumour in this round still counts as needing it.
+    /// If true, a peer that first heard a rumour in the current round still counts as needing it. Needs `feedback` and
+    /// `lockstep`.
     pub known_at_round_start: bool,
 }
 

@@ -5,11 +5,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Chance, SettingWarning, Settings, Span};
 
-/// The direction in which updates travel when a node calls a peer.
+/// The direction in which updates travel when a node contacts a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Exchange {
-    /// Nodes do not call.
+    /// Nodes do not use this mechanism.
     Off,
     /// From the caller to the peer.
     Push,
@@ -29,7 +29,7 @@ impl Exchange {
     }
 }
 
-/// How a node loses interest in a rumour.
+/// When a node stops spreading a rumour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum LosesInterest {
@@ -102,18 +102,18 @@ impl Rules {
         let possible = self.with(RumourOptions { reset_counter: true, known_at_round_start: true });
         let mut all = Vec::new();
         for (keys, are_ignored, why) in [
-            (&["feedback", "stop", "k"][..], no_rumours, "rumours are off"),
-            (&["anti-entropy-every"], no_digests, "anti-entropy is off"),
+            (&["feedback", "stop", "k"][..], no_rumours, "`rumours` is off"),
+            (&["anti-entropy-every"], no_digests, "`anti-entropy` is off"),
             (&["fanout", "lockstep"], no_rumours && no_digests, "direct mail needs no rounds"),
             (
                 &["reset-counter"],
                 !possible.reset_counter,
-                "it needs rumours with feedback and a counter",
+                "it applies only to rumours with `feedback` and a counter",
             ),
             (
                 &["known-at-round-start"],
                 !possible.known_at_round_start,
-                "it needs rumours with feedback in lockstep",
+                "it applies only to rumours with `feedback` and `lockstep`",
             ),
         ] {
             all.extend(
@@ -152,24 +152,26 @@ macro_rules! options {
         #[derive(serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
         #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
         pub struct $name {
-            /// Time between two calls of a node, from 1 ms to 1 minute.
+            /// The length of a gossip round, in which each node contacts its peers once. From 1 ms to 1 minute.
             pub round: sim_core::Span,
-            /// All nodes start their rounds together, and pass on only what they had at that time, as the formulas
-            /// assume.
+            /// If true, all nodes start their rounds together, and pass on only what they had at the start of the
+            /// round. The theoretical formulas assume this.
             pub lockstep: bool,
-            /// Number of random peers that a node calls in a round.
+            /// The number of random peers that a node contacts in a round.
             pub fanout: u8,
-            /// A node sends each of its own updates to all others at once.
+            /// If true, a node sends each of its own updates to all other nodes at once.
             pub direct_mail: bool,
-            /// Nodes compare digests (versions without values) and send what is missing, in this direction.
+            /// The direction of anti-entropy, in which two nodes compare digests (versions without values) and send
+            /// what is missing.
             pub anti_entropy: $crate::node::Exchange,
-            /// Number of rounds from one anti-entropy call to the next.
+            /// The number of rounds from one anti-entropy exchange to the next.
             pub anti_entropy_every: u8,
-            /// Nodes pass on new updates in this direction, until they lose interest.
+            /// The direction of rumour mongering, in which nodes pass on new updates until they lose interest in them.
             pub rumours: $crate::node::Exchange,
-            /// Only contacts with peers that already had a rumour reduce the interest in it. False: all do (blind).
+            /// If true, a node loses interest in a rumour only through contacts with peers that already knew it. If
+            /// false, every contact counts (blind).
             pub feedback: bool,
-            /// How a node loses interest in a rumour.
+            /// When a node stops spreading a rumour: after `k` contacts, or at random.
             pub stop: $crate::node::LosesInterest,
             /// Mean number of contacts after which a node loses interest in a rumour.
             pub k: u8,

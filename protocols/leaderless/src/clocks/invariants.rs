@@ -123,7 +123,7 @@ impl Invariant<Clocks> for HappenedBefore {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let cases = [
-            (CLOCK_CONDITION, self.ordered, "ordered pairs of events"),
+            (CLOCK_CONDITION, self.ordered, "causally ordered pairs of events"),
             (VECTOR_ORDER, self.ordered + self.concurrent, "pairs of events"),
             (VERSION_ORDER, self.after_update, "pairs of an update and a later event"),
         ];

@@ -4,7 +4,7 @@ use sim_core::Property;
 
 pub const EVENTS_COUNTED: Property = Property::safety(
     "events-counted",
-    "each command and message causes exactly its event, and answers are true",
+    "each command or message causes one matching event, and replies are correct",
 );
 pub const CLOCK_CONDITION: Property = Property::safety(
     "clock-condition",
@@ -12,11 +12,11 @@ pub const CLOCK_CONDITION: Property = Property::safety(
 );
 pub const VECTOR_ORDER: Property = Property::safety(
     "vector-order",
-    "an event has a lower vector clock than another exactly if it happened before it",
+    "one vector clock is lower than another exactly if its event happened before",
 );
 pub const VERSION_ORDER: Property = Property::safety(
     "version-order",
     "a version vector includes exactly the updates that have reached its node",
 );
 pub const LIVE_AGAIN: Property = checkers::properties::LIVE_AGAIN
-    .means("after all faults have healed and every node is up, new requests succeed in time");
+    .means("after the faults heal and all nodes are up, new requests succeed in time");

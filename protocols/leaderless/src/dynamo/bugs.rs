@@ -15,22 +15,22 @@ common::planted_bugs! {
         "A version counts as newer than all earlier versions of the same coordinator.",
         "plain version vectors: Preguica et al., Dotted Version Vectors, 2010";
     ClockPruned "clock-pruned" [TRUE_SIBLINGS] []
-        "A clock keeps only two counters, so a replaced version looks concurrent.",
+        "A vector clock keeps only two counters, so a replaced version looks concurrent.",
         "clock truncation, section 4.4 of the Dynamo paper";
     ActorIdReuse "actor-id-reuse" [NO_LOST_WRITE] [Cut]
-        "A substitute forgets its counter after a handoff, and numbers another write alike.",
+        "A substitute node forgets its counter after a handoff, and gives another write the same number.",
         "riak_kv #679";
     TieKeepsLocal "tie-keeps-local" [REPLICAS_CONVERGE] []
-        "With last write wins, each replica keeps its own version if the times are equal.",
+        "With last-write-wins, each replica keeps its own version if the timestamps are equal.",
         "a merge must not depend on the order of arrival";
     ReadOneOfR "read-one-of-r" [FRESH_READS] []
-        "A read returns the first answer instead of waiting for R.",
+        "A read returns the first response instead of waiting for R responses.",
         "violates section 4.5 of the Dynamo paper";
     QuorumCountsHints "quorum-counts-hints" [FRESH_READS] [Cut]
-        "Substitutes count towards W although quorums are strict.",
+        "Substitute nodes count towards W although quorums are strict.",
         "confuses sections 4.5 and 4.6 of the Dynamo paper";
     AckBeforeDurable "ack-before-durable" [NO_LOST_WRITE FRESH_READS] [Crash]
-        "A replica acknowledges writes at once, and syncs its disk only periodically.",
+        "A replica acknowledges writes at once, and calls fsync only periodically.",
         "violates the write-ahead rule";
     SessionIgnored "session-ignored" [READ_YOUR_WRITES] []
         "A read does not wait for the versions that its client already knows.",
@@ -39,13 +39,13 @@ common::planted_bugs! {
         "A read with blocking repair replies before W nodes have its result.",
         "the new-old inversion of Attiya, Bar-Noy and Dolev, JACM 1995";
     RepairOverwrites "repair-overwrites" [NO_LOST_WRITE FRESH_READS] []
-        "A repair replaces the copy of a replica instead of being merged into it.",
+        "A repair overwrites a replica's copy instead of being merged into it.",
         "violates section 4.4 of the Dynamo paper";
     HintOverwritesNewer "hint-overwrites-newer" [NO_LOST_WRITE] [Cut]
-        "A handoff replaces the copy of a replica instead of being merged into it.",
+        "A hinted handoff overwrites a replica's copy instead of being merged into it.",
         "compare riak_kv #847";
     HintDeletedBeforeAck "hint-deleted-before-ack" [NO_LOST_WRITE HINTS_DELIVERED] [Cut]
-        "A substitute removes a hint as soon as it has sent it.",
+        "A substitute node removes a hint as soon as it has sent it, before the acknowledgement.",
         "violates section 4.6 of the Dynamo paper";
     TombstoneGcEarly "tombstone-gc-early" [NO_LOST_WRITE FRESH_READS] []
         "A replica periodically removes tombstones, although others may still have the value.",
@@ -54,25 +54,26 @@ common::planted_bugs! {
         "A Merkle tree covers the number of siblings of each key, but not their contents.",
         "violates section 4.7 of the Dynamo paper";
     HintCountsForW "hint-counts-for-w" [FRESH_READS WRITES_ON_QUORUM] [Cut]
-        "A coordinator acknowledges a write after a timeout, because it keeps hints.",
+        "A coordinator acknowledges a write that timed out, because it has stored hints for it.",
         "Cassandra does so only at the consistency level ANY";
     HintSentOnce "hint-sent-once" [HINTS_KEPT] []
-        "A coordinator removes a hint as soon as it has sent it.",
-        "violates the page Hints of Cassandra's manual";
+        "A coordinator removes a hint as soon as it has sent it, before the acknowledgement.",
+        "violates the section on hints in Cassandra's manual";
     GraceInMilliseconds "grace-in-milliseconds" [TOMBSTONES_KEPT] []
-        "A replica takes the seconds of the grace for milliseconds.",
-        "a slip of units";
+        "A replica reads the tombstone grace period as milliseconds instead of seconds.",
+        "a confusion of units";
     ReapAfterQuorum "reap-after-quorum" [TOMBSTONES_KEPT] [Cut]
         "Replicas reap a tombstone that only a quorum has.",
         "omits the check that riak_kv #1869 describes";
     PurgeForgetsCounter "purge-forgets-counter" [NO_LOST_WRITE] []
-        "A replica removes its counter with a tombstone, which then replaces a new write elsewhere.",
+        "A replica removes a key's counter along with its tombstone, so that tombstone later replaces a new write \
+         elsewhere.",
         "compare riak_kv #679";
     PendingNotWritten "pending-not-written" [WRITES_ON_QUORUM FRESH_READS] []
         "While the ring changes, writes go only to the replicas that serve reads.",
         "omits the pending replicas of Cassandra";
     StreamNotAwaited "stream-not-awaited" [WRITES_ON_QUORUM FRESH_READS] []
-        "A new replica serves reads although the stream of its keys was not acknowledged.",
+        "A new replica serves reads before the transfer of its keys has been acknowledged.",
         "violates section 4.9 of the Dynamo paper";
 }
 

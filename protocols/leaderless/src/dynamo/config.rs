@@ -10,16 +10,17 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// The number of replicas of each key. `n`, `r` and `w` are lowered to the number of nodes on the smallest ring,
-    /// with a warning.
+    /// The number of replicas of each key. If the ring ever has fewer nodes, `n`, `r` and `w` are lowered to that
+    /// number, with a warning.
     pub n: u32 = 3,
-    /// The number of answers that a read waits for.
+    /// The number of responses that a read waits for.
     pub r: u32 = 2,
     /// The number of acknowledgements that a write waits for.
     pub w: u32 = 2,
     /// The number of positions of each node on the ring, at most 256.
     pub virtual_nodes: u32 = 16,
-    /// Whether the next nodes on the ring substitute for silent replicas, and hand the writes off later.
+    /// Whether quorums are sloppy: the next nodes on the ring accept writes in place of unresponsive replicas, and hand
+    /// them off later.
     pub sloppy: bool = false,
     /// What happens to concurrent writes.
     pub conflicts: Conflicts = Conflicts::Siblings,
@@ -27,29 +28,29 @@ pub struct Config {
     pub fan_out: FanOut = FanOut::All,
     /// Whether reads update outdated replicas.
     pub read_repair: ReadRepair = ReadRepair::Background,
-    /// Whether a read waits until it has found everything that its client has read or written before. Needs `conflicts
-    /// = "siblings"`.
+    /// Whether clients get session guarantees: a read waits until it has found everything that its client has read or
+    /// written before. Needs `conflicts = "siblings"`.
     pub sessions: bool = false,
     /// Whether replicas compare their Merkle trees and exchange the keys that differ.
     pub anti_entropy: bool = true,
     /// The number of levels below the root of a Merkle tree, at most 10.
     pub merkle_depth: u32 = 4,
-    /// How often a node hands off its hints, probes silent nodes, starts anti-entropy with one peer and reports about
-    /// the ring.
+    /// How often a node does its background work: it hands off hints, probes unresponsive nodes, starts anti-entropy
+    /// with one peer, and reports on ring changes.
     pub repair_interval: Span = Span::millis(500),
-    /// The time after which a silent node is suspected. A coordinator gives up after ten timeouts.
+    /// The time after which an unresponsive node is suspected. A coordinator gives up a request after ten timeouts.
     pub timeout: Span = Span::millis(200),
     /// Which node coordinates a request.
     pub coordinator: Coordinator = Coordinator::Replica,
-    /// A coordinator keeps hints for a replica until it has been silent for this time. 0s: it keeps none. Not with
-    /// `sloppy`.
+    /// A coordinator stores hints (missed writes) for a replica until that replica has been unresponsive for this long.
+    /// With 0s, it stores none. Cannot be combined with `sloppy`.
     pub hint_window: Span = Span::ZERO,
     /// When replicas remove the tombstones that deletes leave. With `sessions`, it must be `"keep"`.
     pub tombstones: Tombstones = Tombstones::Keep,
     /// How long a tombstone stays: `gc_grace_seconds` in Cassandra, `delete_mode` in Riak. Default: `"10d"`.
     pub tombstone_grace: Span = Span::secs(864_000),
-    /// The nodes that join or leave the ring, one after the other. A node whose first change is a join starts outside.
-    /// Not with `sloppy`, `sessions` or `tombstones = "reap"`.
+    /// The nodes that join or leave the ring, one after the other. A node whose first change is a join starts outside
+    /// the ring. Cannot be combined with `sloppy`, `sessions` or `tombstones = "reap"`.
     pub ring_changes: Vec<RingChange> = Vec::new(),
     /// Whether a joining node gets the data of its keys before it serves reads.
     pub auto_bootstrap: bool = true,
@@ -62,9 +63,9 @@ pub struct Config {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Conflicts {
-    /// All stay, until a write that has seen them replaces them.
+    /// All are kept as siblings, until a write that has seen them replaces them.
     Siblings,
-    /// Only the one with the highest wall-clock time, in milliseconds, stays.
+    /// Only the write with the highest wall-clock timestamp, in milliseconds, is kept.
     LastWriteWins,
 }
 
@@ -72,11 +73,11 @@ pub enum Conflicts {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum FanOut {
-    /// All n.
+    /// All `n` replicas.
     All,
-    /// Only r or w: itself and random others. It asks the rest after a timeout.
+    /// Only `r` or `w` replicas: itself and others chosen at random. It asks the rest after a timeout.
     Quorum,
-    /// Only r for a read, and all n for a write.
+    /// Only `r` replicas for a read, and all `n` for a write.
     QuorumReads,
 }
 
@@ -96,9 +97,9 @@ pub enum Coordinator {
 pub enum Tombstones {
     /// Never.
     Keep,
-    /// When the grace has passed since the delete.
+    /// When `tombstone-grace` has passed since the delete.
     Expire,
-    /// When the grace has passed since a request found them on all replicas.
+    /// When `tombstone-grace` has passed since a request found the tombstone on all replicas.
     Reap,
 }
 
@@ -106,7 +107,7 @@ pub enum Tombstones {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RingChange {
-    /// When the change starts, if the one before it has ended.
+    /// When the change starts. If the previous change has not ended by then, this one waits for it.
     pub at: Span,
     /// The node that joins, such as "n4".
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -133,7 +134,7 @@ pub enum ReadRepair {
     Off,
     /// After the reply to the client.
     Background,
-    /// The reply waits until w nodes have what it returns.
+    /// Before the reply, which waits until `w` nodes have the returned value.
     Blocking,
 }
 
@@ -176,19 +177,19 @@ impl Config {
             ),
             (
                 self.sessions && (moves || self.tombstones != Tombstones::Keep),
-                "a session could wait for a version that is gone; write sessions = false",
+                "if tombstones are removed, a session could wait for a version that is gone; write sessions = false",
             ),
             // Sloppy quorums.
             (
                 self.sloppy && self.has_hints(),
-                "sloppy quorums exclude hints at the coordinator, which hint-window or `like` turns on; \
-                 write hint-window = \"0s\" or sloppy = false",
+                "sloppy quorums cannot be combined with hints at the coordinator, which hint-window or `like` turns \
+                 on; write hint-window = \"0s\" or sloppy = false",
             ),
             (moves && self.sloppy, "ring-changes need strict quorums; write sloppy = false"),
             // Changes of the ring.
             (
                 moves && self.tombstones == Tombstones::Reap,
-                "reaping needs a fixed ring; write tombstones = \"keep\" or \"expire\"",
+                "reaping tombstones needs a ring that does not change; write tombstones = \"keep\" or \"expire\"",
             ),
             (
                 changes.iter().any(|change| change.node().is_none()),
@@ -281,7 +282,7 @@ impl Config {
         let asked = self.ring_changes.len();
         let possible = self.rings(nodes).len() - 1;
         if possible < asked {
-            let why = "a change must name a node of the cluster, and leave one on the ring";
+            let why = "a change must name a node of the cluster, and at least one node must stay on the ring";
             all.push(SettingWarning::changed(
                 "ring-changes",
                 format!("{possible} of {asked}"),

@@ -4,10 +4,12 @@ use sim_core::Property;
 
 pub const NO_LOST_WRITE: Property = Property::safety(
     "no-lost-write",
-    "an acknowledged write stays until a write that has seen it replaces it",
+    "an acknowledged write is kept until a write that has seen it replaces it",
 );
-pub const TRUE_SIBLINGS: Property =
-    Property::safety("true-siblings", "no version is stored beside one that its writer had read");
+pub const TRUE_SIBLINGS: Property = Property::safety(
+    "true-siblings",
+    "a version is not kept as a sibling of a write that has seen it",
+);
 pub const FRESH_READS: Property = Property::safety(
     "fresh-reads",
     "a read reflects all writes that were acknowledged before it started",
@@ -22,11 +24,11 @@ pub const MONOTONIC_READS: Property = Property::safety(
 );
 pub const REPLICAS_CONVERGE: Property = Property::liveness(
     "replicas-converge",
-    "after all faults have healed, all replicas of a key get each other's versions",
+    "after the faults heal, all replicas of a key get each other's versions",
 );
 pub const HINTS_DELIVERED: Property = Property::liveness(
     "hints-delivered",
-    "after all faults have healed, each replica gets the hints that are kept for it",
+    "after the faults heal, each replica gets the hints stored for it",
 );
 pub const VALID_VALUES: Property =
     Property::safety("valid-values", "versions and replies have the values that clients wrote");
@@ -36,25 +38,23 @@ pub const VERSIONS_STORED: Property = Property::safety(
 );
 pub const REQUESTS_ROUTED: Property = Property::safety(
     "requests-routed",
-    "requests go to replicas that answer, and silent nodes are probed",
+    "requests go to responsive replicas, and unresponsive nodes are probed",
 );
 pub const QUORUM_ROUNDS: Property = Property::safety(
     "quorum-rounds",
     "a coordinator asks enough nodes, waits for its quorum, and retries",
 );
 pub const READS_REPAIR: Property =
-    Property::safety("reads-repair", "a read repairs the outdated replicas that answered it");
-pub const BACKGROUND_WORK: Property = Property::safety(
-    "background-work",
-    "handoffs, anti-entropy and compaction run in their intervals",
-);
+    Property::safety("reads-repair", "a read repairs the outdated replicas that responded to it");
+pub const BACKGROUND_WORK: Property =
+    Property::safety("background-work", "handoffs, anti-entropy and compaction run on schedule");
 pub const HINTS_KEPT: Property = Property::safety(
     "hints-kept",
-    "a coordinator keeps what a replica has missed within the hint window",
+    "a coordinator stores hints for writes missed within the hint window",
 );
 pub const TOMBSTONES_KEPT: Property = Property::safety(
     "tombstones-kept",
-    "a replica removes a tombstone only when its grace has passed",
+    "a replica removes a tombstone only after the grace period",
 );
 pub const NO_RESURRECTION: Property = Property::safety(
     "no-resurrection",
@@ -64,7 +64,5 @@ pub const WRITES_ON_QUORUM: Property = Property::safety(
     "writes-on-quorum",
     "an acknowledged write is on W of the replicas that serve reads",
 );
-pub const RING_CHANGES_END: Property = Property::liveness(
-    "ring-changes-end",
-    "after all faults have healed, each join and leave ends",
-);
+pub const RING_CHANGES_END: Property =
+    Property::liveness("ring-changes-end", "after the faults heal, every join and leave completes");

@@ -21,7 +21,7 @@ const MESSAGES: ClosedForm = ClosedForm {
     measure: "messages-per-op",
     formula: "2(n - 1)",
     of: |n| 2 * n.saturating_sub(1),
-    about: "a get or put without repairs, if every node is a replica (section 4.5)",
+    about: "messages for a get or put without repairs, if every node is a replica (section 4.5)",
 };
 
 impl Protocol for Dynamo {
@@ -47,7 +47,7 @@ impl Protocol for Dynamo {
     const ADDED_KINDS: &'static [&'static str] = &["reap", "finished", "stream", "stream-ack"];
 
     fn about() -> &'static str {
-        "store without a leader: quorums, siblings, hints and anti-entropy (DeCandia et al., 2007)"
+        "a leaderless store with quorums, siblings, hints and anti-entropy (DeCandia et al., 2007)"
     }
 
     /// Declares the promises, limits and measures of the store for these options.

@@ -4,10 +4,10 @@ use super::properties::*;
 
 common::planted_bugs! {
     RecordAfterMarker "record-after-marker" [CHANNEL_STATES] []
-        "The application takes a step between the markers and the recording of its state.",
+        "The application takes a step after the markers are sent, but before its state is recorded.",
         "violates the marker-sending rule of Chandy and Lamport, TOCS 1985";
     MarkerAfterMessage "marker-after-message" [CONSISTENT_CUT] []
-        "The application takes a step between the recording of its state and the markers.",
+        "The application takes a step after its state is recorded, but before the markers are sent.",
         "violates the marker-sending rule";
     NoChannelRecord "no-channel-record" [SNAPSHOT_TOTAL] []
         "A snapshot ignores the messages in flight.",
@@ -22,7 +22,7 @@ common::planted_bugs! {
         "A node sends no marker to the initiator.",
         "violates the marker-sending rule";
     GrantInFlightIgnored "grant-in-flight-ignored" [NO_PHANTOM_DEADLOCK] []
-        "The deadlock detector counts a node as blocked although its grant is in a channel.",
+        "The deadlock detector counts a node as blocked although the grant of its lock is in flight.",
         "a global state includes the channels";
     OnlyMutualWaits "only-mutual-waits" [DEADLOCK_DETECTED] []
         "The deadlock detector finds only cycles of two nodes.",

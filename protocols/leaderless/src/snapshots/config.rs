@@ -10,30 +10,30 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// What the nodes do.
+    /// The application whose state the snapshots record.
     pub application: Application = Application::Money,
     /// The time between two steps of the application at one node.
     pub think: SpanRange = SpanRange::millis(5, 50),
-    /// How many nodes start snapshots, counted from n1. It is lowered to the number of nodes, with a warning.
+    /// How many nodes start snapshots, counted from n1. A value above the number of nodes is lowered, with a warning.
     pub initiators: u32 = 1,
     /// The time from the end of a snapshot until its initiator starts the next.
     pub interval: Span = Span::millis(200),
     /// Whether channels deliver in the order of sending, as the algorithm requires.
     pub fifo: bool = true,
-    /// How often a channel sends unacknowledged messages again.
+    /// The time after which a channel retransmits unacknowledged messages.
     pub retry: Span = Span::millis(200),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }
 
-/// What the nodes do.
+/// The application whose state the snapshots record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Application {
-    /// Each starts with 1000 and sends random amounts to the others.
+    /// Each node starts with a balance of 1,000, and sends random amounts to the others.
     Money,
-    /// Each holds its own lock while it waits for that of a random other node.
+    /// Each node holds its own lock while it waits for the lock of a random other node, which can deadlock.
     Locks,
     /// Like `locks`, but a node waits only for nodes with a higher number, which prevents deadlocks.
     OrderedLocks,

@@ -40,17 +40,17 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct StoreLoad {
-    /// What clients use the store for. Default: the name of the load.
+    /// What clients use the store for. Default: the name of the workload (`load`).
     business: Business = Business::Objects,
-    /// The number of objects or carts. A new cart replaces each one that has reached 50 articles.
+    /// The number of objects or shopping carts. A cart that has reached 50 articles is replaced by a new one.
     keys: NonZeroU16 = NonZeroU16::new(3).expect("not zero"),
     /// The probability that an operation is a write. A client always reads a key after 8 puts.
     writes: Chance = Chance::percent(50),
     /// The probability that a write of an object deletes it.
     deletes: Chance = Chance::percent(0),
-    /// The opening balance of the account. A withdrawal takes 1 to 100.
+    /// The opening balance of the account. Each withdrawal takes an amount from 1 to 100.
     balance: u32 = 1_000,
-    /// The number of seats.
+    /// The number of seats for which clients can buy tickets.
     seats: u32 = 20,
     /// Whether c1 always asks n1, c2 asks n2, and so on, even if that node is down. Otherwise clients ask a random
     /// node.
@@ -79,7 +79,7 @@ pub fn warnings(clients: &ClientsOf<Store>) -> Vec<SettingWarning> {
     let writes = clients.load.writes != Chance::percent(0);
 
     let options = [
-        ("keys", matches!(business, Objects | Carts), "this load has fixed keys"),
+        ("keys", matches!(business, Objects | Carts), "this workload has fixed keys"),
         ("deletes", writes && business == Objects, "these clients write no objects"),
         (
             "balance",
@@ -94,7 +94,7 @@ pub fn warnings(clients: &ClientsOf<Store>) -> Vec<SettingWarning> {
     let draws = draws(clients);
     let unused = options.into_iter().filter(|(_, is_used, _)| !(draws && *is_used));
     let warnings = unused.map(|(key, _, why)| {
-        let why = if draws { why } else { "clients call only the written operations" };
+        let why = if draws { why } else { "clients send only the scripted requests" };
         SettingWarning::ignored(&format!("clients.{key}"), why)
     });
     warnings.collect()

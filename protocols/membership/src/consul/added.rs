@@ -43,22 +43,23 @@ pub struct Options {
     /// If set, servers use the timers of HashiCorp's Raft: heartbeat and election timeouts of this many seconds, and a
     /// leader lease of half that time. From 1 to 10. Not set: the defaults of the protocol `raft`.
     pub raft_multiplier: Option<u32> = None,
-    /// How long a server that knows no leader holds a call and tries again, before it refuses the call.
+    /// How long a server that knows no leader holds and retries a call before it refuses the call.
     pub rpc_hold_timeout: Span = Span::ZERO,
     /// If set, `session-ttl` must be between this time and 24 hours.
     pub session_ttl_min: Option<Span> = None,
-    /// If true, a new leader starts each lock-delay again. If false, each server counts it from the time at which it
-    /// applied the end of the session.
+    /// If true, a new leader restarts every lock-delay. If false, each server measures the delay from the moment at
+    /// which it applied the end of the session.
     pub lock_delay_restarts: bool = true,
-    /// The options of the failure detector among the servers of all data centers. Not set: those of `swim`, with five
-    /// times the period and the timeout.
+    /// The options of the failure detector that runs among the servers of all data centers. Default: those of `swim`,
+    /// with five times the period and the timeout.
     pub wan: Option<swim::Config> = None,
-    /// Time between two rounds of gossip among the servers of all data centers. Not set: a fifth of the period of
+    /// The time between two rounds of gossip among the servers of all data centers. Default: a fifth of the period of
     /// `wan`.
     pub wan_gossip_interval: Option<Span> = None,
     /// Time for which the servers of all data centers still gossip to a server that they list as dead.
     pub wan_gossip_to_the_dead: Span = Span::ZERO,
-    /// Number of services. The applications belong to them in turn, and each calls the service after its own.
+    /// The number of services. Applications are assigned to them round-robin, and each application calls the next
+    /// service after its own.
     pub services: u32 = 1,
 }
 }
@@ -124,11 +125,11 @@ impl Options {
 pub enum Edits {
     /// Nothing.
     None,
-    /// They read a counter, and write the next number with compare-and-set.
+    /// Applications read a counter, and write the next number with compare-and-set.
     Cas,
-    /// They read a counter, and write the next number without a condition.
+    /// Applications read a counter, and write the next number unconditionally.
     Put,
-    /// They call random operations, also with sessions.
+    /// Applications call random operations, including those with sessions.
     Random,
 }
 
@@ -149,8 +150,9 @@ common::with_defaults! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Usage {
-    /// What applications do with the key-value store. `none`. `cas`: read a counter, and write the next number with
-    /// compare-and-set. `put`: the same without a condition. `random`: all operations, also with sessions.
+    /// What applications do with the key-value store. `none`: nothing. `cas`: read a counter, and write the next number
+    /// with compare-and-set. `put`: the same, but write unconditionally. `random`: all operations, including those with
+    /// sessions.
     pub edits: Edits = Edits::None,
     /// Number of keys that applications edit.
     pub keys: u32 = 1,

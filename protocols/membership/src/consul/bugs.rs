@@ -4,16 +4,16 @@ use crate::properties::*;
 
 common::planted_bugs! {
     TimeoutKeepsStatus "timeout-keeps-status" [TRUTHFUL_CHECKS] [Cut]
-        "A health check that gets no answer keeps its last result.",
+        "A health check that gets no response keeps its previous result.",
         "breaks the rule that a silent check becomes critical";
     SyntheticSkipsDatabase "synthetic-skips-database" [TRUTHFUL_CHECKS] []
-        "An instance answers a synthetic check without using its database.",
+        "An instance passes a synthetic check without using its database.",
         "breaks the definition of a synthetic check";
     ReportsOnce "reports-once" [CATALOG_CONVERGES] [Cut]
         "An agent reports each change once, and never compares its instances with the catalog.",
         "breaks a rule of Consul's anti-entropy";
     NodeStaysFailed "node-stays-failed" [CATALOG_CONVERGES] [Cut]
-        "The leader marks dead members in the catalog, but not their return.",
+        "The leader marks dead members in the catalog, but does not record their return.",
         "breaks the leader's reconciliation in Consul";
     LookupIgnoresNode "lookup-ignores-node" [HEALTHY_LOOKUPS LINEARIZABLE] [Cut]
         "A lookup returns instances on a failed node, because their own checks last passed.",
@@ -40,19 +40,19 @@ common::planted_bugs! {
         "The database accepts writes without comparing their lock indexes.",
         "Kleppmann, \"How to do distributed locking\", 2016";
     AnswersForOtherDatacenter "answers-for-other-datacenter" [SEPARATE_CATALOGS] []
-        "A server answers a lookup for another data center from its own catalog.",
+        "A server responds to a lookup for another data center from its own catalog.",
         "breaks the rule that each data center has its own catalog";
     ForwardsWithOwnToken "forwards-with-own-token" [ACCESS_RULES] []
         "A server forwards a request to another data center with its own token instead of the client's.",
         "the mistake that is known as the confused deputy";
     ReadAllowsWrite "read-allows-write" [ACCESS_RULES] []
-        "Every rule other than `deny` allows writes.",
+        "Every access rule other than `deny` allows writes.",
         "breaks the order of the access levels";
     RulesCopiedOnce "rules-copied-once" [RULES_REPLICATE] []
         "The second data center copies the first access rules, but no later changes.",
         "breaks the replication of access rules";
     GossipWaitsForDisk "gossip-waits-for-disk" [SWIM_RULES] []
-        "A server answers probes only after its disk has finished, so a slow disk looks like a crash.",
+        "A server responds to probes only after its disk has finished, so a slow disk looks like a crash.",
         "breaks the rule that SWIM stores nothing";
     SecondaryDropsCalls "secondary-drops-calls" [CALLS_ANSWERED] []
         "The leader of the second data center drops all calls, while the first one serves its clients.",
@@ -67,7 +67,7 @@ common::planted_bugs! {
         "The end of a session with the behavior `delete` only releases its keys.",
         "breaks the behavior `delete` in Consul's documentation of sessions";
     QueryMissesChange "query-misses-change" [BLOCKING_QUERIES] []
-        "A blocking query waits for its whole time, even if the answer changes.",
+        "A blocking query waits for its full time, even if the result changes.",
         "the mistake that is known as the lost wake-up";
     LookupIgnoresService "lookup-ignores-service" [SEPARATE_SERVICES LINEARIZABLE] []
         "A lookup returns the healthy instances of all services.",

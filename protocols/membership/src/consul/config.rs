@@ -11,7 +11,7 @@ use sim_core::Span;
 /// The clock drift that promises about times tolerate, in parts per million.
 pub const DRIFT: u32 = 10_000;
 
-/// How an agent checks an instance.
+/// How an agent checks the health of a service instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Check {
@@ -29,21 +29,21 @@ pub enum Check {
 pub enum SessionChecks {
     /// No check.
     None,
-    /// SWIM's verdict on the client's node.
+    /// SWIM's verdict on whether the client's node is alive.
     Node,
-    /// This verdict, and the check of the client's instance.
+    /// SWIM's verdict on the client's node, and the health check of the client's instance.
     Service,
 }
 
-/// How servers answer lookups.
+/// How servers serve lookups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Reads {
-    /// The leader answers while its lease lasts.
+    /// The leader responds while its lease is valid.
     Default,
-    /// The leader answers after a majority has confirmed that it leads.
+    /// The leader responds after a majority has confirmed that it is still the leader.
     Consistent,
-    /// Any server answers from its own state.
+    /// Any server responds from its own state, which may be stale.
     Stale,
 }
 
@@ -51,49 +51,52 @@ pub enum Reads {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RuleChange {
-    /// When an operator requests it, from the start of the run.
+    /// When the operator requests the change, measured from the start of the run.
     pub at: Span,
-    /// The number of the client whose token it concerns: 2 for c2.
+    /// The number of the client whose access changes: 2 for c2.
     pub client: u32,
-    /// What the rule is about.
+    /// The resource that the access rule protects.
     pub resource: Resource,
     /// What the client may do from then on.
     pub access: Access,
 }
 
 common::with_defaults! {
-/// The options of Consul. Applications read those of checks and sessions from their agent.
+/// The options of Consul. Applications get the options for checks and sessions from their agent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// Number of data centers: 1 or 2. With 2, the nodes with odd numbers form the first one.
+    /// The number of data centers: 1 or 2. With 2, the odd-numbered nodes form the first one.
     pub datacenters: u32 = 1,
-    /// Number of servers in each data center: its last nodes, or all if it has fewer. More `nodes` only add agents.
+    /// The number of servers in each data center. They are its last nodes, or all of its nodes if it has fewer. Raising
+    /// `nodes` adds only client agents.
     pub servers: u32 = 3,
     /// How lookups are served. `default`: by the leader under its lease. `consistent`: by the leader after a majority
     /// has confirmed it. `stale`: by any server, which is not linearizable.
     pub reads: Reads = Reads::Default,
-    /// How agents check instances. `active`: they ask. `passive`: they wait for heartbeats. `synthetic`: they send a
-    /// real request, which needs the database.
+    /// How agents check the health of instances. `active`: they poll the instance. `passive`: they wait for its
+    /// heartbeats. `synthetic`: they send a real request, which needs the database.
     pub check: Check = Check::Active,
-    /// A check fails if it does not succeed during one such interval.
+    /// The interval of health checks. A check fails if it does not succeed within one interval.
     pub check_interval: Span = Span::secs(2),
     /// Time after which an agent compares its instances with the catalog, even if none has changed.
     pub anti_entropy: Span = Span::secs(60),
-    /// The checks whose failure ends a session. `none`. `node`: SWIM's verdict on the client's node. `service`: also
-    /// the check of the client's instance.
+    /// The health checks whose failure ends a session. `none`: no checks. `node`: SWIM's verdict on the client's node.
+    /// `service`: that verdict, and the check of the client's instance.
     pub session_checks: SessionChecks = SessionChecks::Node,
-    /// A session without renewals lasts at least this long, and ends after twice this time. Not set: no limit.
+    /// The time to live (TTL) of a session. Without renewals, a session lasts at least this long, and ends after twice
+    /// this time. By default, there is no limit.
     pub session_ttl: Option<Span> = None,
-    /// Time for which no session can acquire a lock after the session that held it has ended. At most 60s.
+    /// After the session of a lock's holder has ended, no other session can acquire the lock for this long. At most
+    /// 60s.
     pub lock_delay: Span = Span::secs(15),
     /// Time between two renewals of a session, and between two attempts to acquire the lock.
     pub renew: Span = Span::secs(1),
-    /// A holder stops using the lock this long after it sent the last renewal that succeeded. This belongs to the
-    /// application, not to Consul.
+    /// A holder stops using the lock this long after it sent its last successful renewal. This is a setting of the
+    /// application, not of Consul.
     pub holder_timeout: Span = Span::secs(10),
-    /// Changes of the access rules, which c1 requests as the operator. Without a rule, a client may write. Example: `{
-    /// at = "5s", client = 2, resource = "key", access = "read" }`.
+    /// Changes of the access rules (ACLs), which c1 requests as the operator. A client without a rule may write.
+    /// Example: `{ at = "5s", client = 2, resource = "key", access = "read" }`.
     pub rules: Vec<RuleChange> = Vec::new(),
     /// The options of the failure detector among the agents, except `bugs`; `splitbrain explain swim` lists them.
     /// Default: those of SWIM.
@@ -116,13 +119,13 @@ impl Config {
             (is_short(self.renew), "renew must be at least 10ms"),
             (
                 self.session_ttl.is_some_and(|ttl| ttl < self.renew),
-                "session-ttl must be at least as long as renew; leave it out for sessions without a time limit",
+                "session-ttl must be at least as long as renew; leave it out for sessions without a TTL",
             ),
             (self.lock_delay > Span::secs(60), "lock-delay must be at most 60s"),
             (self.holder_timeout <= self.renew, "holder-timeout must be longer than renew"),
             (
                 self.rules.iter().any(is_no_client),
-                "the client of a rule must be between 1 and 10000: write 2 for c2",
+                "the client of an access rule must be between 1 and 10,000: write 2 for c2",
             ),
             (
                 !self.swim.bugs.is_empty(),

@@ -39,15 +39,13 @@ const ALWAYS: &[Property] = &[
 ];
 
 const UNLESS_STALE: &[Property] = &[
-    LINEARIZABLE
-        .means("in each data center, operations appear atomic and respect real time"),
+    LINEARIZABLE.means("in each data center, operations appear atomic and respect real time"),
     HEALTHY_LOOKUPS,
     ACCESS_RULES,
 ];
 
 const EXCLUSIVE: Property = MUTUAL_EXCLUSION.means(
-    "two clients never believe that they hold the same lock, if `holder-timeout` is at least 3 % shorter than \
-     `lock-delay`",
+    "two clients never believe they hold the same lock, if `holder-timeout` is at least 3% below `lock-delay`",
 );
 
 impl Protocol for Agent {
@@ -71,7 +69,7 @@ impl Protocol for Agent {
         &[CRASHES_DETECTED.name, MEMBERS_REJOIN.name, CATALOG_CONVERGES.name, RULES_REPLICATE.name];
 
     fn about() -> &'static str {
-        "SWIM beside a catalog on Raft: health checks, sessions, locks, data centers and access rules"
+        "a model of Consul on SWIM and Raft: health checks, sessions, locks, data centers and ACLs"
     }
 
     /// Declares the promises, limits and measures of Consul for these options.

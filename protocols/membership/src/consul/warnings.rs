@@ -16,7 +16,7 @@ pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
         all.push(SettingWarning::changed(
             "consul.servers",
             smallest,
-            "a data center has only this many nodes",
+            "a data center has only that many nodes",
         ));
     }
 
@@ -99,6 +99,10 @@ fn add_ignored(setup: &Setup<'_, Agent>, all: &mut Vec<SettingWarning>) {
     let has_turns = locks || lookups || usage.makes_calls();
     ignore(!has_turns, &turn_options, "clients neither look up instances nor take the lock");
     let has_interval = setup.clients.is_some_and(|clients| clients.interval.is_some());
-    ignore(has_interval && has_turns, &["clients.think"], "the interval sets the pauses");
+    ignore(
+        has_interval && has_turns,
+        &["clients.think"],
+        "`clients.interval` sets the time between requests",
+    );
     ignore(true, &[".operations"], "the applications of Consul choose their own calls");
 }

@@ -4,22 +4,22 @@ use crate::properties::*;
 
 common::planted_bugs! {
     NoIndirectProbe "no-indirect-probe" [INDIRECT_PROBES] [Loss]
-        "A member suspects a silent target without asking relays.",
+        "A member suspects a silent target without asking other members to probe it.",
         "DAOS-11274";
     RelayAlwaysAcks "relay-always-acks" [CRASHES_DETECTED] [Crash]
         "A relay acknowledges a probe before the target has answered.",
         "breaks the rule in section 3.1 of the SWIM paper";
     AckNotRecorded "ack-not-recorded" [JUSTIFIED_SUSPICION] []
-        "An answer cancels the timeout of the ping, but the probe still fails at the end of the period.",
+        "A response cancels the ping's timeout, but the probe still fails at the end of the period.",
         "breaks the rule in section 3.1 of the SWIM paper";
     ShuffleEachPeriod "shuffle-each-period" [BOUNDED_PROBE_GAP] []
-        "A member shuffles its list before each probe instead of each round.",
+        "A member shuffles its list before each probe, instead of once per round.",
         "breaks the rule in section 4.3 of the SWIM paper";
     SuspectIsDead "suspect-is-dead" [TIME_TO_REFUTE] [Pause]
         "One failed probe declares a member dead, although suspicion is on.",
         "breaks the rule in section 4.2 of the SWIM paper";
     SuspicionSurvivesRejoin "suspicion-survives-rejoin" [TIME_TO_REFUTE] [Pause]
-        "The timer of a refuted suspicion continues, and ends a later suspicion of the same member early.",
+        "The timer of a refuted suspicion keeps running, and ends a later suspicion of the same member too early.",
         "DAOS-19148";
     RefuteNotGreater "refute-not-greater" [MEMBERS_REJOIN] [Pause]
         "A member refutes with the incarnation number of the accusation instead of a higher one.",
@@ -43,7 +43,7 @@ common::planted_bugs! {
         "Updates travel only on probes, although `fanout` asks for rounds of gossip.",
         "breaks the gossip in HashiCorp's memberlist";
     TimeoutIsPeriod "timeout-is-period" [PROBE_PACE] []
-        "A member waits a whole period for an answer, so its relays get no time.",
+        "A member waits a whole period for a response, which leaves no time for indirect probes.",
         "breaks the rule in section 3.1 of the SWIM paper";
     NoTcpPing "no-tcp-ping" [TCP_FALLBACK] [Loss]
         "A member only asks relays, although `tcp-pings` asks for a second ping over TCP.",
@@ -52,10 +52,10 @@ common::planted_bugs! {
         "A member suspects a target that has answered over TCP.",
         "breaks the fallback ping in HashiCorp's memberlist";
     JoinsOnce "joins-once" [JOINS_SPREAD] [Cut]
-        "A joining node contacts its seed only once, and stays alone if this fails.",
+        "A joining node contacts its seed member only once, and stays alone if this fails.",
         "breaks a rule of retry-join in HashiCorp's Serf";
     LeftNeverReturns "left-never-returns" [JOINS_SPREAD] []
-        "A node that joins again does not override the entry which says that it has left.",
+        "A node that rejoins does not override the entry that says it has left.",
         "breaks the refutation in HashiCorp's memberlist";
     LeavesSilently "leaves-silently" [PLANNED_CHANGES] []
         "A node stops without announcing that it leaves, so the others declare it dead.",

@@ -18,7 +18,7 @@ impl TryFrom<String> for Names {
             (1..=1_000).contains(&number).then(|| NodeId(number - 1))
         };
         let nodes: Option<Vec<NodeId>> = text.split_whitespace().map(read).collect();
-        let why = || format!("\"{text}\" is no list of nodes; write names such as \"n4 n5\"");
+        let why = || format!("\"{text}\" is not a list of nodes; write names such as \"n4 n5\"");
         nodes.filter(|nodes| !nodes.is_empty()).map(Names).ok_or_else(why)
     }
 }
@@ -34,13 +34,13 @@ impl From<Names> for String {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Change {
-    /// When the nodes join or leave. In a range, each node draws its own.
+    /// When the nodes join or leave. With a range, each node's time is chosen at random.
     pub at: SpanRange,
     /// The nodes that join. A node starts outside the group if its first change is a join.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub join: Option<Names>,
-    /// The seed: the member that joining nodes contact. It must be permanent: it neither joins nor leaves. Default: the
-    /// first permanent member.
+    /// The seed member, which joining nodes contact. It must be a node that neither joins nor leaves. Default: the
+    /// first such node.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub through: Option<Names>,
     /// The nodes that leave.
@@ -59,12 +59,12 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Churn {
-    /// Joins and leaves, in the order of their times: `{ at = "5s..9s", join = "n8" }`, `{ at = "20s", leave = "n3" }`.
-    /// Each node must join and leave in turn.
+    /// Joins and leaves, in order of time: `{ at = "5s..9s", join = "n8" }`, `{ at = "20s", leave = "n3" }`. Each node
+    /// must alternate between joining and leaving.
     pub changes: Vec<Change> = Vec::new(),
     /// Time after which a joining node contacts its seed member again.
     pub retry_join: Span = Span::secs(30),
-    /// Time for which a leaving node still gossips and answers probes.
+    /// How long a leaving node still gossips and responds to probes.
     pub leave_delay: Span = Span::secs(2),
 }
 }
@@ -79,10 +79,10 @@ impl common::AddedConfig for Churn {
         };
         let hour = Span::secs(3_600);
         common::first_complaint(&[
-            (self.changes.iter().any(is_odd), "each of changes must have either join or leave"),
+            (self.changes.iter().any(is_odd), "each entry of `changes` must have either `join` or `leave`"),
             (
                 self.changes.iter().any(has_odd_seed),
-                "through belongs to a join, and must name one node that neither joins nor leaves",
+                "`through` is allowed only with `join`, and must name one node that neither joins nor leaves",
             ),
             (
                 !(Span::millis(1)..=hour).contains(&self.retry_join),
@@ -100,7 +100,9 @@ impl Churn {
         let is_odd = own.windows(2).any(|pair| {
             pair[0].join.is_some() == pair[1].join.is_some() || pair[0].at.to >= pair[1].at.from
         });
-        is_odd.then(|| format!("{node} must join and leave in turn, each time later than before"))
+        is_odd.then(|| {
+            format!("{node} must alternate between joining and leaving, at increasing times")
+        })
     }
 
     /// The nodes that join or leave.
@@ -148,7 +150,7 @@ impl Churn {
             (
                 self.changes.iter().any(is_lost),
                 "swim.changes.through",
-                "the cluster has no such member that neither joins nor leaves",
+                "the cluster has no matching member that neither joins nor leaves",
             ),
             (
                 self.retry_join != usual.retry_join && !self.has_joins(),

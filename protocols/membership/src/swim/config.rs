@@ -30,17 +30,19 @@ common::with_defaults! {
 pub struct Config {
     /// The protocol period: each member starts one probe in this time. From 1 ms to 1 h.
     pub period: Span = Span::secs(1),
-    /// Time that a member waits for an answer to its ping before it asks relays. Shorter than `period`.
+    /// How long a member waits for a response to its ping before it asks other members (relays) to probe the target.
+    /// Must be shorter than `period`.
     pub timeout: Span = Span::millis(500),
     /// Number of members that are asked to ping a silent target (the paper's k).
     pub relays: u32 = 3,
-    /// `round-robin`: probe all members in turn. `random`: draw each target.
+    /// How a member chooses whom to probe. `round-robin`: all members in turn. `random`: each target at random.
     pub targets: Targets = Targets::RoundRobin,
-    /// A suspect has this many periods, times log10(n) above 10 members, to refute. 0: no suspicion; one failed probe
-    /// declares a member dead.
+    /// How many periods a suspected member has to refute the suspicion. Above 10 members, this is multiplied by
+    /// log10(n). With 0, there is no suspicion, and one failed probe declares a member dead.
     pub suspicion: u32 = 4,
-    /// If true, members use Lifeguard: they probe up to 8 times as slowly (local health), suspect up to 6 times as long
-    /// until other members confirm, and use the buddy system.
+    /// If true, members use the Lifeguard extensions. A member that doubts its own health probes up to 8 times more
+    /// slowly. A suspicion lasts up to 6 times longer until other members confirm it. A ping to a suspect tells it of
+    /// the suspicion (the buddy system).
     pub lifeguard: bool = true,
     /// A member sends each update this many times, multiplied by log10(n + 1) rounded up.
     pub retransmit: u32 = 4,
@@ -49,7 +51,8 @@ pub struct Config {
     /// Number of members that receive new updates in each round of gossip. 0: only probes carry updates, as in the
     /// paper.
     pub fanout: u32 = 3,
-    /// Time between two exchanges of the whole list, with one live and one dead member.
+    /// The time between two exchanges of the full member list. Each time, a member exchanges it with one live and one
+    /// dead member.
     pub push_pull: Span = Span::secs(30),
     /// If true, all members start their periods at the same time, as the paper's analysis assumes.
     pub in_step: bool = false,
@@ -68,7 +71,8 @@ impl Config {
             (self.timeout == Span::ZERO, "timeout must be longer than 0s"),
             (
                 self.timeout >= self.period,
-                "timeout must be shorter than period, because relays need the rest of it; try half of period",
+                "timeout must be shorter than period, because indirect probes need the remaining time; try half of \
+                 period",
             ),
             (self.suspicion > 1_000, "suspicion must be at most 1000"),
             (!(1..=1_000).contains(&self.retransmit), "retransmit must be between 1 and 1000"),
@@ -82,7 +86,7 @@ impl Config {
         for (key, wanted, excluded) in [("relays", self.relays, 2), ("fanout", self.fanout, 1)] {
             let most = members.saturating_sub(excluded);
             if wanted > most {
-                let why = format!("a group of {members} has no more members for this");
+                let why = format!("a group of {members} has too few members for a higher value");
                 all.push(SettingWarning::changed(&format!("{section}.{key}"), most, &why));
             }
         }

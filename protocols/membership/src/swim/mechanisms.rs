@@ -9,7 +9,7 @@ use sim_core::{SettingWarning, Span};
 /// Larger groups exchange their lists less often, with `scale-push-pull`.
 const UNSCALED: usize = 32;
 
-/// How many confirmations reduce a suspicion to the shortest time.
+/// How many confirmations by other members shorten a suspicion to its minimum time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Confirmations {
@@ -25,7 +25,7 @@ pub enum Confirmations {
 pub enum Stretches {
     /// Each period and each timeout, as in the paper about Lifeguard.
     PeriodAndTimeout,
-    /// Only the period of a probe that has no answer over UDP yet, as in memberlist.
+    /// Only the period of a probe that has no response over UDP yet, as in memberlist.
     Deadline,
 }
 
@@ -36,12 +36,15 @@ common::with_defaults! {
 pub struct Mechanisms {
     /// If true, a member also pings a silent target over TCP, while it asks relays.
     pub tcp_pings: bool = false,
-    /// Confirmations that reduce a suspicion to the shortest time. `three`: 3, from 5 members. `by-suspicion`:
-    /// `suspicion` - 2, from `suspicion` members. Smaller groups use the shortest time.
+    /// How many confirmations by other members shorten a suspicion to its minimum time. `three`: 3, in groups of at
+    /// least 5. `by-suspicion`: `suspicion` - 2, in groups of at least `suspicion`. Smaller groups always use the
+    /// minimum time.
     pub confirmations: Confirmations = Confirmations::Three,
-    /// What poor health stretches: `period-and-timeout`, or only the `deadline` of a probe without an answer over UDP.
+    /// What Lifeguard lengthens while a member doubts its own health: `period-and-timeout`, or only the `deadline` of a
+    /// probe that has no response over UDP.
     pub health_stretches: Stretches = Stretches::PeriodAndTimeout,
-    /// If true, a relay reports a silent target before the period of the probe ends. If false, it waits for `timeout`.
+    /// If true, a relay reports a silent target (a nack) before the probe's period ends. If false, it waits for
+    /// `timeout`.
     pub early_nacks: bool = true,
     /// Time between two rounds of gossip. Default: a fifth of `period`.
     pub gossip_interval: Option<Span> = None,

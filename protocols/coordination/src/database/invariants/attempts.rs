@@ -220,6 +220,6 @@ impl Invariant<Database> for Attempts {
     fn evidence(&self, property: &str) -> Option<Evidence> {
         [RETRY_RULES.name, ALL_END.name]
             .contains(&property)
-            .then(|| Evidence::new(self.count, "attempts of transactions"))
+            .then(|| Evidence::new(self.count, "transaction attempts"))
     }
 }

@@ -171,9 +171,7 @@ impl Invariant<Database> for Cycles {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         match property {
-            _ if property == NO_DEADLOCK.name => {
-                Some(Evidence::new(self.waits, "waits for a lock"))
-            }
+            _ if property == NO_DEADLOCK.name => Some(Evidence::new(self.waits, "lock waits")),
             _ if property == NEEDED_VICTIMS.name => {
                 Some(Evidence::new(self.victims, "victims of the detector"))
             }

@@ -228,7 +228,7 @@ impl<P: KeyServer> Invariant<P> for Answers {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == KEY_RULES.name).then(|| Evidence::new(self.count, "answers of the servers"))
+        (property == KEY_RULES.name).then(|| Evidence::new(self.count, "server responses"))
     }
 }
 

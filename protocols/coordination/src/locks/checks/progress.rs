@@ -115,7 +115,7 @@ impl Progress {
     }
 
     pub fn evidence(&self) -> Evidence {
-        Evidence::new(self.turns, "turns with the lock after the faults")
+        Evidence::new(self.turns, "uses of the lock after the faults healed")
     }
 
     /// The clients that want the lock and could use it.

@@ -15,15 +15,16 @@ common::with_defaults! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct SwitchOptions {
-    /// With `stonith` and at least 3 nodes: n2 is a power switch, and a takeover waits for its confirmation.
+    /// If true, n2 is a power switch, and a leader change waits until it confirms that the old leader is off. Needs
+    /// `fencing = "stonith"` and at least 3 nodes.
     pub power_switch: bool = false,
-    /// How long the switch needs to cut the power.
+    /// How long the switch needs to power a node off.
     pub switch_time: SpanRange = SpanRange::exactly(Span::millis(500)),
-    /// The time from the loss of power until the node runs again.
+    /// The time from the power loss until the node runs again.
     pub reboot_time: Span = Span::secs(5),
-    /// Probability that the switch ignores an order.
+    /// The probability that the switch ignores a power-off command.
     pub switch_ignores: Chance = Chance::NEVER,
-    /// Probability that the switch reports success without cutting the power.
+    /// The probability that the switch reports success without powering the node off.
     pub false_success: Chance = Chance::NEVER,
 }
 }

@@ -10,10 +10,10 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// The length of the lease. The leader renews it three times in this time.
+    /// The length of the lease. The leader renews it three times within this time.
     pub lease: Span = Span::secs(3),
-    /// The largest clock drift ρ that the leader allows for, in parts per million. Of a lease of length L, it relies on
-    /// L(1 − ρ)/(1 + ρ).
+    /// The largest clock drift ρ that the leader allows for, in parts per million. If the lease has the length L, the
+    /// leader relies on it only for L(1 − ρ)/(1 + ρ).
     pub drift_ppm: u32 = 10_000,
     /// How often the other candidates ask for the lease.
     pub retry: Span = Span::millis(100),
@@ -21,7 +21,8 @@ pub struct Config {
     pub work: SpanRange = SpanRange::millis(200, 500),
     /// What stops the writes of a deposed leader.
     pub fencing: Fencing = Fencing::Token,
-    /// With `stonith`: how long the grantor waits for the power switch. With `power-switch`, it then repeats its order.
+    /// With `fencing = "stonith"`: how long the grantor waits for the old leader to be powered off. With
+    /// `power-switch`, it then repeats its command.
     pub power_off: Span = Span::secs(1),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
     pub bugs: Vec<Bug> = Vec::new(),
@@ -32,9 +33,9 @@ pub struct Config {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fencing {
-    /// Nothing.
+    /// No fencing: a deposed leader can still write.
     None,
-    /// The storage refuses writes of older epochs.
+    /// The storage refuses writes from older epochs.
     Token,
     /// The old leader is powered off first.
     Stonith,
@@ -57,7 +58,7 @@ impl Config {
 
     pub(super) fn complaint(&self) -> Option<String> {
         common::first_complaint(&[
-            (self.drift_ppm > 250_000, "drift-ppm must be at most 250 000"),
+            (self.drift_ppm > 250_000, "drift-ppm must be at most 250,000"),
             (self.shortest() < Span::millis(1), "lease, retry and work must be at least 1ms"),
         ])
     }

@@ -14,9 +14,8 @@ use sim_core::{Added, Chance, Nodes, Property, SettingWarning, Settings, Span};
 
 const EXCLUSIVE: Property =
     MUTUAL_EXCLUSION.means("two nodes never believe at the same time that they lead");
-const COVERED: Property = VALID_GRANT.means(
-    "a candidate leads and writes exactly while a grant covers it, and asks for the next in time",
-);
+const COVERED: Property = VALID_GRANT
+    .means("a candidate leads and writes exactly while its lease is valid, and renews it in time");
 
 impl Protocol for Node {
     type Safety = (Leaders, Grants, Terms, Power);
@@ -25,7 +24,7 @@ impl Protocol for Node {
     const ENDINGS: &'static [&'static str] = &[WRITES_AGAIN.name];
 
     fn about() -> &'static str {
-        "leadership by a lease, with fencing tokens or STONITH (Gray and Cheriton, 1989)"
+        "leader election with a lease, and fencing tokens or STONITH (Gray and Cheriton, 1989)"
     }
 
     /// Declares the promises, limits and measures of lease leadership for these options.
@@ -103,8 +102,8 @@ fn warnings(setup: &Setup<'_, Node>) -> Vec<SettingWarning> {
     let is_wanted = SwitchOptions::wanted(setup.config, setup.added).is_some();
     let details = "switch-time reboot-time switch-ignores false-success";
     SettingWarning::all_ignored(&[
-        (!is_stonith, "power-off power-switch", "only the fencing `stonith` has a power switch"),
-        (is_wanted && !has_switch(setup), "power-switch", "the switch needs at least 3 nodes"),
+        (!is_stonith, "power-off power-switch", "only `fencing = \"stonith\"` uses a power switch"),
+        (is_wanted && !has_switch(setup), "power-switch", "a power switch needs at least 3 nodes"),
         (!has_switch(setup), details, "the cluster has no `power-switch`"),
     ])
 }

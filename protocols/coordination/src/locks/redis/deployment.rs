@@ -9,9 +9,9 @@ use sim_core::{NodeId, SettingWarning, Span};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Mode {
-    /// A majority of the nodes promotes it at once, and the old primary stops when it hears of this.
+    /// A majority of the nodes promotes a replica at once, and the old primary stops when it hears of this.
     Simple,
-    /// Sentinels promote it, with the steps and the timers of Redis Sentinel.
+    /// Sentinels promote a replica, with the steps and timers of Redis Sentinel.
     Sentinel,
 }
 
@@ -20,27 +20,29 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Deployment {
-    /// How a replica becomes the primary. The options of sentinels, replicas and `WAIT` need `"sentinel"`.
+    /// How a replica becomes the primary. The options for sentinels, replicas and `WAIT` work only with `"sentinel"`.
     pub failover: Mode = Mode::Simple,
-    /// The first N nodes run a server, and n1 starts as the primary. Default: the nodes without a sentinel, or all
-    /// nodes if there are none.
+    /// How many nodes run a server, counted from n1, which starts as the primary. Default: the nodes without a
+    /// sentinel, or all nodes if each has one.
     pub servers: Option<u32> = None,
-    /// The last N nodes run a sentinel. Default: all nodes.
+    /// How many nodes run a sentinel, counted from the last node. Default: all nodes.
     pub sentinels: Option<u32> = None,
-    /// The number of sentinels that must miss the primary before a failover starts. Default: a majority.
+    /// The number of sentinels that must consider the primary down before a failover starts. Default: a majority.
     pub quorum: Option<u32> = None,
     /// The time limit of each step of a failover. A sentinel tries again after twice this time.
     pub failover_timeout: Span = Span::secs(180),
-    /// A primary refuses commands while it has fewer good replicas.
+    /// A primary refuses commands while fewer than this many replicas are in contact with it (see
+    /// `min-replicas-max-lag`).
     pub min_replicas_to_write: u32 = 0,
-    /// A replica is good for this time after its last acknowledgement, in whole seconds.
+    /// How long after its last acknowledgement a replica still counts for `min-replicas-to-write`, in whole seconds.
     pub min_replicas_max_lag: Span = Span::secs(10),
-    /// How long a primary waits before it replaces all data of a replica.
+    /// How long a primary waits before it starts a full resynchronisation of a replica.
     pub repl_diskless_sync_delay: Span = Span::secs(5),
-    /// `WAIT` follows each grant and extension. It counts only if this many replicas acknowledge it.
+    /// A worker sends `WAIT` after it takes or extends the lock, and relies on the lock only if this many replicas
+    /// acknowledge it.
     pub wait_replicas: u32 = 0,
-    /// The timeout of `WAIT`. After it, the worker releases a take and repeats an extension. The report warns unless it
-    /// is below `clients.timeout`.
+    /// The timeout of `WAIT`. When it expires, a worker releases a lock that it has just taken, or retries an
+    /// extension. The report warns unless this is shorter than `clients.timeout`.
     pub wait_timeout: Span = Span::millis(400),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
     pub bugs: Vec<Bug> = Vec::new(),
@@ -50,8 +52,8 @@ pub struct Deployment {
 impl common::AddedConfig for Deployment {
     fn complaint(&self) -> Option<String> {
         let unchanged = Deployment { bugs: self.bugs.clone(), ..Deployment::default() };
-        let needs_sentinels = "the options of sentinels, replicas and WAIT need the mechanisms of Redis; \
-            add like = \"redis-8\" or failover = \"sentinel\"";
+        let needs_sentinels = "the options for sentinels, replicas and WAIT need the model of Redis \
+                               Sentinel; add like = \"redis-8\" or failover = \"sentinel\"";
         if self.failover == Mode::Simple && *self != unchanged {
             return Some(needs_sentinels.to_owned());
         }
@@ -115,16 +117,21 @@ impl Deployment {
         let used = self.layout(nodes);
 
         // Each row has an option, its written value, the value in use, and the reason for a difference.
-        let replicas = "there are no more replicas; raise `nodes` or `servers`";
+        let replicas = "the cluster has only that many replicas; raise `nodes` or `servers`";
         let counts = [
-            ("sentinels", self.sentinels, used.sentinels, "a node runs at most one; raise `nodes`"),
+            (
+                "sentinels",
+                self.sentinels,
+                used.sentinels,
+                "a node runs at most one sentinel; raise `nodes`",
+            ),
             (
                 "servers",
                 self.servers,
                 used.servers,
                 "each node runs a server, a sentinel, or one of each",
             ),
-            ("quorum", self.quorum, used.quorum, "there are no more sentinels"),
+            ("quorum", self.quorum, used.quorum, "the cluster has only that many sentinels"),
             (
                 "min-replicas-to-write",
                 Some(self.min_replicas_to_write),

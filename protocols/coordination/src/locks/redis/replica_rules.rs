@@ -156,7 +156,7 @@ impl Invariant<Redis> for ReplicaRules {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let waits = (property == WAIT_RULES.name)
-            .then(|| Evidence::new(self.confirmed, "answers after WAIT"));
+            .then(|| Evidence::new(self.confirmed, "responses after WAIT"));
         waits.or((property == MIN_REPLICAS.name)
             .then(|| Evidence::new(self.commands, "executed commands")))
     }

@@ -180,6 +180,6 @@ impl Invariant<Redis> for SentinelRules {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         (property == SENTINEL_RULES.name)
-            .then(|| Evidence::new(self.decisions, "decisions of sentinels"))
+            .then(|| Evidence::new(self.decisions, "sentinel decisions"))
     }
 }

@@ -5,32 +5,33 @@ use crate::recipes::load::{Load, Recipe};
 use checkers::model::ServicePromise;
 use sim_core::{ClientSettings, Property};
 
-pub const PROMISES: &[ServicePromise] = &[
-    in_time(MUTUAL_EXCLUSION),
-    always(FENCED),
-    in_time(FIRST_COME.means(
-        "writers, leaders and items take turns in the order of the queue, unless a client was paused",
-    )),
-    in_time(NO_HERD.means(
-        "a release wakes at most one client that needs exclusive access, unless one was paused",
-    )),
-    always(NO_ORPHANS.means("no session has two places in the queue of a lock")),
-    in_time(WITHIN_LIMIT),
-    always(EACH_ONCE),
-    in_time(ALL_TOGETHER),
-    always(WHOLE_CONFIG),
-    always(NO_DEAD_ENTRIES),
-    always(SAME_MESSAGES),
-    always(NO_NEEDLESS_WAIT),
-    always(SAFE_ROLLOUT),
-    always(HEALTH_CHECKED),
-    always(TRUE_VIEWS),
-    always(TRUE_EVENTS),
-    undisturbed(WATCHES_FIRE),
-    timed(TIMELY_EXPIRY),
-    always(SESSIONS_KEPT),
-    always(PROGRESS),
-];
+pub const PROMISES: &[ServicePromise] =
+    &[
+        in_time(MUTUAL_EXCLUSION),
+        always(FENCED),
+        in_time(FIRST_COME.means(
+            "writers, leaders and items are served in queue order, unless a client was paused",
+        )),
+        in_time(
+            NO_HERD.means("a release wakes at most one waiting writer, unless a client was paused"),
+        ),
+        always(NO_ORPHANS.means("no session has two entries in a lock's queue")),
+        in_time(WITHIN_LIMIT),
+        always(EACH_ONCE),
+        in_time(ALL_TOGETHER),
+        always(WHOLE_CONFIG),
+        always(NO_DEAD_ENTRIES),
+        always(SAME_MESSAGES),
+        always(NO_NEEDLESS_WAIT),
+        always(SAFE_ROLLOUT),
+        always(HEALTH_CHECKED),
+        always(TRUE_VIEWS),
+        always(TRUE_EVENTS),
+        undisturbed(WATCHES_FIRE),
+        timed(TIMELY_EXPIRY),
+        always(SESSIONS_KEPT),
+        always(PROGRESS),
+    ];
 
 /// Whether the recipe makes a promise if it has this many clients. A single worker waits for no other.
 pub fn applies(

@@ -169,7 +169,8 @@ impl Invariant<Dynamo> for Durability {
         if property == NO_LOST_WRITE.name {
             return Some(Evidence::new(writes.sum(), "acknowledged writes"));
         }
-        (property == TRUE_SIBLINGS.name).then(|| Evidence::new(self.changes, "changes of copies"))
+        (property == TRUE_SIBLINGS.name)
+            .then(|| Evidence::new(self.changes, "changes of stored copies"))
     }
 
     fn add_measures(&self, _: &Nodes<Dynamo>, _: Time, outcome: &mut Outcome) {

@@ -291,6 +291,6 @@ impl Invariant<Dynamo> for Rounds {
             return Some(Evidence::new(self.reads, "reads of several copies"));
         }
         (property == QUORUM_ROUNDS.name)
-            .then(|| Evidence::new(self.rounds, "rounds with other nodes"))
+            .then(|| Evidence::new(self.rounds, "quorum rounds involving other nodes"))
     }
 }

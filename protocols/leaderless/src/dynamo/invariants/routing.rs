@@ -138,6 +138,6 @@ impl Invariant<Dynamo> for Routing {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         (property == REQUESTS_ROUTED.name)
-            .then(|| Evidence::new(self.requests, "requests at nodes"))
+            .then(|| Evidence::new(self.requests, "requests that nodes received"))
     }
 }

@@ -136,7 +136,8 @@ impl Invariant<Dynamo> for Storage {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == VERSIONS_STORED.name).then(|| Evidence::new(self.changes, "changes of copies"))
+        (property == VERSIONS_STORED.name)
+            .then(|| Evidence::new(self.changes, "changes of stored copies"))
     }
 
     fn highlights(&self) -> Vec<Highlight> {

@@ -48,7 +48,7 @@ common::with_defaults! {
 pub struct Load {
     /// Whether applications look up the healthy instances, and call one of them.
     pub lookups: bool = true,
-    /// The share of the lookups that ask the other data center.
+    /// The share of lookups that go to the other data center.
     pub remote: Chance = Chance::NEVER,
     /// Whether applications ask the other data center if their own has no healthy instance.
     pub failover: bool = false,

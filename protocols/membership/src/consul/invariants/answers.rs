@@ -129,9 +129,9 @@ impl Invariant<Agent> for Answers {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let rows = [
-            (ACCESS_RULES, self.decisions, "answers under access rules"),
-            (HEALTHY_LOOKUPS, self.instances, "instances in the answers to lookups"),
-            (SEPARATE_CATALOGS, self.instances, "instances in the answers to lookups"),
+            (ACCESS_RULES, self.decisions, "responses under access rules"),
+            (HEALTHY_LOOKUPS, self.instances, "instances returned by lookups"),
+            (SEPARATE_CATALOGS, self.instances, "instances returned by lookups"),
         ];
         evidence_of(property, &rows)
     }

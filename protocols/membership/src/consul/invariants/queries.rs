@@ -151,9 +151,9 @@ impl Invariant<Agent> for Queries {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let rows = [
-            (BLOCKING_QUERIES, self.answers, "answers to blocking queries"),
+            (BLOCKING_QUERIES, self.answers, "responses to blocking queries"),
             (NO_LOST_UPDATE, self.written.len() as u64, "increments of counters"),
-            (SEPARATE_SERVICES, self.instances, "instances in the answers to lookups"),
+            (SEPARATE_SERVICES, self.instances, "instances returned by lookups"),
         ];
         evidence_of(property, &rows)
     }

@@ -219,6 +219,9 @@ impl Invariant<Agent> for Routes {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        evidence_of(property, &[(REQUESTS_ROUTED, self.requests, "requests and answers at agents")])
+        evidence_of(
+            property,
+            &[(REQUESTS_ROUTED, self.requests, "requests and responses at agents")],
+        )
     }
 }

@@ -208,7 +208,7 @@ impl<P: Member> Invariant<P> for Detection {
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let crashes = if self.are_all_down { 0 } else { self.down.len() as u64 };
         let rows = [
-            (CRASHES_DETECTED, crashes, "lasting crashes for a running member to detect"),
+            (CRASHES_DETECTED, crashes, "lasting crashes that a running member had to detect"),
             (MEMBERS_REJOIN, self.returns, "returns of members that were listed as dead"),
         ];
         evidence_of(property, &rows)

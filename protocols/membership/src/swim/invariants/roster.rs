@@ -201,8 +201,8 @@ impl Invariant<Swim> for Roster {
         let left = self.left.iter().filter(|node| self.away.contains(node)).count();
         let rows = [
             (TRUTHFUL_LEAVES, self.entries, "changes of member lists"),
-            (JOINS_SPREAD, count(joined), "lasting joins while a permanent member runs"),
-            (LEAVES_SPREAD, count(left), "lasting leaves while a permanent member runs"),
+            (JOINS_SPREAD, count(joined), "lasting joins that a permanent member could observe"),
+            (LEAVES_SPREAD, count(left), "lasting leaves that a permanent member could observe"),
         ];
         evidence_of(property, &rows)
     }

@@ -264,17 +264,17 @@ impl ClientCheck<Catalog> for Clients {
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let sum = |count: fn(&Record) -> u64| self.records.iter().map(count).sum();
         let rows = [
-            (APPLICATION_RULES, sum(|record| record.application.steps), "steps of applications"),
+            (APPLICATION_RULES, sum(|record| record.application.steps), "application steps"),
             (LOCK_RECIPE, sum(|record| record.recipe.grants), "grants of the lock"),
             (
                 CALLS_ANSWERED,
                 sum(|record| record.progress.answers),
-                "answers after all faults had healed",
+                "responses after the faults healed",
             ),
             (
                 LOCK_PROGRESS,
                 sum(|record| record.progress.uses),
-                "uses of the lock after all faults had healed",
+                "uses of the lock after the faults healed",
             ),
         ];
         evidence_of(property, &rows)

@@ -196,8 +196,8 @@ impl Invariant<Swim> for Conduct {
             (UPDATES_SPREAD, self.updates, "updates of member lists"),
             (PROBE_PACE, self.periods, "protocol periods"),
             (PROBES_ANSWERED, self.pings, "received pings"),
-            (LISTS_EXCHANGED, self.exchanges, "exchanges of lists"),
-            (TCP_FALLBACK, self.segments, "received segments of pings over TCP"),
+            (LISTS_EXCHANGED, self.exchanges, "exchanges of member lists"),
+            (TCP_FALLBACK, self.segments, "received TCP segments of pings"),
             (PLANNED_CHANGES, self.announcements, "joins and leaves"),
         ];
         evidence_of(property, &rows)
