@@ -57,6 +57,38 @@ impl Pattern {
     pub fn captures(&self, name: &str) -> bool {
         self.regex.capture_names().flatten().any(|own| is_capture(own, name))
     }
+
+    /// Says why this line does not match, if the only reason is its case or the text at one placeholder.
+    pub fn explain_mismatch(&self, line: &str) -> Option<String> {
+        if self.regex.is_match(line) {
+            return None;
+        }
+        let source = self.regex.as_str();
+        if Regex::new(&format!("(?i){source}")).is_ok_and(|regex| regex.is_match(line)) {
+            return Some("it differs from the pattern only in upper and lower case".into());
+        }
+
+        // Let one placeholder at a time match any text.
+        for (name, form) in CAPTURES.into_iter().chain([("epoch", r"\d+")]) {
+            let accepted = match name {
+                "epoch" => "digits",
+                "value" => "one word",
+                _ => "letters, digits and `_.:-`",
+            };
+            let groups = self.regex.capture_names().flatten();
+            for group in groups.filter(|group| is_capture(group, name)) {
+                let loose = source.replace(&format!("<{group}>{form})"), &format!("<{group}>.+)"));
+                let Ok(regex) = Regex::new(&loose) else { continue };
+                if let Some(found) = regex.captures(line).and_then(|all| all.name(group)) {
+                    let text = found.as_str();
+                    return Some(format!(
+                        "{{{name}}} matches only {accepted}, but this line has `{text}` there"
+                    ));
+                }
+            }
+        }
+        None
+    }
 }
 
 /// A pattern with alternatives has a placeholder several times, so its groups have numbers.
@@ -188,9 +220,9 @@ pub fn check(options: &Options) -> Result<(), String> {
     } else if lacks_value(applies) {
         "`applies` lacks {value}; write a pattern such as \"executed {value}\""
     } else if applies.is_some() && decides.is_some() {
-        "`decides` and `applies` both show the decisions; keep one"
+        "`decides` and `applies` are two ways to match the same decisions; keep one"
     } else if has_transactions && commits.is_none() && aborts.is_none() {
-        "no pattern shows the end of a transaction; add `commits`, `aborts` or both"
+        "no log pattern matches the end of a transaction; add `commits`, `aborts` or both"
     } else if does.is_some() != undoes.is_some() {
         "the steps of a saga need both `does` and `undoes`"
     } else if has_one_step {
@@ -198,11 +230,30 @@ pub fn check(options: &Options) -> Result<(), String> {
     } else if does.is_some() && options.algorithm() != Some(Algorithm::Saga) {
         "`does` and `undoes` are for sagas; add algorithm = \"saga\""
     } else if options.participants.is_some() && votes.is_none() && does.is_none() {
-        "no pattern shows what the `participants` do; add `votes` or `does`"
+        "no log pattern matches what the `participants` do; add `votes` or `does`"
     } else if options.log.as_ref().is_some_and(is_no_ending) {
-        "`log` is the end of a path, without `*` or placeholders; write one such as \".log\""
+        "`log` must be the suffix of a path, without `*` or placeholders; write one such as \".log\""
     } else {
         return Ok(());
     };
     Err(why.into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_near_miss_is_explained() {
+        let text = "Set {leader} as the leader";
+        let (filled, _) = insert_groups(text, &Options::default());
+        let regex = Regex::new(&filled).unwrap();
+        let pattern = Pattern { statement: Statement::Follows, text: text.into(), regex };
+        let why = |line: &str| pattern.explain_mismatch(line).unwrap_or_default();
+
+        assert!(why("Set http://n2/ as the leader").ends_with("has `http://n2/` there"));
+        assert!(why("set n2 as the leader").ends_with("upper and lower case"));
+        assert_eq!(why("Set n2 as the leader"), "");
+        assert_eq!(why("starting"), "");
+    }
 }

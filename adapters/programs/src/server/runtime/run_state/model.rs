@@ -5,7 +5,6 @@ use crate::server::spec::patterns::Statement;
 use crate::workload::facts::{Algorithm, Facts, Work};
 use common::run::are_quorums;
 use common::{Job, Textbook};
-use sim_core::words::join;
 use sim_core::{CompactSort, NodeId, Settings};
 
 pub struct Model {
@@ -19,7 +18,7 @@ impl Model {
     pub fn new(algorithm: Algorithm, job: &Job<'_>) -> Result<Model, String> {
         let Some(entry) = Textbook::of(job.options) else {
             return Err(format!(
-                "this program has no model `{}`; remove `algorithm`",
+                "this build of splitbrain has no built-in protocol `{}`; remove `algorithm`",
                 algorithm.name()
             ));
         };
@@ -67,21 +66,25 @@ impl RunState {
         ranking
     }
 
-    /// A sentence that names the promises of the model which no run of this scenario checks.
+    /// A sentence that counts the promises of the model which no run of this scenario checks.
     pub(super) fn unchecked_promises(&self, facts: &Facts) -> Option<String> {
         let terms = &facts.terms;
         let Some(name) = terms.algorithm.map(Algorithm::name) else {
-            let note = "only the listed promises were checked; `algorithm` in [server] adds those of a model";
+            let note = "only general promises were checked; to check those of an algorithm too, name it in \
+                        [server], such as algorithm = \"raft\"";
             return (self.settings.has_terminals && self.set_up.has_terms).then(|| note.into());
         };
 
-        let mut unchecked = Vec::new();
-        for promise in terms.promises.iter().filter(|promise| !self.can_show(promise, facts)) {
-            let lacks_ids = *promise == "highest-leads" && terms.ranking.is_empty();
-            unchecked
-                .push(format!("{promise}{}", if lacks_ids { " (it needs `ids`)" } else { "" }));
-        }
-        Some(format!("the log lines cannot show these promises of {name}: {}", join(&unchecked)))
+        let unchecked = terms.promises.iter().filter(|promise| !self.can_show(promise, facts));
+        let count = unchecked.count();
+        let lacks_ids = terms.promises.contains(&"highest-leads") && terms.ranking.is_empty();
+        let hint = if lacks_ids { ". To check `highest-leads`, set `ids` in [server]" } else { "" };
+        (count > 0).then(|| {
+            format!(
+                "the log lines do not show enough to check {count} of the promises of {name}; `--verbose` lists \
+                 what was checked, and `splitbrain explain {name}` lists all promises{hint}"
+            )
+        })
     }
 
     /// Whether the check of this promise has anything to judge, given the patterns and the run without faults.

@@ -85,9 +85,15 @@ impl Statements {
         let mut lines = Vec::from_iter(
             all.iter().take(LISTED).map(|kind| format!("{:>5}× {}", kind.count, kind.first)),
         );
+        if !all.is_empty() {
+            lines.insert(
+                0,
+                "Each kind of printed line, with its count and its first example:".into(),
+            );
+        }
         if all.len() > LISTED {
             lines.push(format!(
-                "and {} more kinds; the page of --report has all lines",
+                "and {} more kinds of line; the HTML report (--report FILE) has all lines",
                 all.len() - LISTED
             ));
         } else if all.is_empty() {
@@ -99,6 +105,7 @@ impl Statements {
         lines
     }
 
+    /// The lines that are most like a pattern which never matched, each with what differs if that is known.
     pub fn similar(&self, pattern: &Pattern) -> Vec<String> {
         let wanted = pattern.text.to_lowercase();
         let mut all = Vec::new();
@@ -112,9 +119,16 @@ impl Statements {
         }
         all.compact_sort_by(Ord::cmp);
         if all.is_empty() {
-            self.list()
-        } else {
-            all.iter().take(SIMILAR).map(|(_, line)| format!("similar: {line}")).collect()
+            return self.list();
         }
+
+        let mut lines = Vec::new();
+        for (_, example) in all.iter().take(SIMILAR) {
+            lines.push(format!("similar line: {example}"));
+            let why =
+                example.split_once(" | ").and_then(|(_, line)| pattern.explain_mismatch(line));
+            lines.extend(why.map(|why| format!("  {why}")));
+        }
+        lines
     }
 }
