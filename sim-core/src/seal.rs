@@ -29,7 +29,7 @@ pub enum Authentication {
     /// With signatures: if one reader accepts a signature, all do.
     #[default]
     Signatures,
-    /// With a vector of codes, one for each reader.
+    /// With a vector of message authentication codes (MACs), one for each reader.
     Macs,
 }
 

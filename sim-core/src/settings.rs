@@ -34,7 +34,7 @@ pub struct Settings {
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 #[schemars(transform = read::add_delay_of)]
 pub struct NetworkSettings {
-    /// Time that a message takes from sender to receiver, before faults. It is drawn for each message.
+    /// Time that a message takes from sender to receiver, without faults. It is chosen at random for each message.
     #[schemars(extend("default" = "1ms..10ms"))]
     pub delay: Delay,
     /// A named layout of sites, instead of `delay`. `splitbrain list topologies` shows all.
@@ -92,7 +92,7 @@ pub enum Delay {
 pub struct LogNormal {
     /// Half of all messages take at most this long.
     pub median: Span,
-    /// 99 % of all messages take at most this long; at least the median.
+    /// 99% of all messages take at most this long. It must be at least the median.
     pub p99: Span,
 }
 
@@ -135,9 +135,9 @@ pub enum Transport {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Costs {
-    /// Processor time to handle one message, request or timer.
+    /// CPU time to handle one message, request or timer.
     pub message: Span,
-    /// Time of one disk sync, drawn for each.
+    /// Time of one fsync, chosen at random each time.
     pub sync: SpanRange,
 }
 

@@ -43,7 +43,7 @@ const SAVE: &str = "Write a new archive with `docker save -o FILE IMAGE`";
 fn damaged(cause: &dyn std::fmt::Display) -> String {
     // Libraries quote the bytes that they could not read.
     let cause = cause.to_string().replace(char::is_control, "?");
-    format!("the archive is cut off or damaged: {cause}. {SAVE}")
+    format!("the archive is truncated or damaged: {cause}. {SAVE}")
 }
 
 /// An archive of `docker save`, an OCI archive, or an OCI folder.

@@ -106,7 +106,7 @@ pub fn notes(users: &[User<'_>], all: &[Placed]) -> Vec<String> {
     let note = |(name, mut services): (&str, Vec<&str>)| {
         services.dedup();
         format!(
-            "`{name}` is shared ({}), so no power cut or fault of a disk changed it",
+            "`{name}` is shared ({}), so power losses and disk faults did not affect it",
             services.join(", ")
         )
     };

@@ -26,8 +26,8 @@ pub fn has_shims() -> bool {
         };
         let _ = writeln!(
             std::io::stderr(),
-            "warning: `HashMap`, `rand` and `std::time` are not simulated, because {why}. Code that uses \
-             them may not repeat its runs."
+            "warning: `HashMap`, `rand` and `std::time` are not simulated, because {why}. Runs of code that uses \
+             them may not be reproducible."
         );
         false
     });

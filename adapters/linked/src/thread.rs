@@ -151,8 +151,8 @@ impl Watchdog {
             // Not `eprintln!`: a test would capture the text, and never print it.
             let _ = writeln!(
                 std::io::stderr(),
-                "error: in seed {}, {} To allow more time, set SPLITBRAIN_WATCHDOG to the seconds, or to 0 for no \
-                 limit.",
+                "error: in seed {}, {} To allow more time, set SPLITBRAIN_WATCHDOG to a number of seconds, or to 0 \
+                 for no limit.",
                 self.seed,
                 (self.hang)(NodeId(step as u32), *SECONDS),
             );

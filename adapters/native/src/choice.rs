@@ -66,7 +66,7 @@ impl Choice {
                 "a closed connection keeps its port for 60 s (TIME_WAIT), so `bind` needs SO_REUSEADDR"
             }
             Choice::ShortUptime => {
-                "after a power cut, the monotonic clock starts again at a few seconds"
+                "after a power loss, the monotonic clock starts again at a few seconds"
             }
         }
     }

@@ -29,9 +29,11 @@ use common::{Configured, Description, Job, Protocol};
 use sim_core::fault::FaultKind;
 
 const USUAL_CAUSES: &str = "In an executable, the usual causes are the instruction `rdrand`, and files of the host \
-    that change. In Python and Node.js, they are files outside of the current directory, the name of that directory, \
-    addresses in memory, such as in the order of a set of objects, and native libraries with their own threads or \
-    clocks; `--engine native` removes most of them. `--real-time` tests a program without repeating its runs";
+                            that change. In Python and Node.js, they are files outside of the current directory, \
+                            the name of that directory, addresses in memory, such as in the order of a set of \
+                            objects, and native libraries with their own threads or clocks; `--engine native` \
+                            removes most of them. With `--real-time`, you can test a program whose runs are not \
+                            reproducible";
 
 /// Lists the requests and the final reads that the clients still wait for.
 fn list_unfinished(nodes: &sim_core::Nodes<Node>) -> Vec<(&'static str, String)> {
@@ -53,7 +55,7 @@ impl Protocol for Node {
     type Safety = (Dump, Stated);
 
     fn about() -> &'static str {
-        "your own program, which speaks the protocol of Maelstrom; see `splitbrain test --help`"
+        "your own Maelstrom node, in any language; see `splitbrain test --help`"
     }
 
     /// States what splitbrain demands of a program under which faults, and how it runs one.

@@ -68,7 +68,8 @@ impl Protocol for Server {
     type Safety = (Dump, facts::Stated, facts::OfServers);
 
     fn about() -> &'static str {
-        "a real server, unchanged, with a client that uses its library; see docs/guides/servers.md"
+        "your own unmodified program, such as a database server, on simulated Linux machines; see \
+         docs/guides/servers.md"
     }
 
     /// States what splitbrain demands of servers under which faults, and how it runs them.

@@ -77,9 +77,9 @@ const JUDGED: [(&str, &str); 16] = [
     ),
     (
         "strong-session-serializable",
-        "one order of the transactions explains all reads, and keeps each client's order",
+        "some serial order of the transactions explains all reads, and keeps each client's order",
     ),
-    ("serializable", "one order of the transactions explains all reads"),
+    ("serializable", "some serial order of the transactions explains all reads"),
     (
         "snapshot-isolation",
         "each transaction reads one snapshot, and concurrent ones do not write the same key",
@@ -161,7 +161,10 @@ impl Model for Requests {
                     except: &[FaultKind::Pause],
                     ..always(MUTUAL_EXCLUSION.name, MUTUAL_EXCLUSION.sentence)
                 },
-                always(FENCED.name, "no write of a holder is accepted after one of a later holder"),
+                always(
+                    FENCED.name,
+                    "no write of a lock holder is accepted after a write of a later holder",
+                ),
             ]
         }
     }
@@ -207,7 +210,7 @@ impl Model for Requests {
                 "share of the time in which a fault was active, until all faults healed"
             )
             .means(Stake::Neutral)
-            .labelled("share of the time under a fault"),
+            .labelled("share of the time with an active fault"),
 
             // These show what the clients have got.
             own_measure!(
@@ -223,7 +226,8 @@ impl Model for Requests {
             own_measure!(
                 "lost-writes",
                 Count,
-                "acknowledged writes that are gone; for programs, from the final reads of a set or log"
+                "acknowledged writes that were lost; for your own programs, those missing from the final reads of a \
+                 set or log"
             )
             .means(Stake::Loss)
             .worded("lose acknowledged writes")
@@ -232,7 +236,7 @@ impl Model for Requests {
             .labelled("acknowledged writes that were lost")
             .asks("How many acknowledged writes are lost?", Better::Less),
 
-            own_measure!("unanswered", Count, "operations that got no answer before their timeout")
+            own_measure!("unanswered", Count, "operations that timed out without a response")
                 .means(Stake::Effort),
 
             // These show what the work has cost.
@@ -250,7 +254,7 @@ impl Model for Requests {
                 "median time until all later reads contain a new value"
             )
             .means(Stake::Cost)
-            .labelled("stable latency: until all reads have a new value")
+            .labelled("median time until all reads see a write")
             .asks("How soon do all reads contain a new value?", Better::Less),
 
             own_measure!(
@@ -260,7 +264,7 @@ impl Model for Requests {
             )
             .means(Stake::Cost)
             .follows(&["stable-median"])
-            .labelled("the longest stable latency"),
+            .labelled("max time until all reads see a write"),
         ]
     }
 }

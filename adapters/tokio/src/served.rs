@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 pub(crate) const SERVED: Property = Property::liveness(
     "each-client-served",
-    "after all faults have healed, each client that asks is served again",
+    "after all faults have healed, each client that sends requests is served again",
 );
 
 #[derive(Default)]

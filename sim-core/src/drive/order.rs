@@ -4,7 +4,7 @@ use crate::{NodeId, Span, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A run in which a list decides what happens next, and not the time.
+/// A run that follows a fixed list of events, instead of simulated time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Order {
@@ -53,13 +53,13 @@ pub struct Turn {
     pub node: NodeId,
     /// The event.
     pub event: Happening,
-    /// What its clock shows.
+    /// What the node's clock shows.
     pub clock: Time,
-    /// The position of its random numbers.
+    /// The position in the node's stream of random numbers.
     pub draws: u64,
-    /// Whether its syncs end.
+    /// Whether the node's pending fsyncs complete.
     pub syncs: bool,
-    /// The clients that accept their answer from this turn: one bit for each.
+    /// The clients that accept a response from this event, as a bit mask.
     pub returns: u32,
 }
 
@@ -87,9 +87,9 @@ pub enum Happening {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Forgery {
-    /// The name of the lie.
+    /// The kind of Byzantine message.
     pub name: String,
-    /// The position of its random numbers.
+    /// The position in the node's stream of random numbers.
     pub draws: u64,
     /// Which of the resulting messages arrives.
     pub part: usize,

@@ -336,7 +336,7 @@ impl Stage {
         });
         let matching = matching.map(|message| message.number);
         let found = if newest { matching.max() } else { matching.min() };
-        found.ok_or_else(|| "there is no such message on its way".into())
+        found.ok_or_else(|| "no such message is in flight".into())
     }
 
     /// Delivers messages until none is left between these nodes, or between all nodes if the list is empty.

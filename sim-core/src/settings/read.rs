@@ -188,13 +188,13 @@ impl JsonSchema for Delay {
                 "A log-normal distribution, given by two of its quantiles.",
                 vec![
                     ("median", span, "Half of all messages take at most this long."),
-                    ("p99", span, "99 % of all messages take at most this long."),
+                    ("p99", span, "99% of all messages take at most this long."),
                 ],
             ),
             ("An exponential distribution.", vec![("mean", span, "The average delay.")]),
             (
                 "A Pareto distribution.",
-                vec![min, ("shape", shape, "The smaller it is, the longer is the tail.")],
+                vec![min, ("shape", shape, "A smaller shape gives a longer tail.")],
             ),
         ];
 
@@ -220,7 +220,7 @@ impl JsonSchema for Delay {
         forms.push(percentiles);
 
         forms.push(json!({
-            "description": "A mixture. Its weights add up to 100 %.",
+            "description": "A mixture. Its weights add up to 100%.",
             "type": "array", "items": { "anyOf": parts }, "minItems": 1, "maxItems": MAX_PARTS
         }));
         json_schema!({ "anyOf": forms })
@@ -231,13 +231,13 @@ impl JsonSchema for Delay {
 pub(super) fn add_delay_of(network: &mut Schema) {
     let Some(keys) = network.get_mut("properties") else { return };
     keys["sites"] = json!({
-        "description": "Your own sites, each with its nodes and clients: `west = \"n1 n2 c1\"`. With a list of names, \
-                        they take the sites in turn.",
+        "description": "Your own sites, each with its nodes and clients: `west = \"n1 n2 c1\"`. With a list of site \
+                        names, nodes and clients are assigned round-robin.",
         "type": ["object", "array"]
     });
     keys["round-trips"] = json!({
-        "description": "The round trip between each two sites: `west.east = \"65ms\"`. Or the path of a CSV file \
-                        with a matrix in milliseconds.",
+        "description": "The round-trip time between each pair of sites: `west.east = \"65ms\"`. Or the path of a \
+                        CSV file with a matrix in milliseconds.",
         "type": ["object", "string"]
     });
     keys["delay-of"] = json!({

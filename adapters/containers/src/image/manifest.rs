@@ -101,7 +101,8 @@ pub(super) fn list(store: &Store, stem: &str) -> Result<Vec<Listed>, String> {
         let cause = if store.is_file_system() {
             "it has only the files of a container, as `docker export` writes them"
         } else {
-            "it has no list of images in `manifest.json` or `index.json`. It may be cut off, or from `docker export`"
+            "it has no list of images in `manifest.json` or `index.json`. It may be truncated, or from `docker \
+             export`"
         };
         return Err(format!("this is not an archive of images: {cause}. {SAVE}"));
     }

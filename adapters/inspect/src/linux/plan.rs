@@ -226,7 +226,7 @@ fn no_process(history: &History, node: NodeId, request: &Request) -> String {
     let which = request
         .process
         .as_ref()
-        .map(|text| format!(" that fits --process {text}"))
+        .map(|text| format!(" that matches --process {text}"))
         .unwrap_or_default();
     let mut text = format!(
         "{node} has no process{which} at {time} or later. Choose one with --process and --at:"

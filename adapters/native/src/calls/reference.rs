@@ -9,7 +9,7 @@ const START: &str = "\
 
 <!-- Generated from adapters/native/src/calls/table.rs. See the last section. -->
 
-A simulated Linux kernel answers the system calls of [real servers](../guides/servers.md) and other
+A simulated Linux kernel handles the system calls of [unmodified servers](../guides/servers.md) and other
 native programs. Writes never change the host's files. A server changes
 [a copy on its simulated disk](../reference/machine.md#disk). A node of the protocol `program` can write only
 in `/data`, `/tmp` and `/dev/shm`.

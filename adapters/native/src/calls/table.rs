@@ -20,11 +20,11 @@ const RECEIVE: &str = "No `MSG_OOB` or error queue. The only control data is `SC
     `SCM_CREDENTIALS` with the real ids of the sender.";
 const OPEN: &str = "`O_TMPFILE` gives `EOPNOTSUPP`, and `O_DIRECT` only checks the alignment. `O_PATH` cannot \
     open a symbolic link itself.";
-const STAT: &str = "The times of status change and birth equal that of modification. Holes count \
-    as blocks.";
+const STAT: &str = "`ctime` and the birth time equal `mtime`. Holes count as blocks.";
 const STATFS: &str =
     "Reports an ext4 of 64 GiB. At first half of it is free, and nothing during `full-disk`.";
-const MODE: &str = "Only an image checks the permission to write, and nothing checks that to read.";
+const MODE: &str =
+    "Write permission is checked only in a container image, and read permission is never checked.";
 const IDS: &str = "Changes the ids of all threads.";
 const NODE: &str = "Devices give `EPERM`.";
 const CAPABILITIES: &str = "A process has Docker's default capabilities, or none.";
@@ -36,9 +36,9 @@ const SWAP: &str = "Swapping is not simulated.";
 const OPTIONAL: &str = "Programs test for the feature, and run without it.";
 const SLEEP: &str = "A relative sleep takes 1 ms longer, or up to 5 ms for repeated sleeps of at \
     most 0.1 ms. No clocks of CPU time.";
-const CPU_TIMER: &str = "Only system calls and looks at the clock count as CPU time.";
+const CPU_TIMER: &str = "Only system calls and reads of the clock count as CPU time.";
 const WAIT: &str = "Does not report a child's use of resources.";
-const SESSION: &str = "The process group stands for the session. Any change of group is allowed.";
+const SESSION: &str = "A session is treated as a process group. Any change of group is allowed.";
 const STOP: &str = "Only `SIGSTOP` stops a process. `SIGTSTP` without a handler is refused.";
 const USAGE: &str = "Reports only the caller's own user time, which is virtual.";
 const LIMIT: &str = "Only `RLIMIT_NOFILE` has an effect.";
@@ -76,7 +76,7 @@ pub const TABLE: &[Group] = table! {
         lseek(fd: Fd, offset: Long, whence: Int) Full => k.lseek(fd, offset, whence);
         io_setup(capacity: Uint, at: Address) Partial("Events are not in a ring that the process can read.")
             => k.io_setup(capacity, at);
-        io_destroy(context: Word) Partial("Does not wait for running syncs.") => k.io_destroy(context);
+        io_destroy(context: Word) Partial("Does not wait for fsyncs in progress.") => k.io_destroy(context);
         io_submit(context: Word, count: Long, list: Address)
             Partial("Reads and writes happen at once, and only syncs take time. No `IOCB_CMD_POLL`.")
             => k.io_submit(context, count, list);
@@ -123,8 +123,8 @@ pub const TABLE: &[Group] = table! {
 
     "Sockets" {
         socket(family: Int, kind: Flags, protocol: Int)
-            Partial("Unix sockets. Real servers and their clients also get TCP and UDP over IPv4, \
-                IPv6 for `::` and `::1`, and netlink to list interfaces.")
+            Partial("All programs get Unix sockets. With the protocol `server`, nodes and clients also get TCP and \
+                     UDP over IPv4, IPv6 for `::` and `::1`, and netlink to list interfaces.")
             => k.socket(family, kind, protocol);
         socketpair(family: Int, kind: Flags, protocol: Int, at: Address) Full
             => k.socketpair(family, kind, protocol, at);
@@ -309,8 +309,8 @@ pub const TABLE: &[Group] = table! {
             => k.mmap(at, length, access, flags, fd, offset);
         msync(at: Address, length: Size, flags: Flags) Full => k.msync(at, length, flags);
         madvise(at: Address, length: Size, advice: Int)
-            Partial("`MADV_DONTNEED` passes to Linux, and `MADV_FREE` acts like it. Advice on \
-                speed has no effect. `MADV_REMOVE` gives `EINVAL`.")
+            Partial("`MADV_DONTNEED` passes to Linux, and `MADV_FREE` acts like it. Performance hints have no \
+                     effect. `MADV_REMOVE` gives `EINVAL`.")
             => k.madvise(at, length, advice);
         memfd_create(name: Path, flags: Bits)
             Partial("The file takes space on the simulated disk, and cannot be sealed.")
@@ -435,7 +435,7 @@ pub const TABLE: &[Group] = table! {
             Partial("Only thread names, `PDEATHSIG`, `CHILD_SUBREAPER`, `KEEPCAPS` and `NO_NEW_PRIVS` \
                 have an effect. Most other options give `EINVAL`.")
             => k.prctl(option, argument);
-        getcpu(cpu: Address, node: Address) Partial("Always reports processor 0.")
+        getcpu(cpu: Address, node: Address) Partial("Always reports CPU 0.")
             => k.fill(&[cpu, node], 0);
         getuid() Full => Ok(k.process().user.ids[USERS][0]);
         geteuid() Full => Ok(k.process().user.effective()[USERS]);

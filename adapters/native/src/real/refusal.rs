@@ -33,8 +33,8 @@ pub fn explain(failed: Option<(Step, Errno)>, path: &Path, barrier: Option<Barri
     let cause = failed.map(|(_, why)| why.desc().to_lowercase()).unwrap_or_default();
 
     if barrier == Some(Barrier::Emulator) {
-        return "splitbrain runs under emulation here, such as QEMU or Rosetta, where it cannot trace a \
-                program. Use an x86-64 processor, or a virtual machine with its own Linux for x86-64"
+        return "splitbrain runs under emulation here, such as QEMU or Rosetta, where it cannot trace a program. Use \
+                an x86-64 CPU, or a virtual machine with its own Linux for x86-64"
             .into();
     }
 

@@ -15,9 +15,9 @@ pub struct Options {
     pub bin: String,
     /// The arguments of the program.
     pub args: Vec<String>,
-    /// Whether the program runs in real time, with real files and sockets. Its runs then do not repeat.
+    /// Whether the program runs in real time, with real files and sockets. Its runs are then not reproducible.
     pub real_time: bool,
-    /// The number of messages that a node may send in each second, on average.
+    /// The maximum number of messages that a node may send per second, on average. More counts as a message storm.
     pub max_messages: u32,
 }
 
@@ -45,12 +45,12 @@ impl Default for Options {
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 #[non_exhaustive]
 pub struct Machine {
-    /// How the program runs in virtual time: `native` (splitbrain answers its system calls), `wasi` (a Go package as
-    /// WebAssembly), or `lock-step` (Python or Node.js, with real files). `auto` is `lock-step` for these two unless a
-    /// fault can touch the disk, `wasi` for a module, and otherwise `native`.
+    /// How the program runs in virtual time: `native` (splitbrain handles its system calls), `wasi` (a Go package as
+    /// WebAssembly), or `lock-step` (Python or Node.js, with real files). `auto` chooses `lock-step` for Python and
+    /// Node.js unless a fault can affect the disk, `wasi` for a WASI module, and otherwise `native`.
     pub engine: Engine,
-    /// Whether any sync stores all earlier changes of names, like the journal of ext4. Otherwise a new name is safe
-    /// only after a sync of its directory, as in POSIX.
+    /// Whether any fsync makes all earlier creations, renames and removals of files durable, like the journal of ext4.
+    /// Otherwise they are durable only after an fsync of their directory, as in POSIX.
     pub journal: bool,
 }
 

@@ -150,7 +150,9 @@ fn choose(
             ));
         }
         if wanted != Engine::Auto {
-            return Err("an engine is for virtual time; remove it or `real-time`".into());
+            return Err(
+                "`engine` applies only in virtual time; remove `engine` or `real-time`".into()
+            );
         }
         return Ok((None, None));
     }
@@ -198,7 +200,7 @@ fn explain_fallback(used: Option<Engine>, wanted: Engine, why: Option<&str>) -> 
     let instead = match used {
         None => "in real time",
         Some(Engine::Wasi) => "as WebAssembly",
-        Some(_) => "in lock step, with real files",
+        Some(_) => "with the engine `lock-step` (virtual time, but real files)",
     };
     Some(format!("the program ran {instead}, because {why}"))
 }
@@ -370,7 +372,7 @@ pub fn launch(path: &Path, project: &mut Project) -> Result<Launch, String> {
     let kind = Kind::of(path)?;
     let real = match kind {
         Kind::Wasi | Kind::Foreign => {
-            return Err(format!("{} is no program for x86-64", path.display()));
+            return Err(format!("{} is not an x86-64 executable", path.display()));
         }
         Kind::Cargo => cargo::build(path).map_err(unbuilt)?,
         Kind::Go => go::executable(path).map_err(unbuilt)?,

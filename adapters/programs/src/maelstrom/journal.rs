@@ -118,7 +118,7 @@ impl Journal {
             let text = format!(
                 "{service} gives {node} {answer}, during {id}. The newest value is {newest}"
             );
-            Some(Highlight { at: *at, text, kind: "Old answers of services" })
+            Some(Highlight { at: *at, text, kind: "Stale responses from services" })
         };
         let mut clues = Vec::from_iter(self.read.iter().rev().filter_map(clue).take(OLD_ANSWERS));
         clues.reverse();

@@ -121,7 +121,7 @@ impl Running {
         for refusal in guest.take_refusals() {
             ctx.run.notes.add(&refusal, [ctx.id().to_string()]);
             ctx.run.notes.add(
-                "with `--real-time`, a program has the real system, and its runs do not repeat",
+                "with `--real-time`, a program uses the real operating system, so its runs are not reproducible",
                 None,
             );
             ctx.world.log(format!("({} {refusal})", ctx.id()));
@@ -297,10 +297,10 @@ fn reply(client: NodeId, message: &Message, ctx: &mut Ctx<'_>) {
 
 fn rule_for_names(machine: Machine) -> &'static str {
     match machine.journal {
-        true => "the simulated disk had a journal: any later sync made a new name safe",
+        true => "the simulated disk had a journal, so any later fsync made a new file name durable",
         false => {
-            "the simulated disk followed POSIX: a new name was safe only after a sync of its directory. With \
-             `--journal`, any later sync is enough"
+            "the simulated disk followed POSIX, so a new file name was durable only after an fsync of its \
+             directory. With `--journal`, any later fsync is enough"
         }
     }
 }

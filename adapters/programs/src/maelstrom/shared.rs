@@ -18,8 +18,8 @@ use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{NodeId, RequestId};
 use std::cell::RefCell;
 
-const REAL_FILES: &str = "the program had real files, so no crash lost a write; a missing fsync shows only with the \
-    engines `native` and `wasi`";
+const REAL_FILES: &str = "the program used real files, so no crash lost a write; a missing fsync can be found only \
+                          with the engines `native` and `wasi`";
 
 thread_local!(static SHARED: RefCell<Shared> = RefCell::default());
 

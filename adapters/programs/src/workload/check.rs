@@ -342,7 +342,10 @@ impl ClientCheck<Requests> for Check {
                 Some(Evidence::new(self.in_time.ended, "operations within the time limit"))
             }
             COMMITS => Some(Evidence::new(self.commits.listed, "listed offsets")),
-            EACH_KIND => Some(Evidence::new(self.served.fewest(), "successes of the rarest kind")),
+            EACH_KIND => Some(Evidence::new(
+                self.served.fewest(),
+                "successes of the least successful kind of request",
+            )),
             FINAL_READS => Some(Evidence::new(
                 self.final_reads + run::with(|run| run.recovery.reads),
                 "final reads",

@@ -11,16 +11,16 @@ pub const MOST_NODES: u32 = 100;
 
 pub const READS_AT_THE_END: Property = Property::liveness(
     FINAL_READS,
-    "the data can be read again, and each node answers its final reads, after all faults have healed",
+    "after all faults have healed, the data can be read again, and each node responds to the final reads",
 );
 
 pub const WRITES_AGAIN: Property = Property::liveness(
     "writes-again",
-    "the cluster takes a write again, after all faults have healed",
+    "after all faults have healed, the cluster accepts a write again",
 );
 pub const NODES_RECOVER: Property = Property::liveness(
     "nodes-recover",
-    "each node that is up is ready again and answers, if it did before",
+    "after the faults, each running node becomes ready again, and responds if it did before",
 );
 
 /// What keeps a run going after the faults. If it has a property, it violates that at the end of the recovery time.
@@ -48,7 +48,7 @@ impl Debt {
 
 /// What the workloads demand under these kinds of fault.
 pub fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Description<'a, P> {
-    let live_again = LIVE_AGAIN.means("clients get answers again after all faults have healed");
+    let live_again = LIVE_AGAIN.means("clients get responses again after all faults have healed");
     let description = Description::<P>::new()
         .promises(Promise::all_under(kinds, super::promises()))
         .promise(kinds, &[READS_AT_THE_END, live_again])
@@ -72,25 +72,30 @@ pub fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Description<'a, P
 fn doubts(property: &str) -> Option<String> {
     let why = run::with(|run| {
         if run.recovery.is_untried(property) {
-            Some("the recovery time was too short to try everything")
+            Some("the recovery time (`settle`) ended before this check was complete")
         } else if property == SINGLE_LEADER.name && run.facts.leaders.has_unnamed_shards {
             Some(
-                "several nodes led the first epoch, as shards do; name one or more with `shard` in [server]",
+                "several nodes led the first term, which is normal if they lead different shards; name the shard or \
+                 shards with `shard` in [server]",
             )
         } else if let Some(standing) = run.facts.progress.standing(property) {
             match standing {
                 Standing::Met | Standing::Late(_) => None,
                 Standing::Untested(why) => Some(*why),
-                Standing::Unclear(_) => Some("it was not met, but may not have been due"),
+                Standing::Unclear(_) => Some(
+                    "the nodes did not make this progress, but the scenario may not have allowed it",
+                ),
             }
         } else if run.facts.rests_on_hidden_line(property) {
-            Some("a commit lacks the line of a participant")
+            Some(
+                "a participant logged nothing for a committed transaction, but a crash may have hidden its line",
+            )
         } else if property != ALL_END.name {
             None
         } else if !run.is_whole {
             Some("a node stayed down")
         } else {
-            let why = "a node voted yes, restarted, and never stated the commit";
+            let why = "a node voted yes, restarted, and never logged the commit";
             run.facts.transactions.has_unstated_commit().then_some(why)
         }
     });

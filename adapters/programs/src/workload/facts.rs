@@ -35,7 +35,7 @@ const SPREAD: Span = Span::secs(3);
 
 /// A line that cannot be read may have shown a violation.
 const READABLE: Property =
-    Property::safety("readable-facts", "each stated fact has the documented form");
+    Property::safety("readable-facts", "each event that a node reports has the documented format");
 
 /// Each fact with its keys. Those before the `;` are required.
 const FORMS: [(&str, &str); 6] = [
@@ -120,7 +120,7 @@ fn read(line: &str, node: NodeId, nodes: u32, run: &mut Run) -> Option<Fact> {
         run.facts.report(Some(READABLE.violation(why)));
     } else if objects.is_empty() && line.contains("{\"splitbrain\":") {
         // A crash or another thread can cut a correct line short.
-        let note = "wrote a fact that is not valid JSON, so it was not checked";
+        let note = "reported an event that is not valid JSON, so it was not checked";
         run.notes.add(note, [node.to_string()]);
     }
 

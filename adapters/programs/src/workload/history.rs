@@ -42,7 +42,7 @@ pub fn judge(
         if !go_on() {
             Some("the run was stopped".to_owned())
         } else if earlier > most {
-            Some("the search for an order reached its limit".to_owned())
+            Some("the search for a valid order of the operations reached its limit".to_owned())
         } else {
             None
         }
@@ -175,7 +175,7 @@ fn explain_missing_jobs(load: &Load, checked: &Checked, run: &mut Run) {
             false => "if the queue has acknowledgements, clients.acks = true checks each job",
         };
         let note = format!(
-            "jobs were never delivered, but do not count as lost, because dequeues with an unknown result can have \
+            "jobs were never delivered, but do not count as lost, because dequeues with an unknown result may have \
              taken them; {advice}"
         );
         run.notes.add(&note, None);

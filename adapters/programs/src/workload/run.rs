@@ -183,13 +183,13 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
 /// Adds notes on the nodes that have only refused after the faults, or may have.
 fn note_refusals(run: &mut Run, cluster: &dyn Cluster) {
     for node in run.recovery.refusing.iter().filter(|_| !cluster.must_all_serve()) {
-        let note = "had served, but only refused after the faults. A former leader may do that; `all-serve = true` in \
-                    [server] forbids it";
+        let note = "served requests earlier, but refused all of them after the faults. That is allowed, because a \
+                    former leader may do so; to forbid it, write all-serve = true in [server]";
         run.notes.add(note, [node.to_string()]);
     }
     for node in &run.recovery.doubtful {
-        let note = "sent data, but the client's error came more than 20 ms later, so it counts as silence. If it is a \
-                    refusal, raise `splitbrain.Failed`";
+        let note = "sent data, but the client raised its error more than 20 ms later, so the request counts as \
+                    unanswered. If the server refused the request, let the client raise `splitbrain.Failed`";
         run.notes.add(note, [node.to_string()]);
     }
 }

@@ -54,7 +54,11 @@ impl StoreAnswers {
     /// Withholds each verdict that rests on an answer without a proven meaning.
     pub fn report(&self, outcome: &mut Outcome) {
         for shape in &self.unknown {
-            let note = format!("the store answered {}, which counts as no result", quoted(shape));
+            let note = format!(
+                "the store responded with {}, which splitbrain cannot interpret, so the result of that operation is \
+                 unknown",
+                quoted(shape)
+            );
             outcome.notes.add(&note, None);
         }
 
@@ -68,7 +72,7 @@ impl StoreAnswers {
 
             if needs_answers && claim.is_some() {
                 finding.verdict = Verdict::NotJudged;
-                finding.why = "the answers of the store could not be read".into();
+                finding.why = "the responses of the store could not be interpreted".into();
                 (finding.at, finding.step) = (None, None);
             } else if let ("linearizable", Some(doubt)) = (property, &self.ambiguous) {
                 finding.verdict = Verdict::Unknown;
@@ -84,11 +88,12 @@ impl StoreAnswers {
     fn open_claim(&self) -> Option<Claim> {
         let (why, seen) = match &self.unreadable {
             Some(answer) => (
-                "an answer has no known meaning, and may hide a wrong value; write a `client`",
+                "a response could not be interpreted, and may hide a wrong value; write your own `client`",
                 vec![answer.clone()],
             ),
             None if self.lessons.is_empty() && !self.attempt.is_empty() => (
-                "no node gave steady answers that show a written value; check `put` and `get`, or write a `client`",
+                "no node reliably returned a value that had just been written; check `put` and `get`, or write your \
+                 own `client`",
                 self.attempt.clone(),
             ),
             None => return None,

@@ -80,7 +80,8 @@ impl Interpreter {
         let answer = if output.status.success() { text.trim().split_once('\n') } else { None };
         let Some((version, path)) = answer else {
             let why = String::from_utf8_lossy(&output.stderr);
-            let why = why.lines().last().unwrap_or("it printed no version").trim_end_matches('.');
+            let why =
+                why.lines().last().unwrap_or("it did not print its version").trim_end_matches('.');
             return Err(format!(
                 "{shown} cannot run in virtual time: {why}. {help}, or add `--real-time`"
             ));

@@ -74,7 +74,7 @@ pub fn seal() {
 pub(crate) fn check_unsealed() -> Result<(), String> {
     match SESSION.permissions.is_sealed.load(Ordering::Relaxed) {
         true => {
-            Err("the page cannot choose a program or change [program] or [server]; only the command line can"
+            Err("the web page cannot choose a program or change [program] or [server]; only the command line can"
                 .into())
         }
         false => Ok(()),
@@ -90,7 +90,7 @@ pub(super) fn check(options @ Options { bin, args, .. }: &Options) -> Result<(),
     let with =
         if args.is_empty() { String::new() } else { format!(" with the arguments {args:?}") };
     Err(format!(
-        "this file would start the program {bin:?}{with}, which can do all that you can. If you trust both, add: \
-         --allow {word}"
+        "this file would start the program {bin:?}{with}, which runs with all your permissions. If you trust the \
+         file and the program, add: --allow {word}"
     ))
 }

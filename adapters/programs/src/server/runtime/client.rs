@@ -145,9 +145,8 @@ impl Client {
         // If the client does not support `cas`, go on without it.
         if is_cas && reply["code"] == UNSUPPORTED {
             ctx.run.clients.drawn.lacks_cas = true;
-            ctx.run
-                .notes
-                .add("the client has no `cas`, so only reads and writes were checked", None);
+            let note = "the client does not support `cas`, so only reads and writes were checked";
+            ctx.run.notes.add(note, None);
         }
 
         if reply["type"] != "error" {

@@ -311,7 +311,10 @@ impl Computer {
             }
             Line::StopFaults(span) => {
                 ctx.shared.quiet_period = ctx.shared.quiet_period.max(Some(ctx.true_now() + span));
-                ctx.run.notes.add("asked for times without faults", [self.id.to_string()]);
+                ctx.run.notes.add(
+                    "asked for quiet periods, in which faults were suspended",
+                    [self.id.to_string()],
+                );
                 highlight("quiet periods", format!("{} stops all faults for {span}", self.id), ctx);
             }
             Line::SetUp => self.has_reported_setup = true,
@@ -481,7 +484,8 @@ impl Computer {
 
         if turn.end == Some(End::NeverWaits) {
             ctx.run.notes.add(
-                "if a long computation has reached a limit of CPU time, raise `cpu-limit` in [server]",
+                "a program ran for too long without blocking. If that was a long computation and not a busy loop, \
+                 raise `cpu-limit` in [server]",
                 None,
             );
         }

@@ -16,14 +16,15 @@ pub struct Coverage {
 
 pub fn measures() -> Vec<OwnMeasure> {
     vec![
-        own_measure!("fault-time", Time, "time in which a fault was active").means(Stake::Neutral),
+        own_measure!("fault-time", Time, "time during which at least one fault was active")
+            .means(Stake::Neutral),
         own_measure!(
             "drivers-passed",
             Count,
-            "drivers that succeeded from the first fault until all had healed"
+            "successful runs of the load generators (`drivers`) during the faults"
         )
         .means(Stake::Neutral),
-        own_measure!("repairs", Count, "times that the command of `repair` succeeded")
+        own_measure!("repairs", Count, "successful runs of the `repair` command")
             .means(Stake::Neutral),
     ]
 }

@@ -48,8 +48,12 @@ pub fn take_costs() -> Option<String> {
     let [cold, copied] = crate::launch::tape::take_executions();
     let shares = describe(std::mem::take(&mut lock(&SESSION.servers.spent)), cold + copied);
     let shares = shares.map_or(String::new(), |text| format!("\n{text}"));
-    (cold + copied > 0)
-        .then(|| format!("Executions: {cold} from the beginning, {copied} from a copy{shares}"))
+    (cold + copied > 0).then(|| {
+        format!(
+            "Executions: {cold} from the beginning, {copied} from a copy of started machines (fault-free runs and \
+             reruns count too){shares}"
+        )
+    })
 }
 
 fn describe(spent: VecMap<(String, &str), Duration>, runs: u64) -> Option<String> {
@@ -60,14 +64,14 @@ fn describe(spent: VecMap<(String, &str), Duration>, runs: u64) -> Option<String
         let mut sums = Vec::from_iter(sums);
         sums.compact_sort_by_key(|(_, time)| std::cmp::Reverse(*time));
         let share = |(name, time): &(String, Duration)| {
-            format!("{name} {:.0} %", 100.0 * time.div_duration_f64(total))
+            format!("{name} {:.0}%", 100.0 * time.div_duration_f64(total))
         };
         Vec::from_iter(sums.iter().take(NAMED).map(share)).join(", ")
     };
 
     (total.as_secs() >= runs.clamp(3, 30)).then(|| {
         format!(
-            "Time by program: {}. By phase: {}",
+            "Real time spent, by program: {}. By phase: {}",
             shares(|(program, _)| program.clone()),
             shares(|(_, phase)| (*phase).into())
         )
@@ -83,7 +87,7 @@ mod tests {
         let spent = [("db", "start", 1), ("db", "faults", 2), ("web", "start", 7)];
         let spent = spent
             .map(|(name, phase, seconds)| ((name.to_owned(), phase), Duration::from_secs(seconds)));
-        let text = "Time by program: web 70 %, db 30 %. By phase: start 80 %, faults 20 %";
+        let text = "Real time spent, by program: web 70%, db 30%. By phase: start 80%, faults 20%";
         assert_eq!(describe(spent.clone().into(), 2).unwrap(), text);
         assert_eq!(describe(spent.into(), 20), None);
     }

@@ -128,7 +128,7 @@ impl Rules {
 
     pub fn declare(&mut self, name: &str, rule: Rule) {
         let doubt = if rule.kind == RuleKind::Test {
-            "the run ended before it"
+            "the run ended before this test"
         } else {
             "it was not reached"
         };
@@ -187,9 +187,13 @@ impl Rules {
         if read.is_err() {
             self.declare(
                 READABLE,
-                Rule::new(RuleKind::Test, "each line of rules can be read".into(), None),
+                Rule::new(
+                    RuleKind::Test,
+                    "each assertion that a program reports can be parsed".into(),
+                    None,
+                ),
             );
-            self.doubt(READABLE, "a line of rules was ignored");
+            self.doubt(READABLE, "a reported assertion could not be parsed, and was ignored");
         }
         read.unwrap_or_else(Line::Ignored)
     }

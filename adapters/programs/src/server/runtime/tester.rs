@@ -328,7 +328,8 @@ impl Tester {
         }
         let awaits_setup = self.steps.template.is_some() && !ctx.shared.evidence.rules.is_set_up;
         if awaits_setup && now >= self.deadlines.setup_complete {
-            let note = "no service reported `setup_complete`, so the template waited for a quarter of `duration`";
+            let note = "no service reported `setup_complete`, so the tests in `test.template` started only after a \
+                        quarter of `duration`";
             ctx.run.notes.add(note, None);
         } else if awaits_setup {
             return false;
@@ -338,8 +339,8 @@ impl Tester {
 
     fn judge_stage(&mut self, stage: Stage, ctx: &mut Ctx<'_>) {
         let now = ctx.true_now();
-        let hurried = "`settle` is too short to run each driver again. It must be at least three times as long as \
-                       the drivers took under faults";
+        let hurried = "`settle` is too short to run each load generator (`drivers`) again after the faults. Make it \
+                       at least three times as long as they took under faults";
         let mut is_skipped = false;
         for (command, _) in
             std::mem::take(&mut self.has_cases).iter().filter(|(_, has_cases)| !**has_cases)

@@ -16,11 +16,13 @@ pub enum Written {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Action {
-    /// The command, for the shell.
+    /// The shell command.
     pub run: String,
-    /// What happens to its node when it has succeeded: `retire` or `replace-disk`. It is repeated until then.
+    /// What happens to the node once the command has succeeded: `retire` or `replace-disk`. The command is repeated
+    /// until it succeeds.
     pub then: Option<Then>,
-    /// The nodes or groups on which random faults run it. Default: none, or all if `nemesis.kinds` has `command`.
+    /// The nodes or groups on which random faults may run the command. Default: none, or all if `nemesis.kinds` has
+    /// `command`.
     pub random: Option<String>,
 }
 

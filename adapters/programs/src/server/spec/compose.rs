@@ -90,7 +90,7 @@ pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
     for (name, group) in &expanded.groups {
         if group.image.is_none() && group.root.is_none() && group.bin.is_none() {
             return Err(format!(
-                "the group {name:?} has no `bin`, and is none of the services {names}"
+                "the group {name:?} has no `bin`, and is not one of the services {names}"
             ));
         }
     }

@@ -83,7 +83,7 @@ pub fn check(options: &Options) -> Result<(), String> {
         && !contained.contains(&&groups::name_for(name))
     {
         return Err(format!(
-            "in `test.from`, {name:?} is none of the services with an image or a root: {contained:?}"
+            "in `test.from`, {name:?} is not one of the services with an image or a root: {contained:?}"
         ));
     }
 
@@ -278,7 +278,7 @@ impl Containers {
                 Path::new(group.root.as_ref().or(options.root.as_ref()).map_or("", |root| root));
             if !folder.is_dir() {
                 return Err(format!(
-                    "in `root`, {} is no folder; an archive belongs into `images`",
+                    "in `root`, {} is not a folder; list an archive in `images` instead",
                     folder.display()
                 ));
             }
@@ -306,8 +306,9 @@ impl Containers {
             && let Some((name, _)) = name.rsplit_once(':').filter(|(_, after)| !after.contains('/'))
             && images::find(&format!("{name}@{digest}"), options).is_err()
         {
-            self.notes
-                .push(format!("no archive has the digest of {tag}, so the image with its tag ran"));
+            self.notes.push(format!(
+                "no archive has the digest of {tag}, so the image was chosen by its tag alone"
+            ));
         }
 
         let version = (format!("the digest of {tag}"), real_digest.to_owned());

@@ -89,7 +89,8 @@ pub fn scenario_for(file: &str) -> (String, Result<String, String>) {
         if let Some(files) = lock_files(service) {
             // It succeeds only if it has removed a file, so that reports count its real uses.
             repairs += &format!(
-                "# A power cut can leave a lock file empty. An operator would remove it.\n[server.groups.{name}]\n\
+                "# A power loss can leave an empty lock file. `repair` removes it, as an operator would.\n\
+                 [server.groups.{name}]\n\
                  repair = \"rm $(grep -sL '[0-9]' {files}) 2>/dev/null\"\n\n"
             );
         }

@@ -122,7 +122,7 @@ pub fn check(options: &Options) -> Result<(), String> {
 /// Says what is wrong with the name or the size of a group.
 fn find_mistake(name: &str, group: &Group, options: &Options) -> Option<&'static str> {
     if name == Services::TESTER && options.test.is_some() {
-        return Some("has the name of the tests; choose another");
+        return Some("has the name that is reserved for the machine of the tests; choose another");
     }
     if group.nodes.is_some() {
         return group.count.is_some().then_some("has both `nodes` and `count`; keep one");
@@ -137,10 +137,10 @@ fn find_mistake(name: &str, group: &Group, options: &Options) -> Option<&'static
         name.starts_with(char::is_lowercase) && name.chars().all(is_letter) && name.len() <= 40;
     if !is_host_name {
         return Some(
-            "is no host name; start with a letter, and use at most 40 small letters, digits and hyphens",
+            "is not a valid host name; start with a letter, and use at most 40 lowercase letters, digits and hyphens",
         );
     }
-    has_other_meaning(name).then_some("has a name with another meaning; rename it")
+    has_other_meaning(name).then_some("has a reserved name; rename it")
 }
 
 /// Describes the servers of a scenario for its other parts, such as the faults and the reports.

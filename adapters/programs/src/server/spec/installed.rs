@@ -97,7 +97,7 @@ fn refusal(options: &Options, missing: &[&str]) -> String {
         }
     }
     format!(
-        "this file would start programs, which can read all that you can:{}{}\nIf you trust it, add:{}",
+        "this file would start programs, which can read every file that you can:{}{}\nIf you trust it, add:{}",
         list("server", &serde_json::to_value(options).unwrap_or_default()),
         containers::describe(options),
         String::from_iter(

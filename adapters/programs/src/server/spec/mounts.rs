@@ -22,7 +22,7 @@ pub fn on_host(path: &Path) -> Result<Content, String> {
         || !real.is_dir() && !real.is_file()
     {
         true => Err(format!(
-            "{} is no ordinary file or folder, so it cannot be simulated",
+            "{} is not a regular file or folder, so it cannot be simulated",
             path.display()
         )),
         false => Ok(Content::Host(real.to_string_lossy().into())),
@@ -61,7 +61,7 @@ pub fn of_services(
             (Source::Host(path), _) if !path.exists() => {
                 let target = &mount.target;
                 notes.push(format!(
-                    "the host lacks the source of the mount {target}, so it was an empty folder"
+                    "the source of the mount {target} does not exist on the host, so an empty folder was mounted"
                 ));
                 Content::Empty
             }

@@ -11,89 +11,96 @@ use std::collections::BTreeMap;
 
 pub type Texts = BTreeMap<String, String>;
 
-/// The servers and their client.
+/// The unmodified programs under test, and their client.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 // With `default` for the whole struct, the code of its schema would grow with the square of its fields.
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub struct Options {
-    /// The server: a path from the current directory, or a name on the `PATH`. It is an executable, a script, or a
-    /// package of Go or Cargo. Required without `compose` or `terminals`.
+    /// The server program: a path from the current directory, or a name on the `PATH`. It can be an executable, a
+    /// script, or a Go or Cargo package. Required without `compose` or `terminals`.
     pub bin: Option<String>,
-    /// The commands that you would type, one for each node. They share localhost. See docs/reference/terminals.md.
+    /// One command for each node, as you would type it into a terminal. The nodes share localhost. See
+    /// docs/reference/terminals.md.
     #[serde(default)]
     pub terminals: Vec<String>,
-    /// What the programs implement: `raft`, `paxos`, `multi-paxos`, `pbft`, `bully`, `ring`, `two-phase-commit` or
-    /// `saga`. They get the promises of its model. See docs/reference/terminals.md#the-algorithm.
+    /// The algorithm that the programs implement: `raft`, `paxos`, `multi-paxos`, `pbft`, `bully`, `ring`,
+    /// `two-phase-commit` or `saga`. They must then keep the promises of that built-in protocol. See
+    /// docs/reference/terminals.md#the-algorithm.
     pub algorithm: Option<String>,
-    /// Whether the programs store their state. With `false`, a crashed node stays down. Default: `true`.
+    /// Whether the programs persist their state. With `false`, a crashed node stays down. Default: `true`.
     pub disk: Option<bool>,
-    /// The lines that are typed into them. See docs/reference/terminals.md#typing.
+    /// Lines to write to the standard input of the commands in `terminals`. See docs/reference/terminals.md#typing.
     #[serde(default)]
     pub typing: Vec<Typing>,
     /// A compose file, or a list of them. Each of its services becomes a group. See docs/reference/compose.md.
     pub compose: Option<Paths>,
-    /// The archives of `docker save`, or OCI folders, that have the images.
+    /// The archives from `docker save`, or OCI folders, that contain the images.
     pub images: Option<Paths>,
     /// The services of the compose file that do not run, such as `"proxy mail"`.
     pub without: Option<String>,
-    /// The profiles of the compose file that are on, such as `"workers debug"`.
+    /// The profiles of the compose file to enable, such as `"workers debug"`.
     pub profiles: Option<String>,
     /// A folder that the server sees as `/`, in place of the files of the host. `bin` is then a program in it.
     pub root: Option<String>,
-    /// A command of the shell that succeeds if the server is healthy. It replaces `ready`, and must succeed again
-    /// after the faults. Default: the health check of its service or image.
+    /// A shell command that succeeds if the server is healthy. It replaces `ready`, and must succeed again after the
+    /// faults. Default: the health check of its service or image.
     pub health: Option<String>,
-    /// Its arguments. They do not pass through a shell.
+    /// The server's arguments. They do not pass through a shell.
     #[serde(default)]
     pub args: Vec<String>,
-    /// The variables of its environment, by name.
+    /// The server's environment variables, by name.
     #[serde(default)]
     pub env: Texts,
-    /// The files that its disk has before the first start: each path below `/data` with its text.
+    /// Files to put on the server's disk before its first start: each path below `/data` with its text.
     #[serde(default)]
     pub files: Texts,
-    /// A command of the shell that prepares a new disk, such as `initdb`.
+    /// A shell command that prepares a new disk, such as `initdb`.
     pub setup: Option<String>,
-    /// A command of the shell that runs before each later start, for example to remove a lock file. It may fail.
+    /// A shell command that runs before each restart, for example to remove a lock file. It may fail.
     pub repair: Option<String>,
     /// A regular expression for the log line after which the server is ready, or `"at-once"`. Default: when
     /// it opens a port.
     pub ready: Option<String>,
-    /// A regular expression for the log line of a new leader. `{epoch}` stands for the number of its term, which then
-    /// must have only one leader.
+    /// A regular expression for the line that a node logs when it becomes the leader. If it captures the term number
+    /// with `{epoch}`, splitbrain checks that each term has only one leader.
     pub leads: Option<String>,
-    /// A regular expression for the log line of a node that steps down, or that follows `{leader}`. Default: a node
-    /// leads until another one does.
+    /// A regular expression for the line that a node logs when it steps down, or starts to follow `{leader}`. Default:
+    /// a node counts as the leader until another one leads.
     pub follows: Option<String>,
-    /// What `{leader}` calls each node, in their order. See docs/reference/facts.md#patterns. Default: it is found out.
+    /// The name of each node as `{leader}` captures it from the logs, starting with n1. See
+    /// docs/reference/facts.md#patterns. Default: inferred from the logs, ports and arguments.
     #[serde(default)]
     pub ids: Vec<String>,
-    /// The pattern of a node that has learnt the chosen `{value}` of a `{slot}`. See docs/reference/facts.md#patterns.
+    /// A log pattern for the line that a node prints when it learns the chosen `{value}` of a `{slot}`. See
+    /// docs/reference/facts.md#patterns.
     pub decides: Option<String>,
-    /// Instead of `decides`, if the lines have no slots: the pattern of a node that executes its next `{value}`.
+    /// A log pattern for the line that a node prints when it executes its next `{value}`. Use it instead of `decides`
+    /// if the lines have no slot numbers.
     pub applies: Option<String>,
-    /// The pattern of a yes vote on a `{transaction}`.
+    /// A log pattern for a yes vote on a `{transaction}`.
     pub votes: Option<String>,
-    /// The pattern of a no vote.
+    /// A log pattern for a no vote on a `{transaction}`.
     pub refuses: Option<String>,
-    /// The pattern of a commit.
+    /// A log pattern for the commit of a `{transaction}`.
     pub commits: Option<String>,
-    /// The pattern of an abort.
+    /// A log pattern for the abort of a `{transaction}`.
     pub aborts: Option<String>,
-    /// The pattern of a line that only names the `{transaction}` of the next lines.
+    /// A log pattern for a line that names a `{transaction}`. The node's later lines belong to that transaction, unless
+    /// they name another.
     pub begins: Option<String>,
-    /// The pattern of a completed `{step}` of a saga.
+    /// A log pattern for a completed `{step}` of a saga.
     pub does: Option<String>,
-    /// The pattern of its compensation.
+    /// A log pattern for the compensation that undoes a `{step}` of a saga.
     pub undoes: Option<String>,
     /// The nodes or groups that must vote yes, or do a step, before each commit, such as `"n2 n3"`.
     pub participants: Option<String>,
-    /// The end of the paths of log files, such as `".log"`. Their lines count as output.
+    /// The suffix of the programs' log files, such as `".log"`. Lines written to these files are treated like printed
+    /// lines.
     pub log: Option<String>,
-    /// The shard of a node. Each shard has its own leaders; with `"{name}"`, each node has. See
-    /// docs/reference/facts.md#shards.
+    /// The shard that a node belongs to. Leaders are checked separately for each shard; with `"{name}"`, each node is
+    /// its own shard. See docs/reference/facts.md#shards.
     pub shard: Option<String>,
-    /// A regular expression for further log lines that each story shows, such as `"[Rr]ollback"`.
+    /// A regular expression for further log lines to show in each counterexample, such as `"[Rr]ollback"`.
     pub highlight: Option<String>,
     /// Whether random faults also occur before the cluster has served its first request.
     #[serde(default)]
@@ -102,20 +109,20 @@ pub struct Options {
     /// or `done` (for a job: it must exit with 0, and is ready then).
     #[serde(default)]
     pub on_exit: OnExit,
-    /// The rules of the disk: `ext4`, the weakest that `posix` allows, or `both` (ext4 in even seeds). See
-    /// docs/reference/machine.md#disk. Default: `"both"` with `nemesis.swarm`, otherwise `"ext4"`.
+    /// Which unsynced data survives a power loss: as on `ext4`, as little as `posix` allows, or `both` (ext4 in even
+    /// seeds). See docs/reference/machine.md#disk. Default: `"both"` with `nemesis.swarm`, otherwise `"ext4"`.
     pub file_system: Option<FileSystem>,
-    /// Whether a power cut can take unsynced files from before the first served request: `safe`, `exposed`, or
-    /// `mostly-safe` (exposed in one seed of ten). Not for images. Default: `"mostly-safe"` with `nemesis.swarm` and
-    /// without `faults-at-start`, otherwise `"exposed"`.
+    /// Whether a power loss can destroy unsynced files that were written before the first request was served: `safe`
+    /// (never), `exposed` (in all seeds), or `mostly-safe` (in one seed of ten). Does not apply to images. Default:
+    /// `"mostly-safe"` with `nemesis.swarm` and without `faults-at-start`, otherwise `"exposed"`.
     pub first_start: Option<FirstStart>,
-    /// Instead of `file-system`. With `true`, any sync stores all earlier changes of names, and nothing is stored
-    /// without a sync. `false` means `"posix"`.
+    /// An alternative to `file-system`. With `true`, any fsync makes all earlier creations, renames and removals of
+    /// files durable, and nothing is durable without an fsync. `false` means `"posix"`.
     pub journal: Option<bool>,
-    /// All seeds get the choices and the rules of the disk that this seed has. See docs/reference/machine.md#choices.
-    /// Default: each has its own.
+    /// Gives all seeds the disk semantics and the optional behaviours of Linux (such as short reads) that this seed
+    /// has. See docs/reference/machine.md#choices. Default: they vary with the seed.
     pub choices_of_seed: Option<u64>,
-    /// The choices of Linux that no seed makes, such as `["thread-switches"]`, or `["all"]`. See
+    /// Optional behaviours of Linux that are never simulated, such as `["thread-switches"]`, or `["all"]`. See
     /// docs/reference/machine.md#choices.
     #[serde(default)]
     pub never: Vec<String>,
@@ -125,20 +132,21 @@ pub struct Options {
     /// `"23:59:00"` for an application with `nemesis.swarm`, so that periodic jobs are due after a minute; otherwise
     /// `"00:00:00"`.
     pub time: Option<String>,
-    /// The start lasts at least until this time, so drivers and clients begin later. Any fault ends the wait, and so
-    /// does the end of the time for faults. At most 4 minutes. Default: `"0s"`.
+    /// The services idle until this time, so load generators and clients begin later. The wait ends early at the first
+    /// fault, or when the time for faults is over. At most 4 minutes. Default: `"0s"`.
     pub warm_up: Option<Span>,
-    /// The number of processors that a node sees, from 1 to 32. With 1, runs are faster and have fewer races.
-    /// Default: the seed chooses 2 or 4.
+    /// The number of CPUs that a node sees, from 1 to 32. With 1, runs are faster and have fewer races. Default: 2 or
+    /// 4, chosen at random for each seed.
     pub processors: Option<u32>,
     /// The real CPU time that a thread may use between two system calls, from 1 s to 1 h. The replay of a violation
     /// allows ten times as much. Default: `"5s"`.
     pub cpu_limit: Option<Span>,
-    /// The most seeds that have the same start. With 1, each seed starts all programs anew. Default: `32`.
+    /// To save time, up to this many seeds continue from one snapshot that is taken after startup. With 1, each seed
+    /// starts all programs anew. Default: `32`.
     pub seeds_per_start: Option<u32>,
-    /// The program of the clients, named like `bin`. It is required if there are clients.
+    /// The client program, given in the same way as `bin`. It is required if there are clients.
     pub client: Option<String>,
-    /// Instead of a client: the HTTP request that stores a `{value}` at a `{key}`. See
+    /// The HTTP request that stores a `{value}` at a `{key}`. Together with `get`, it replaces `client`. See
     /// docs/reference/terminals.md#a-store-over-http.
     pub put: Option<String>,
     /// The HTTP request that reads a `{key}`.
@@ -146,34 +154,34 @@ pub struct Options {
     /// The arguments of the client.
     #[serde(default)]
     pub client_args: Vec<String>,
-    /// The variables of the client's environment, by name.
+    /// The client's environment variables, by name.
     #[serde(default)]
     pub client_env: Texts,
-    /// The nodes or groups that clients ask. Default: all nodes.
+    /// The nodes or groups to which clients send requests. Default: all nodes.
     pub client_nodes: Option<String>,
     /// Whether each node that has served clients must serve a read again after the faults. Otherwise it may refuse.
     #[serde(default)]
     pub all_serve: bool,
-    /// Your own placeholders, by name. Variants can then change a part of a text. They are also the variables of a
-    /// compose file.
+    /// Your own placeholders, by name. A variant can override one to change a part of a command or file. They are also
+    /// the variables of a compose file.
     #[serde(default)]
     pub values: Texts,
-    /// The services: groups of nodes that run something else, by name.
+    /// Named groups of nodes, each with its own program or settings. Use one group for each service.
     #[serde(default)]
     pub groups: BTreeMap<String, Group>,
-    /// Commands that run beside a server.
+    /// Shell commands that run on a node's machine, beside its server.
     #[serde(default)]
     pub commands: Vec<Command>,
-    /// Your own tests: commands that are judged by their exit codes.
+    /// Your own tests: shell commands that pass if they exit with 0.
     pub test: Option<Test>,
-    /// The messages of rules that are not judged, such as one that forbids any disk error. See
+    /// The messages of assertions to ignore, such as one that forbids any disk error. See
     /// docs/reference/applications.md#rules.
     #[serde(default)]
     pub ignore_rules: Vec<String>,
-    /// What the fault `upgrade` can start, by name.
+    /// The versions of the server to which the fault `upgrade` can switch a node, by name.
     #[serde(default)]
     pub versions: BTreeMap<String, Version>,
-    /// What the fault `command` can run, by name: a command for the shell, or a table. See
+    /// The commands that the fault `command` can run, by name: each is a shell command or a table. See
     /// docs/reference/servers.md#members.
     #[serde(default)]
     pub actions: BTreeMap<String, super::actions::Written>,
@@ -195,34 +203,36 @@ pub enum FileSystem {
     Both,
 }
 
-/// Commands for the shell. Each key takes one, or a list.
+/// Your own tests. Each stage takes one shell command, or a list of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub struct Test {
-    /// The service in whose image they run, with its variables and mounts. They see its changes only on shared
-    /// volumes. The current directory is `/here` there. Default: they use the files of the host.
+    /// The service in whose image the tests run, with its variables and mounts. They see the files that it changes only
+    /// on shared volumes. The current directory is mounted at `/here`. Default: the tests use the files of the host.
     pub from: Option<String>,
-    /// Runs once, when all services are ready. Random faults wait for it.
+    /// A command that runs once, when all services are ready. Random faults wait for it.
     pub first: Option<Commands>,
-    /// Run again and again during the faults.
+    /// Load generators: commands that run repeatedly during the faults.
     pub drivers: Option<Commands>,
-    /// Is repeated after the faults until it succeeds.
+    /// A command that is repeated after the faults until it succeeds.
     pub eventually: Option<Commands>,
-    /// Runs once at the end.
+    /// A command that runs once at the end, for example to check the final state.
     pub finally: Option<Commands>,
-    /// A folder of test commands in the layout of Antithesis. With `from`, an absolute path is one in that service.
+    /// A folder of test commands, laid out as an Antithesis test template. With `from`, an absolute path refers to the
+    /// files of that service.
     pub template: Option<String>,
-    /// How many drivers run at once, from 1 to 32. Default: 1, or 2 with `template`.
+    /// How many load generators (`drivers`) run at once, from 1 to 32. Default: 1, or 2 with `template`.
     pub count: Option<u32>,
-    /// The time between the end of a driver and the start of the next one. Default: `"100ms..1s"`.
+    /// The think time between the end of one load generator and the start of the next. Default: `"100ms..1s"`.
     pub pause: Option<SpanRange>,
-    /// The variables of their environment, by name.
+    /// The environment variables of the tests, by name.
     #[serde(default)]
     pub env: Texts,
-    /// Exit codes that mean that a driver could not reach a service.
+    /// Exit codes which mean that a load generator could not reach a service. Faults may cause such a failure, so it is
+    /// tolerated.
     #[serde(default)]
     pub allowed_codes: Vec<u8>,
-    /// A regular expression for a line of output that means the same.
+    /// Like `allowed-codes`, but a regular expression for a line of the load generator's output.
     pub allowed_output: Option<String>,
 }
 
@@ -259,64 +269,67 @@ pub fn paths(key: &Option<Paths>) -> &[String] {
     }
 }
 
-/// Another form of a server. A key that is left out has the value of its node.
+/// Another version of a server. A key that is left out keeps the node's own value.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Version {
-    /// The server.
+    /// The server program.
     pub bin: Option<String>,
-    /// Its arguments.
+    /// The server's arguments.
     pub args: Option<Vec<String>>,
-    /// Further variables.
+    /// Further environment variables.
     pub env: Texts,
 }
 
-/// Nodes that run something else. A key that is left out has the value of `[server]`.
+/// A group of nodes with its own program or settings. A key that is left out has the value of `[server]`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub struct Group {
-    /// The number of its nodes. Default: `1`.
+    /// The number of nodes in the group. Default: `1`.
     pub count: Option<u32>,
-    /// Fixed nodes instead, such as `"n4 n5"`. Reports then use these names.
+    /// The group's nodes by name, such as `"n4 n5"`, instead of `count`. Reports then use these names.
     pub nodes: Option<String>,
-    /// What happens if its server exits.
+    /// What happens if the server of one of these nodes exits.
     pub on_exit: Option<OnExit>,
-    /// The earliest time of their first start.
+    /// The earliest time at which these nodes first start.
     pub at: Option<Span>,
-    /// The nodes or groups that must be ready before their first start.
+    /// The nodes or groups that must be ready before these nodes first start.
     pub after: Option<String>,
-    /// The image that it runs, by its tag in `images`. `bin` and `args` replace its entry point and its command.
+    /// The container image to run, by its tag in `images`. `bin` and `args` replace the image's entry point and
+    /// command.
     pub image: Option<String>,
-    /// The folder that it sees as `/`.
+    /// The folder that the server sees as `/`.
     pub root: Option<String>,
-    /// With an image or a root: further files and folders of the host, such as `{ "/app" = "src" }`.
+    /// With `image` or `root`: files and folders of the host to mount, such as `{ "/app" = "src" }`.
     #[serde(default)]
     pub mounts: Texts,
-    /// With an image or a root: its user, such as `"postgres"` or `"999:999"`. Default: that of the image, or root.
+    /// With `image` or `root`: the user that runs the server, such as `"postgres"` or `"999:999"`. Default: that of the
+    /// image, or root.
     pub user: Option<String>,
-    /// The command that succeeds if it is healthy.
+    /// A shell command that succeeds if the server is healthy.
     pub health: Option<String>,
-    /// The server.
+    /// The server program.
     pub bin: Option<String>,
-    /// Its arguments.
+    /// The server's arguments.
     pub args: Option<Vec<String>>,
-    /// Further variables.
+    /// Further environment variables.
     #[serde(default)]
     pub env: Texts,
-    /// Further files.
+    /// Further files to put on the disk before the first start.
     #[serde(default)]
     pub files: Texts,
     /// The command that prepares a new disk.
     pub setup: Option<String>,
-    /// The command that runs before each later start.
+    /// The command that runs before each restart.
     pub repair: Option<String>,
-    /// The log line after which it is ready.
+    /// A regular expression for the log line after which the server is ready.
     pub ready: Option<String>,
-    /// The log line of a new leader.
+    /// A regular expression for the log line of a new leader.
     pub leads: Option<String>,
-    /// The log line of a leader that steps down.
+    /// A regular expression for the log line of a leader that steps down.
     pub follows: Option<String>,
-    /// The shard of its nodes. Default: that of `[server]`, or else a shard of its own if the group has `leads`.
+    /// The shard that these nodes belong to. Default: that of `[server]`, or else a separate shard if the group has
+    /// `leads`.
     pub shard: Option<String>,
 }
 
@@ -324,27 +337,28 @@ pub struct Group {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Command {
-    /// The command, for the shell. Required.
+    /// The shell command. Required.
     pub run: String,
     /// The nodes or groups that run it, as soon as their server is ready. Default: `n1`.
     pub on: Option<String>,
-    /// Its earliest time. Default: before the clients start.
+    /// The earliest time at which the command runs. Default: before the clients start.
     pub at: Option<Span>,
 }
 
-/// A line that is typed into a terminal. Without `at`, `every` and `after`, it is typed at each start.
+/// A line that is written to a node's standard input. Without `at`, `every` and `after`, it is typed each time the node
+/// starts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Typing {
-    /// The text. `{n}` is a new number each time.
+    /// The text of the line. `{n}` becomes a new number each time.
     pub line: String,
-    /// The nodes that get it. Default: `n1`.
+    /// The nodes that get the line. Default: `n1`.
     pub on: Option<String>,
-    /// Its time. With `every`, its first time.
+    /// When the line is typed. With `every`, when it is first typed.
     pub at: Option<Span>,
-    /// The time between its repetitions. They begin when all nodes are ready.
+    /// The interval at which the line is repeated. Repetitions begin when all nodes are ready.
     pub every: Option<Span>,
-    /// A regular expression. It is typed after each such log line of its node.
+    /// A regular expression. The line is typed each time its node logs a match.
     pub after: Option<String>,
 }
 
@@ -397,8 +411,7 @@ impl Options {
         }
         if self.journal.is_some() && self.file_system.is_some() {
             return Err(
-                "`journal` and `file-system` both set the rules of the disk; remove `journal`"
-                    .into(),
+                "`journal` and `file-system` both set the disk semantics; remove `journal`".into(),
             );
         }
         self.epoch()?;

@@ -115,7 +115,7 @@ impl Placeholders<'_> {
     fn list<'t>(&self, kind: &str, text: &'t str) -> Result<(String, &'t str), String> {
         let wrong = || {
             format!(
-                "a list is incomplete or inside another one; write it like {{{kind}:{{ip}}:80}}"
+                "a list placeholder is incomplete or nested; write it like {{{kind}:{{ip}}:80}}"
             )
         };
         let (inner, rest) = until_closed(text).ok_or_else(wrong)?;

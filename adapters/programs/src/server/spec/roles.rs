@@ -93,7 +93,7 @@ pub fn in_key<T>(key: &str, result: Result<T, String>) -> Result<T, String> {
 
 pub fn pattern(text: &str, names: Placeholders<'_>) -> Result<Regex, String> {
     let filled = names.fill(&text.replace("{epoch}", r"(?P<epoch>\d+)"))?;
-    Regex::new(&filled).map_err(|why| format!("{text:?} is no regular expression: {why}"))
+    Regex::new(&filled).map_err(|why| format!("{text:?} is not a valid regular expression: {why}"))
 }
 
 fn arguments(texts: &[String], names: Placeholders<'_>) -> Result<Vec<String>, String> {
@@ -224,7 +224,7 @@ impl Role {
         let is_outside = |path: &&String| path.split('/').any(|part| ["", ".."].contains(&part));
         if let Some(path) = server.files.keys().find(is_outside) {
             return Err(format!(
-                "in `files`, {path:?} is no file below {HOME}; write a path such as \"server.conf\""
+                "in `files`, {path:?} is not a file below {HOME}; write a path such as \"server.conf\""
             ));
         }
         Ok(server)

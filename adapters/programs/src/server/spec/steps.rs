@@ -258,7 +258,10 @@ pub fn read_template(
         return Ok((commands, None));
     }
     let unused = crate::json::quoted(&unused.join(" "));
-    let note = format!("in the template, these have no name of a test or helper: {unused}");
+    let note = format!(
+        "these entries of `test.template` were not run, because their names do not start with a test or helper \
+         prefix: {unused}"
+    );
     Ok((commands, Some(note)))
 }
 

@@ -68,8 +68,8 @@ pub fn check(options: &Options) -> Result<(), String> {
     if terminals.is_empty() && !typing.is_empty() {
         return Err("`typing` needs `terminals`; write the command of each node there".into());
     } else if !terminals.is_empty() && has_programs {
-        return Err("`terminals` has all programs; remove `bin`, `args`, `root` and `compose`, and give each group \
-                    its `nodes`"
+        return Err("`terminals` already names all programs; remove `bin`, `args`, `root` and `compose`, and give \
+                    each group its `nodes`"
             .into());
     } else if terminals.len() > MOST_NODES as usize
         || terminals.iter().any(|command| command.trim().is_empty())
@@ -138,7 +138,7 @@ pub fn scenario_for_algorithm(
     // The scenario starts with the algorithm and the commands.
     let mut text = include_str!("../../../templates/terminals/start.toml").to_owned();
     if algorithm.is_none_or(|algorithm| CAN_BE_STORES.contains(&algorithm)) {
-        text += "clients  = { interval = \"300ms\" }    # the pace of `put` and `get`\n";
+        text += "clients  = { interval = \"300ms\" }    # the time between requests, if you use `put` and `get`\n";
     }
     text += "\n[server]\n";
     if let Some(algorithm) = algorithm {
@@ -150,7 +150,8 @@ pub fn scenario_for_algorithm(
     }
 
     // The patterns that suit the algorithm follow as comments.
-    text += "]\n\n# The first run lists the lines that your nodes print. Adapt these keys, and remove their `#`.\n";
+    text += "]\n\n# The first run lists the lines that your nodes print. Adapt these log patterns to them, and \
+             uncomment them.\n";
     text += match algorithm {
         None => include_str!("../../../templates/terminals/any.toml"),
         Some(Algorithm::Bully | Algorithm::Ring) => {

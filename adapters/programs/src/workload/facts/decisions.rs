@@ -13,7 +13,7 @@ use sim_core::{NodeId, Property, Time};
 pub const VALIDITY: Property = Property::safety("validity", "only proposed values are decided");
 /// The models call it `exactly-once`, but for servers that name belongs to the load `queue`.
 pub const APPLIED_ONCE: Property =
-    Property::safety("applied-once", "a node applies each typed request at most once");
+    Property::safety("applied-once", "a node applies each request from `typing` at most once");
 
 /// This many values that all are typed numbers are no coincidence.
 const TYPED_NUMBERS: usize = 5;

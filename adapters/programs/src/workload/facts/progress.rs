@@ -7,7 +7,7 @@ use sim_core::{NodeId, Property, Span};
 
 pub const DECIDES_AGAIN: Property = Property::liveness(
     "decides-again",
-    "after all faults have healed, a cluster that gets work decides again",
+    "after all faults have healed, a cluster that gets requests decides new values again",
 );
 pub const COMMITS_AGAIN: Property = Property::liveness(
     "commits-again",
@@ -148,10 +148,13 @@ impl Facts {
         if !self.may_be_enough(nodes) {
             return None;
         }
-        let advice =
-            if self.terms.algorithm.is_some() { "" } else { "; otherwise name the `algorithm`" };
+        let advice = if self.terms.algorithm.is_some() {
+            ""
+        } else {
+            "; otherwise set `algorithm` in [server]"
+        };
         Some(Standing::Unclear(format!(
-            "{what} while {node} stayed down. If it is needed, write nemesis.forever = false{advice}"
+            "{what} while {node} stayed down. If the cluster needs that node, write nemesis.forever = false{advice}"
         )))
     }
 
@@ -176,7 +179,8 @@ impl Facts {
 
         match self.standstill("no new transaction committed", is_due, nodes)? {
             Standing::Late(_) if may_be_chance => Some(Standing::Unclear(format!(
-                "the last {aborts} transactions aborted, but some also do without faults; raise `settle`"
+                "the last {aborts} transactions aborted, but some also abort without faults, so this may be chance; \
+                 raise `settle`"
             ))),
             standing => Some(standing),
         }
@@ -192,8 +196,10 @@ impl Facts {
             Endurance::GoesOn => {}
             Endurance::Stops if terms.work == Work::Nothing => return None,
             Endurance::Stops => {
-                let why =
-                    format!("{what}, and a run without faults stops too; give the nodes new work");
+                let why = format!(
+                    "{what}, but the fault-free run stops too; keep sending the nodes new requests, for example \
+                     with `typing`"
+                );
                 return Some(Standing::Unclear(why));
             }
             Endurance::Unknown | Endurance::Wanted => {
@@ -212,7 +218,7 @@ impl Facts {
     fn blame_standstill(&self, what: &str, nodes: &Survivors) -> Standing {
         let Facts { terms, lives, progress, leaders, .. } = self;
         if nodes.ended.iter().any(|node| terms.baseline.deciders.contains(node)) {
-            return Standing::Untested("a node had ended");
+            return Standing::Untested("a node had exited");
         }
 
         // Look for a live node that has kept getting work in the second half of the recovery time.
@@ -224,7 +230,7 @@ impl Facts {
             let leader = leaders.tenure.last_leader.filter(|node| nodes.up.contains(node));
             return match leader {
                 Some(leader) if !gets_work(leader) => Standing::Unclear(format!(
-                    "{what}, but the leader {leader} got no work itself; give it to all nodes"
+                    "{what}, but the leader {leader} got no requests itself; send requests to all nodes"
                 )),
                 _ => Standing::Late(format!("{worker} kept getting work, but {what}")),
             };
@@ -235,15 +241,16 @@ impl Facts {
             Standing::Late(what.into())
         } else if is_whole {
             Standing::Unclear(format!(
-                "{what}, but the nodes got little work; give it more often, or raise `settle`"
+                "{what}, but the nodes got few requests; send them more often, or raise `settle`"
             ))
         } else if self.is_failover(nodes) {
             Standing::Unclear(format!(
-                "no live node got work while {} stayed down; give it to all nodes, or write nemesis.forever = false",
+                "no live node got requests while {} stayed down; send requests to all nodes, or write \
+                 nemesis.forever = false",
                 nodes.crashed[0]
             ))
         } else {
-            Standing::Untested("no live node got work")
+            Standing::Untested("no live node got requests")
         }
     }
 
@@ -285,7 +292,8 @@ impl Facts {
                 Standing::Late(lag)
             } else if decisions.last_progress > terms.healed && terms.has_clients {
                 Standing::Unclear(format!(
-                    "{lag} but the work ended soon; add `typing` or a driver"
+                    "{lag} but the requests ended soon after the faults; add `typing` or a load generator \
+                     (`test.drivers`)"
                 ))
             } else {
                 Standing::Untested("too little was decided after the faults")

@@ -194,7 +194,9 @@ impl Facts {
                     saga.name
                 ));
             }
-            standing = Standing::Untested("a node may have stopped just before its line");
+            standing = Standing::Untested(
+                "a node may have stopped just before it could log its step or outcome",
+            );
         }
         standing
     }
@@ -211,9 +213,9 @@ impl Facts {
                 "saga {} has no outcome, and {node} has restarted. After a restart, print each stored outcome again",
                 saga.name
             )),
-            Some(_) if !is_half_done => {
-                Standing::Untested("a node may have stopped just before its line")
-            }
+            Some(_) if !is_half_done => Standing::Untested(
+                "a node may have stopped just before it could log its step or outcome",
+            ),
             _ => Standing::Late(format!(
                 "saga {} began at {}, but did not end",
                 saga.name, saga.starter

@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Chance, Span, SpanRange};
 
-/// What clients ask for.
+/// The workload: which operations the clients send.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[allow(missing_docs)] // `docs/reference/programs.md` describes them
@@ -83,7 +83,7 @@ impl Workload {
     }
 }
 
-/// What transactions must guarantee.
+/// The consistency model that transactions must satisfy.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[allow(missing_docs)] // the promises describe them
@@ -159,7 +159,7 @@ impl Consistency {
     }
 }
 
-/// How often a queue must deliver each job.
+/// The delivery guarantee that a queue must give for each job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -178,25 +178,26 @@ pub struct Load {
     pub workload: Workload,
     /// The share of the operations that must succeed.
     pub availability: Option<Chance>,
-    /// What transactions must guarantee.
+    /// The consistency model that transactions must satisfy.
     pub consistency: Consistency,
-    /// The neighbours that `broadcast` suggests to the nodes.
+    /// The topology that the workload `broadcast` suggests to the nodes.
     pub topology: Topology,
-    /// The number of keys that are in use at the same time. Default: the seed chooses 1 to 3 registers, or 1 to 10
-    /// other keys.
+    /// The number of keys that are in use at the same time. Default: 1 to 3 registers, or 1 to 10 other keys, chosen at
+    /// random for each seed.
     pub key_count: Option<u32>,
-    /// A new key replaces one that has had this many writes. Default: 16, and for each seventh key 64 in transactions
-    /// and otherwise 256.
+    /// A key is replaced by a new one after this many writes. Default: 16, but every seventh key gets 256, or 64 in
+    /// transactions.
     pub max_writes_per_key: Option<u32>,
     /// The maximum number of reads and writes in a transaction.
     pub max_txn_length: u32,
-    /// Whether clients with an `interval` often start their operations at the same moment, in two of three seeds.
+    /// Whether clients with an `interval` often start their operations at the same moment, to provoke races. This
+    /// applies to two of three seeds.
     pub bursts: bool,
     /// The time that a request or a reply takes between a client and its node.
     pub delay: SpanRange,
     /// How long a client holds the lock.
     pub hold: SpanRange,
-    /// How often a queue must deliver each job.
+    /// The delivery guarantee that a queue must give for each job.
     pub delivery: Delivery,
     /// Whether clients send `ack` for each job that they get. The queue must keep a job until then.
     pub acks: bool,

@@ -19,9 +19,9 @@ pub enum Topology {
     Tree,
     /// A tree in which a node has at most two children.
     Tree2,
-    /// At most three children.
+    /// A tree in which a node has at most three children.
     Tree3,
-    /// At most four children.
+    /// A tree in which a node has at most four children.
     Tree4,
 }
 

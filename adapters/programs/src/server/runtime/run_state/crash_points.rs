@@ -535,7 +535,7 @@ impl CrashPoints {
         };
         let nearest = self.last_passes.keys().max_by_key(likeness)?;
         Some(format!(
-            "in a run, fault {} found no such crash point; the most similar is `{nearest}`",
+            "in a run, fault {} never reached its crash point; the most similar one that was reached is `{nearest}`",
             fault.id.fault
         ))
     }

@@ -80,21 +80,30 @@ impl RunState {
     fn circumstances(&self) -> String {
         let mut text = String::new();
         if self.evidence.has_lost_changes && self.settings.attacks_first_start {
-            text += "This seed has the pattern `first-start`, so the files of the first start were not safe. \
-                     To leave it out, write first-start = \"safe\" in [server].\n";
+            text += "In this seed, a power loss can also destroy unsynced files from a node's first start (the \
+                     fault schedule `first-start`). To prevent that, write first-start = \"safe\" in [server].\n";
         }
         if self.evidence.has_lost_changes && self.settings.disk_rules == DiskRules::Posix {
-            text += "The disks had weaker rules than ext4, which POSIX allows.\n";
+            text += "In this run, the disks gave only the guarantees of POSIX, which are weaker than those of \
+                     ext4.\n";
         }
 
         let names =
             Vec::from_iter(self.choices.taken.iter().map(|choice| format!("`{}`", choice.name())));
         match self.choices.taken.iter().next() {
             Some(only) if names.len() == 1 => {
-                text +=
-                    &format!("The run had the choice {}: on Linux, {}.", names[0], only.about());
+                text += &format!(
+                    "This run simulated a legal behaviour of Linux, {}: {}.",
+                    names[0],
+                    only.about()
+                );
             }
-            Some(_) => text += &format!("The run had these choices of Linux: {}.", join(&names)),
+            Some(_) => {
+                text += &format!(
+                    "This run simulated these legal behaviours of Linux: {}. See docs/reference/machine.md#choices.",
+                    join(&names)
+                );
+            }
             None => {}
         }
         text.trim_end().to_owned()

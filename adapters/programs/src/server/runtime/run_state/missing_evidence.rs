@@ -42,8 +42,8 @@ impl RunState {
         let is_algorithm = self.settings.has_terminals || self.settings.model.is_some();
         let is_checked = has_other_checks || has_facts || self.patterns().next().is_some();
         if is_algorithm && !is_checked {
-            let why =
-                "nothing checks it; add a pattern such as `leads` or `decides`, or a final test";
+            let why = "nothing checks it yet; add a log pattern such as `leads` or `decides` to [server], or a \
+                       final test";
             let seen = [self.open_ports(), self.evidence.statements.list()].concat();
             claims.push(open(THE_ALGORITHM, why, seen));
         }
@@ -92,7 +92,11 @@ impl RunState {
         }
 
         if let Some(work) = self.missing_work(&self.run.facts) {
-            claims.push(open_in(seed, "work gets done", &format!("the lines showed no {work}")));
+            claims.push(open_in(
+                seed,
+                "work gets done",
+                &format!("the log lines showed no {work}"),
+            ));
         }
         claims
     }
@@ -155,8 +159,9 @@ impl RunState {
         // Ask about a pattern that captures only the start of values which differ later.
         let lines = facts.decisions.cut_values();
         if !lines.is_empty() {
-            let why = "two lines differ only after {value}. Capture more with (?P<value>.*), or add the text that \
-                       follows it to the pattern";
+            let why = "two log lines differ only after the word that {value} captures, so different values may look \
+                       equal. Capture more with (?P<value>.*), or add the text that follows the value to the \
+                       pattern";
             let mut claim = open_in(outcome.seed, "whole values agree", why);
             claim.seen = lines.to_vec();
             claims.push(claim);
@@ -196,19 +201,20 @@ impl RunState {
         let electors = facts.leaders.unsharded_electors();
         for node in self.with_twins(&baseline.electors) {
             if facts.leaders.are_named() && !electors.contains(&node) {
-                let note = "never named a leader, which counts only with `algorithm`";
+                let note = "never logged who the leader is. That is a violation only if you set `algorithm` in \
+                            [server]";
                 outcome.notes.add(note, [node.to_string()]);
             }
         }
         for node in self.with_twins(&baseline.learners) {
             if !baseline.learners.contains(&node) {
-                let note =
-                    "did not state each decision even without faults, so `catch-up` leaves it out";
+                let note = "did not log every decision even in the fault-free run, so the check `catch-up` skips it";
                 outcome.notes.add(note, [node.to_string()]);
             }
         }
         if self.evidence.statements.slots.are_names {
-            let note = "{slot} is no small number. If it names a request, use `applies` to check the order";
+            let note = "{slot} captured something that does not look like a log index. If it is the id of a \
+                        request, use `applies` instead of `decides` to check the order";
             outcome.notes.add(note, None);
         }
 
@@ -222,19 +228,22 @@ impl RunState {
         {
             let note = match &*finding.property {
                 "each-kind-served" if self.settings.has_terminals => {
-                    "if your timeouts assume the speed of localhost, `network.delay` must be below 1ms"
+                    "if your timeouts assume the latency of localhost, set `network.delay` below 1ms"
                 }
                 "single-leader" if self.settings.has_terminals => {
-                    "`leads` must match only lines of the leader itself"
+                    "check that `leads` matches only lines that the leader prints about itself, because each node \
+                     that prints a match counts as a leader"
                 }
                 "highest-leads" => {
-                    "if a lower node should win, remove `algorithm`, and write kinds = [\"crash\"] in [nemesis]"
+                    "`highest-leads` expects the live node with the highest id to win. If your algorithm does not, \
+                     remove `algorithm`, and write kinds = [\"crash\"] in [nemesis]"
                 }
                 "agreement" if facts.terms.has_one_decision => {
-                    "`decides` has no {slot}, so all its lines count as one decision; `applies` checks their order"
+                    "`decides` has no {slot}, so all its lines count as the same decision; for a sequence of \
+                     decisions, add {slot} or use `applies`"
                 }
                 "outcomes-agree" | "outcome-stands" if facts.terms.has_one_transaction => {
-                    "no pattern has {transaction}, so all lines count as one transaction"
+                    "no log pattern has {transaction}, so all matching lines count as the same transaction"
                 }
                 _ => continue,
             };
@@ -267,7 +276,8 @@ impl RunState {
         inner.dedup_by_key(|(_, port)| port.address.port());
 
         let why = format!(
-            "they all run on {node}, so no fault can separate them; give each its own command in `terminals`"
+            "all nodes run on the machine {node}, so no fault can separate them; give each node its own command in \
+             `terminals`"
         );
         (is_algorithm && inner.len() > 1 && servers.all(|(owner, _)| *owner == node))
             .then(|| open("faults between the nodes", &why, self.open_ports()))
@@ -277,13 +287,15 @@ impl RunState {
         let has_epochs = self.patterns().any(|pattern| pattern.captures("epoch"));
         let why = match &self.evidence.statements.unknown_leader {
             Some(name) => format!(
-                "it is unknown which node `{name}` is; add {{leader}} to `leads`, or write `ids`"
+                "the logs name the leader `{name}`, but splitbrain cannot tell which node that is; add {{leader}} \
+                 to `leads`, or list the nodes' names in `ids`"
             ),
             None if self.has_pattern(Statement::Leads)
                 && !has_epochs
                 && !self.has_pattern(Statement::Follows) =>
             {
-                "nothing shows that an old leader steps down; add `follows`, or {epoch} to `leads`"
+                "no log pattern shows when an old leader steps down; add a `follows` pattern, or capture the term \
+                 with {epoch} in `leads`"
                     .into()
             }
             None => return None,
@@ -313,13 +325,17 @@ impl RunState {
         let deciders = facts.deciders.len().max(baseline.deciders.len());
         let is_position = slots.has_number || (!has_log && slots.has_own_name);
         let why = if has_results && self.nodes.len() > 1 && deciders < 2 {
-            "fewer than two nodes stated a result. If more have one, match their lines too"
+            "fewer than two nodes logged a result, so there was nothing to compare. If other nodes log theirs, make \
+             the pattern match those lines too"
         } else if self.has_any_pattern(&Statement::OUTCOMES) && !commits && !has_starts {
-            "no line can contradict these outcomes; add the other patterns of transactions"
+            "the log patterns cannot show conflicting outcomes; set both `commits` and `aborts`, or add `votes` \
+             (`does` for a saga)"
         } else if decides && !facts.decisions.has_rivals(baseline) {
-            "only one value was decided; check {value}, propose different values, or run more seeds"
+            "only one value was ever decided, so the nodes could not disagree; check what {value} captures, propose \
+             different values, or run more seeds"
         } else if self.captures(Statement::Decides, "slot") && !is_position {
-            "{slot} is no position, so no two values can meet; use `applies` instead of `decides`"
+            "{slot} does not capture a log index, so two values never compete for the same slot; use `applies` \
+             instead of `decides`"
         } else {
             return None;
         };
@@ -332,7 +348,7 @@ impl RunState {
             || !terms.participants.is_empty()
             || terms.baseline.do_all_vote
             || terms.baseline.coordinators.iter().all(|node| !terms.baseline.voters.contains(node));
-        let why = "a commit without a yes would not show; add `refuses` or `participants`";
+        let why = "the log patterns cannot show a commit that lacks a yes vote; add `refuses` or `participants`";
         (self.has_pattern(Statement::Votes) && !can_fail)
             .then(|| open("each vote counts", why, Vec::new()))
     }
@@ -356,7 +372,8 @@ impl RunState {
                  faults-at-start = true in [server]"
             }
             None => {
-                "nothing was decided after the first fault; give them more work, or earlier faults"
+                "nothing was decided after the first fault; give the nodes more requests, or start the faults \
+                 earlier"
             }
         };
         (is_untested && !self.settings.faults.is_empty())

@@ -310,10 +310,12 @@ impl RunState {
         let is_silent_election = self.has_pattern(Statement::Leads) && !have_any_met;
         let is_silent = self.ports.links.is_empty() || is_silent_election;
         if has_terminals && is_silent {
-            return Some("no message passed between them".into());
+            return Some("no message passed between the nodes".into());
         }
         let node = self.outsider(run)?;
-        Some(format!("{node} never reached a node that leads or serves; check its addresses"))
+        Some(format!(
+            "{node} never reached a leader or a node that serves clients; check the addresses of its peers"
+        ))
     }
 
     /// A node that should elect or replicate, but has met no node that works.

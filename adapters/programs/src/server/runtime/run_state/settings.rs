@@ -90,7 +90,9 @@ impl Settings {
         let clients = job.clients.as_ref().map_or(0, |_| job.settings.clients);
         let installed = installed::load(written)?;
         if clients > 0 && written.client.is_none() && written.put.is_none() {
-            return Err("`client` is missing; name its program, or write clients.count = 0".into());
+            return Err(
+                "`client` is missing; name the client program, or write clients.count = 0".into()
+            );
         }
 
         // Add the services of the compose file, and work out what each machine starts.
@@ -166,8 +168,9 @@ fn awaited_lines(plan: &[PlannedFault], roles: &Roles) -> Result<VecMap<u32, Vec
     let mut all = VecMap::new();
     for (place, fault) in (0..).zip(plan) {
         if let Some(text) = fault.on.as_ref().and_then(|on| on.event.strip_prefix("logs ")) {
-            let wrong =
-                |why| format!("in fault {}, {text:?} is no regular expression: {why}", fault.id);
+            let wrong = |why| {
+                format!("in fault {}, {text:?} is not a valid regular expression: {why}", fault.id)
+            };
             let patterns = roles.nodes.iter().flat_map(|role| &role.patterns);
             let of_fact =
                 patterns.filter(|pattern| text == format!("{{{}}}", pattern.statement.key()));

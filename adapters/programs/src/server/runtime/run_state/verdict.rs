@@ -103,7 +103,7 @@ impl RunState {
         for (id, kind) in of_disks.chain(self.connections.unfelt.iter().copied()) {
             let why = match kind {
                 FaultKind::IoError => "no such file was synced with new bytes",
-                FaultKind::FullDisk => "no call needed more space",
+                FaultKind::FullDisk => "no system call needed more disk space",
                 _ => "the node sent nothing on the connection",
             };
             outcome.idle.push(id.to_string());
@@ -165,7 +165,7 @@ impl RunState {
             for finding in outcome.findings.iter_mut().filter(is_vacuous) {
                 (finding.verdict, finding.why) = (
                     Verdict::NotJudged,
-                    "the faults were over before an operation succeeded".into(),
+                    "all faults had ended before the first operation succeeded".into(),
                 );
             }
         }
@@ -286,7 +286,8 @@ impl RunState {
             }
 
             let demand = if past.first_port.is_some() { "open a port" } else { "keep running" };
-            let note = format!("had no health check, and only had to {demand}");
+            let note =
+                format!("had no health check, so to count as recovered it only had to {demand}");
             outcome.notes.add(&note, [node.to_string()]);
 
             // If its port came late or never, the run has not shown that it recovers.
@@ -408,20 +409,22 @@ impl RunState {
         let all = [
             (
                 self.has_faults && !self.evidence.is_tested && self.has_served,
-                "a run was not judged, because its faults came too early; move them to a later time",
+                "a run was not judged, because its faults ended before the first operation succeeded; move them to \
+                 a later time",
             ),
             (
                 self.epoch.is_none()
                     && nodes.iter().any(|role| role.pattern(Statement::Leads).is_some()),
-                "in a run, no log line matched `leads`",
+                "in at least one run, no log line matched `leads`",
             ),
             (
                 self.first_call.is_some_and(|at| at.0 > self.settings.deadlines.healed.0 / 2),
-                "in a run, the first operation started after half of `duration`",
+                "in at least one run, the first operation started only after half of `duration`, so little was \
+                 tested under faults",
             ),
             (
                 (1..asked.len()).contains(&clients.len()),
-                "each client keeps to one node, and some nodes had no client",
+                "some nodes got no requests, because each client uses only one node; raise `clients.count`",
             ),
         ];
         all.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect()

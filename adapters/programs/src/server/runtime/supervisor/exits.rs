@@ -218,7 +218,7 @@ impl Supervisor {
         self.past_mut(ctx.shared).was_ready = true;
         ctx.shared.rehearsal.answer(&Question::Completes(self.id), true);
         if !self.role.policy.is_job() && !self.role.policy.is_terminal {
-            let note = "exited with code 0 without any fault, and counted as a job";
+            let note = "exited with code 0 without any fault, so it was treated as a one-off job that has finished";
             ctx.run.notes.add(note, [self.id.to_string()]);
         }
     }

@@ -15,7 +15,8 @@ const NO_LEADER: [&str; 6] = ["none", "null", "nil", "undefined", "unknown", "-1
 /// How often the checks of facts get a step during the recovery.
 const LOOK: Span = Span::millis(500);
 
-const UNCAPTURED_EPOCH: &str = "the line of `leads` seems to name a term; capture it with {epoch}";
+const UNCAPTURED_EPOCH: &str = "the log line that matches `leads` seems to contain a term number; capture it with \
+                                {epoch} to check that each term has only one leader";
 
 /// The part of a line that a placeholder has captured.
 type Captured<'a> = &'a dyn Fn(&str) -> Option<&'a str>;

@@ -81,7 +81,9 @@ impl Tester {
             // The failure is allowed, but the command must still pass later.
             Ending::Repeat => {
                 if tolerance == Tolerance::AfterFault {
-                    let note = format!("{name} sometimes failed in a way that the scenario allows");
+                    let note = format!(
+                        "{name} sometimes failed, but only as `allowed-codes` or `allowed-output` permit"
+                    );
                     ctx.run.notes.add(&note, None);
                 }
                 self.pending.insert(command);

@@ -4,8 +4,8 @@ use super::{Computer, Ctx, Question, Stage, Step, Tester};
 use crate::server::spec::steps::TestCommand;
 use native::{Signal, Turn};
 
-pub const UNCHECKED: &str = "a long driver was killed, and no `eventually_` command checked the services. Add one, or \
-                             raise `settle`";
+pub const UNCHECKED: &str = "a long-running load generator was killed, and no `eventually_` command checked the \
+                             services. Add one, or raise `settle`";
 
 impl Tester {
     pub(super) fn time_drivers(&self, turn: &Turn, ctx: &mut Ctx<'_>) {
