@@ -14,7 +14,7 @@ use sim_core::{
 /// All checks of the generals.
 pub type Invariants = (Consistency, Obedience, Prescription, Choice);
 
-/// IC1: "All loyal lieutenants obey the same order."
+/// IC1: two loyal lieutenants never obey different orders in one battle.
 #[derive(Clone, Debug, Default)]
 pub struct Consistency(Agreement);
 
@@ -31,7 +31,7 @@ impl Invariant<General> for Consistency {
     }
 }
 
-/// IC2: "If the commanding general is loyal, then every loyal lieutenant obeys the order he sends."
+/// IC2: no loyal lieutenant obeys another order than the one that a loyal commander gave.
 #[derive(Clone, Debug, Default)]
 pub struct Obedience {
     /// The hash of the order that a loyal commander gave, by battle.

@@ -1,8 +1,8 @@
 //! The Byzantine generals: Lamport, Shostak and Pease, "The Byzantine Generals Problem" (TOPLAS 4(3), 1982).
 //!
-//! A commander sends an order to his lieutenants. Some of the generals, perhaps also the commander, may be
-//! traitors. All loyal lieutenants must obey the same order (IC1). If the commander is loyal, they must obey
-//! his order (IC2).
+//! A commander sends an order to his lieutenants. Some of the generals, perhaps also the commander, may be traitors.
+//! The loyal lieutenants must not end up with different orders (IC1), nor with another order than that of a loyal
+//! commander (IC2).
 //!
 //! **Rounds.** All generals use the same clock. A battle starts at a fixed time and has *m* + 1 rounds. A
 //! message that is sent at the start of a round counts only if it arrives before the next round. This is how
@@ -73,7 +73,7 @@ impl fmt::Display for Order {
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]
 #[doc(hidden)]
 pub enum Message {
-    /// "The general at the end of the path says that the one before him said that … the order is this."
+    /// An unsigned order, with the chain of generals that are said to have passed it on.
     Oral {
         /// The battle.
         battle: u64,
@@ -304,7 +304,7 @@ impl General {
         ctx.set_timer((), Span(beat.saturating_sub(ctx.now().0)));
     }
 
-    /// "The commander sends his value to every lieutenant" (OM, step 1; SM, step 1).
+    /// Starts a battle: the order goes from the commander to all other generals (OM, step 1; SM, step 1).
     fn begin_battle(&mut self, ctx: &mut Context<Self>) {
         self.battle += 1;
         self.ordered = None;

@@ -121,8 +121,8 @@ impl Tree {
         self.resolve(&Path::of(council.commander), council).unwrap_or_default()
     }
 
-    /// The result of OM with the last general of the path as its commander: "Lieutenant i uses the value
-    /// majority(v₁, …, vₙ₋₁)". His own value is the order that he received himself.
+    /// The result of OM with the last general of the path as its commander. It is the majority among the order that
+    /// this lieutenant received himself and the results for the other lieutenants (step 3).
     fn resolve(&self, path: &Path, council: &Council) -> Option<Order> {
         let skips = council.bugs.on(Bug::OmMissingSkipped);
         let own = self.heard(path).or((!skips).then(Order::default));

@@ -23,9 +23,9 @@ const UNDER: &[FaultKind] = &[
 ];
 
 pub(super) const IC1: Property =
-    Property::safety("ic1", "all loyal lieutenants obey the same order");
+    Property::safety("ic1", "two loyal lieutenants never obey different orders");
 pub(super) const IC2: Property =
-    Property::safety("ic2", "if the commander is loyal, every loyal lieutenant obeys his order");
+    Property::safety("ic2", "no loyal lieutenant departs from a loyal commander's order");
 pub(super) const PRESCRIBED_PATHS: Property = Property::safety(
     "prescribed-paths",
     "loyal generals send only the messages that the algorithm prescribes, each in its round",

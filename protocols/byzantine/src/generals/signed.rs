@@ -7,8 +7,7 @@ use sim_core::{Authentication, Context, Liar, NodeId, Seal, VecMap};
 use smallvec::SmallVec;
 use std::fmt;
 
-/// "v : 0 : j₁ : … : jₖ": an order with the signatures of the commander and of all generals that forwarded
-/// it.
+/// An order with the signatures of the commander and of all generals that forwarded it (section 4).
 ///
 /// Each signature covers the order and all earlier signatures, so no signature can be removed from the middle
 /// of the chain.

@@ -204,10 +204,10 @@ impl<S: Service> Pbft<S> {
         began.max(self.executed) + 1
     }
 
-    /// "A backup accepts a pre-prepare message provided: the signatures are correct and d is the digest for
-    /// m; it is in view v; it has not accepted a pre-prepare message for view v and sequence number n
-    /// containing a different digest; the sequence number is between a low water mark, h, and a high water
-    /// mark, H" (section 4.2). The proposal must also not contradict the batches that the view started with.
+    /// Handles a proposal at a backup (section 4.2). The proposal must come from the primary of the current view, lie
+    /// between the water marks, and carry the digest of its batch and authentic requests. The backup takes only one
+    /// batch for each sequence number of a view. The proposal must also not contradict the batches that the view
+    /// started with.
     pub(super) fn on_pre_prepare(
         &mut self,
         from: NodeId,

@@ -140,9 +140,8 @@ impl<S: Service> Pbft<S> {
                 || change.seal.convinces(self.id, by, *replica, &change.content))
     }
 
-    /// "If a replica receives a set of f + 1 valid view-change messages from other replicas for
-    /// views greater than its current view, it sends a view-change message for the smallest view in
-    /// the set, even if its timer has not expired" (section 4.5.2).
+    /// Joins a view change without waiting for the timer, once `f + 1` other replicas have asked for later views,
+    /// because one of them is correct. The replica moves to the earliest of their views (section 4.5.2).
     fn joins(&mut self, ctx: &mut Context<Self>) -> bool {
         let views = self.changes.values().map(|change| change.content.view);
         let later: Vec<View> = views.filter(|view| *view > self.view).collect();
@@ -194,9 +193,8 @@ impl<S: Service> Pbft<S> {
         same.filter(|((author, from), _)| author != from).count()
     }
 
-    /// "A replica that multicasts a view-change message for view v + 1 waits for 2f + 1 view-change messages
-    /// for view v + 1 and then starts its timer" (section 4.5.2). Here, replicas that have moved to a later
-    /// view also count, because their message for this view may be lost.
+    /// Starts the timer of a view change, but only when a quorum has asked for the new view (section 4.5.2). Here,
+    /// replicas that have moved to a later view also count, because their message for this view may be lost.
     fn on_gathered(&mut self, ctx: &mut Context<Self>) {
         if self.active {
             return;

@@ -49,8 +49,8 @@ pub enum Message {
         /// The round that the acceptor has promised.
         promised: Round,
     },
-    /// Phase 2a of a fast round: "an acceptor may treat the proposer's proposal as if it were an
-    /// ordinary phase 2a message with that value" (section 3.1).
+    /// Phase 2a of a fast round: the coordinator leaves the value open, so each acceptor votes for the first one that
+    /// reaches it (section 3.1).
     Any {
         /// The decision.
         key: Key,

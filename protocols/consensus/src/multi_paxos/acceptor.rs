@@ -1,9 +1,7 @@
 //! The acceptor: promises and votes ("Paxos Made Simple", sections 2.2 and 2.5).
 //!
-//! "An acceptor needs to remember only the highest-numbered proposal that it has ever accepted and the number of the
-//! highest-numbered prepare request to which it has responded", "and must remember this information even if it
-//! fails". Here it remembers the proposal for each slot and the number for all slots together. Both are on disk
-//! before the response is sent.
+//! The state of an acceptor must survive a crash. It consists of the last vote in each slot, and of one promised
+//! ballot for all slots together. Both are on disk before the response is sent.
 
 use super::bugs::Bug;
 use super::config::Reads;
@@ -14,10 +12,8 @@ use common::ballot::Ballot;
 use sim_core::{Context, NodeId, Service};
 
 impl<S: Service> MultiPaxos<S> {
-    /// Phase 1b: "If an acceptor receives a prepare request with number n greater than that of any
-    /// prepare request to which it has already responded, then it responds to the request with a
-    /// promise not to accept any more proposals numbered less than n and with the highest-numbered
-    /// proposal (if any) that it has accepted."
+    /// Phase 1b: unless it has promised a higher ballot, the acceptor promises this one, and so rules out votes in
+    /// lower ballots. Its reply reports its last vote in each of the slots that were asked for.
     pub(super) fn on_prepare(
         &mut self,
         from: NodeId,
@@ -69,9 +65,8 @@ impl<S: Service> MultiPaxos<S> {
         self.promise(ballot, ctx);
     }
 
-    /// Phase 2b: "If an acceptor receives an accept request for a proposal numbered n, it accepts the proposal unless
-    /// it has already responded to a prepare request having a number greater than n." Vote and promise have separate
-    /// numbers, because the promise may be higher.
+    /// Phase 2b: the acceptor votes for a proposal if its ballot is at least the promised one. Vote and promise have
+    /// separate numbers, because the promise may be higher.
     pub(super) fn on_accept(
         &mut self,
         from: NodeId,

@@ -12,7 +12,7 @@ pub type Slot = u64;
 /// The content of a slot.
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]
 pub enum Command<S: Service> {
-    /// "A special no-op command that leaves the state unchanged" (section 3), to fill a gap.
+    /// A no-op, which fills a gap in the log and has no effect when it is executed (section 3).
     Noop,
     /// A client's request.
     Request(Request<S>),

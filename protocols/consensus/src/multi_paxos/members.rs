@@ -1,8 +1,8 @@
 //! Reconfiguration: the acceptors of each slot ("Paxos Made Simple", section 3, last paragraphs).
 //!
-//! "The set of servers that execute instance i + alpha of the consensus algorithm is specified by the state after
-//! execution of the i-th command." So each proposer knows the acceptors of the slots for which it may propose, and it
-//! may propose at most alpha slots ahead of the last executed one.
+//! The acceptors are part of the replicated state, and a change in slot i takes effect at slot i + alpha. So each
+//! proposer knows the acceptors of the slots for which it may propose, and it may propose at most alpha slots ahead
+//! of the last executed one.
 
 use super::bugs::Bug;
 use super::log::{Command, Slot};

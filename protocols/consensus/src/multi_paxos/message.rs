@@ -11,9 +11,8 @@ use std::sync::Arc;
 /// A message between servers. Each server is a proposer, an acceptor and a learner.
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]
 pub enum Message<S: Service> {
-    /// Phase 1a, for every slot from `first` on: "a request for a promise never again to accept a
-    /// proposal numbered less than n, and the proposal with the highest number less than n that it
-    /// has accepted, if any" (section 2.2).
+    /// Phase 1a, for every slot from `first` on: asks an acceptor to stop voting in lower ballots, and to report its
+    /// last votes (section 2.2).
     Prepare {
         /// The ballot.
         ballot: Ballot,
@@ -33,8 +32,8 @@ pub enum Message<S: Service> {
         /// The last slot that the acceptor has executed.
         executed: Slot,
     },
-    /// "It is probably a good idea to abandon a proposal if some proposer has begun trying to issue
-    /// a higher-numbered one" (section 2.3).
+    /// A refusal. It names the higher ballot that the acceptor has promised, so that the proposer can give up its own
+    /// (section 2.3).
     Nack {
         /// The refused ballot.
         ballot: Ballot,

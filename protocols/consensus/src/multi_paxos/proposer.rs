@@ -1,7 +1,7 @@
 //! The proposer: ballots, and the leader's stream of proposals.
 //!
-//! A leader executes phase 1 "for infinitely many instances of the consensus algorithm" at once ("Paxos Made Simple",
-//! section 3). After that it needs only phase 2, for one slot after another, and does not wait for earlier slots.
+//! A leader runs phase 1 once, for all slots that it does not know to be chosen ("Paxos Made Simple", section 3).
+//! After that it needs only phase 2, for one slot after another, and does not wait for earlier slots.
 
 use super::bugs::{Bug, Bugs, Noted};
 use super::log::{Command, Slot, Value, Vote};
@@ -231,8 +231,8 @@ impl<S: Service> MultiPaxos<S> {
         }
     }
 
-    /// P2c: "the value of the highest-numbered proposal among the responses, or any value if the
-    /// responses reported no proposals" (section 2.2).
+    /// P2c: if the promises report votes for a slot, the leader must propose the value of the one with the highest
+    /// ballot. Otherwise it is free to choose (section 2.2).
     fn value_for(&mut self, slot: Slot) -> Option<Value<S>> {
         // No earlier ballot can have chosen a value after the last reported vote, so a new request may go there.
         if slot > self.promises.last || self.prefers_own_value() {

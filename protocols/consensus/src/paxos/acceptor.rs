@@ -1,8 +1,7 @@
 //! The acceptor: its votes ("Paxos Made Simple", sections 2.2 and 2.5).
 //!
-//! "An acceptor needs to remember only the highest-numbered proposal that it has ever accepted and the number of the
-//! highest-numbered prepare request to which it has responded", "even if it fails and then restarts". Both are
-//! therefore on disk before the response is sent.
+//! An acceptor keeps two things for each decision, and neither may be lost in a crash: its last vote and the ballot
+//! that it has promised. Both are therefore on disk before the response is sent.
 
 use super::bugs::Bug;
 use super::config::Learning;
@@ -13,8 +12,7 @@ use common::ballot::Ballot;
 use sim_core::{Context, NodeId};
 
 impl Paxos {
-    /// Phase 2b: "If an acceptor receives an accept request for a proposal numbered n, it accepts the
-    /// proposal unless it has already responded to a prepare request having a number greater than n."
+    /// Phase 2b: the acceptor votes for a proposal if its ballot is at least the promised one.
     pub(super) fn on_accept(
         &mut self,
         from: NodeId,

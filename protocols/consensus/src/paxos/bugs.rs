@@ -53,12 +53,11 @@ planted_bugs! {
         "the definition of \"chosen\" applied without its ballot (\"Paxos Made Simple\", 2.2 and 2.3)";
     GapsNotAskedFor "gaps-not-asked-for" [CATCH_UP] []
         "A learner asks only for decisions after the newest one that it knows, not for gaps before it.",
-        "ignores \"because of message loss, a value could be chosen with no learner ever finding out\" \
-         (\"Paxos Made Simple\", 2.3)";
+        "ignores that a learner can miss a decision when messages are lost (\"Paxos Made Simple\", 2.3)";
 
     StalePromiseCounted "stale-promise-counted" [PROPOSAL_RULE AGREEMENT] [Delay]
         "A proposer counts a late promise for one of its older ballots as a promise for the current one.",
-        "breaks phase 2a in section 2.2 of \"Paxos Made Simple\": the responses must be to the requests numbered n";
+        "breaks phase 2a in section 2.2 of \"Paxos Made Simple\": only promises for the current ballot count";
     VoteKeepsOldPromise "vote-keeps-old-promise" [PROMISE_INTEGRITY PROPOSAL_RULE AGREEMENT] []
         "An acceptor that votes without the prepare request of that ballot does not raise its promise. \
          A lower ballot can then replace its vote.",

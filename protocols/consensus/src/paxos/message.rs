@@ -10,15 +10,14 @@ pub use crate::single_decree::{Record, Timer, Vote};
 /// A message between nodes. Most messages concern one decision.
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]
 pub enum Message {
-    /// Phase 1a: "a prepare request with number n".
+    /// Phase 1a: a proposer asks for a promise for its ballot.
     Prepare {
         /// The decision.
         key: Key,
         /// The ballot number.
         ballot: Ballot,
     },
-    /// Phase 1b: "a promise never again to accept a proposal numbered less than n, and the proposal
-    /// with the highest number less than n that it has accepted, if any".
+    /// Phase 1b: the acceptor will not vote in lower ballots, and reports its last vote, if it has one.
     Promise {
         /// The decision.
         key: Key,
@@ -27,8 +26,8 @@ pub enum Message {
         /// The acceptor's last vote.
         vote: Option<Vote>,
     },
-    /// "If an acceptor ignores a prepare or accept request because it has already received a prepare
-    /// request with a higher number, then it should probably inform the proposer" (section 2.3).
+    /// A refusal. It names the higher ballot that the acceptor has promised, so that the proposer need not wait in
+    /// vain (section 2.3).
     Nack {
         /// The decision.
         key: Key,

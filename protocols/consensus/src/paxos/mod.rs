@@ -6,8 +6,8 @@
 //! their last vote (phase 1). When a majority has answered, it proposes the value of the highest vote, or any value
 //! if there is no vote (phase 2). An *acceptor* votes for a proposal unless it has promised a higher ballot. A value
 //! is *chosen* for good when a majority has voted for it in one ballot. A *learner* counts votes. Any node may
-//! propose at any time, and competing proposers can prevent a decision: "to guarantee progress, a distinguished
-//! proposer must be selected". Here a random back-off separates them instead.
+//! propose at any time, and competing proposers can prevent a decision. The paper avoids this by electing one
+//! proposer (section 2.4). Here a random back-off separates them instead.
 //!
 //! **Why it is safe.** Any two majorities have an acceptor in common. So if a value was chosen, phase 1 of each higher
 //! ballot hears of a vote for it, and proposes the same value again. The promises cover the other case: after phase 1,

@@ -47,8 +47,8 @@ impl Synod<Ballot> for Paxos {
         }
     }
 
-    /// P2c: the value "is the value of the highest-numbered proposal among the responses, or is any
-    /// value if the responses reported no proposals".
+    /// P2c: if the promises report votes, the proposer must take the value of the one with the highest ballot.
+    /// Otherwise it is free to choose.
     fn begin_phase_two(&mut self, key: Key, ctx: &mut Context<Self>) {
         let Some(proposal) = self.node.proposals.get_mut(&key) else { return };
         let reported = proposal.highest.map(|vote| vote.value);

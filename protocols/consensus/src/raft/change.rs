@@ -37,7 +37,7 @@ pub struct Change<S: Service> {
     is_ready: bool,
 }
 
-/// "The algorithm waits a fixed number of rounds (such as 10)" (thesis, section 4.2.1).
+/// The number of rounds that new servers get to catch up (thesis, section 4.2.1).
 const ROUNDS: u32 = 10;
 /// Number of election timeouts after which a round is given up, because the learner may be down.
 const PATIENCE: u64 = 10;
@@ -110,15 +110,14 @@ impl<S: Service> Raft<S> {
             return;
         }
 
-        // "Once C_old,new has been committed [...] it is now safe for the leader to create a log entry describing
-        // C_new."
+        // C_old,new is committed, so the old voters cannot decide alone, and C_new may follow (section 6).
         if newest.is_joint() {
             let request = self.request_of(index);
             return self.append_members(Membership::of(newest.voters), request, ctx);
         }
 
-        // Drop the removed servers. This may include the leader: "The leader steps down (returns to follower state)
-        // once it has committed the C_new log entry."
+        // Drop the removed servers. This may include the leader, which becomes a follower because its removal is
+        // committed (section 6).
         self.renew_peers(ctx);
         if !newest.voters.contains(self.id) {
             return self.follow(None, ctx);
@@ -156,9 +155,8 @@ impl<S: Service> Raft<S> {
 
     /// Continues the catch-up of the new servers (the learners), and returns whether they are ready to become voters.
     ///
-    /// "The replication of entries to the new server is split into rounds. Each round replicates all
-    /// the log entries present in the leader's log at the start of the round [...]. If the last
-    /// round lasts less than an election timeout, then the leader adds the new server" (thesis,
+    /// A round ends when the learners have everything that was in the log when it began. They are ready if that took
+    /// less than an election timeout, because they then lag so little that they will not delay commits (thesis,
     /// section 4.2.1).
     fn has_caught_up(&mut self, ctx: &mut Context<Self>) -> bool {
         let now = ctx.now();

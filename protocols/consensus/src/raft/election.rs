@@ -22,8 +22,8 @@ impl<S: Service> Raft<S> {
         ctx.set_timer(Timer::Election, patience);
     }
 
-    /// "If election timeout elapses without receiving AppendEntries RPC from current leader or
-    /// granting vote to candidate: convert to candidate" (Fig. 2).
+    /// The server has neither heard from a leader nor given a vote for a whole election timeout, so it tries to
+    /// become the leader (Fig. 2).
     pub(super) fn on_election_timeout(&mut self, ctx: &mut Context<Self>) {
         // A server that the cluster no longer needs as a voter keeps waiting.
         if !self.may_campaign() {
@@ -55,8 +55,8 @@ impl<S: Service> Raft<S> {
     }
 
     /// Sends a message to all voters of the newest configuration that this server knows. They may not know that
-    /// configuration yet, and answer anyway: servers must process votes of candidates that are not in their
-    /// configuration (thesis, section 4.2.2).
+    /// configuration yet, and answer anyway: a server does not look the candidate up in its own configuration
+    /// (thesis, section 4.2.2).
     fn ask_voters(&self, candidacy: Message<S>, ctx: &mut Context<Self>) {
         let message = self.misstate(candidacy);
         let voters = self.membership().everybody();
@@ -68,8 +68,8 @@ impl<S: Service> Raft<S> {
         }
     }
 
-    /// "On conversion to candidate, start election: increment currentTerm, vote for self, reset
-    /// election timer, send RequestVote RPCs to all other servers" (Fig. 2).
+    /// Starts an election in the next term. The server gives itself its vote, restarts its timer and asks the other
+    /// voters for theirs (Fig. 2).
     pub(super) fn campaign(&mut self, transfer: bool, ctx: &mut Context<Self>) {
         self.term += 1;
         self.voted_for = Some(self.id);
@@ -104,8 +104,8 @@ impl<S: Service> Raft<S> {
         Candidacy { term, last_term, last_index, transfer }
     }
 
-    /// The position by which logs are compared: "If the logs have last entries with different terms, then the log with
-    /// the later term is more up-to-date. If the logs end with the same term, then whichever log is longer" (5.4.1).
+    /// The position by which logs are compared. The term of the last entry decides, and the length of the log breaks
+    /// a tie (5.4.1).
     pub(super) fn position(&self) -> (Term, Index) {
         (self.log.last_term(), self.log.last_index())
     }
@@ -157,8 +157,8 @@ impl<S: Service> Raft<S> {
         }
     }
 
-    /// "Reply false if term < currentTerm. If votedFor is null or candidateId, and candidate's log
-    /// is at least as up-to-date as receiver's log, grant vote" (Fig. 2).
+    /// Handles a request for a vote. A candidate gets the vote unless its term is old, the vote of this term went to
+    /// another server, or its log is behind this server's (Fig. 2).
     pub(super) fn on_request_vote(
         &mut self,
         from: NodeId,
@@ -197,7 +197,7 @@ impl<S: Service> Raft<S> {
         ctx.send(from, Message::Vote { term: self.term, granted });
     }
 
-    /// "If votes received from majority of servers: become leader" (Fig. 2).
+    /// Counts a vote. The candidate wins as soon as its voters form a quorum (Fig. 2).
     pub(super) fn on_vote(
         &mut self,
         from: NodeId,

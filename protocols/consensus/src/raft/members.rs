@@ -1,6 +1,6 @@
 //! Configurations: who votes, which configuration is active, and what a quorum is (section 6; thesis, chapter 4).
 //!
-//! "A server always uses the latest configuration in its log, regardless of whether the entry is committed." So a
+//! A configuration is active from the moment that it is in a server's log, even before it is committed. So a
 //! configuration is added and dropped together with its entry, and a snapshot contains the one of its last entry.
 
 use super::Raft;
@@ -46,8 +46,8 @@ impl Membership {
     pub fn groups(&self) -> impl Iterator<Item = NodeSet> + use<> {
         [self.voters, self.outgoing].into_iter().filter(|group| !group.is_empty())
     }
-    /// "Agreement (for elections and entry commitment) requires separate majorities from both the
-    /// old and new configurations."
+    /// Whether these servers are a quorum. During joint consensus, they must include a majority of the old voters and
+    /// one of the new voters (section 6).
     pub fn has_quorum(&self, who: NodeSet) -> bool {
         self.groups().all(|group| group.has_majority_in(who))
     }
@@ -175,9 +175,8 @@ impl<S: Service> Raft<S> {
         self.bugs.groups(membership).map(agreed_in).min().flatten()
     }
 
-    /// Whether this server may stand for election. "A server that is not part of its own latest configuration should
-    /// still start new elections, as it might still be needed until the C_new entry is committed" (thesis, section
-    /// 4.2.2). After that, it must not.
+    /// Whether this server may stand for election. A removed server may do so until its removal is committed, because
+    /// it may be the only one that can win (thesis, section 4.2.2). After that, it must not.
     pub(super) fn may_campaign(&self) -> bool {
         if self.bugs.on(Bug::UncommittedRemovalBlocksCampaign) {
             return self.membership().everybody().contains(self.id);

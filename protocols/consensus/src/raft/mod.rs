@@ -416,9 +416,9 @@ impl<S: Service> Raft<S> {
         }
     }
 
-    /// "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower" (Fig. 2).
-    /// The thesis has exceptions: a Pre-Vote and a granted answer to it only mention a term (9.6), and a voter may
-    /// ignore a candidate (4.2.3).
+    /// Whether a higher term in this message makes its receiver adopt that term and step down, as Fig. 2 demands. The
+    /// thesis has exceptions: a Pre-Vote and a granted answer to it only mention a term (9.6), and a voter may ignore
+    /// a candidate (4.2.3).
     fn is_bound_by_term(&self, message: &Message<S>) -> bool {
         !matches!(
             message,
@@ -457,8 +457,8 @@ impl<S: Service> Raft<S> {
         }
     }
 
-    /// "If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied]" (Fig. 2). The
-    /// leader answers the client.
+    /// Executes the committed entries that were not applied yet, in the order of the log (Fig. 2). The leader answers
+    /// the client.
     fn apply_committed(&mut self, ctx: &mut Context<Self>) {
         while self.last_applied < self.commit_index {
             let slot = self.last_applied + 1;

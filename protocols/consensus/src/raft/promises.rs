@@ -14,13 +14,11 @@ pub(super) const ELECTION_SAFETY: Property = Property::safety(
     "election-safety",
     "each term has at most one leader, elected by a majority (Fig. 3; 5.2)",
 );
-pub(super) const LEADER_APPEND_ONLY: Property = Property::safety(
-    "leader-append-only",
-    "a leader never overwrites or deletes entries of its log (Fig. 3)",
-);
+pub(super) const LEADER_APPEND_ONLY: Property =
+    Property::safety("leader-append-only", "while a server leads, its log only grows (Fig. 3)");
 pub(super) const LOG_MATCHING: Property = Property::safety(
     "log-matching",
-    "two logs that have an entry with the same index and term are identical up to it (Fig. 3)",
+    "logs that share an entry also share all earlier ones (Fig. 3)",
 );
 pub(super) const LEADER_COMPLETENESS: Property = Property::safety(
     "leader-completeness",

@@ -108,9 +108,8 @@ impl<S: Service> Progress<S> {
 }
 
 impl<S: Service> Raft<S> {
-    /// Becomes leader: "Upon election: send initial empty AppendEntries RPCs (heartbeat) to each server" (Fig. 2). It
-    /// then appends an entry of its own term, because older entries cannot be committed without one (sections 5.4.2
-    /// and 8).
+    /// Becomes leader, and announces this at once with a heartbeat to all others (Fig. 2). It then appends an entry
+    /// of its own term, because older entries cannot be committed without one (sections 5.4.2 and 8).
     pub(super) fn lead(&mut self, ctx: &mut Context<Self>) {
         self.role = Role::Leader;
         self.set_leader(Some(self.id), ctx);
@@ -134,7 +133,7 @@ impl<S: Service> Raft<S> {
         self.propose(Payload::Nothing, ctx);
     }
 
-    /// "If command received from client: append entry to local log, respond after entry applied to state machine"
+    /// Adds a client's command to the leader's log. The client gets its reply only when the entry has been applied
     /// (Fig. 2). The leader writes to its disk while the followers write to theirs (thesis, section 10.2.1). It may
     /// count itself only after its own sync, so it sends itself a message, which waits for the sync like all others.
     pub(super) fn propose(&mut self, payload: Payload<S>, ctx: &mut Context<Self>) {
@@ -384,8 +383,8 @@ impl<S: Service> Raft<S> {
         }
     }
 
-    /// "If successful: update nextIndex and matchIndex for follower. If AppendEntries fails because
-    /// of log inconsistency: decrement nextIndex and retry" (Fig. 2).
+    /// Handles a follower's reply to AppendEntries. An acknowledgement advances what the leader knows of that
+    /// follower's log. After a mismatch, the leader sends again from an earlier index (Fig. 2).
     pub(super) fn on_appended(
         &mut self,
         from: NodeId,
@@ -465,8 +464,8 @@ impl<S: Service> Raft<S> {
         }
     }
 
-    /// "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and log[N].term ==
-    /// currentTerm: set commitIndex = N" (Fig. 2; Fig. 8 shows why the term must be the current one).
+    /// Commits up to the highest index that a quorum has stored, provided that the entry there is of the leader's
+    /// term (Fig. 2; Fig. 8 shows why the term must be the current one).
     pub(super) fn advance_commit(&mut self, ctx: &mut Context<Self>) {
         let matched = self.agreed_beyond(self.commit_index, |progress| progress.match_index);
         let Some(n) = matched else { return };

@@ -121,7 +121,7 @@ impl<S: Service> Raft<S> {
         ctx.rewrite(records);
     }
 
-    /// "Reset state machine using snapshot contents" (Fig. 13, step 8).
+    /// Replaces the server's state with the one in the snapshot (Fig. 13, step 8).
     pub(super) fn restore(&mut self, snapshot: Arc<Snapshot<S>>) {
         self.log.reset(snapshot.index, snapshot.term, snapshot.chain);
         self.members = Members::from(snapshot.index, snapshot.members);

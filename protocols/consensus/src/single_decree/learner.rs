@@ -128,8 +128,8 @@ impl<R: Copy + Ord> Learner<R> {
         }
     }
 
-    /// Some of the keys that were already open at the previous check: "if a learner needs to know whether a value has
-    /// been chosen, it can have a proposer issue a proposal" ("Paxos Made Simple", section 2.3).
+    /// Some of the keys that were already open at the previous check. A learner finds out what became of such a key
+    /// by running a ballot for it ("Paxos Made Simple", section 2.3).
     pub fn overdue(&mut self, is_pursued: impl Fn(&Key) -> bool) -> Vec<Key> {
         let both = self.open.iter().filter(|key| self.overdue.contains(key));
         let overdue = both.filter(|key| !is_pursued(key)).take(AT_ONCE).copied().collect();

@@ -32,7 +32,7 @@ pub type Key = u32;
 /// The value of a decision.
 pub type Value = u64;
 
-/// A vote: "the highest-numbered proposal that it has accepted". `R` is the type of ballot numbers.
+/// An acceptor's vote for a value in a ballot. `R` is the type of ballot numbers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize)]
 pub struct Vote<R = Ballot> {
     /// The ballot.

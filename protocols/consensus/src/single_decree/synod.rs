@@ -74,9 +74,8 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
         ctx.broadcast(Self::PREPARE(key, ballot));
     }
 
-    /// Phase 1b: "If an acceptor receives a prepare request with number n greater than that of any prepare request to
-    /// which it has already responded, then it responds to the request with a promise not to accept any more proposals
-    /// numbered less than n and with the highest-numbered proposal (if any) that it has accepted."
+    /// Phase 1b: unless it has promised a higher ballot, the acceptor promises this one, and so rules out votes in
+    /// lower ballots. Its reply reports its last vote, if it has one.
     fn on_prepare(&mut self, from: NodeId, key: Key, ballot: Ballot, ctx: &mut Context<Self>) {
         let round = Self::first_round(ballot);
         let Acceptor { promised, vote } = *self.node().acceptor(key);
@@ -135,8 +134,8 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
         }
     }
 
-    /// Ends a ballot when a higher one has started: "it is probably a good idea to abandon a proposal if some
-    /// proposer has begun trying to issue a higher-numbered one" (section 2.3).
+    /// Ends a ballot when a higher one has started, because acceptors that have promised the higher one will refuse
+    /// it (section 2.3).
     fn overtaken(&mut self, key: Key, by: Ballot, ctx: &mut Context<Self>) {
         let deviations = self.deviations();
         let node = self.node();

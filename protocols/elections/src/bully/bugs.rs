@@ -10,10 +10,10 @@ planted_bugs! {
          answered may crash";
     BullyAcceptLower "bully-accept-lower" [NO_LOWER_LEADER LEADERS_AGREE] [Crash]
         "A node follows every node that claims to be the leader, even a lower one.",
-        "a common mistake; Tanenbaum and van Steen: \"the biggest guy in town always wins\"";
+        "a common mistake; in Tanenbaum and van Steen, the highest live node must lead";
     BullyRecoverSilently "bully-recover-silently" [HIGHEST_LEADS LEADERS_AGREE] [Crash]
         "A node that restarts waits for a leader's message instead of starting an election.",
-        "Tanenbaum and van Steen on recovery: \"it holds an election\"";
+        "Tanenbaum and van Steen require an election after every restart";
     BullyOkSuppressed "bully-ok-suppressed" [BULLIES LEADERS_AGREE] [Crash]
         "A node that runs an election does not answer the election message of a lower node.",
         "a mistake in restatements of the algorithm: the lower node wins as well";
@@ -22,7 +22,7 @@ planted_bugs! {
         "in practice, lists of dead members that are kept after an election";
     BullyRestartStorm "bully-restart-storm" [ONE_ELECTION_AT_A_TIME] []
         "Every ELECTION message starts a new election, even if one is already running.",
-        "a literal reading of \"and holds an election\"; the number of messages grows quickly";
+        "omits the textbook's exception for a node whose election is running; the number of messages grows quickly";
     BullyHaltSkipped "bully-halt-skipped" [SAME_COORDINATOR] [Crash]
         "A node appoints itself leader before the other nodes have halted.",
         "Garcia-Molina 1982, section IV, explains why nodes must halt; restatements omit it";

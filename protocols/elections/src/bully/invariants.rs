@@ -153,8 +153,7 @@ fn differ<T: PartialEq + Copy>(
     Some(((step.node, mine), other))
 }
 
-/// Assertion 1: "At any instant in time, for any two nodes i and j, if both are in Reorganisation or Normal, then they
-/// have the same coordinator."
+/// Assertion 1: all nodes whose status is Reorganisation or Normal agree on the coordinator, at every step.
 #[derive(Clone, Debug, Default)]
 pub struct SameCoordinator;
 
@@ -176,7 +175,7 @@ impl Invariant<Bully> for SameCoordinator {
     }
 }
 
-/// Assertion 2: "… if both are in Normal and have the same coordinator, then they have the same task."
+/// Assertion 2: nodes in the status Normal that follow one coordinator also agree on the task.
 #[derive(Clone, Debug, Default)]
 pub struct SameTask;
 

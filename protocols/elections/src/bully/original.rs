@@ -243,7 +243,7 @@ impl Bully {
         }
 
         match (what, yes) {
-            // "If any node is not normal, the coordinator calls an election."
+            // The leader has found a node outside normal operation. A new election brings that node back in.
             (Ask::AreYouNormal, false) if self.standing == Standing::Leads => {
                 self.hold_election(ctx);
             }

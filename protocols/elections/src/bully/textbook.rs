@@ -4,8 +4,8 @@ use super::{Bug, Bully, Message, Standing, Timer};
 use sim_core::{Context, Fact, NodeId};
 
 impl Bully {
-    /// "P sends an ELECTION message to all processes with higher numbers." The highest node has none to ask
-    /// and wins at once.
+    /// Starts an election by asking every higher node whether it is alive (ELECTION). The highest node has none to
+    /// ask and wins at once.
     pub(super) fn ask_higher_nodes(&mut self, ctx: &mut Context<Self>) {
         // A node that was silent in the last election may have restarted, so it is asked again.
         let forgets = !self.bugs.on(Bug::BullySkipDeadHighestForever);
@@ -25,7 +25,7 @@ impl Bully {
         ctx.set_timer(Timer::Answer, self.config.answer);
     }
 
-    /// "If no one responds, P wins the election and becomes coordinator."
+    /// No higher node has replied in time, so this node takes the lead.
     pub(super) fn win(&mut self, ctx: &mut Context<Self>) {
         if self.bugs.on(Bug::BullySkipDeadHighestForever) {
             self.silent.extend(self.higher(ctx));
@@ -41,8 +41,8 @@ impl Bully {
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
     }
 
-    /// "The receiver sends an OK message back to the sender to indicate that he is alive and will take over. The
-    /// receiver then holds an election, unless it is already holding one."
+    /// Handles ELECTION from a lower node. The reply OK stops that node. This node then starts an election of its
+    /// own, if it has none running.
     pub(super) fn on_election(&mut self, from: NodeId, ctx: &mut Context<Self>) {
         let holds_one = matches!(self.standing, Standing::Asks | Standing::Waits);
         if !(holds_one && self.bugs.on(Bug::BullyOkSuppressed)) {
@@ -64,8 +64,7 @@ impl Bully {
         self.standing == Standing::Leads && self.higher(ctx).next().is_none()
     }
 
-    /// "If one of the higher-ups answers, it takes over. P's job is done", as soon as the new leader is
-    /// known.
+    /// Handles OK: a higher node is alive, so this node leaves the election to it and waits for the new leader.
     pub(super) fn on_ok(&mut self, ctx: &mut Context<Self>) {
         if self.standing != Standing::Asks {
             return;

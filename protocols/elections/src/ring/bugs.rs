@@ -7,7 +7,7 @@ planted_bugs! {
     RingInitiatorDeadLoop "ring-initiator-dead-loop" [BOUNDED_HOPS] [Crash]
         "Only the node that started an election can stop its message. If that node is dead, the \
          message circulates forever.",
-        "the literal form of Tanenbaum and van Steen, \"when the message gets back to the process that started it\"";
+        "a literal reading of Tanenbaum and van Steen, where only the initiator ends the round";
     RingListDuplicate "ring-list-duplicate" [LIST_ONCE] []
         "A node adds itself to the list without checking whether the list already contains it.",
         "a mistake that puts the node that ends the round on the list twice";
@@ -18,7 +18,7 @@ planted_bugs! {
          announcement on";
     RingDeadSuccessorNotSkipped "ring-dead-successor-not-skipped" [LEADERS_AGREE] [Crash]
         "A message goes to the next node on the ring, even if that node is dead.",
-        "Tanenbaum and van Steen: \"if the successor is down, the sender skips over\" it";
+        "Tanenbaum and van Steen require that a dead neighbour is bypassed";
     RingLostMessageNotMissed "ring-lost-message-not-missed" [BOUNDED_WAIT LEADERS_AGREE] [Crash]
         "A node that takes part in an election waits for its end without a time limit.",
         "a node may crash after it has acknowledged the message and before it forwards it";

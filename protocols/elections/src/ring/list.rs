@@ -5,7 +5,7 @@ use sim_core::{Context, NodeId};
 use std::sync::Arc;
 
 impl Ring {
-    /// "At each step, the sender adds its own process number to the list in the message."
+    /// Handles the first round, in which every live node appends itself to the list and passes it on.
     pub(super) fn on_list(&mut self, token: &Token, list: &[NodeId], ctx: &mut Context<Self>) {
         let is_on_it = list.contains(&self.id);
         let has_its_place = !is_on_it && self.comes_after(list);
@@ -39,15 +39,14 @@ impl Ring {
         before_me.find(|node| ends.contains(&Some(node))) == list.last()
     }
 
-    /// "The message type is changed to COORDINATOR and circulated once again, to inform everyone who the coordinator
-    /// is (the list member with the highest number)."
+    /// Starts the second round (COORDINATOR), which announces the highest node on the list as the leader.
     fn announce(&mut self, epoch: u64, list: Arc<[NodeId]>, ctx: &mut Context<Self>) {
         let Some(leader) = list.iter().max().copied() else { return };
         self.accept_leader(leader, epoch, ctx);
         self.pass(Token { epoch, hops: 0, says: Says::Leads { leader, list } }, ctx);
     }
 
-    /// "When this message has circulated once, it is removed."
+    /// Accepts the announced leader, and passes the announcement on until it has gone around the ring.
     pub(super) fn on_coordinator(
         &mut self,
         token: &Token,

@@ -7,7 +7,7 @@ use crate::pbft::promises::{AGREEMENT, PREPARED_UNIQUENESS, VIEW_CHANGE_PRESERVA
 use sim_core::context::Kinds;
 use sim_core::{Effect, Fact, Invariant, NodeId, Nodes, Service, Step, Violation};
 
-/// S1: "no two non-faulty replicas commit different batches at a sequence number", in any view.
+/// S1: a sequence number has the same committed batch at all correct replicas, whatever the view.
 #[derive(Clone, Debug, Default)]
 pub struct CommitAgreement(Ghost<Seq, (NodeId, View, u64)>);
 

@@ -12,16 +12,15 @@ use sim_core::{Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, V
 
 /// Leader completeness and commitment.
 ///
-/// "If a log entry is committed in a given term, then that entry will be present in the logs of the leaders for all
-/// higher-numbered terms." An entry counts as committed when a server reports it. It also counts when a quorum of the
-/// configuration that is active there has acknowledged an entry of the leader's own term, even if no live server has
-/// noticed. For each term, the check remembers only the newest committed entry and a hash of the log up to it, which
-/// covers all earlier entries.
+/// No leader may lack an entry that was committed in an earlier term (Fig. 3). An entry counts as committed when a
+/// server reports it. It also counts when a quorum of the configuration that is active there has acknowledged an
+/// entry of the leader's own term, even if no live server has noticed. For each term, the check remembers only the
+/// newest committed entry and a hash of the log up to it, which covers all earlier entries.
 ///
-/// "Agreement (for elections and entry commitment) requires separate majorities from both the old and new
-/// configurations": a leader commits an entry only when a majority of each group of its voters has acknowledged it in
-/// its term. Servers acknowledge only entries that are on their disk. Acknowledgements of learners do not count. And
-/// "only log entries from the leader's current term are committed by counting replicas" (section 5.4.2).
+/// A leader commits an entry only when a majority of each group of its voters has acknowledged it in its term. During
+/// joint consensus there are two such groups (section 6). Servers acknowledge only entries that are on their disk.
+/// Acknowledgements of learners do not count. An entry of an earlier term is committed only together with a later one
+/// of the leader's own term, however many servers have it (section 5.4.2).
 #[derive(Clone, Debug, Default)]
 pub struct Commits {
     /// For each term, the last index that was committed in it or before its end, and the hash of the log up to there.

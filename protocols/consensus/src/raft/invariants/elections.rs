@@ -9,9 +9,9 @@ use checkers::safety::SingleLeader;
 use sim_core::context::{Kinds, Target};
 use sim_core::{Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, VecMap, Violation};
 
-/// "At most one leader can be elected in a given term." A candidate wins if it "receives votes from a majority of the
-/// servers in the full cluster for the same term" (section 5.2), or from a majority of each group of voters during
-/// joint consensus (section 6). Without a majority, a second leader could be elected in the same term.
+/// No term has two leaders (Fig. 3). To win, a candidate needs votes of that term from more than half of all voters
+/// (section 5.2), or from a majority of each group of voters during joint consensus (section 6). Without a majority,
+/// a second leader could be elected in the same term.
 #[derive(Clone, Debug, Default)]
 pub struct ElectionSafety {
     leaders: SingleLeader,

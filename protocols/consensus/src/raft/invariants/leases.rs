@@ -9,11 +9,11 @@ use crate::raft::promises::LEASE_DISJOINTNESS;
 use common::lease::{LeaseDisjointness, let_down};
 use sim_core::{Cause, Invariant, NodeId, Nodes, Service, Step, Time, Violation};
 
-/// Two servers never hold a lease at the same time. Voters guarantee this: "servers would not vote" within the shortest
+/// Two servers never hold a lease at the same time. Voters guarantee this: they give no vote within the shortest
 /// election timeout after they heard from a leader (thesis, sections 4.2.3 and 6.4.1) or restarted, unless the leader
-/// itself asked for the election. The voters are checked too, because an early vote often does no visible harm: the old
-/// leader may no longer use or renew its lease. Finally, no voter supports another server while a lease that it granted
-/// is valid by the leader's clock.
+/// itself asked for the election. The voters are checked too, because an early vote often does no visible harm: the
+/// old leader may no longer use or renew its lease. Finally, no voter supports another server while a lease that it
+/// granted is valid by the leader's clock.
 #[derive(Clone, Debug, Default)]
 pub struct Leases {
     disjoint: LeaseDisjointness,

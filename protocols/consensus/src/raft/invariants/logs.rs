@@ -11,7 +11,7 @@ use sim_core::{Effect, Invariant, NodeId, Nodes, Service, Step, Violation};
 use smallvec::SmallVec;
 use std::collections::VecDeque;
 
-/// "A leader never overwrites or deletes entries in its log; it only appends new entries."
+/// While a server leads, its log only grows: the entries that it has stay as they are (Fig. 3).
 #[derive(Clone, Debug, Default)]
 pub struct LeaderAppendOnly(PerMachine<Option<Led>>);
 
@@ -56,8 +56,7 @@ impl<S: Service> Invariant<Raft<S>> for LeaderAppendOnly {
     }
 }
 
-/// "If two logs contain an entry with the same index and term, then the logs are identical in all
-/// entries up through the given index."
+/// An index and a term identify an entry and the whole log before it, on all servers (Fig. 3).
 ///
 /// For the newest indices, the check remembers the term of each entry that was ever written and a hash of the log up to
 /// it. Entries written at older indices are not checked.

@@ -55,8 +55,8 @@ impl Could {
 }
 
 impl ConfigurationSafety {
-    /// Why the newest configuration differs from the log: "a server always uses the latest configuration in its log"
-    /// (section 6). Configurations that a snapshot covers cannot be compared.
+    /// Why the newest configuration differs from the log. The last configuration entry of the log must be the active
+    /// one (section 6). Configurations that a snapshot covers cannot be compared.
     fn unlogged<S: Service>(raft: &Raft<S>) -> Option<String> {
         let (index, members) = raft.members().newest();
         let entry = raft.log().get(index).map(|entry| &entry.payload);

@@ -48,9 +48,8 @@ pub type Invariants = (
     Leases,
 );
 
-/// "If a server has applied a log entry at a given index to its state machine, no other server will
-/// ever apply a different log entry for the same index." Where servers report a hash of their state, the states must be
-/// equal too.
+/// All servers that apply an index apply the same entry there (Fig. 3). Where servers report a hash of their state,
+/// the states must be equal too.
 #[derive(Clone, Debug, Default)]
 pub struct StateMachineSafety(Agreement);
 

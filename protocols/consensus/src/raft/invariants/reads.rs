@@ -12,9 +12,8 @@ use sim_core::{
 };
 use smallvec::SmallVec;
 
-/// Before it serves a read, "the leader needs to make sure it has not been superseded by a newer leader of which it is
-/// unaware. It issues a new round of heartbeats and waits for their acknowledgments from a majority of the cluster"
-/// (thesis, section 6.4, step 3).
+/// Before it serves a read, a leader must rule out that it was replaced without noticing. A majority must therefore
+/// confirm a fresh round of heartbeats (thesis, section 6.4, step 3).
 ///
 /// A round is confirmed when a majority of each group of voters has answered it in the leader's term; refusals do not
 /// count. The round must have started after the read arrived. The rule is checked directly, because most reads that

@@ -6,13 +6,11 @@ use super::PerMachine;
 use crate::raft::promises::{BOUNDED_WAIT, CONFIGURATION_SAFETY};
 use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Service, Step, Violation};
 
-/// A server stands for election if and only if the cluster may need it: "a server that is not part of its own latest
-/// configuration should still start new elections, as it might still be needed until the C_new entry is committed"
-/// (thesis, section 4.2.2).
+/// A server stands for election if and only if the cluster may need it. This includes a server whose removal is in
+/// its log but not committed yet (thesis, section 4.2.2).
 ///
-/// A leader accepts no writes during a leadership transfer, so it must limit the time for it: "If leadership transfer
-/// does not complete after about an election timeout, the prior leader aborts the transfer and resumes accepting client
-/// requests" (thesis, section 3.10).
+/// A leader accepts no writes during a leadership transfer, so it must limit the time for it. After about one
+/// election timeout without success, it gives the transfer up and takes writes again (thesis, section 3.10).
 #[derive(Clone, Debug, Default)]
 pub struct Succession {
     /// For each server, the target of its leadership transfer.

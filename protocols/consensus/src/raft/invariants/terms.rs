@@ -14,8 +14,8 @@ use sim_core::{Cause, Effect, Invariant, NodeId, NodeSet, Nodes, Service, Step, 
 /// never decrease. Within a term, the match index that a leader keeps for a follower never decreases, as long as the
 /// follower belongs to the cluster.
 ///
-/// Messages of an old term change nothing: "If a server receives a request with a stale term number, it rejects the
-/// request" (section 5.1). The receiver answers and does nothing else. It ignores answers to its own old messages.
+/// Messages of an old term change nothing (section 5.1). The receiver of such a request refuses it and does nothing
+/// else. It ignores answers to its own old messages.
 #[derive(Clone, Debug, Default)]
 pub struct Monotonicity(PerMachine<Known>);
 

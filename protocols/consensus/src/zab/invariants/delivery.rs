@@ -8,9 +8,8 @@ use checkers::safety::{Agreement, named};
 use sim_core::context::Kinds;
 use sim_core::{Effect, Fact, Invariant, Nodes, Service, Step, VecMap, Violation};
 
-/// Total order and agreement: "If some process delivers ⟨v, z⟩ before ⟨v′, z′⟩, then any process that delivers ⟨v′, z′⟩
-/// must also deliver ⟨v, z⟩ and deliver ⟨v, z⟩ before ⟨v′, z′⟩." All servers have the same transaction at the same
-/// position.
+/// Total order and agreement ("Zab", section III): all servers deliver the same transaction at the same position. So
+/// no server skips or reorders transactions that another one has delivered.
 #[derive(Clone, Debug, Default)]
 pub struct TotalOrder(Agreement);
 
