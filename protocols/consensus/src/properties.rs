@@ -16,11 +16,11 @@ pub(crate) const CATCH_UP: Property = properties::CATCH_UP.means(
 );
 #[cfg(any(feature = "raft", feature = "paxos"))]
 pub(crate) const LINEARIZABLE_WITH_LEASES: Property = properties::LINEARIZABLE.means(
-    "every operation takes effect at one instant between its call and its return, while clocks drift by at most \
+    "every operation takes effect at one instant between its call and its return, if clock drift is within \
      `lease-drift`",
 );
 #[cfg(any(feature = "raft", feature = "paxos"))]
 pub(crate) const LEASE_DISJOINTNESS: Property = Property::safety(
     "lease-disjointness",
-    "two nodes never hold a lease at the same time, while clocks drift by at most `lease-drift`",
+    "two nodes never hold a lease at once, if clock drift is within `lease-drift`",
 );

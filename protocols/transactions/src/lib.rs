@@ -16,7 +16,7 @@ pub fn all() -> Catalogue {
         "saga-choreographed" => saga::Saga<Orders> as "sagas without an orchestrator: services react to events"
             with saga::Config::choreographed; is explored,
         "saga-transfer" => saga::Saga<Bank> as "bank transfers as sagas"; is explored,
-        "own-saga" => saga::Saga<saga::own::Effects> as "a saga with your own steps, and the weaknesses of your design"
+        "own-saga" => saga::Saga<saga::own::Effects> as "a saga whose steps you list, to test your own design"
             with saga::own::defaults; adds saga::design::ADDITIONS,
     }
 }

@@ -32,16 +32,16 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// `oral`: a general cannot prove what another one said, OM(m). `signed`: messages are signed and cannot
-    /// be altered, SM(m).
+    /// Which algorithm of the paper runs. `oral`: OM(m), with unsigned messages, so a traitor can misreport what it
+    /// heard. `signed`: SM(m), with signed messages that a traitor cannot alter.
     pub algorithm: Algorithm = Algorithm::Oral,
     /// Number of traitors that the algorithm tolerates (the paper's m), from 1 to 4.
     pub traitors: u32 = 1,
     /// Who gives the order. `rotates`: each general in turn. `first`: always the first one.
     pub commander: Commander = Commander::Rotates,
-    /// Length of a round. It must be longer than any message takes.
+    /// Length of a round. It must exceed the longest message delay, because a late message counts as missing.
     pub round: Span = Span::millis(50),
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

@@ -25,17 +25,17 @@ const UNDER: &[FaultKind] = &[
 pub(super) const IC1: Property =
     Property::safety("ic1", "two loyal lieutenants never obey different orders");
 pub(super) const IC2: Property =
-    Property::safety("ic2", "no loyal lieutenant departs from a loyal commander's order");
+    Property::safety("ic2", "no loyal lieutenant disobeys a loyal commander");
 pub(super) const PRESCRIBED_PATHS: Property = Property::safety(
     "prescribed-paths",
-    "loyal generals send only the messages that the algorithm prescribes, each in its round",
+    "loyal generals send only the algorithm's messages, each in its round",
 );
 pub(super) const PRESCRIBED_CHOICE: Property = Property::safety(
     "prescribed-choice",
-    "loyal generals obey the order that the algorithm derives from the messages that they received",
+    "loyal generals derive their order as the algorithm specifies",
 );
 pub(super) const CATCH_UP: Property =
-    properties::CATCH_UP.means("every loyal general decides in every battle, after m + 1 rounds");
+    properties::CATCH_UP.means("every loyal general decides on each order after m + 1 rounds");
 
 impl Protocol for General {
     type Safety = Invariants;
@@ -93,7 +93,8 @@ fn validate(config: Configured<'_, General>) -> Option<String> {
         ),
         (
             config.traitors > 4,
-            "traitors must be at most 4: the number of messages grows as n to this power",
+            "traitors must be at most 4: each further traitor multiplies the number of messages by about the \
+             number of nodes",
         ),
     ])
 }

@@ -13,30 +13,30 @@ use sim_core::{Authentication, Context, Service};
 planted_bugs! {
     PrepareOneShort "prepare-one-short" [CERTIFICATES PREPARED_UNIQUENESS AGREEMENT] [Forge]
         "A batch counts as prepared with one PREPARE message fewer than required.",
-        "violates OSDI 4.2; an off-by-one error";
+        "violates PBFT (OSDI 1999), section 4.2; an off-by-one error";
     CommitQuorumFPlusOne "commit-quorum-f-plus-one"
         [CERTIFICATES AGREEMENT VIEW_CHANGE_PRESERVATION] [Cut Crash]
         "A replica commits a batch after f + 1 COMMIT messages instead of 2f + 1.",
-        "violates OSDI 4.2";
+        "violates PBFT (OSDI 1999), section 4.2";
     PrepareNoDigestMatch "prepare-no-digest-match" [CERTIFICATES PREPARED_UNIQUENESS AGREEMENT] [Forge]
         "PREPARE messages count even if their digest belongs to another batch.",
         "a classic mistake";
     PrimaryPrepareCounted "primary-prepare-counted" [CERTIFICATES PREPARED_UNIQUENESS AGREEMENT] [Forge]
         "A PREPARE message of the primary counts in addition to its PRE-PREPARE.",
-        "violates OSDI 4.2";
+        "violates PBFT (OSDI 1999), section 4.2";
     PrePrepareDigestUnchecked "pre-prepare-digest-unchecked" [VALIDITY EXECUTION_ORDER LINEARIZABLE] [Forge]
         "A backup accepts a PRE-PREPARE message whose digest belongs to another batch.",
-        "violates OSDI 4.2";
+        "violates PBFT (OSDI 1999), section 4.2";
     FetchedBatchUnverified "fetched-batch-unverified" [VALIDITY EXECUTION_ORDER LINEARIZABLE] [Forge]
-        "A replica that has asked for a batch accepts any batch as the answer.",
-        "violates TOCS 4.4";
+        "A replica that has asked for a batch accepts whatever batch it receives.",
+        "violates PBFT (TOCS 2002), section 4.4";
     NoViewCheck "no-view-check" [CERTIFICATES PREPARED_UNIQUENESS AGREEMENT VIEW_CHANGE_PRESERVATION]
         [Forge]
-        "PREPARE and COMMIT messages of other views count.",
-        "messages of a wrong view, OSDI 4.2";
+        "A replica counts PREPARE and COMMIT messages of other views towards its quorums.",
+        "messages of a wrong view, PBFT (OSDI 1999), section 4.2";
     NoWatermarkCheck "no-watermark-check" [WATER_MARKS] [Forge]
         "A replica accepts every sequence number, even above the high water mark.",
-        "violates OSDI 4.2";
+        "violates PBFT (OSDI 1999), section 4.2";
     PrepareBeforeSync "prepare-before-sync"
         [ONE_VOTE PREPARED_UNIQUENESS AGREEMENT VIEW_CHANGE_PRESERVATION] [Crash]
         "A replica sends PREPARE for a batch before the batch is on its disk.",
@@ -45,82 +45,80 @@ planted_bugs! {
         "A replica sends COMMIT for a batch before its disk records that the batch is prepared.",
         "the same kind of fault as robustmq #2039, in this protocol";
     ClientAuthSkipped "client-auth-skipped" [VALIDITY] [Forge]
-        "Replicas order requests without checking the client's signature or code.",
-        "violates OSDI 4.2";
+        "Replicas order requests without checking the client's signature or MAC.",
+        "violates PBFT (OSDI 1999), section 4.2";
     BackupDoesNotForward "backup-does-not-forward" [LIVE_AGAIN] [Crash]
         "A backup does not forward client requests to the primary and starts no timer for them.",
-        "violates OSDI 4.1";
+        "violates PBFT (OSDI 1999), section 4.1";
     BigMacNoFallback "big-mac-no-fallback" [CERTIFICATES LIVE_AGAIN] [BigMac]
-        "A backup rejects a request whose code is wrong for it, even if enough other replicas \
-         accept the request.",
+        "A backup rejects a request whose MAC it cannot verify, even if enough other replicas accept the request.",
         "Clement et al., NSDI 2009 (Aardvark)";
 
     TimestampNotMonotone "timestamp-not-monotone" [EXACTLY_ONCE LINEARIZABLE] [Forge]
         "A request is executed again each time it arrives.",
-        "violates OSDI 4.1";
+        "violates PBFT (OSDI 1999), section 4.1";
     NullRequestExecutesStale "null-request-executes-stale"
         [EXACTLY_ONCE EXECUTION_ORDER LINEARIZABLE] [Cut Crash]
-        "A replica that executes the null request executes the previous batch again.",
-        "violates OSDI 4.4";
+        "A replica that executes the null request (a no-op) executes the previous batch again.",
+        "violates PBFT (OSDI 1999), section 4.4";
     NoTentativeRollback "no-tentative-rollback"
         [EXECUTION_ORDER EXACTLY_ONCE LINEARIZABLE LIVE_AGAIN] [Cut Crash]
         "A replica that leaves a view does not undo its tentative execution.",
-        "violates TOCS 5.1";
+        "violates PBFT (TOCS 2002), section 5.1";
     ReadForgetsTentative "read-forgets-tentative" [LINEARIZABLE] [Cut Delay]
-        "A read is answered from a state without the tentative results that clients have already \
-         received.",
+        "A read is served from a state without the tentative results that clients have already received.",
         "a mistake in an earlier version of this code, found by its own checkers";
     ClientAcceptsFPlusOneTentative "client-accepts-f-plus-one-tentative" [LINEARIZABLE] [FalseReply Cut]
-        "Clients accept f + 1 tentative answers instead of 2f + 1.",
-        "violates TOCS 5.1";
+        "Clients accept f + 1 tentative replies instead of 2f + 1.",
+        "violates PBFT (TOCS 2002), section 5.1";
     ClientAcceptsFPlusOneReads "client-accepts-f-plus-one-reads" [LINEARIZABLE] [FalseReply Cut]
-        "Clients accept f + 1 equal answers to a read that was not ordered, instead of 2f + 1.",
-        "violates TOCS 5.1";
+        "Clients accept f + 1 matching replies to a read that was not ordered, instead of 2f + 1.",
+        "violates PBFT (TOCS 2002), section 5.1";
 
     CheckpointFPlusOne "checkpoint-f-plus-one" [CERTIFICATES STABLE_CHECKPOINTS LIVE_AGAIN CATCH_UP] [Forge]
         "A checkpoint becomes stable after f + 1 CHECKPOINT messages instead of 2f + 1.",
-        "violates OSDI 4.3";
+        "violates PBFT (OSDI 1999), section 4.3";
     CheckpointDigestIgnored "checkpoint-digest-ignored" [CERTIFICATES STABLE_CHECKPOINTS CATCH_UP] [Forge]
         "CHECKPOINT messages count even if their state digests differ, and a replica fetches any \
          of these states.",
-        "violates OSDI 4.3";
+        "violates PBFT (OSDI 1999), section 4.3";
     CheckpointExcludesReplies "checkpoint-excludes-replies"
         [STABLE_CHECKPOINTS EXACTLY_ONCE EXECUTION_ORDER LINEARIZABLE] [Crash Cut]
-        "Checkpoints do not contain the last answers to clients.",
-        "violates OSDI 4.3, TOCS 4.6";
+        "Checkpoints omit the last reply to each client, so a retried request can be executed twice.",
+        "violates PBFT (OSDI 1999), section 4.3, and PBFT (TOCS 2002), section 4.6";
     StateTransferUnverified "state-transfer-unverified"
         [EXECUTION_ORDER STABLE_CHECKPOINTS LINEARIZABLE] [Forge Cut]
         "A replica installs a fetched state without checking its digest.",
-        "violates TOCS 4.6";
+        "violates PBFT (TOCS 2002), section 4.6";
 
     VcDropsPrepared "vc-drops-prepared" [VIEW_CHANGE_PRESERVATION AGREEMENT] [Cut Crash]
         "VIEW-CHANGE messages omit the prepared batches.",
         "johnhenry/raijin #8";
     VcAnyPrepared "vc-any-prepared" [CERTIFICATES VIEW_CHANGE_PRESERVATION AGREEMENT] [Cut Crash]
         "A new view accepts any prepared batch instead of the one of the latest view.",
-        "violates TOCS 4.4, condition A1";
+        "violates PBFT (TOCS 2002), section 4.4, condition A1";
     VcPNotValidated "vc-p-not-validated" [CERTIFICATES VIEW_CHANGE_PRESERVATION AGREEMENT VALIDITY] [Forge]
         "A new view accepts a batch that a single replica claims to have prepared, although no \
          replica pre-prepared it.",
-        "boscore/bos #166; violates TOCS 4.4, condition A2";
+        "boscore/bos #166; violates PBFT (TOCS 2002), section 4.4, condition A2";
     NvChangesUnproven "nv-changes-unproven" [CERTIFICATES VIEW_CHANGE_PRESERVATION AGREEMENT] [Forge]
         "A replica enters a new view without checking that the VIEW-CHANGE messages in the NEW-VIEW message \
          come from their authors.",
-        "violates OSDI 4.4";
+        "violates PBFT (OSDI 1999), section 4.4";
     AckDigestIgnored "ack-digest-ignored" [CERTIFICATES VIEW_CHANGE_PRESERVATION AGREEMENT LIVE_AGAIN] [Forge]
         "Acknowledgements of a VIEW-CHANGE message count even if their digest belongs to another one.",
-        "violates TOCS 4.4";
+        "violates PBFT (TOCS 2002), section 4.4";
     VcOneShort "vc-one-short" [CERTIFICATES VIEW_CHANGE_PRESERVATION AGREEMENT] [Cut Crash]
         "A new view starts with one VIEW-CHANGE message fewer than a quorum.",
-        "violates TOCS 4.4";
+        "violates PBFT (TOCS 2002), section 4.4";
     VcContinueOldView "vc-continue-old-view" [ONE_VOTE VIEW_CHANGE_PRESERVATION AGREEMENT]
         [Delay Cut]
         "A replica continues to commit batches in a view that it has left.",
-        "violates OSDI 4.4";
+        "violates PBFT (OSDI 1999), section 4.4";
     NvNullOverPrepared "nv-null-over-prepared" [CERTIFICATES VIEW_CHANGE_PRESERVATION AGREEMENT] [Cut Crash]
         "A new view replaces a batch by the null request when f + 1 replicas have not prepared it; \
          2f + 1 are required.",
-        "a misreading of TOCS 4.4, condition B";
+        "a misreading of PBFT (TOCS 2002), section 4.4, condition B";
     NvOldReplayed "nv-old-replayed" [ONE_VOTE] [Replay]
         "A replica obeys a NEW-VIEW message of a view that is over.",
         "replayed old messages";
@@ -131,16 +129,16 @@ planted_bugs! {
     QSetOmitted "q-set-omitted" [LIVE_AGAIN CATCH_UP] [Cut Crash]
         "VIEW-CHANGE messages omit the pre-prepared batches, so a new view cannot confirm any \
          prepared batch.",
-        "TOCS 4.4 needs the set Q because message codes cannot prove a batch to others";
+        "a MAC cannot prove a batch to a third replica, so PBFT (TOCS 2002), section 4.4, needs these reports";
     TimerNotDoubled "timer-not-doubled" [CERTIFICATES LIVE_AGAIN] [Delay]
         "The view timeout does not double after a failed view.",
-        "violates OSDI 4.5.2";
+        "violates PBFT (OSDI 1999), section 4.5.2";
     TimerStartsOnVcSent "timer-starts-on-vc-sent" [LIVE_AGAIN] [Delay Cut]
         "The timer of a new view starts before a quorum has left the old view.",
-        "violates OSDI 4.5.2";
+        "violates PBFT (OSDI 1999), section 4.5.2";
     JoinOnOneVc "join-on-one-vc" [CERTIFICATES LIVE_AGAIN] [Forge]
         "A replica leaves its view when one other replica does; f + 1 are required.",
-        "violates OSDI 4.5.2";
+        "violates PBFT (OSDI 1999), section 4.5.2";
 }
 
 impl Bug {

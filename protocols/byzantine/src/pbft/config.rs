@@ -10,38 +10,38 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// How messages are authenticated. `signatures`: every replica can check them. `macs`: one message
-    /// authentication code (MAC) per receiver, which no other replica can check (TOCS 2002, section 3).
+    /// How messages are authenticated. `signatures`: every replica can check them. `macs`: one message authentication
+    /// code (MAC) per receiver, which no other replica can check (Castro and Liskov 2002, section 3).
     pub authentication: Authentication = Authentication::Signatures,
-    /// Time that a backup waits for the execution of a request, and a replica for the start of a new view,
-    /// before it moves to the next view.
+    /// The view-change timeout: how long a backup waits for a request to be executed, or a replica for a new view to
+    /// start, before it moves to the next view.
     pub timeout: Span = Span::millis(250),
     /// `timeout` doubles with each failed view, up to this limit. The limit must be at least `timeout` and `status`,
-    /// and longer than the slowest message takes.
+    /// and exceed the longest message delay.
     pub longest_timeout: Span = Span::secs(2),
-    /// Time between two checks whether a replica is stuck. If it is, it sends its progress to the others, and
-    /// they send what it lacks.
+    /// How often a replica checks whether it is stuck. A stuck replica reports its progress, and the others resend
+    /// the messages that it lacks.
     pub status: Span = Span::millis(100),
     /// Maximum number of requests in a batch.
     pub batch: u32 = 1,
-    /// Maximum number of batches that are agreed on at the same time.
+    /// Maximum number of batches that the primary has in progress at once (pipelining).
     pub in_flight: u64 = 8,
     /// Number of sequence numbers between two checkpoints (the paper's K).
     pub checkpoint_every: u64 = 64,
     /// Number of sequence numbers above the last stable checkpoint that a replica accepts (the paper's L). A multiple
-    /// of `checkpoint-every`, at least twice as large, and at most 100 000.
+    /// of `checkpoint-every`, at least twice as large, and at most 100,000.
     pub log_size: u64 = 128,
-    /// If true, replicas execute and answer requests when they are prepared, before they are committed (TOCS
-    /// 2002, section 5.1).
+    /// If true, replicas execute a request and reply as soon as it is prepared, before it is committed (Castro and
+    /// Liskov 2002, section 5.1).
     pub tentative: bool = false,
-    /// If true, replicas answer reads at once, without ordering them (TOCS 2002, section 5.1). Clients then
-    /// need a quorum of equal answers for every request (Berger, Reiser and Bessani, "Making Reads in BFT
+    /// If true, replicas serve reads at once, without ordering them (Castro and Liskov 2002, section 5.1). Clients
+    /// then need a quorum of matching replies for every request (Berger, Reiser and Bessani, "Making Reads in BFT
     /// State Machine Replication Fast, Linearizable, and Live", SRDS 2021).
     pub read_only: bool = false,
-    /// Maximum number of clients whose last answer a replica keeps. If there are more, the least recent
-    /// answer is forgotten.
+    /// Maximum number of clients whose last reply a replica keeps to detect retried requests. If there are more, the
+    /// oldest reply is dropped.
     pub sessions: u32 = 1_000,
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

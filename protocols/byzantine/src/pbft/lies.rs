@@ -45,11 +45,11 @@ pub(super) const LIES: &[(&str, &str)] = &[
     ("needless-viewchange", "a replica leaves its view again and again, without a reason"),
     ("bad-newview", "NEW-VIEW messages omit required messages or choose the null request"),
     ("bad-checkpoint", "CHECKPOINT messages contain the digest of a wrong state"),
-    ("bad-state-transfer", "the replica answers a state request with a wrong state"),
+    ("bad-state-transfer", "a replica that is asked for its state sends a wrong one"),
     ("changed-lists", "a list in a message has repeated, missing or moved elements"),
     (
         "out-of-range",
-        "messages contain numbers just outside of their range, or belong to another role",
+        "messages contain numbers just outside their valid range, or come from a replica in the wrong role",
     ),
     (
         exchange::NAME,

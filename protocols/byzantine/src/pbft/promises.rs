@@ -9,12 +9,11 @@ use common::{Promise, Protocol};
 use sim_core::fault::FaultKind;
 use sim_core::{Property, Span};
 
-pub(super) const AGREEMENT: Property = properties::AGREEMENT.means(
-    "honest replicas never commit different batches at the same sequence number, in any view",
-);
+pub(super) const AGREEMENT: Property =
+    properties::AGREEMENT.means("correct replicas commit the same batch at each sequence number");
 pub(super) const PREPARED_UNIQUENESS: Property = Property::safety(
     "prepared-uniqueness",
-    "within a view, honest replicas never prepare different batches at the same sequence number",
+    "in one view, correct replicas prepare one batch per sequence number",
 );
 pub(super) const VIEW_CHANGE_PRESERVATION: Property = Property::safety(
     "view-change-preservation",
@@ -22,29 +21,29 @@ pub(super) const VIEW_CHANGE_PRESERVATION: Property = Property::safety(
 );
 pub(super) const EXECUTION_ORDER: Property = Property::safety(
     "execution-order",
-    "honest replicas execute batches without gaps and reach the same states",
+    "correct replicas execute without gaps and reach the same states",
 );
 pub(super) const STABLE_CHECKPOINTS: Property = Property::safety(
     "stable-checkpoints",
-    "a stable checkpoint is a state that honest replicas reached",
+    "a stable checkpoint is a state that correct replicas reached",
 );
 pub(super) const EXACTLY_ONCE: Property = properties::EXACTLY_ONCE
     .means("a request changes the state at most once, even if it is sent several times");
 pub(super) const VALIDITY: Property = Property::safety(
     "validity",
-    "replicas execute only requests that a client sent, and each batch under its own digest",
+    "replicas execute only real client requests, with matching digests",
 );
 pub(super) const WATER_MARKS: Property = Property::safety(
     "water-marks",
-    "a replica accepts sequence numbers only in (h, H], and discards none of them",
+    "a replica's log stays between its water marks and keeps prepared batches",
 );
 pub(super) const ONE_VOTE: Property = Property::safety(
     "one-vote",
-    "an honest replica votes for one batch per sequence number and view, and never in a view that it left",
+    "a correct replica never casts conflicting votes, or votes in a view that it left",
 );
 pub(super) const CERTIFICATES: Property = Property::safety(
     "certificates",
-    "a replica acts only on messages from as many replicas as the papers require (4.2 to 4.5)",
+    "a replica acts only after enough replicas have sent matching messages",
 );
 pub(super) const LINEARIZABLE: Property = properties::LINEARIZABLE
     .means("every operation takes effect at one instant between its call and its return");

@@ -32,8 +32,7 @@ impl<S: Model> Protocol for Pbft<S> {
     ];
 
     fn about() -> &'static str {
-        "replicated service that tolerates f Byzantine replicas of 3f + 1 (Castro and Liskov, 1999 \
-         and 2002)"
+        "replicated service whose 3f + 1 replicas tolerate f Byzantine ones (Castro and Liskov, 1999 and 2002)"
     }
 
     /// Describes what PBFT promises, how the simulator checks it, and which clusters it supports.

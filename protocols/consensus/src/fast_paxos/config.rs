@@ -13,17 +13,17 @@ pub struct Config {
     /// Kind of the first round, which the first node coordinates. `fast`: proposals go directly to the acceptors.
     /// `classic`: proposals go to the coordinator.
     pub first: First,
-    /// Time that a node waits for a decision before it starts a ballot of its own, and then for answers.
+    /// Time that a node waits for a decision before it starts a ballot of its own, and then for the replies.
     pub retry: Span,
-    /// Longest first wait of a proposer that was overtaken. It doubles with each failure, up to 16 times this value
-    /// for every 7 nodes.
+    /// Longest random back-off after a proposer first loses to a higher ballot. The limit doubles with each further
+    /// loss, up to 16 times this value for every 7 nodes of the cluster.
     pub pause: Span,
-    /// Time after which a node asks another one for decisions that it missed, and after which an acceptor asks what
-    /// became of its vote. Each wait is drawn at random from this range.
+    /// Time between two attempts of a node to catch up: it asks another node for decisions that it missed, and asks
+    /// about its own votes whose outcome it does not know. Each wait is chosen at random from this range.
     pub catch_up: SpanRange,
     /// Maximum number of decisions in one message to a node that is behind.
     pub batch: usize,
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug>,
 }
 

@@ -48,7 +48,7 @@ planted_bugs! {
         "A new leader does not fill the gaps in its log.",
         "breaks the rule in section 3 of \"Paxos Made Simple\"";
     NackCountsAsPromise "nack-counts-as-promise" [PROPOSAL_RULE AGREEMENT] [Cut]
-        "A proposer counts every answer to a Prepare message as a promise, even a refusal.",
+        "A proposer counts every reply to a Prepare message as a promise, even a refusal.",
         "breaks the rule in section 2.2 of \"Paxos Made Simple\"";
     BallotReuseAfterRestart "ballot-reuse-after-restart" [BALLOT_UNIQUENESS AGREEMENT] [Crash]
         "After a crash, a proposer continues with its old ballot number.",
@@ -77,7 +77,7 @@ planted_bugs! {
 
     ConfigAtChooseTime "config-at-choose-time"
         [RECONFIGURATION_WINDOW PROPOSAL_RULE LEARNER_CONSISTENCY] []
-        "The newest acceptors decide all open slots, instead of only the slots after the window (alpha).",
+        "A change of acceptors applies at once to all open slots, instead of `window` slots later.",
         "breaks the rule in section 3 of \"Paxos Made Simple\"";
     NewcomersUnprepared "newcomers-unprepared" [PROPOSAL_RULE AGREEMENT] []
         "A leader proposes to new acceptors without a promise from them.",
@@ -92,14 +92,15 @@ planted_bugs! {
         "breaks the rule in section 5.3 of \"Paxos Made Live\"";
     SnapshotOmitsSessions "snapshot-omits-sessions"
         [EXACTLY_ONCE STATE_EQUALITY LINEARIZABLE] [Crash]
-        "Snapshots do not contain the client sessions.",
+        "Snapshots omit the client sessions, so a retried request can be executed twice.",
         "breaks the rule in section 6.3 of Ongaro's thesis";
     SnapshotChunkMix "snapshot-chunk-mix" [STATE_EQUALITY EXACTLY_ONCE LINEARIZABLE] [Cut]
         "A server combines pieces of two different snapshots.",
         "breaks the rule in section 5.3 of \"Paxos Made Live\"";
 
     QuorumReadsExecuted "quorum-reads-executed" [LINEARIZABLE] []
-        "An acceptor that is asked for the last slot it voted in reports the last slot it executed.",
+        "In a quorum read, an acceptor reports the last slot that it executed instead of the last one that it \
+         voted in.",
         "breaks the rule in Charapko et al., 2019";
     ReadWithoutQuorum "read-without-quorum" [LINEARIZABLE] [Cut]
         "A leader serves reads alone, without a lease.",
@@ -108,7 +109,7 @@ planted_bugs! {
         "Acceptors give their promises to a new leader while the old leader's lease may still be valid.",
         "\"Paxos Made Live\", 5.2";
     LeaseFromAnswers "lease-from-answers" [LEASE_DISJOINTNESS LINEARIZABLE] [Delay Cut]
-        "A leader counts its lease from the arrival of the answers instead of from the sending of the heartbeat.",
+        "A leader counts its lease from the arrival of the replies instead of from the sending of the heartbeat.",
         "Ongaro's thesis, Fig. 6.3; YugaByte #16";
     LeaseWithoutDrift "lease-without-drift" [LEASE_DISJOINTNESS LINEARIZABLE] [ClockDrift]
         "A leader uses its lease for as long as acceptors ignore other proposers, without a margin for clock drift.",

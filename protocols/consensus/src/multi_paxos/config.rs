@@ -11,24 +11,24 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// Time without a message from the leader after which a server starts a ballot of its own. Each wait is drawn at
+    /// Time without a message from the leader after which a server starts a ballot of its own. Each wait is chosen at
     /// random from this range. With lease reads, an acceptor that heard from a leader ignores other proposers for the
-    /// lower limit of this range.
+    /// shortest time in this range.
     pub election_timeout: SpanRange = SpanRange::millis(150, 300),
     /// Time between two heartbeats of the leader.
     pub heartbeat: Span = Span::millis(50),
-    /// Longest wait before a proposer that was overtaken tries again. It doubles after each further failure, up to
-    /// the longest election timeout.
+    /// Longest random wait before a proposer that lost to a higher ballot tries again. This limit doubles after each
+    /// further failure, up to the longest election timeout.
     pub back_off: Span = Span::millis(50),
     /// How reads are served. `log`: in slots of their own, like writes. `quorum`: by any server, after it has
     /// executed everything that a majority has voted for. `lease`: by the leader alone while its lease lasts,
     /// otherwise as `quorum`. `local`: by any server from its own state, which is fast but not linearizable.
     pub reads: Reads = Reads::Quorum,
-    /// Largest clock drift that leases tolerate, in parts per million, below 1 000 000. If clocks drift more, two nodes
-    /// may hold a lease at the same time. 0: clocks must run exactly.
+    /// Largest clock drift that leases tolerate, in parts per million, below 1,000,000. If clocks drift more, two
+    /// nodes may hold a lease at the same time. 0: leases tolerate no drift.
     pub lease_drift: u32 = 10_000,
-    /// Maximum number of open slots after the last executed one (the paper's alpha). A change of acceptors takes
-    /// effect this many slots later.
+    /// How many slots a leader may propose beyond the last executed one (alpha in "Paxos Made Simple"). A change of
+    /// acceptors takes effect this many slots later.
     pub window: u64 = 32,
     /// Maximum number of slots in one message to a server that is behind.
     pub batch: u64 = 256,
@@ -36,14 +36,15 @@ pub struct Config {
     pub snapshot_after: u64 = 500,
     /// Number of pieces in which a snapshot is sent.
     pub snapshot_chunk: u32 = 4,
-    /// Maximum number of client sessions that a node keeps. If there are more, the least recently used session expires.
+    /// Maximum number of client sessions that a node keeps to detect retried requests. If there are more, the least
+    /// recently used session expires.
     pub sessions: u32 = 1_000,
     /// Number of servers that are acceptors at the start: the first N. 0: all. The other servers learn decisions and
     /// may lead.
     pub acceptors: u32 = 0,
-    /// Time between two replacements of an acceptor by another server. Not set: no replacements.
+    /// If set, another server replaces one of the acceptors at this interval, which tests membership changes.
     pub replace_every: Option<Span> = None,
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

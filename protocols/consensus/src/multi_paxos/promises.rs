@@ -11,10 +11,8 @@ use sim_core::{Property, Span};
 
 pub(super) use crate::properties::*;
 
-pub(super) const VALIDITY: Property = Property::safety(
-    "validity",
-    "every decided value is a request of a client, a no-op or a change of acceptors",
-);
+pub(super) const VALIDITY: Property =
+    Property::safety("validity", "only client requests, no-ops and membership changes are chosen");
 pub(super) const AGREEMENT: Property =
     properties::AGREEMENT.means("two different values are never chosen for the same slot");
 pub(super) const LEARNER_CONSISTENCY: Property = Property::safety(
@@ -23,25 +21,23 @@ pub(super) const LEARNER_CONSISTENCY: Property = Property::safety(
 );
 pub(super) const BALLOT_UNIQUENESS: Property = Property::safety(
     "ballot-uniqueness",
-    "a ballot has one value per slot, and no node uses a ballot again after a restart",
+    "a ballot has one value per slot, and is not reused after a restart",
 );
 pub(super) const PROPOSAL_RULE: Property = Property::safety(
     "proposal-rule",
-    "a value is proposed only if no other value can be chosen in a lower ballot (P2c)",
+    "no proposal conflicts with what a lower ballot could choose",
 );
 pub(super) const PROMISE_INTEGRITY: Property = Property::safety(
     "promise-integrity",
-    "an acceptor keeps its promises and votes, and reports all its votes to proposers",
+    "an acceptor keeps its promises and reports its votes truthfully",
 );
 pub(super) const PREFIX_EXECUTION: Property =
     Property::safety("prefix-execution", "servers execute slots in order and without gaps");
-pub(super) const STATE_EQUALITY: Property = Property::safety(
-    "state-equality",
-    "servers that have executed the same slots have the same state",
-);
+pub(super) const STATE_EQUALITY: Property =
+    Property::safety("state-equality", "servers that executed the same slots have the same state");
 pub(super) const RECONFIGURATION_WINDOW: Property = Property::safety(
     "reconfiguration-window",
-    "the acceptors of a slot are those that were set `window` slots earlier (the paper's alpha)",
+    "a change of acceptors takes effect `window` slots later",
 );
 
 /// The longest time that a live majority needs to complete a retried request after all faults have healed, if a

@@ -35,7 +35,7 @@ planted_bugs! {
         "A proposer proposes the value of its own client and ignores the values that acceptors reported.",
         "breaks the rule P2c of \"Paxos Made Simple\"";
     NackCountsAsPromise "nack-counts-as-promise" [PROPOSAL_RULE AGREEMENT] []
-        "A proposer counts every answer as a promise, even a refusal.",
+        "A proposer counts every reply as a promise, even a refusal.",
         "breaks the rule in section 2.2 of \"Paxos Made Simple\"";
     BallotReuseAfterRestart "ballot-reuse-after-restart" [BALLOT_UNIQUENESS AGREEMENT] [Crash]
         "After a crash, a proposer continues with its old ballot number.",

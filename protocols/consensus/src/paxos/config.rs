@@ -10,27 +10,27 @@ use sim_core::{Span, SpanRange};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// Time that a proposer waits for answers before it asks again.
+    /// Time that a proposer waits for replies before it asks again.
     pub retry: Span,
-    /// What a proposer does after another one has overtaken it. `random`: it waits for a random time, which grows
-    /// with each failure. `none`: it tries again at once; two such proposers may never decide.
+    /// What a proposer does after it loses to a higher ballot. `random`: it waits for a random time, which grows with
+    /// each failure. `none`: it tries again at once; two such proposers may never decide.
     pub back_off: BackOff,
-    /// Longest first wait with `back-off = "random"`. It doubles with each failure, up to 16 times this value
-    /// for every 7 nodes.
+    /// With `back-off = "random"`, the longest wait after a proposer first loses to a higher ballot. The limit
+    /// doubles with each further loss, up to 16 times this value for every 7 nodes of the cluster.
     pub pause: Span,
     /// Who receives the votes of the acceptors. `all`: every node. `distinguished`: only the proposer of the ballot,
     /// which reports the decision to the others.
     pub learning: Learning,
-    /// Time after which a node asks another one for decisions that it missed, and after which an acceptor asks what
-    /// became of its vote. Each wait is drawn at random from this range.
+    /// Time between two attempts of a node to catch up: it asks another node for decisions that it missed, and asks
+    /// about its own votes whose outcome it does not know. Each wait is chosen at random from this range.
     pub catch_up: SpanRange,
     /// Maximum number of decisions in one message to a node that is behind.
     pub batch: usize,
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug>,
 }
 
-/// What a proposer does after another one has overtaken it.
+/// What a proposer does after it loses to a higher ballot.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum BackOff {

@@ -33,7 +33,7 @@ pub struct GivenAcceptor {
     promised: Option<u64>,
     /// The last ballot in which it has accepted a value, from 1.
     accepted: u64,
-    /// That value.
+    /// The value that it accepted in that ballot.
     value: Option<Value>,
 }
 

@@ -60,8 +60,9 @@ planted_bugs! {
         "copycat #265; ScyllaDB #9965; rabbitmq/ra #508";
     CommitOldTermEntries "commit-old-term-entries"
         [COMMITMENT LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Cut Crash]
-        "A leader commits entries of earlier terms by counting replicas (Fig. 8).",
-        "Fig. 8; LogCabin #44; async-raft #108; PySyncObj #169";
+        "A leader commits entries of earlier terms as soon as a majority has them, although a later leader can \
+         still overwrite them.",
+        "Fig. 8 of the Raft paper; LogCabin #44; async-raft #108; PySyncObj #169";
     MatchFromFollowerLast "match-from-follower-last"
         [LEADER_COMPLETENESS STATE_MACHINE_SAFETY LIVE_AGAIN] [Cut]
         "A follower acknowledges the last entry of its own log instead of the last entry that the leader sent.",
@@ -82,7 +83,7 @@ planted_bugs! {
         "A leader that steps down drops its uncommitted entries.",
         "microsoft/CCF #5674";
     AckClientBeforeCommit "ack-client-before-commit" [LINEARIZABLE] [Cut]
-        "A leader answers the client when it has the entry itself, before the entry is committed.",
+        "A leader acknowledges a write as soon as it has the entry itself, before the entry is committed.",
         "MongoDB 2.4.3 (Jepsen, 2013)";
     NextIndexUnderflow "next-index-underflow" [CATCH_UP] [Cut]
         "A leader has dropped the entries that a follower needs. \
@@ -97,16 +98,16 @@ planted_bugs! {
         "breaks the rule in step 3 of section 6.4 of Ongaro's thesis";
     RefusalConfirmsRound "refusal-confirms-round"
         [READ_CONFIRMATION LINEARIZABLE LEASE_DISJOINTNESS] [Delay Crash]
-        "A leader counts the refusal of a message from its earlier term as a confirmation in its new term.",
+        "A re-elected leader counts a follower's refusal of an old-term message as confirmation that it still leads.",
         "a bug of this implementation, found by its own checkers";
     FollowerReadOwnCommit "follower-read-own-commit" [LINEARIZABLE] []
         "A follower serves reads at its own commit index, without asking the leader.",
         "breaks the rule in section 6.4 of Ongaro's thesis";
     LeaseFromAckArrival "lease-from-ack-arrival" [LINEARIZABLE LEASE_DISJOINTNESS] [Delay Cut]
-        "A leader counts its lease from the arrival of the answers instead of from the start of the heartbeat round.",
-        "thesis, Fig. 6.3; YugaByte #16";
+        "A leader counts its lease from the arrival of the replies instead of from the start of the heartbeat round.",
+        "Ongaro's thesis, Fig. 6.3; YugaByte #16";
     LeaseVotersDoNotWait "lease-voters-do-not-wait" [LINEARIZABLE LEASE_DISJOINTNESS] [Cut]
-        "Voters answer candidates although the leader's lease may still be valid.",
+        "Servers vote for a new candidate although the leader's lease may still be valid.",
         "etcd with lease reads and without CheckQuorum";
     LeaseWallClock "lease-wall-clock" [LINEARIZABLE LEASE_DISJOINTNESS] [ClockJump Cut]
         "Leases are measured with the wall clock instead of the monotonic clock.",
@@ -136,7 +137,7 @@ planted_bugs! {
         "WRaft #118.4";
     SnapshotOmitsSessions "snapshot-omits-sessions"
         [EXACTLY_ONCE STATE_MACHINE_SAFETY LINEARIZABLE] [Crash]
-        "Snapshots do not contain the client sessions.",
+        "Snapshots omit the client sessions, so a retried request can be executed twice.",
         "breaks the rule in section 6.3 of Ongaro's thesis";
     SnapshotChunkMix "snapshot-chunk-mix"
         [STATE_MACHINE_SAFETY EXACTLY_ONCE LINEARIZABLE] [Cut Crash]
@@ -167,7 +168,7 @@ planted_bugs! {
     SingleServerNoTermCommit "single-server-no-term-commit"
         [CONFIGURATION_SAFETY LEADER_COMPLETENESS ELECTION_SAFETY] [Cut]
         "A leader appends a new configuration before it has committed an entry of its own term.",
-        "thesis 4.1 as printed; Ongaro, raft-dev, July 2015";
+        "section 4.1 of Ongaro's thesis, as printed; Ongaro, raft-dev, July 2015";
     JointOneMajority "joint-one-majority" [COMMITMENT ELECTION_SAFETY LEADER_COMPLETENESS] [Cut]
         "During joint consensus, a majority of the new voters alone decides.",
         "breaks the rule in section 6 of the Raft paper; compare etcd/raft #372";
@@ -191,7 +192,7 @@ planted_bugs! {
     UncommittedRemovalBlocksCampaign "uncommitted-removal-blocks-campaign"
         [CONFIGURATION_SAFETY LIVE_AGAIN] [Crash Cut]
         "A server stops standing for election before its removal is committed.",
-        "openraft #2091; thesis 4.2.2 requires it to stand";
+        "openraft #2091; breaks the rule in section 4.2.2 of Ongaro's thesis";
 
     PrevoteBumpsTerm "prevote-bumps-term" [PRE_VOTE_FREE] [Cut]
         "A server adopts the term of a pre-vote request.",
@@ -206,10 +207,10 @@ planted_bugs! {
         "A server whose pre-vote fails starts an election anyway after the next election timeout.",
         "breaks the rule in section 9.6 of Ongaro's thesis";
     LeaderObeysCandidates "leader-obeys-candidates" [LEADER_STICKINESS LEASE_DISJOINTNESS] [Cut]
-        "A leader answers candidates although a majority still follows it.",
+        "A leader steps down for a candidate with a higher term, although a majority still follows it.",
         "breaks the rule in section 4.2.3 of Ongaro's thesis";
     CheckQuorumNeedsAll "check-quorum-needs-all" [LEADER_STICKINESS] [Cut Crash]
-        "A leader steps down when one voter is silent, although a majority answers.",
+        "A leader steps down when one voter is silent, although a majority replies.",
         "breaks the rule in section 6.2 of Ongaro's thesis";
     TransferNeverAborts "transfer-never-aborts" [BOUNDED_WAIT LIVE_AGAIN] [Loss]
         "A leader keeps refusing writes after a failed leadership transfer.",
@@ -219,11 +220,11 @@ planted_bugs! {
         "A server obeys a TimeoutNow message from an earlier term.",
         "raft-rs #234 and #369";
     DedupLeaderMemory "dedup-leader-memory" [EXACTLY_ONCE STATE_MACHINE_SAFETY LINEARIZABLE] [Crash]
-        "Only the leader keeps client sessions, and they are lost with it.",
-        "thesis 6.3";
+        "Only the leader keeps client sessions, so the next leader executes a retried request again.",
+        "breaks the rule in section 6.3 of Ongaro's thesis";
     SessionAutoRecreate "session-auto-recreate" [EXACTLY_ONCE LINEARIZABLE] [Duplicate Delay]
         "A server reopens an expired client session as if it were new, so a request can be executed twice.",
-        "thesis 6.3";
+        "breaks the rule in section 6.3 of Ongaro's thesis";
 }
 
 impl Bug {

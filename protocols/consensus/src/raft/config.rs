@@ -11,59 +11,62 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// Time without a message from the leader after which a follower starts an election. Each wait is drawn at random
-    /// from this range. With `check-quorum` or lease reads, a voter that heard from a leader ignores candidates for the
-    /// lower limit of this range.
+    /// Time without a message from the leader after which a follower starts an election. Each wait is chosen at
+    /// random from this range. With `check-quorum` or lease reads, a voter that heard from a leader ignores
+    /// candidates for the shortest time in this range.
     pub election_timeout: SpanRange = SpanRange::millis(150, 300),
     /// Time between two heartbeats of the leader.
     pub heartbeat: Span = Span::millis(50),
-    /// If true, heartbeats wait until everything that the leader wrote before is on disk. A leader with a hanging disk
-    /// then falls silent, and another server is elected. If false, its heartbeats go on: it stays the leader,
-    /// and writes fail until the disk answers again.
+    /// If true, heartbeats wait until everything that the leader wrote before is on disk. A leader with a hanging
+    /// disk then falls silent, and another server is elected. If false, its heartbeats go on: it stays the leader,
+    /// and writes fail until the disk responds again.
     pub heartbeats_wait_for_disk: bool = true,
     /// How reads are served. `log`: as log entries, like writes. `read-index`: by any server, after the leader has
     /// confirmed that it still leads. `follower-read-index`: the same, but the leader sends clients to a follower.
     /// `lease`: by the leader alone while its lease lasts, otherwise as `read-index`. `local`: by any server from its
     /// own state, which is fast but not linearizable.
     pub reads: Reads = Reads::ReadIndex,
-    /// If true, a server asks whether it could win an election before it raises its term (thesis, section 9.6).
+    /// If true, a server asks whether it could win an election before it raises its term (Ongaro's thesis, section
+    /// 9.6).
     pub pre_vote: bool = true,
-    /// If true, a leader steps down after the longest election timeout without answers from a majority. Voters then
-    /// also ignore candidates while they hear from a leader (thesis, sections 4.2.3 and 6.2).
+    /// If true, a leader steps down after the longest election timeout without replies from a majority. Voters then
+    /// also ignore candidates while they hear from a leader (Ongaro's thesis, sections 4.2.3 and 6.2).
     pub check_quorum: bool = true,
-    /// Largest clock drift that leases tolerate, in parts per million, below 1 000 000. If clocks drift more, two nodes
-    /// may hold a lease at the same time. 0: clocks must run exactly.
+    /// Largest clock drift that leases tolerate, in parts per million, below 1,000,000. If clocks drift more, two
+    /// nodes may hold a lease at the same time. 0: leases tolerate no drift.
     pub lease_drift: u32 = 10_000,
     /// Maximum number of entries in one AppendEntries message.
     pub batch: u64 = 256,
-    /// Maximum number of AppendEntries messages with entries on the way to one follower (pipelining).
+    /// Maximum number of unacknowledged AppendEntries messages to one follower (pipelining). Heartbeats do not count.
     pub window: u32 = 4,
     /// Number of new log entries after which a server takes a snapshot. 0: never.
     pub snapshot_after: u64 = 500,
     /// Number of pieces in which a snapshot is sent.
     pub snapshot_chunk: u32 = 4,
-    /// Maximum number of client sessions that a node keeps. If there are more, the least recently used session expires.
+    /// Maximum number of client sessions that a node keeps to detect retried requests. If there are more, the least
+    /// recently used session expires.
     pub sessions: u32 = 1_000,
-    /// Time between two leadership transfers to the most up-to-date follower. Not set: no transfers.
+    /// If set, the leader hands its leadership to the most up-to-date follower at this interval.
     pub transfer_every: Option<Span> = None,
-    /// Number of servers that vote at the start: the first N. 0: all. The other servers join only when a client asks
-    /// for them.
+    /// Number of servers that vote at the start: the first N. 0: all. The other servers join only when a client
+    /// requests a membership change.
     pub voters: u32 = 0,
-    /// How members are changed. `joint`: to any new set of voters in one change, by joint consensus (section 6).
-    /// `single`: one voter at a time (thesis, section 4.2).
+    /// How membership changes work. `joint`: to any new set of voters in one change, by joint consensus (Raft paper,
+    /// section 6). `single`: one voter at a time (Ongaro's thesis, section 4.2).
     pub changes: Changes = Changes::Joint,
     /// Which servers receive the log without a vote. `no`: none; a new voter counts before it has caught up.
-    /// `joining`: new voters, until they have caught up (thesis, section 4.2.1). `always`: every server that has no
-    /// vote.
+    /// `joining`: new voters, until they have caught up (Ongaro's thesis, section 4.2.1). `always`: every server that
+    /// has no vote.
     pub learners: Learners = Learners::Joining,
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
-    /// Planted bugs of the service and its clients. `splitbrain list bugs --protocol etcd` shows those of etcd.
+    /// Planted bugs in the service that runs on top of Raft, or in the clients of that service. To see those of etcd,
+    /// run `splitbrain list bugs --protocol etcd`.
     pub service_bugs: Vec<String> = Vec::new(),
 }
 }
 
-/// How reads are served (thesis, section 6.4).
+/// How reads are served (Ongaro's thesis, section 6.4).
 #[derive(
     Clone,
     Copy,
@@ -93,7 +96,7 @@ pub enum Reads {
     Local,
 }
 
-/// How members are changed.
+/// How membership changes work.
 #[derive(
     Clone,
     Copy,
@@ -110,10 +113,10 @@ pub enum Reads {
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum Changes {
-    /// To any new set of voters in one change, by joint consensus (section 6).
+    /// To any new set of voters in one change, by joint consensus (Raft paper, section 6).
     #[default]
     Joint,
-    /// One voter at a time (thesis, section 4.2).
+    /// One voter at a time (Ongaro's thesis, section 4.2).
     Single,
 }
 
@@ -136,7 +139,7 @@ pub enum Changes {
 pub enum Learners {
     /// None; a new voter counts before it has caught up.
     No,
-    /// New voters, until they have caught up (thesis, section 4.2.1).
+    /// New voters, until they have caught up (Ongaro's thesis, section 4.2.1).
     #[default]
     Joining,
     /// Every server that has no vote.

@@ -12,8 +12,8 @@ use sim_core::{Span, SpanRange};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Lessor {
-    /// Who answers the renewal of a lease. `log`: the leader, after a majority has it in its log. `leader`: the leader
-    /// alone, from its memory. `connected` is only for ZooKeeper.
+    /// Who confirms the renewal of a lease. `log`: the leader, after a majority has it in its log. `leader`: the
+    /// leader alone, from its memory. `connected` is only for ZooKeeper.
     pub keep_alives: Renewals,
     /// How often the leader looks for expired leases. 0s: at each heartbeat.
     pub lease_check: Span,
@@ -24,15 +24,16 @@ pub struct Lessor {
     pub min_ttl: bool,
     /// If true, the election timeout must be a range that starts between 5 heartbeats and 50 s, as etcd requires.
     pub check_times: bool,
-    /// When a client gives up a lease that it cannot renew. `from-request`: 99 % of the expiry after its last request
-    /// that succeeded. `from-answer`: the whole expiry after the answer. `two-thirds`: two thirds of it.
+    /// When a client that cannot renew its lease considers it expired. `from-request`: 99% of the lease's duration
+    /// after it sent the last successful renewal. `from-answer`: the whole duration after the reply to that renewal.
+    /// `two-thirds`: two thirds of the duration after that reply.
     pub deadline: Deadline,
-    /// How often a client looks at its `deadline`. 0s: it has an exact timer.
+    /// How often a client checks whether its `deadline` has passed. 0s: it uses an exact timer.
     pub deadline_check: Span,
-    /// How often a client looks whether a renewal is due. 0s: it has an exact timer.
+    /// How often a client checks whether a renewal is due. 0s: it uses an exact timer.
     pub keep_alive_check: Span,
-    /// A watch stays at its member until this member has been silent for this time; c1 starts at n1, c2 at n2. 0s: it
-    /// moves each second.
+    /// How long a server may be silent before a client moves its watch to another one. The watch of c1 starts at n1,
+    /// that of c2 at n2, and so on. 0s: a watch moves every second.
     pub watch_keepalive: Span,
 }
 
@@ -42,11 +43,11 @@ impl common::AddedConfig for Lessor {
         common::first_complaint(&[
             (
                 self.keep_alives == Renewals::Connected,
-                "only the leader knows the times of leases; write \"leader\" or \"log\"",
+                "in etcd, only the leader tracks when leases expire; write \"leader\" or \"log\"",
             ),
             (
                 stays && self.watch_keepalive < Span::secs(2),
-                "watch-keepalive must be at least 2s, or 0s for a watch that moves",
+                "watch-keepalive must be at least 2s, or 0s for a watch that changes its server every second",
             ),
         ])
     }
@@ -59,7 +60,7 @@ impl Lessor {
         let complaint = if from == to {
             let range = SpanRange { from, to: from * 2 };
             format!(
-                "etcd waits from once to twice its election timeout; write election-timeout = \"{range}\""
+                "etcd waits between one and two times its election timeout; write election-timeout = \"{range}\""
             )
         } else if from < config.heartbeat * 5 {
             format!(

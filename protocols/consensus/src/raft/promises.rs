@@ -10,55 +10,45 @@ use sim_core::{Property, Span};
 pub(super) use crate::properties::*;
 pub(super) use checkers::properties::CHANGE_OVER;
 
-pub(super) const ELECTION_SAFETY: Property = Property::safety(
-    "election-safety",
-    "each term has at most one leader, elected by a majority (Fig. 3; 5.2)",
-);
+pub(super) const ELECTION_SAFETY: Property =
+    Property::safety("election-safety", "each term has at most one leader, elected by a majority");
 pub(super) const LEADER_APPEND_ONLY: Property =
-    Property::safety("leader-append-only", "while a server leads, its log only grows (Fig. 3)");
-pub(super) const LOG_MATCHING: Property = Property::safety(
-    "log-matching",
-    "logs that share an entry also share all earlier ones (Fig. 3)",
-);
+    Property::safety("leader-append-only", "while a server leads, its log only grows");
+pub(super) const LOG_MATCHING: Property =
+    Property::safety("log-matching", "logs that share an entry also share all earlier entries");
 pub(super) const LEADER_COMPLETENESS: Property = Property::safety(
     "leader-completeness",
-    "every later leader has all committed entries in its log (Fig. 3)",
+    "a committed entry is in the log of every later leader",
 );
 pub(super) const STATE_MACHINE_SAFETY: Property = Property::safety(
     "state-machine-safety",
-    "two servers never apply different entries at the same index (Fig. 3)",
+    "two servers never apply different entries at one index",
 );
 pub(super) const MONOTONICITY: Property = Property::safety(
     "monotonicity",
-    "terms and commit indices never decrease, and votes and acknowledged entries are never lost, even across restarts",
+    "terms and commit indices never decrease; votes and acknowledged entries survive",
 );
 pub(super) const STALE_REJECTION: Property = Property::safety(
     "stale-rejection",
-    "a server rejects messages of an older term, and they change nothing (5.1)",
+    "a message from an older term is rejected and has no effect",
 );
 pub(super) const PRE_VOTE_FREE: Property =
     Property::safety("pre-vote-free", "a pre-vote changes neither a term nor a vote");
 pub(super) const CONFIGURATION_SAFETY: Property = Property::safety(
     "configuration-safety",
-    "two configurations that could decide without each other are never active at the same time, and a server stands \
-     for election as long as one of them may need it",
+    "membership changes create no disjoint quorums, and keep a leader electable",
 );
-pub(super) const COMMITMENT: Property = Property::safety(
-    "commitment",
-    "a leader commits an entry of its term only when a majority of each voter group has stored it",
-);
+pub(super) const COMMITMENT: Property =
+    Property::safety("commitment", "an entry is committed only after a quorum has stored it");
 pub(super) const READ_CONFIRMATION: Property = Property::safety(
     "read-confirmation",
-    "a leader serves a read only after a majority answered heartbeats that it sent after the read arrived (thesis, \
-     6.4)",
+    "before a read, a majority confirms that the leader still leads",
 );
-pub(super) const BOUNDED_WAIT: Property = Property::safety(
-    "bounded-wait",
-    "a leader accepts writes again if a leadership transfer takes longer than an election timeout (thesis, 3.10)",
-);
+pub(super) const BOUNDED_WAIT: Property =
+    Property::safety("bounded-wait", "a stalled leadership transfer ends, and writes resume");
 pub(super) const LEADER_STICKINESS: Property = Property::safety(
     "leader-stickiness",
-    "a leader that a majority hears from in time is replaced only if it asks for it, restarts or is removed",
+    "other servers do not depose a leader that reaches a majority",
 );
 
 /// The longest time that a live majority needs to complete a retried request after all faults have healed, if a message

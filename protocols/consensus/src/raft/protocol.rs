@@ -19,13 +19,13 @@ const CLOSED_FORMS: &[ClosedForm] = &[
         measure: "messages-per-op",
         formula: "2(n - 1)",
         of: |n| 2 * n.saturating_sub(1),
-        about: "a write of one entry: the leader sends it to all others, and each answers (Fig. 2)",
+        about: "a write of one entry: the leader sends it to all others, and each replies (Raft paper, Fig. 2)",
     },
     ClosedForm {
         measure: "syncs-per-op",
         formula: "n",
         of: |n| n,
-        about: "a write of one entry: every server stores it before it answers (section 5.3)",
+        about: "a write of one entry: every server stores it before it replies (Raft paper, section 5.3)",
     },
 ];
 

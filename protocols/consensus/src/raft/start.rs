@@ -33,7 +33,7 @@ pub struct GivenServer {
     term: Option<Term>,
     /// Its vote in this term. Default: the leader of the term, if a log has entries of it.
     voted_for: Option<String>,
-    /// The term of each entry, from index 1.
+    /// Its log, written as the term of each entry, from index 1.
     log: Vec<Term>,
 }
 

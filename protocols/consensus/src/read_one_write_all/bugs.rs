@@ -5,7 +5,7 @@ use common::planted_bugs;
 
 planted_bugs! {
     CommitBeforeAll "commit-before-all" [LINEARIZABLE] [Cut]
-        "A write ends when a majority has it, although a read asks only one copy.",
+        "A write succeeds as soon as a majority has it, although a read asks only one copy.",
         "ignores R + W > N: Gifford, Weighted Voting, SOSP 1979";
     ReadDoesNotWait "read-does-not-wait" [LINEARIZABLE] []
         "A read does not wait for prepared writes, so it can miss a value that another read has \
@@ -19,6 +19,6 @@ planted_bugs! {
         "A copy acknowledges a write before the write is on its disk.",
         "robustmq #2039; compare ZOOKEEPER-4646";
     RetryWrittenAgain "retry-written-again" [EXACTLY_ONCE LINEARIZABLE] [Loss]
-        "A write that arrives again is executed again.",
+        "A write that the client retries is executed a second time.",
         "no client sessions: Ongaro's thesis, section 6.3";
 }

@@ -10,14 +10,14 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// Time that a node waits for an answer before it sends the message again.
+    /// Time that a node waits for a reply before it sends the message again.
     pub retry: Span = Span::millis(100),
-    /// Maximum number of writes in one message when writes are sent again.
+    /// Maximum number of writes in one retransmission.
     pub batch: u64 = 64,
-    /// Maximum number of client sessions that a node keeps. If there are more, the least recently used
-    /// session expires.
+    /// Maximum number of client sessions that a node keeps to detect retried requests. If there are more, the least
+    /// recently used session expires.
     pub sessions: u32 = 1_000,
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

@@ -15,9 +15,8 @@ pub(super) const AGREEMENT: Property =
 pub(super) const LIVE_AGAIN: Property = properties::LIVE_AGAIN.means(
     "after all faults have healed and every node is up, the cluster completes new requests within the time limit",
 );
-pub(super) const CATCH_UP: Property = properties::CATCH_UP.means(
-    "after all faults have healed and every node is up, every copy learns all committed writes within the time limit",
-);
+pub(super) const CATCH_UP: Property = properties::CATCH_UP
+    .means("once all faults have healed and all nodes are up, every copy catches up in time");
 
 impl<S: Model> Protocol for ReadOneWriteAll<S> {
     type Safety = (Agreement, ExactlyOnce);

@@ -13,28 +13,26 @@ use sim_core::fault::{Role, Target};
 pub(crate) use crate::properties::{CATCH_UP, LINEARIZABLE, LIVE_AGAIN};
 
 pub(crate) const VALIDITY: Property =
-    Property::safety("validity", "only values that a client asked for are decided");
+    Property::safety("validity", "only values that a client proposed are decided");
 pub(crate) const AGREEMENT: Property =
-    properties::AGREEMENT.means("two different values are never chosen for the same decision");
-pub(crate) const INTEGRITY: Property = Property::safety(
-    "integrity",
-    "a node decides once and never changes its decision, even after a restart",
-);
+    properties::AGREEMENT.means("two different values are never chosen for the same key");
+pub(crate) const INTEGRITY: Property =
+    Property::safety("integrity", "a node never changes its decision, even after a restart");
 pub(crate) const LEARNER_CONSISTENCY: Property = Property::safety(
     "learner-consistency",
     "a node executes or reports only values that were chosen",
 );
 pub(crate) const BALLOT_UNIQUENESS: Property = Property::safety(
     "ballot-uniqueness",
-    "a ballot has one value, and no node uses a ballot again after a restart",
+    "a ballot has one value, and is not reused after a restart",
 );
 pub(crate) const PROPOSAL_RULE: Property = Property::safety(
     "proposal-rule",
-    "a value is proposed only if no other value can be chosen in a lower ballot (P2c)",
+    "no proposal conflicts with what a lower ballot could choose",
 );
 pub(crate) const PROMISE_INTEGRITY: Property = Property::safety(
     "promise-integrity",
-    "an acceptor keeps its promises and votes, and reports its last vote to proposers",
+    "an acceptor keeps its promises and reports its votes truthfully",
 );
 
 /// What both protocols have in common. They promise liveness only if `duels_end`: proposers without a back-off may

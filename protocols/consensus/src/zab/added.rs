@@ -39,13 +39,13 @@ pub const WITH_SESSIONS: &[Product] = &[Product {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Timing {
-    /// A client that was refused or has lost its connection waits 100 ms and a random part of this time before it tries
-    /// the next server, and the whole time more when it has tried all. 0s: it waits 20 to 50 ms.
+    /// Delay before a client that was refused or disconnected tries the next server. The client waits 100 ms plus a
+    /// random part of this time, and this whole time again after it has tried all servers. 0s: it waits 20 to 50 ms.
     pub reconnect_delay: Span,
-    /// If true, a learner gives up a silent leader exactly after `sync-limit` ticks, as with the timeout of a socket,
-    /// and a leader counts its followers only once in a tick. If false, both look twice in a tick.
+    /// If true, a follower or observer leaves a silent leader after exactly `sync-limit` ticks, as with a socket
+    /// timeout, and a leader checks its quorum once per tick. If false, both check twice per tick.
     pub socket_timeouts: bool,
-    /// A server without a quorum sends its vote again after this time, which then doubles
+    /// In an election, the time after which a server without a quorum sends its vote again. It doubles each time
     /// (`minNotificationInterval`). 0s: after a tick.
     pub notification_interval: Span,
 }
@@ -56,16 +56,18 @@ impl AddedConfig for Timing {}
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct SessionTracker {
-    /// Who answers the ping of a client. `log`: a majority logs it. `leader`: the leader alone. `connected`: the server
-    /// of the client, which informs the leader with its own next ping; the client and its watch then stay at this
-    /// server. Unless it is `log`, sessions expire only once in a tick.
+    /// Who confirms a client's session ping. `log`: the leader, after a majority has logged it. `leader`: the leader
+    /// alone. `connected`: the server to which the client is connected, which informs the leader with its own next
+    /// ping; the client and its watch then stay at this server. Except with `log`, expired sessions are removed only
+    /// once per tick.
     pub pings: Renewals,
-    /// The shortest session, in ticks (`minSessionTimeout`). 0: no limit.
+    /// The shortest session timeout, in ticks (`minSessionTimeout`). 0: no limit.
     pub min_session_ticks: u32,
-    /// The longest session, in ticks (`maxSessionTimeout`). 0: no limit.
+    /// The longest session timeout, in ticks (`maxSessionTimeout`). 0: no limit.
     pub max_session_ticks: u32,
-    /// When a client gives up a session that it cannot renew. `from-request`: 99 % of the expiry after its last request
-    /// that succeeded. `from-answer`: the whole expiry after the answer. `two-thirds`: two thirds of it.
+    /// When a client that cannot renew its session considers it expired. `from-request`: 99% of the session timeout
+    /// after it sent the last successful renewal. `from-answer`: the whole timeout after the reply to that renewal.
+    /// `two-thirds`: two thirds of the timeout after that reply.
     pub deadline: Deadline,
 }
 

@@ -16,14 +16,14 @@ planted_bugs! {
         "breaks the rule of `totalOrderPredicate` in ZooKeeper's FastLeaderElection";
     AheadFollowerCounted "ahead-follower-counted" [DURABILITY TOTAL_ORDER LINEARIZABLE] [Crash Cut]
         "Elections ignore the histories, and a leader accepts followers with newer transactions than its own. \
-         It then makes them drop these.",
+         It then makes them drop those transactions.",
         "breaks the rule of `waitForEpochAck` in ZooKeeper's Leader";
     QuorumHalf "quorum-half" [SINGLE_LEADER DURABILITY TOTAL_ORDER] [Cut]
         "Half of an even number of servers counts as a quorum.",
         "Elasticsearch with minimum_master_nodes left at 1";
 
     AcceptedEpochNotSynced "accepted-epoch-not-synced" [EPOCH_MONOTONICITY SINGLE_LEADER] [Crash]
-        "A server accepts an epoch before this is on its disk, and forgets it in a crash.",
+        "A server accepts an epoch before the epoch is on its disk, and forgets it in a crash.",
         "breaks the rule in phase 1, step 2 of \"Zab\"";
     HigherEpochLockedOut "higher-epoch-locked-out" [EPOCH_MONOTONICITY CATCH_UP] [Cut Crash]
         "A follower that has accepted a higher epoch cannot join, because the leader keeps its own epoch.",
@@ -35,7 +35,7 @@ planted_bugs! {
         "ZOOKEEPER-4643";
     NewleaderAckBeforeLog "newleader-ack-before-log"
         [DURABILITY EPOCH_MONOTONICITY TOTAL_ORDER] [Crash]
-        "A follower answers NEWLEADER before the history that it received is on its disk.",
+        "A follower acknowledges NEWLEADER before the history that it received is on its disk.",
         "ZOOKEEPER-3911 and ZOOKEEPER-4646";
     NoTruncUncommitted "no-trunc-uncommitted" [INTEGRITY PRIMARY_ORDER TOTAL_ORDER] [Cut]
         "A follower keeps transactions that the new leader does not have.",
@@ -58,19 +58,20 @@ planted_bugs! {
         "A follower acknowledges a transaction that is not on its disk yet.",
         "breaks the rule in phase 3 of \"Zab\"; compare ZOOKEEPER-4646";
     CounterOverflow "counter-overflow" [PRIMARY_ORDER] []
-        "A leader whose counter is full continues with the number of the next epoch.",
+        "When a leader's transaction counter overflows, it spills into the epoch number, without an election.",
         "ZOOKEEPER-1277";
     SnapshotOmitsSessions "snapshot-omits-sessions"
         [REPLAY_DETERMINISM EXACTLY_ONCE LINEARIZABLE] [Crash]
-        "Snapshots do not contain the client sessions.",
+        "Snapshots omit the client sessions, so a retried request can be executed twice.",
         "breaks the rule in section 6.3 of Ongaro's thesis";
 
     SyncWithoutProposal "sync-without-proposal" [READ_CONFIRMATION LINEARIZABLE] [Cut]
-        "A leader answers a sync at once if no proposal is open. A leader that was replaced then serves old data.",
-        "ZooKeeper as shipped; \"ZooKeeper\", section 4.4, explains the choice";
+        "A leader completes a client's `sync` at once if no proposal is pending. A leader that was replaced \
+         then serves old data.",
+        "ZooKeeper's released behaviour; \"ZooKeeper\", section 4.4, explains the choice";
     SyncRidesOldProposal "sync-rides-old-proposal" [READ_CONFIRMATION LINEARIZABLE] [Cut Delay]
-        "A sync waits for a proposal that was made before it. \
-         The acknowledgements may be older than the read, and the leader may have been replaced since.",
+        "A client's `sync` waits only for a proposal that was made before it. The acknowledgements may be older \
+         than the read, and the leader may have been replaced since.",
         "\"ZooKeeper\", section 4.4, as printed";
 }
 

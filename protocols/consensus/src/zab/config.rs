@@ -10,40 +10,43 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// The unit in which servers measure silence (`tickTime`). A leader sends a ping to each learner twice per tick.
+    /// The unit of the timeouts (`tickTime`). A leader pings each follower and observer twice per tick.
     pub tick: Span = Span::millis(100),
-    /// Number of ticks that a new leader may take until a quorum has its history (`initLimit`).
+    /// Number of ticks that a new leader may take to synchronise a quorum with its history (`initLimit`).
     pub init_limit: u32 = 10,
-    /// Number of ticks without a message after which a server gives up its leader or its learner (`syncLimit`).
+    /// Number of ticks without a message after which a leader drops a follower, or a follower leaves its leader
+    /// (`syncLimit`).
     pub sync_limit: u32 = 3,
-    /// How long a server waits for better votes when a quorum supports its own (`finalizeWait`).
+    /// In an election, how long a server waits for a better candidate after a quorum agrees with its vote
+    /// (`finalizeWait`).
     pub finalize_wait: Span = Span::millis(20),
     /// If true, pings wait until everything that the server wrote before is on disk. A leader with a hanging disk then
     /// falls silent, and another server is elected. If false, as in ZooKeeper, it stays the leader, and writes fail.
     pub pings_wait_for_disk: bool = true,
-    /// How reads are served. `sync`: by any server, after a transaction that the leader proposed later than the read
-    /// has been committed. `log`: as transactions, like writes. `local`: by any server from its own state, as in
-    /// ZooKeeper without `sync`: fast, but not linearizable. `leader-sync`: as with ZooKeeper's `sync`, which asks only
-    /// the leader; one that was replaced returns old values.
+    /// How reads are served. `sync`: by any server, after the leader has confirmed that it still leads by committing
+    /// a new transaction. `log`: as transactions, like writes. `local`: by any server from its own state, as in
+    /// ZooKeeper without `sync`: fast, but not linearizable. `leader-sync`: as with ZooKeeper's `sync`, which asks
+    /// only the leader, so a deposed leader returns stale values.
     pub reads: Reads = Reads::Sync,
-    /// If true, learners pass writes on to the leader and answer the client themselves, as in ZooKeeper. If false, they
-    /// name the leader, and the client asks it.
+    /// If true, followers and observers forward writes to the leader and reply to the client themselves, as in
+    /// ZooKeeper. If false, they name the leader, and the client asks it.
     pub forward: bool = false,
     /// Number of observers: the last N nodes. They receive all transactions but have no vote.
     pub observers: u32 = 0,
     /// Maximum number of proposals that are not committed yet; a leader with more refuses requests
     /// (`globalOutstandingLimit`).
     pub outstanding: u32 = 1_000,
-    /// Maximum number of transactions in an epoch. A leader that has reached it gives up, so that a new epoch starts.
-    /// In ZooKeeper this is the largest 32-bit number.
+    /// Maximum number of transactions in an epoch. A leader that has reached it steps down, so that a new epoch
+    /// starts. In ZooKeeper this is the largest 32-bit number.
     pub epoch_length: u32 = u32::MAX,
     /// Number of transactions after which a server takes a snapshot (`snapCount`). 0: never.
     pub snapshot_after: u64 = 500,
-    /// Maximum number of client sessions that a node keeps. If there are more, the least recently used session expires.
+    /// Maximum number of client sessions that a node keeps to detect retried requests. If there are more, the least
+    /// recently used session expires.
     pub sessions: u32 = 1_000,
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
-    /// Planted bugs of the service and its clients. You can also write them in `bugs`.
+    /// Planted bugs in the service that runs on top of Zab, or in its clients. You can also write them in `bugs`.
     pub service_bugs: Vec<String> = Vec::new(),
 }
 }

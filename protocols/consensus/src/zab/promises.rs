@@ -14,40 +14,35 @@ pub(super) const SINGLE_LEADER: Property =
     properties::SINGLE_LEADER.means("each epoch has at most one established leader");
 pub(super) const EPOCH_MONOTONICITY: Property = Property::safety(
     "epoch-monotonicity",
-    "the accepted and the current epoch of a server never decrease, even across restarts",
+    "a server's epoch numbers never decrease, even after a restart",
 );
 pub(super) const SYNCHRONISATION: Property = Property::safety(
     "synchronisation",
-    "a server enters an epoch only with the history with which the epoch starts",
+    "a server enters an epoch only with that epoch's initial history",
 );
 pub(super) const INTEGRITY: Property = Property::safety(
     "integrity",
-    "servers log only transactions that a leader has broadcast, after the same history (\"Zab\", III)",
+    "servers log only what a leader broadcast, on top of the same history",
 );
-pub(super) const PRIMARY_ORDER: Property = Property::safety(
-    "primary-order",
-    "transactions are logged in the order in which their leader broadcast them, after those of earlier epochs",
-);
+pub(super) const PRIMARY_ORDER: Property =
+    Property::safety("primary-order", "transactions are logged in broadcast order, epoch by epoch");
 pub(super) const DURABILITY: Property = Property::safety(
     "durability",
-    "a transaction that a quorum has acknowledged is in the history of every later leader, and only such ones are \
-     executed",
+    "servers execute only what a quorum has stored, and later leaders keep it",
 );
-pub(super) const TOTAL_ORDER: Property = Property::safety(
-    "total-order",
-    "all servers execute the same transactions in the same order (\"Zab\", III)",
-);
+pub(super) const TOTAL_ORDER: Property =
+    Property::safety("total-order", "all servers execute the same transactions in the same order");
 pub(super) const PRIMARY_INTEGRITY: Property = Property::safety(
     "primary-integrity",
-    "a leader broadcasts only after it has executed what was executed in earlier epochs (\"Zab\", III)",
+    "a leader executes the commits of earlier epochs before it broadcasts",
 );
 pub(super) const READ_CONFIRMATION: Property = Property::safety(
     "read-confirmation",
-    "a leader answers a read after a transaction is committed that it proposed after the read had arrived",
+    "before a read, a new commit confirms that the leader still leads",
 );
 pub(super) const REPLAY_DETERMINISM: Property = Property::safety(
     "replay-determinism",
-    "servers that have executed the same transactions have the same state",
+    "servers that executed the same transactions have the same state",
 );
 
 /// The longest time that a live quorum needs to complete a retried request after all faults have healed, if a message

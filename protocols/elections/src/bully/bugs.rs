@@ -5,9 +5,8 @@ use common::planted_bugs;
 
 planted_bugs! {
     BullyNoWaitTimer "bully-no-wait-timer" [BOUNDED_WAIT LEADERS_AGREE] [Crash]
-        "A node that got an answer waits for the new leader without a time limit.",
-        "many restatements of Garcia-Molina's algorithm omit the limit, although the node that \
-         answered may crash";
+        "A node that got an OK from a higher node waits for the new leader without a time limit.",
+        "many restatements of Garcia-Molina's algorithm omit the limit, although the higher node may crash";
     BullyAcceptLower "bully-accept-lower" [NO_LOWER_LEADER LEADERS_AGREE] [Crash]
         "A node follows every node that claims to be the leader, even a lower one.",
         "a common mistake; in Tanenbaum and van Steen, the highest live node must lead";
@@ -15,10 +14,10 @@ planted_bugs! {
         "A node that restarts waits for a leader's message instead of starting an election.",
         "Tanenbaum and van Steen require an election after every restart";
     BullyOkSuppressed "bully-ok-suppressed" [BULLIES LEADERS_AGREE] [Crash]
-        "A node that runs an election does not answer the election message of a lower node.",
+        "A node that runs an election does not reply to the ELECTION message of a lower node.",
         "a mistake in restatements of the algorithm: the lower node wins as well";
     BullySkipDeadHighestForever "bully-skip-dead-highest-forever" [HIGHEST_LEADS LEADERS_AGREE] [Crash]
-        "A node that once did not answer is never asked again, and its messages are ignored.",
+        "A node that once failed to reply is never asked again, and its messages are ignored.",
         "in practice, lists of dead members that are kept after an election";
     BullyRestartStorm "bully-restart-storm" [ONE_ELECTION_AT_A_TIME] []
         "Every ELECTION message starts a new election, even if one is already running.",

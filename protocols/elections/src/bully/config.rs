@@ -21,22 +21,22 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// `textbook`: with ELECTION, OK and COORDINATOR messages. `original`: Garcia-Molina's algorithm, which
-    /// halts all nodes before it appoints a leader.
+    /// Which version of Bully runs. `textbook`: the usual one, with ELECTION, OK and COORDINATOR messages.
+    /// `original`: Garcia-Molina's algorithm, which halts all nodes before it appoints a leader.
     pub variant: Variant = Variant::Textbook,
-    /// Time limit for an answer (the paper's T): at least two message delays plus the time to handle a
-    /// message.
+    /// How long a node waits for a reply before it considers the other node dead (the paper's T). At least two
+    /// message delays plus the time to handle a message.
     pub answer: Span = Span::millis(25),
-    /// Time that a node waits for the new leader after a higher node has answered (the paper's T'). At least
-    /// 1.5 times `answer`: the higher node first waits for answers itself, and its announcement takes one
-    /// message delay. The `original` variant waits twice as long, because it has more rounds.
+    /// Time that a node waits for the new leader after a higher node has replied (the paper's T'). At least 1.5 times
+    /// `answer`: the higher node first waits for replies itself, and its announcement takes one message delay. The
+    /// `original` variant waits twice as long, because it has more rounds.
     pub coordinator: Span = Span::millis(50),
     /// Time between two heartbeats of the leader.
     pub heartbeat: Span = Span::millis(50),
-    /// Time without a heartbeat after which a leader counts as dead. At least `heartbeat` plus one message
-    /// delay.
+    /// The failure-detection timeout: a leader counts as dead after this time without a heartbeat. At least
+    /// `heartbeat` plus one message delay.
     pub silence: Span = Span::millis(100),
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

@@ -13,23 +13,23 @@ use sim_core::{Property, Span};
 pub(super) use crate::properties::*;
 
 pub(super) const TRUTHFUL_ANSWERS: Property = properties::TRUTHFUL_ANSWERS
-    .means("a node names a leader to a client only if that node led in the named epoch");
+    .means("clients hear only of leaders that really led in the named epoch");
 pub(super) const BULLIES: Property =
-    Property::safety("bullies", "a node answers every election message from a lower node");
+    Property::safety("bullies", "a node replies to every ELECTION message from a lower node");
 pub(super) const ONE_ELECTION_AT_A_TIME: Property = Property::safety(
     "one-election-at-a-time",
     "a node that runs an election does not start a second one",
 );
 pub(super) const BOUNDED_WAIT: Property = Property::safety(
     "bounded-wait",
-    "a node that got an answer waits at most T' (option `coordinator`) for the new leader",
+    "after an OK, a node waits at most `coordinator` for the new leader",
 );
 pub(super) const SAME_COORDINATOR: Property = Property::safety(
     "same-coordinator",
-    "nodes that work together have the same coordinator at every instant",
+    "nodes outside an election always agree on the coordinator",
 );
 pub(super) const SAME_TASK: Property =
-    Property::safety("same-task", "nodes that work together have the same task at every instant");
+    Property::safety("same-task", "working nodes with the same coordinator have the same task");
 
 /// Further promises of the textbook variant. The original variant has neither ELECTION nor OK messages.
 const TEXTBOOK: &[Property] = &[BULLIES, ONE_ELECTION_AT_A_TIME, BOUNDED_WAIT];
@@ -119,13 +119,13 @@ fn validate(config: Configured<'_, Bully>) -> Option<String> {
         (least(config.heartbeat), "heartbeat must be at least 1ms"),
         (
             config.coordinator < config.answer + delay,
-            "coordinator must be at least 1.5 times answer: the node that answered first waits \
-             for answers itself, and then its announcement takes up to half of that time",
+            "coordinator must be at least 1.5 times answer: the higher node first waits for replies itself, and \
+             then its announcement takes up to half of that time",
         ),
         (
             config.silence < config.heartbeat + delay,
-            "silence must be at least heartbeat plus half of answer, the longest time that a \
-             message may take; otherwise every leader counts as dead",
+            "silence must be at least heartbeat plus half of answer (the longest message delay); otherwise a \
+             live leader counts as dead",
         ),
     ])
 }

@@ -12,8 +12,8 @@ planted_bugs! {
         "A node adds itself to the list without checking whether the list already contains it.",
         "a mistake that puts the node that ends the round on the list twice";
     RingCoordinatorFromStaleList "ring-coordinator-from-stale-list" [BOUNDED_WAIT LEADERS_AGREE] [Crash]
-        "A node watches a new leader only after the leader's first message. If the leader dies \
-         before it, no node notices.",
+        "A node starts to monitor a new leader only at the leader's first message. If the leader dies before \
+         that, no node notices.",
         "the highest node on the list may have crashed since, so nodes must watch it from its \
          announcement on";
     RingDeadSuccessorNotSkipped "ring-dead-successor-not-skipped" [LEADERS_AGREE] [Crash]
@@ -30,15 +30,15 @@ planted_bugs! {
         "texts call concurrent elections harmless, but their lists may differ, and then their \
          leaders differ too";
     CrForwardSmaller "cr-forward-smaller" [SMALLER_SWALLOWED] []
-        "A node forwards names that are lower than its own.",
+        "A node forwards candidates whose numbers are lower than its own.",
         "Le Lann's ring does this and takes n^2 messages; Chang and Roberts 1979 improve on it";
     CrElectedNotStopped "cr-elected-not-stopped" [BOUNDED_HOPS] []
         "The leader forwards its own announcement after it has gone around the ring.",
         "a mistake in restatements of the second round";
     CrParticipantFlagMissing "cr-participant-flag-missing" [OWN_NAME_ONCE] []
-        "A node sends its own name again for every lower name that arrives.",
+        "A node nominates itself again for every lower candidate that arrives.",
         "without the participant flag, the number of messages grows quickly";
     CrDeadMax "cr-dead-max" [BOUNDED_HOPS] [Crash]
-        "The name of a dead node circulates forever, because no node removes it.",
+        "The message that nominates a dead node circulates forever, because no node removes it.",
         "Chang and Roberts 1979 assume that no node fails during an election";
 }

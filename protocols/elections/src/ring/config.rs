@@ -12,7 +12,7 @@ pub enum Algorithm {
     /// The message collects all live nodes (Tanenbaum and van Steen).
     #[default]
     List,
-    /// The message carries the highest name so far (Chang and Roberts).
+    /// The message carries the highest node number so far (Chang and Roberts).
     ChangRoberts,
 }
 
@@ -21,21 +21,21 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// `list`: the message collects all live nodes (Tanenbaum and van Steen). `chang-roberts`: the message
-    /// carries the highest name so far.
+    /// What the election message carries around the ring. `list`: a list of all live nodes (Tanenbaum and van Steen).
+    /// `chang-roberts`: only the highest node number so far.
     pub algorithm: Algorithm = Algorithm::List,
     /// Order of the nodes on the ring, by number from 1, for example `[3, 1, 2]`. Nodes that are not named
     /// follow in numerical order.
     pub order: Vec<u32> = Vec::new(),
-    /// Time limit for a neighbour's acknowledgement. After it, the neighbour is skipped. At least two message
+    /// How long a node waits for its neighbour's acknowledgement before it skips that neighbour. At least two message
     /// delays plus the time to handle a message.
     pub answer: Span = Span::millis(25),
     /// Time between two heartbeats of the leader.
     pub heartbeat: Span = Span::millis(50),
-    /// Time without a heartbeat after which a leader counts as dead. At least `heartbeat` plus one message
-    /// delay.
+    /// The failure-detection timeout: a leader counts as dead after this time without a heartbeat. At least
+    /// `heartbeat` plus one message delay.
     pub silence: Span = Span::millis(100),
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

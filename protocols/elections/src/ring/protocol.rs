@@ -14,23 +14,19 @@ pub(super) use crate::properties::*;
 pub(super) const BOUNDED_HOPS: Property =
     Property::safety("bounded-hops", "no message goes around the ring more than twice");
 pub(super) const LIST_ONCE: Property =
-    Property::safety("list-once", "a list contains each node once, in ring order");
-pub(super) const SMALLER_SWALLOWED: Property = Property::safety(
-    "smaller-swallowed",
-    "a node does not forward a name that is lower than its own",
-);
+    Property::safety("list-once", "an election message lists each node once, in ring order");
+pub(super) const SMALLER_SWALLOWED: Property =
+    Property::safety("smaller-swallowed", "a node never forwards a candidate with a lower number");
 pub(super) const OWN_NAME_ONCE: Property = Property::safety(
     "own-name-once",
-    "a node that takes part in an election does not send its name again when a lower name arrives",
+    "a node in an election does not nominate itself a second time",
 );
 pub(super) const LATER_ELECTION_STANDS: Property = Property::safety(
     "later-election-stands",
     "a node never returns to the leader of an earlier election",
 );
-pub(super) const BOUNDED_WAIT: Property = Property::safety(
-    "bounded-wait",
-    "a node never waits without a time limit for the end of an election or for the new leader's first message",
-);
+pub(super) const BOUNDED_WAIT: Property =
+    Property::safety("bounded-wait", "every wait for an election or a new leader has a timeout");
 
 const CLOSED_FORMS: &[ClosedForm] = &[ClosedForm {
     measure: "messages-per-election",
@@ -52,8 +48,7 @@ impl Protocol for Ring {
     ];
 
     fn about() -> &'static str {
-        "leader election on a ring, with node lists (Tanenbaum and van Steen) or by Chang and \
-         Roberts (1979)"
+        "leader election on a ring, by a list of live nodes (Tanenbaum and van Steen) or by Chang and Roberts (1979)"
     }
 
     /// Describes what ring elections promise, how the simulator checks it, and which clusters they support.
@@ -120,8 +115,8 @@ fn validate(config: Configured<'_, Ring>) -> Option<String> {
         (least(config.heartbeat), "heartbeat must be at least 1ms"),
         (
             config.silence < config.heartbeat + Span(config.answer.0 / 2),
-            "silence must be at least heartbeat plus half of answer, the longest time that a \
-             message may take; otherwise every leader counts as dead",
+            "silence must be at least heartbeat plus half of answer (the longest message delay); otherwise a \
+             live leader counts as dead",
         ),
     ])
 }

@@ -34,25 +34,24 @@ planted_bugs! {
         "an off-by-one error, in practice";
     TimeoutIsFailureNoFence "timeout-is-failure-no-fence"
         [SAGA_ATOMICITY REVERSE_ORDER CONSERVATION] [Cut]
-        "A step without an answer in time counts as failed, but nothing prevents it from running \
-         later.",
+        "A step that times out counts as failed, but nothing prevents it from running later.",
         "the same kind of fault as Seata's suspension";
     OrchestratorForgetsInflight "orchestrator-forgets-inflight" [STEPS_ONCE] [Crash]
         "After a restart, an orchestrator repeats the current step with a new idempotency key.",
         "in practice, workflows that restart after the last completed step";
     RetryAfterPivotAborts "retry-after-pivot-aborts" [NO_RETURN_PAST_PIVOT] []
-        "A saga is undone because a step after the pivot cannot run at the moment.",
+        "A saga is undone because a step after the pivot fails temporarily.",
         "violates Richardson, section 4.3.2: retriable steps";
     CompensationFailureIgnored "compensation-failure-ignored" [SAGA_ATOMICITY REVERSE_ORDER] []
-        "A compensation that cannot run at the moment counts as done.",
+        "A compensation that fails temporarily counts as done.",
         "in practice, handlers that log the error and continue";
     TerminalRedeliveryReruns "terminal-redelivery-reruns" [STEPS_ONCE] [Duplicate]
         "A service forgets a step when its event is acknowledged. It runs the step again when the \
          request arrives again.",
         "booking #23, blocker 4: an event is handled although the saga is complete";
     OutboxGapSkip "outbox-gap-skip" [OUTBOX_DRAINS] [Loss]
-        "A service remembers only the highest event number that it has sent, and skips lower \
-         numbers that it has not sent.",
+        "A service tracks only the highest event number that it has sent, so it skips unsent events with lower \
+         numbers.",
         "postgresql-event-sourcing #2; Eventuous #222";
     OutboxParallelRelay "outbox-parallel-relay" [ORDER_PER_KEY] []
         "A service sends the next event about an item before the previous one is acknowledged.",
@@ -61,7 +60,7 @@ planted_bugs! {
         "A service acknowledges an event before it has handled it.",
         "booking #23: the consumer's automatic commit";
     ChoreoMissedEventNoTimeout "choreo-missed-event-no-timeout" [SAGAS_END] [Crash]
-        "After an event was given up, no service asks about the state of its saga.",
+        "When an event cannot be delivered, no service asks about its saga, so the saga never ends.",
         "in practice, choreographies without a watchdog";
     SemanticLockNotReleased "semantic-lock-not-released" [LOCKS_RELEASED] []
         "A compensation does not release the semantic lock of its step.",

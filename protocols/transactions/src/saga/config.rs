@@ -16,7 +16,7 @@ pub enum Style {
     Choreographed,
 }
 
-/// What happens when a saga needs data that an open saga has changed.
+/// What happens when a saga needs data that an unfinished saga has changed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Locks {
@@ -34,23 +34,23 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// `orchestrated`: an orchestrator calls one service after another. `choreographed`: each service starts
-    /// when it receives the event of the previous step.
+    /// How the steps are coordinated. `orchestrated`: an orchestrator calls one service after another.
+    /// `choreographed`: each service starts when it receives the event of the previous step.
     pub style: Style = Style::Orchestrated,
     /// If true, the second node is a standby for the orchestrator, and the last node stores the log of both. Needs
     /// `style = "orchestrated"`.
     pub fail_over: bool = false,
-    /// What happens when a saga needs data that an open saga has changed. `none`: it changes the data; there
-    /// are no semantic locks. `refuse`: its step is refused and the saga is undone; after the pivot step, it
-    /// waits. `wait`: its step waits for the end of the other saga, at most for `step-timeout`.
+    /// What happens when a saga needs data that an unfinished saga has changed. `none`: it changes the data; there
+    /// are no semantic locks. `refuse`: its step is refused and the saga is undone; after the pivot step, it waits.
+    /// `wait`: its step waits for the end of the other saga, at most for `step-timeout`.
     pub locks: Locks = Locks::None,
-    /// Time that an orchestrator waits for an answer before it asks again. At least 1 ms.
+    /// Time that an orchestrator waits for a reply before it asks again. At least 1 ms.
     pub resend: Span = Span::millis(50),
     /// Time limit for each step up to the pivot step. If a step takes longer, the saga is undone. Longer than `resend`.
     pub step_timeout: Span = Span::millis(400),
     /// Time that a service waits for the acknowledgement of an event before it sends the event again. At least 1 ms.
     pub redelivery: Span = Span::millis(50),
-    /// Number of times that an event is sent before it becomes a dead letter. 0: no limit.
+    /// Number of times that an event is sent before the service sets it aside as a dead letter. 0: no limit.
     pub deliveries: u32 = 20,
     /// Time after which the first service asks what became of a choreographed saga that has not ended. It asks again
     /// after the same time. At least 1 ms.
@@ -59,10 +59,9 @@ pub struct Config {
     pub heartbeat: Span = Span::millis(50),
     /// Time without a heartbeat after which the standby takes over. Longer than `heartbeat`.
     pub takeover: Span = Span::millis(250),
-    /// Probability that a service cannot run a local transaction and must be asked again, at most `"50%"`.
-    /// `"0%"`: never.
+    /// Probability that a local transaction fails temporarily and must be retried, at most `"50%"`. `"0%"`: never.
     pub hiccups: Chance = Chance::default(),
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }
@@ -103,12 +102,11 @@ impl Config {
             (least(self.heartbeat), "heartbeat must be at least 1ms"),
             (
                 self.step_timeout <= self.resend,
-                "step-timeout must be longer than resend; otherwise no step is requested twice",
+                "step-timeout must be longer than resend; otherwise a step times out before its first retry",
             ),
             (
                 self.takeover <= self.heartbeat,
-                "takeover must be longer than heartbeat; otherwise every orchestrator counts as \
-                 dead",
+                "takeover must be longer than heartbeat; otherwise the standby replaces a live orchestrator",
             ),
             (
                 self.fail_over && self.style == Style::Choreographed,

@@ -18,7 +18,8 @@ pub const ADDITIONS: Additions =
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Listed {
-    /// The steps in their order: `{ name = "book hotel", service = "hotels", refusal = "10%" }`.
+    /// The steps of your saga, in order. Each is a table such as
+    /// `{ name = "book hotel", service = "hotels", refusal = "10%" }`.
     steps: Vec<OwnStep>,
 }
 
@@ -26,33 +27,35 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct OwnStep {
-    /// What reports call it. Required.
+    /// The name of the step in reports. Required.
     pub name: String = String::new(),
-    /// The service that runs it. Default: one of its own.
+    /// The service that runs the step. Default: a separate service for this step.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<String> = None,
     /// How long the service works before the step takes effect.
     pub duration: SpanRange = SpanRange::millis(10, 10),
-    /// The probability that the service refuses it. Default: `"0%"`.
+    /// The probability that the service refuses the step, which undoes the saga. Default: `"0%"`.
     #[serde(skip_serializing_if = "is_default")]
     pub refusal: Chance = Chance::NEVER,
-    /// `compensatable`: it can be undone. `pivot`: after it, the saga must complete. `retriable`: it is repeated until
-    /// it succeeds. Default: retriable after the pivot, and otherwise compensatable.
+    /// The kind of step. `compensatable`: it can be undone. `pivot`: after it, the saga must complete. `retriable`:
+    /// it is repeated until it succeeds. Default: retriable after the pivot, and otherwise compensatable.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<StepKind> = None,
-    /// If false, each copy of its request takes effect. Default: `true`.
+    /// If false, a retried or duplicated request runs the step again. Default: `true`.
     #[serde(skip_serializing_if = "bool::clone")]
     pub idempotent: bool = true,
-    /// `idempotent`, `not-idempotent`, `missing`, or `not-needed` for a step that only reads. Default: `"idempotent"`.
+    /// How the action that undoes the step behaves: `idempotent`, `not-idempotent`, `missing`, or `not-needed` for a
+    /// step that only reads. Default: `"idempotent"`.
     #[serde(skip_serializing_if = "is_default")]
     pub compensation: Compensation = Compensation::Idempotent,
-    /// How often its request or that of its compensation is repeated before it is given up. Default: no limit.
+    /// Maximum number of retries of the step, or of its compensation. Default: no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retries: Option<u32> = None,
-    /// If true, the service accepts the step even after its compensation. Default: `false`.
+    /// If true, the service runs the step even if its request arrives after its compensation. Default: `false`.
     #[serde(skip_serializing_if = "is_default")]
     pub accepts_late: bool = false,
-    /// If false, the service sends its event from memory, so a crash can lose it. Default: `true`.
+    /// If false, the service has no transactional outbox and sends its event from memory, so a crash can lose it.
+    /// Default: `true`.
     #[serde(skip_serializing_if = "bool::clone")]
     pub outbox: bool = true,
 }

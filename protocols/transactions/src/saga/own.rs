@@ -55,7 +55,7 @@ pub(super) fn objection(design: &Design, text: &str) -> Option<String> {
     let is_wrong = plan.named(&name).is_none_or(|step| step as usize > refusable);
     is_wrong.then(|| {
         format!(
-            "the saga has no such step that can be refused; write {}",
+            "this is not a step of the saga that can be refused; write {}",
             sim_core::words::either(&names)
         )
     })

@@ -91,7 +91,7 @@ impl<S: Sagas> Protocol for Saga<S> {
             .validate(|options| {
                 if S::IS_LISTED && options.locks != Locks::None {
                     let why =
-                        "`locks` needs shared data, which listed steps do not have; remove it";
+                        "`locks` needs shared data, which the steps in `steps` do not have; remove it";
                     return Some(why.into());
                 }
                 options.complaint()

@@ -13,23 +13,22 @@ planted_bugs! {
         "violates the rule of presumed abort: Mohan and others, 1986; horizontal-scaling-convex \
          #101";
     PresumeAbortWhilePreparing "presume-abort-while-preparing" [OUTCOMES_AGREE PRESUMPTION] []
-        "The coordinator answers \"aborted\" when it is asked about a transaction whose votes it \
-         is still collecting.",
+        "The coordinator replies \"aborted\" when it is asked about a transaction whose votes it is still collecting.",
         "citus #1030 and #2095";
     ForgetBeforeAllAcks "forget-before-all-acks" [FORGOTTEN_WHEN_ALL_KNOW OUTCOMES_AGREE] []
-        "The coordinator writes END after the first acknowledgement instead of the last.",
+        "The coordinator forgets a transaction (writes END) after the first acknowledgement instead of the last.",
         "violates presumed abort: Mohan and others, 1986";
     PresumeCommitWithoutInitiation "presume-commit-without-initiation" [OUTCOMES_AGREE WRITE_AHEAD] [Crash]
         "Under presumed commit, the coordinator does not log the participants before the vote.",
         "Lampson and Lomet, A New Presumed Commit Optimization, VLDB 1993";
     TimeoutAbortWhenPrepared "timeout-abort-when-prepared" [NEVER_ALONE OUTCOMES_AGREE] []
-        "A participant that has voted yes aborts when it gets no answer in time.",
+        "A participant that has voted yes aborts when the decision does not arrive in time.",
         "heuristic decisions; compare Bitronix #59";
     CoopPreparedMeansCommit "coop-prepared-means-commit" [NEVER_ALONE OUTCOMES_AGREE] []
-        "If all participants that answer are in doubt, they commit.",
+        "A participant that has voted yes commits if all other participants have voted yes too and know no outcome.",
         "a misreading of three-phase commit: Skeen, Nonblocking Commit Protocols, 1981";
     CoopInitAnswersLaterYes "coop-init-answers-later-yes" [OUTCOMES_AGREE] []
-        "A participant answers another one that it aborts, but later votes yes.",
+        "A participant replies to another one that it will abort, but later votes yes.",
         "violates cooperative termination: Bernstein, Hadzilacos and Goodman, 1987, section 7.4";
     VoteCountNotSet "vote-count-not-set" [COMMIT_NEEDS_EVERY_YES] [Duplicate]
         "The coordinator counts vote messages instead of the participants that have voted.",
@@ -43,8 +42,8 @@ planted_bugs! {
         [OUTCOMES_AGREE OUTCOME_STANDS COMMIT_NEEDS_EVERY_YES CONSERVES_MONEY PRESUMPTION
          FORGOTTEN_WHEN_ALL_KNOW NEVER_ALONE ALL_END TOLD_THE_TRUTH WRITE_AHEAD]
         [Crash]
-        "After a restart, the coordinator numbers its transactions from 1 again, so old votes and \
-         answers count for new transactions.",
+        "After a restart, the coordinator numbers its transactions from 1 again, so old votes and replies count \
+         for new transactions.",
         "scalardb PR #2135: two transactions with the same id";
     LocksNotRebuilt "locks-not-rebuilt" [IN_DOUBT_LOCKS] [Crash]
         "After a restart, a participant does not lock the data of transactions that are in doubt.",
@@ -70,8 +69,7 @@ planted_bugs! {
         "A checkpoint contains committed data, but not the transactions that are in doubt.",
         "greenplum PR #9940: the checkpoint omits half-committed transactions";
     AnswersForgotten "answers-forgotten" [RUNS_ONCE] [Crash]
-        "After a restart, the coordinator has forgotten its answers and executes repeated requests \
-         again.",
+        "After a restart, the coordinator has forgotten its replies to clients and executes retried requests again.",
         "no client sessions: Ongaro's thesis, section 6.3";
     AckBeforeForce "ack-before-force" [WRITE_AHEAD OUTCOMES_AGREE] [Crash]
         "A participant acknowledges an outcome before the outcome is on its disk.",

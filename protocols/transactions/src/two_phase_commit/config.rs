@@ -10,37 +10,37 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// Outcome of a transaction that is not in the coordinator's log. `presumed-nothing`: none; both outcomes
-    /// are logged and acknowledged. `presumed-abort`: aborted; aborts are neither logged nor acknowledged.
-    /// `presumed-commit`: committed; commits are not acknowledged, but the participants are logged before the
-    /// vote.
+    /// What the coordinator presumes about a transaction that is not in its log. `presumed-nothing`: nothing; both
+    /// outcomes are logged and acknowledged. `presumed-abort`: aborted; aborts are neither logged nor acknowledged.
+    /// `presumed-commit`: committed; commits are not acknowledged, but the participants are logged before the vote.
     pub variant: Variant = Variant::default(),
-    /// If true, a participant that only read data ends with its vote and writes nothing to disk.
+    /// If true, a participant that only read data skips the second phase and writes nothing to disk.
     pub read_only: bool = true,
-    /// If true, a participant that is in doubt also asks the other participants (cooperative termination). If
-    /// false, it asks only the coordinator.
+    /// If true, a participant that has voted yes and waits for the outcome also asks the other participants
+    /// (cooperative termination). If false, it asks only the coordinator.
     pub cooperative: bool = true,
     /// How deadlocks are resolved. `wait-die`: an older transaction waits for a lock, a younger one aborts.
     /// `wound-wait`: an older transaction aborts the younger one that holds the lock, unless that one is in
     /// doubt; a younger one waits. `time-out`: every transaction waits for at most `lock-wait`.
     pub deadlock: Deadlock = Deadlock::default(),
-    /// Time that the coordinator waits for an answer before it sends the message again.
+    /// Time that the coordinator waits for a reply before it sends the message again.
     pub retry: Span = Span::millis(100),
-    /// Time limit for the work of a transaction, and the same limit again for its votes. If one is exceeded,
-    /// the coordinator aborts the transaction.
+    /// How long the coordinator waits for the participants to do their work, and then again for their votes, before
+    /// it aborts the transaction.
     pub give_up: Span = Span::secs(1),
     /// Time that a participant waits for PREPARE before it aborts its part of the transaction.
     pub idle: Span = Span::secs(1),
     /// Maximum time that a transaction waits for a lock.
     pub lock_wait: Span = Span::millis(500),
-    /// Time that a participant is in doubt before it asks for the outcome. It asks again after the same time.
+    /// How long a participant waits after its yes vote before it asks for the outcome. It repeats the question at
+    /// this interval.
     pub inquire: Span = Span::millis(200),
     /// Number of log records after which a node replaces them by a checkpoint.
     pub checkpoint: u32 = 64,
-    /// Maximum number of client sessions that a node keeps. If there are more, the least recently used
-    /// session expires.
+    /// Maximum number of client sessions that a node keeps to detect retried requests. If there are more, the least
+    /// recently used session expires.
     pub sessions: u32 = 1_000,
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

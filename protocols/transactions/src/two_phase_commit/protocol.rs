@@ -25,7 +25,7 @@ impl Protocol for TwoPhaseCommit {
     ];
 
     fn about() -> &'static str {
-        "atomic commit at all sites or at none; blocks while the coordinator is down (Gray, 1978)"
+        "a transaction commits on all nodes or on none; blocks while the coordinator is down (Gray, 1978)"
     }
 
     /// Describes what two-phase commit promises, how the simulator checks it, and which clusters it supports.
