@@ -50,7 +50,10 @@ pub enum Fate {
 }
 
 /// The node that a client asks first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize,
+)]
+#[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Route {
     /// The node that has answered last, or that another node has named as the leader.

@@ -26,6 +26,7 @@ use sim_core::latency::SiteLatency;
 use sim_core::measure::{Measure, with_own};
 use sim_core::outcome::{Evidence, Finding, Notes, Outcome, Rule, Samples, Verdict};
 use sim_core::reach::event_name;
+use sim_core::requests::Route;
 use sim_core::summary::{
     FiredSummary, Hunt, MeasureSummary, OpenWaits, PropertyTally, SeedViolation, Summary, Tally,
     WarningSummary,
@@ -94,6 +95,9 @@ pub struct Collector {
     /// The kinds of fault that lifted a promise.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     beyond: BTreeSet<FaultKind>,
+    /// Where the clients have sent their writes, and their reads. Seeds can differ in this.
+    #[serde(default)]
+    routes: [BTreeSet<Route>; 2],
     operations: u64,
     keys: u64,
     virtual_time: Span,
@@ -148,6 +152,9 @@ impl Collector {
         self.operations += outcome.operations;
         self.keys += outcome.keys;
         self.virtual_time += outcome.lasted;
+        for (routes, route) in self.routes.iter_mut().zip(outcome.requests.routes) {
+            routes.extend(route);
+        }
         self.digest = self.digest.wrapping_add(stable_hash(&(seed, outcome.digest)));
         if self.tally.run == 1 {
             // The summary of a single run shows that run's own digest.
@@ -404,6 +411,9 @@ impl Collector {
         }
         self.keep_undecided(other.undecided);
         self.beyond.extend(other.beyond);
+        for (routes, theirs) in self.routes.iter_mut().zip(other.routes) {
+            routes.extend(theirs);
+        }
         self.excuses.extend(other.excuses);
         self.keep_missed(other.missed);
         for (runs, claim) in other.open_claims.into_values() {
@@ -520,6 +530,7 @@ impl Collector {
         let own_measures = runner.entry().own_measures();
         let measures = with_own(&own_measures);
         let tries_all_points = scenario.keys.crash_points == Some(CrashPoints::All);
+        let algorithm = common::Textbook::of(runner.options());
         let why_unserved = self.reasons.get(UNSERVED).map(|(_, why)| why.clone());
 
         let mut summary = Summary {
@@ -527,6 +538,7 @@ impl Collector {
             scenario: runner.name.to_owned(),
             title: scenario.title.clone(),
             protocol: runner.subject.protocol.clone(),
+            algorithm: algorithm.map(|entry| entry.name().to_owned()).unwrap_or_default(),
             product: warnings::product(runner),
             planted: runner.planted.clone(),
             own_bugs: runner.own_bugs(),
@@ -576,6 +588,8 @@ impl Collector {
             small: None,
             reduced: None,
             chosen: Vec::new(),
+            routes: String::new(),
+            has_built_in_expectations: false,
             never: Vec::new(),
             hunt: None,
         };
@@ -584,6 +598,10 @@ impl Collector {
         let advice = slow_network::advice(runner, &summary);
         for note in advice.iter().chain(&scenario.keys.assumptions) {
             summary.notes.add(note, None);
+        }
+        if !summary.latencies.is_empty() && self.routes.iter().all(|routes| routes.len() <= 1) {
+            let routes = self.routes.each_ref().map(|routes| routes.first().copied());
+            summary.routes = crate::compare::describe_routes(routes, &summary);
         }
         summary.causes = self.signs.causes(&summary);
         let failed = summary.failures().next().map(|failure| failure.seed);

@@ -139,19 +139,19 @@ fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally
 
 /// Returns the row of one promise.
 fn promise(summary: &Summary, details: &Details<'_>, tally: &PropertyTally, runs: &Runs) -> Row {
-        // If some runs were not covered or not judged, the row says so in place of the meaning.
-        let (result, style) = result(runs);
-        let about = if runs.unpromised > 0 && runs.broken == 0 {
-            let failed = counted(runs.unpromised, "run");
-            format!("failed in {failed}, under faults that it does not cover")
-        } else if runs.not_judged == 0 {
-            meaning(tally, summary, details)
-        } else if runs.is_open() {
-            format!("not judged: {}", tally.why_not)
-        } else {
-            not_judged_in(runs.not_judged, tally)
-        };
-        Row { cells: [tally.property.clone(), about, result], style }
+    // If some runs were not covered or not judged, the row says so in place of the meaning.
+    let (result, style) = result(runs);
+    let about = if runs.unpromised > 0 && runs.broken == 0 {
+        let failed = counted(runs.unpromised, "run");
+        format!("failed in {failed}, under faults that it does not cover")
+    } else if runs.not_judged == 0 {
+        meaning(tally, summary, details)
+    } else if runs.is_open() {
+        format!("not judged: {}", tally.why_not)
+    } else {
+        not_judged_in(runs.not_judged, tally)
+    };
+    Row { cells: [tally.property.clone(), about, result], style }
 }
 
 /// An assertion or a test of an application.

@@ -21,7 +21,8 @@ pub(crate) fn tables(all: &[SiteLatency]) -> Vec<Table> {
 
     let heads = &["requests", "before any fault", "during faults", "after faults"];
     let notes = vec![
-        "Each cell has the p50 latency of the successful requests, and their p99 in brackets.".into(),
+        "Each cell has the p50 latency of the successful requests, and their p99 in brackets."
+            .into(),
     ];
     Vec::from_iter((!rows.is_empty()).then_some(Table {
         title: "Latency by site",

@@ -69,7 +69,7 @@ pub(crate) fn is_general(property: &str) -> bool {
 /// The properties that mean the same for every protocol, in a few words.
 pub(super) fn general(property: &str) -> Option<&'static str> {
     Some(match property {
-        "linearizable" => "each operation takes effect atomically, in real-time order",
+        "linearizable" => "operations appear atomic, in an order that respects real time",
         "writes-again" => "the cluster accepts a write again after the faults",
         "nodes-recover" => "each node is ready and responds again after the faults",
         "serializable" => "transactions act as if they ran one after the other",

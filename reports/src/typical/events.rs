@@ -398,7 +398,11 @@ impl Collector<'_> {
         if let Some((waited, Some(at))) = Self::unusual_wait(outcome, "start-up") {
             let waited = brief(waited);
             let weight = if outage.is_some() { CONSEQUENCE } else { OUTAGE };
-            self.add(at, weight, format!("clients get their first response, after waiting for {waited}"));
+            self.add(
+                at,
+                weight,
+                format!("clients get their first response, after waiting for {waited}"),
+            );
         }
 
         // Report an outage of writes alone, if a fault has hit a node and it is over twice as long as any other.
@@ -456,8 +460,7 @@ impl Collector<'_> {
                 format!("this ends an outage of {waited}, counted from the first fault")
             }
             Some(at) => {
-                let mut words =
-                    format!("clients get responses again, after an outage of {waited}");
+                let mut words = format!("clients get responses again, after an outage of {waited}");
                 if let Some(node) = self.awaited_follower(Time(start.midpoint(at.0)), outcome) {
                     words +=
                         &format!("; all had asked {node}, which was down (see clients.timeout)");

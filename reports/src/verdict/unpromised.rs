@@ -35,7 +35,10 @@ pub(super) fn sentence(summary: &Summary) -> Option<String> {
     };
 
     let names = leading_names(&all);
-    Some(format!("{names} failed{in_runs}, but {} does not promise {them} here", guarantor(summary)))
+    Some(format!(
+        "{names} failed{in_runs}, but {} does not promise {them} here",
+        guarantor(summary)
+    ))
 }
 
 /// Returns a line that says why these failures do not count, and a line that says how to make them count.

@@ -18,6 +18,8 @@ mod theory;
 pub use guarantees::{Host, guarantees};
 pub use matrix::matrix;
 
+pub(crate) use terms::routes as describe_routes;
+
 use crate::format::Statistic;
 use crate::run::{Case, Runner};
 use crate::tally::Collector;

@@ -38,7 +38,7 @@ pub(super) fn settings(runner: &Runner<'_>, times: &[(String, String)]) -> Vec<(
 }
 
 /// Which node the clients ask first, for writes and for reads. Empty if they do not say.
-pub(super) fn routes(routes: [Option<Route>; 2], summary: &Summary) -> String {
+pub(crate) fn routes(routes: [Option<Route>; 2], summary: &Summary) -> String {
     let has = |name| summary.measure(name).is_some_and(|measure| measure.max > 0);
     let words = |route| match route {
         Route::Leader if has("transactions") => "the node that starts transactions",

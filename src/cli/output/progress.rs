@@ -196,7 +196,7 @@ impl Progress {
             if seeds == 1 { "" } else { "s" },
             real.as_secs_f64(),
             if jobs == 1 { "" } else { "s" },
-            virtual_time.short(),
+            reports::words::spelled(virtual_time),
         ));
     }
 }

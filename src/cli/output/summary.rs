@@ -59,7 +59,8 @@ pub fn print(
 
     // With `--quiet`, a scenario that passes shows only its warnings.
     if app.manner.quiet && summary.verdict() == Verdict::Holds {
-        for warning in text::warnings(&summary, false) {
+        let unpromised = reports::verdict::unpromised_failures(&summary);
+        for warning in unpromised.into_iter().chain(text::warnings(&summary, false)) {
             app.warn(&format!("{name}: {warning}"));
         }
     } else {
@@ -96,6 +97,8 @@ fn print_text(
 
     // Hide the step-by-step view of small runs for a regression: it is small only because it was reduced.
     let mut named = Summary { scenario: name, ..summary.clone() };
+    named.has_built_in_expectations = scenarios::library::named(&summary.scenario).is_some()
+        && !overrides::typed().contains("expect");
     if runner.regression().is_some() && !stories.is_empty() && !app.manner.verbose {
         named.small = None;
     }
@@ -155,7 +158,13 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
     }
     let trace = ran.trace.unwrap_or_default();
     let replay = single_run::by_seed(runner, seed);
-    let render = if is_brief(app, summary) { typical::brief } else { typical::text };
+    let render = if is_brief(app, summary) {
+        typical::brief
+    } else if app.manner.verbose {
+        typical::text
+    } else {
+        typical::short
+    };
     let runs_represented = if missed.is_some() { 1 } else { summary.seeds.run };
     Some(render(&ran.outcome, &trace, (runs_represented, &replay), layout(app)))
 }

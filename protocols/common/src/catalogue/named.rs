@@ -408,13 +408,17 @@ where
     fn read_load(&self, load: &str, mut rest: Spanned<DeValue<'_>>) -> Result<Options, Error> {
         let loads = ClientOf::<P>::loads();
         let Some((_, begin)) = loads.into_iter().find(|(name, _)| *name == load) else {
-            return Err(serde::de::Error::custom(format!("{} has no workload `{load}`", self.name)));
+            return Err(serde::de::Error::custom(format!(
+                "{} has no workload `{load}`",
+                self.name
+            )));
         };
         let added = additions::take(&self.of_clients(), &mut rest)?;
         let given = Load::<P>::deserialize(ValueDeserializer::from(rest.clone()))?;
         let load: Load<P> = overlay(&begin, &given, &keys(&rest))?;
         if ClientOf::<P>::changes_members(&load) && !P::CHANGES_MEMBERS {
-            let why = format!("{} does not support the membership changes of this workload", self.name);
+            let why =
+                format!("{} does not support the membership changes of this workload", self.name);
             return Err(serde::de::Error::custom(why));
         }
         match ClientOf::<P>::load_complaint(&load) {

@@ -10,10 +10,8 @@ use std::cell::Cell;
 use std::fmt::{Arguments, Debug};
 
 /// Checked for the protocols that declare their [`Duties`].
-pub const DUTIES: Property = Property::safety(
-    "duties",
-    "a node takes each step of the algorithm exactly when it is due",
-);
+pub const DUTIES: Property =
+    Property::safety("duties", "a node takes each step of the algorithm exactly when it is due");
 
 /// The error completes the sentence "the node did not …".
 pub type Due = Result<(), &'static str>;

@@ -96,7 +96,9 @@ impl Fixed {
                 FaultKind::Crash => {
                     "it is only for unmodified programs; the nearest fault is `crash` with disk = \"kept\""
                 }
-                FaultKind::Pause => "it is only for unmodified programs; the nearest fault is `pause`",
+                FaultKind::Pause => {
+                    "it is only for unmodified programs; the nearest fault is `pause`"
+                }
                 _ => "it is only for unmodified programs",
             });
         }

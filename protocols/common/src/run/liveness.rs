@@ -337,14 +337,11 @@ fn served(observers: &General, has_clients: bool, settle: Span, lacking: Option<
 
     let waited = observers.measures.wanting(observers.catch_up.healed() + settle);
     match waited {
-        Span::ZERO => {
-            Recovery::Open("no client sent a request after the faults".to_owned())
-        }
+        Span::ZERO => Recovery::Open("no client sent a request after the faults".to_owned()),
         // In less than half of the recovery time, the missing success proves nothing.
-        short if short < Span(settle.0 / 2) => Recovery::Open(format!(
-            "clients waited only {} after the faults",
-            short.short()
-        )),
+        short if short < Span(settle.0 / 2) => {
+            Recovery::Open(format!("clients waited only {} after the faults", short.short()))
+        }
         _ => Recovery::Late("no new operation succeeded".to_owned()),
     }
 }
