@@ -117,6 +117,45 @@ fn failures_of_an_own_saga_and_their_reduced_scenarios_fail_again() {
 }
 
 #[test]
+fn failures_of_two_phase_commit_and_their_shrunk_scenarios_fail_again() {
+    let room = room_with(&["317a4b36/failures"]);
+    for (property, fingerprint) in [("write-ahead", "87dfed"), ("outcomes-agree", "4ced25")] {
+        let name = format!("317a4b36/failures/two-phase-commit-swarm-{property}-{fingerprint}");
+        let replayed = room.run(&format!("replay {name}.json"));
+        assert!(matches!(replayed.code, Some(1 | 4)), "{}", replayed.err);
+        assert!(replayed.out.contains(property), "{}", replayed.out);
+
+        let run = room.run(&format!("run {name}.toml --format json")).ended(1).json();
+        let broken = run["broken"].as_array().expect("a list");
+        assert!(broken.iter().any(|found| found["fingerprint"] == fingerprint), "{broken:?}");
+    }
+}
+
+#[test]
+fn a_known_failure_is_still_accepted() {
+    let room = room_with(&["317a4b36/known.toml"]);
+    let run = room.run("run 317a4b36/known.toml --format json").ended(0).json();
+    assert_eq!(run["verdict"], "holds");
+
+    let known = &run["known-failures"][0];
+    assert_eq!(known["name"], "vote");
+    assert_eq!(known["property"], "monotonicity");
+    assert!(known["runs"].as_u64().is_some_and(|runs| runs > 0), "{known}");
+}
+
+#[test]
+fn reads_from_the_nearest_node_still_meet_their_expectation() {
+    let room = room_with(&["317a4b36/nearest.toml"]);
+    let runs = room.run("run 317a4b36/nearest.toml --format json").ended(0).json_lines();
+    assert_eq!(runs.len(), 2);
+    for run in runs {
+        assert_eq!(run["verdict"], "holds");
+        assert_eq!(run["expectations"][0]["text"], "response-time.p99 < 2s");
+        assert_eq!(run["expectations"][0]["met"], true);
+    }
+}
+
+#[test]
 fn own_sites_own_sagas_and_starting_states_still_run() {
     let room = room_with(&["d34c86ab/scenarios"]);
     for name in ["given-figure-7", "given-figure-8", "matrix", "own-saga", "regions"] {
@@ -184,6 +223,7 @@ fn sized_every_scenario_that_shipped_is_still_valid() {
     gather(&released().join("432139ae/scenarios"), &mut files);
     gather(&released().join("cb6a3f98/scenarios"), &mut files);
     gather(&released().join("2059e44e/scenarios"), &mut files);
+    gather(&released().join("317a4b36/scenarios"), &mut files);
     assert!(files.len() > 300, "{}", files.len());
     let room = Room::new();
     files.sort();
@@ -197,7 +237,7 @@ fn sized_every_scenario_that_shipped_is_still_valid() {
 #[test]
 #[ignore = "`.ci/run` runs it"]
 fn long_results_in_json_have_all_fields_that_they_had() {
-    let room = room_with(&["764ff8a/stale.jsonl", "2059e44e/scenarios", "d34c86ab"]);
+    let room = room_with(&["764ff8a/stale.jsonl", "2059e44e/scenarios", "d34c86ab", "317a4b36"]);
     for (file, command, code) in [
         ("minority-leader-20.json", "run raft/minority-leader --seeds 20", 0),
         ("764ff8a/expiry-pause-3.json", "run locks/expiry-pause --seeds 3", 0),
@@ -213,6 +253,9 @@ fn long_results_in_json_have_all_fields_that_they_had() {
         ("d34c86ab/run.json", "run d34c86ab/scenarios/matrix.toml --seeds 2", 0),
         ("d34c86ab/fuzz.json", "fuzz d34c86ab/trip.toml --seeds 20", 1),
         ("d34c86ab/compare.json", "compare d34c86ab/scenarios/regions.toml --seeds 0..6", 0),
+        ("317a4b36/known.json", "run 317a4b36/known.toml", 0),
+        ("317a4b36/fuzz.json", "fuzz two-phase-commit --bug decide-before-force --seeds 20", 1),
+        ("317a4b36/compare.json", "compare 317a4b36/nearest.toml --seeds 0..3", 0),
     ] {
         let old = fs::read_to_string(released().join(file)).expect("a file");
         let old = old.lines().next().expect("a line");
@@ -225,6 +268,9 @@ fn long_results_in_json_have_all_fields_that_they_had() {
         let old: Value = serde_json::from_str(old).expect("JSON");
         let new = room.run(&format!("{command} --format json")).ended(code).json();
         assert_eq!(old["verdict"], new["verdict"], "{file}");
+        if let Some(verdict) = old["overview"].get("verdict") {
+            assert_eq!(*verdict, new["overview"]["verdict"], "{file}");
+        }
         let mut found = Vec::new();
         missing(&old, &new, "", &mut found);
         missing_measures(&old, &new, "", &mut found);

@@ -11,6 +11,7 @@ pub fn all() -> Vec<Test> {
         Collection long_released_programs_run_at_their_crash_points,
         Python long_released_starts_in_python_still_hold,
         Collection long_released_terminals_keep_their_verdicts,
+        Collection long_released_terminals_with_an_algorithm_keep_their_verdicts,
     ]
 }
 
@@ -18,6 +19,7 @@ const FOURTH: &str = "tests/released/432139ae";
 const FIFTH: &str = "tests/released/cb6a3f98";
 const SIXTH: &str = "tests/released/2059e44e";
 const SEVENTH: &str = "tests/released/d34c86ab";
+const EIGHTH: &str = "tests/released/317a4b36";
 
 fn released_scenarios_of_servers_are_still_valid() {
     let fourth = ["etcd", "postgres", "redis", "zookeeper"].map(|name| (FOURTH, name));
@@ -104,5 +106,25 @@ fn long_released_terminals_keep_their_verdicts() {
     let said = wrong.run(&format!("--allow python3 replay {file}"));
     if said.code != Some(4) {
         has(&said.ended(1).out, &["leader-again failed"]);
+    }
+}
+
+fn long_released_terminals_with_an_algorithm_keep_their_verdicts() {
+    let right = room_with(&format!("{EIGHTH}/bully"));
+    let run = right.run("--allow python3 run cluster.toml --seeds 2 --format json").ended(0).json();
+    assert_eq!(run["verdict"], "holds");
+
+    let folder = format!("{EIGHTH}/wrong-bully");
+    let file = "failures/server-cluster-b300-one-leader-ae5737.json";
+    let wrong = room_with(&folder);
+    wrong.write(file, std::fs::read(root().join(&folder).join(file)).expect("a file"));
+
+    // The recorded run depends on the interpreter and on the CPU.
+    let said = wrong.run(&format!("--allow python3 replay {file} --format json"));
+    if said.code != Some(4) {
+        let outcome = said.ended(1).json();
+        let findings = outcome["findings"].as_array().expect("a list");
+        let finding = findings.iter().find(|finding| finding["property"] == "one-leader");
+        assert_eq!(finding.expect("a finding")["verdict"], "broken");
     }
 }

@@ -11,6 +11,7 @@ macro_rules! exists {
 
 #[cfg(all(feature = "sans-io", feature = "tokio"))]
 mod adapters;
+mod eighth;
 #[cfg(feature = "programs")]
 mod fifth;
 mod first;
