@@ -369,7 +369,7 @@ impl<'t> File<'t> {
             if found.full() {
                 return Vec::new();
             }
-            lines.extend(line::read(id, table, found));
+            lines.extend(line::read(id, table, &scope, found));
         }
 
         // Then look up their nodes and events, and check their times.

@@ -2,11 +2,12 @@
 
 use super::check::has_event;
 use super::fault::{FaultLine, LineLasts, Repeat, Wait, What};
+use super::guesses::{self, Written};
 use super::limits;
 use super::problem::{Diagnostics, Draft, clip};
 use super::target::{NameScope, Nodes};
-use super::value::{Value, event_suggestion, parse, section, unknown};
-use super::verb::{Verb, verbs};
+use super::value::{Value, event_suggestion, parse, section};
+use super::verb::Verb;
 use common::Entry;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
@@ -108,6 +109,7 @@ pub(super) struct Bounds<'a> {
 pub(super) fn read<'t>(
     id: u32,
     value: Value<'t>,
+    scope: &NameScope<'_>,
     found: &mut Diagnostics,
 ) -> Option<Unresolved<'t>> {
     let place = value.span();
@@ -123,7 +125,8 @@ pub(super) fn read<'t>(
     // Sort the keys into those that say when the fault occurs, and its one verb.
     let mut when_keys = DeTable::new();
     let mut verb: Option<Verb<'t>> = None;
-    let mut has_unknown_key = false;
+    let mut verb_key = None;
+    let mut strangers = Vec::new();
     for (key, value) in table {
         if found.full() {
             return None;
@@ -132,23 +135,34 @@ pub(super) fn read<'t>(
         if HEAD.contains(&word) {
             let value = if word == "on" { event(value) } else { value };
             when_keys.insert(key, value);
-        } else if let Some(next) = Verb::named(word, key.span(), value) {
-            match &verb {
-                None => verb = Some(next),
-                Some(first) => found.say(two_verbs(first, word, key.span())),
-            }
-        } else {
-            has_unknown_key = true;
-            found.say(stranger(key.span(), word));
+            continue;
+        }
+
+        let written = Written { word: word.to_owned(), at: key.span(), value };
+        match (Verb::named(word, key.span(), written.value.clone()), &verb) {
+            (Some(next), None) => (verb, verb_key) = (Some(next), Some(written)),
+            (Some(_), Some(first)) => found.say(two_verbs(first, word, key.span())),
+            (None, _) if strangers.len() <= limits::PROBLEMS => strangers.push(written),
+            (None, _) => {}
         }
     }
 
+    // Report guessed keys such as `duration`, and read their values under the right key.
+    strangers.retain(|written| {
+        let Some(key) = guesses::timing(written, &when_keys, found) else { return true };
+        let value = written.value.clone();
+        let value = if key == "on" { event(value) } else { value };
+        when_keys.entry(Spanned::new(written.at.clone(), key.into())).or_insert(value);
+        false
+    });
+
     // Report a missing verb, unless an unknown key may be the misspelt verb and has its error already.
-    if verb.is_none() && !has_unknown_key {
-        let verbs: Vec<&str> = verbs().collect();
+    if verb.is_none() && strangers.is_empty() {
         let wrong = Draft::at(place.clone(), "this fault does not say what happens");
-        let help = "add a line such as crash = \"leader\"; you can choose from";
-        found.say(wrong.help(format!("{help} {}", verbs.join(", "))));
+        found.say(wrong.help(guesses::EXAMPLE));
+    }
+    if !strangers.is_empty() && guesses::report(&strangers, verb_key.as_ref(), scope, found) {
+        verb = None;
     }
 
     let when_keys = Spanned::new(place.clone(), DeValue::Table(when_keys));
@@ -173,16 +187,6 @@ fn event(value: Value<'_>) -> Value<'_> {
         }
         _ => value,
     }
-}
-
-/// The error for an unknown key of a fault.
-fn stranger(at: Range<usize>, word: &str) -> Draft {
-    if word == "lie" {
-        let wrong = Draft::at(at, "`lie` is a parameter of `forge`");
-        return wrong.help("write forge = { nodes = \"n1\", lie = \"…\" }");
-    }
-    let what = if super::value::TOP.contains(&word) { "key" } else { "fault" };
-    unknown(at, what, word, HEAD.into_iter().chain(verbs()))
 }
 
 impl Unresolved<'_> {

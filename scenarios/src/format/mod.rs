@@ -32,6 +32,7 @@ mod expect;
 mod explore;
 mod fault;
 mod file;
+mod guesses;
 mod keys;
 pub(crate) mod known_failures;
 mod lay;
@@ -83,6 +84,8 @@ pub(crate) use section::with_section;
 pub use setting::Setting;
 pub use swarm::{Choices, Draw, Swarm};
 pub(crate) use target::numbered;
+#[doc(hidden)]
+pub use value::usual_names;
 pub use variants::Variant;
 #[doc(hidden)]
 pub use with_faults::with_faults;

@@ -26,6 +26,25 @@ pub(super) const SHAPES: [(&str, Target); 7] = [
     ("doer", Target::Doer),
 ];
 
+/// Signs that people write between two sides instead of `|` and `>`, and whether each means one direction only. A
+/// sign comes before the shorter ones that it contains.
+const OTHER_SIGNS: [(&str, bool); 14] = [
+    ("<->", false),
+    ("<=>", false),
+    ("<>", false),
+    ("↔", false),
+    ("-->", true),
+    ("->", true),
+    ("=>", true),
+    ("→", true),
+    (" to ", true),
+    (" and ", false),
+    ("--", false),
+    ("-", false),
+    ("/", false),
+    (":", false),
+];
+
 /// Text that names nodes. It is looked up later, when the protocol is known.
 #[derive(Clone, Debug)]
 pub(super) struct Nodes(pub(super) Spanned<Words>);
@@ -105,6 +124,11 @@ impl NameScope<'_> {
     pub(super) fn nodes(&self, nodes: &Nodes, found: &mut Diagnostics) -> Option<Targets> {
         let place = Place::of(nodes, self.text);
         let text = nodes.0.get_ref().text.as_str();
+        if self.two_sides(text).is_some() {
+            let wrong = Draft::at(place.whole, "the names of nodes need spaces between them");
+            found.say(wrong.help("name each node, as in \"n1 n2 n3\""));
+            return None;
+        }
         if let Some(sign) = text.find(['|', '>']) {
             let wrong = "this fault affects nodes, so it has no sides";
             let all = text.replace(['|', '>'], " ").replace("rest", "");
@@ -122,6 +146,13 @@ impl NameScope<'_> {
         let Words { text, items } = nodes.0.get_ref();
         let one_way = text.contains('>');
         let whole = if items.len() > 1 { place.whole.clone() } else { place.span(0, text.len()) };
+
+        if let Some((left, right, _)) = self.two_sides(text) {
+            let wrong = Draft::at(whole, "two sides need `|` or `>` between them");
+            let wrong = wrong.fix(format!("{left} | {right}"), "for both directions");
+            found.say(wrong.fix(format!("{left} > {right}"), "for one"));
+            return None;
+        }
 
         if one_way && (text.contains('|') || text.matches('>').count() > 1) {
             let wrong = Draft::at(whole, "a cut in one direction has exactly two sides");
@@ -160,10 +191,30 @@ impl NameScope<'_> {
         if plain(text) == "all" {
             return Some(Links::All);
         }
-        if text.contains(['|', '>']) {
+        if text.contains(['|', '>']) || self.two_sides(text).is_some() {
             return self.sides(nodes, found).map(Links::Between);
         }
         self.nodes(nodes, found).map(Links::Of)
+    }
+
+    /// Splits a text that is invalid only because of the sign between its sides, such as `n1-n2` or `n1->n2`. Also
+    /// returns whether the sign means one direction.
+    pub(super) fn two_sides<'s>(&self, text: &'s str) -> Option<(&'s str, &'s str, bool)> {
+        let is_side = |side: &str| {
+            let names = Self::split_names(side);
+            !names.is_empty() && names.iter().all(|(_, name)| self.targets_of(name, true).is_ok())
+        };
+        if text.len() > 60 || text.split(['|', '>']).all(is_side) {
+            return None;
+        }
+
+        // Names can contain `-` too, so try each place of a sign.
+        OTHER_SIGNS.iter().find_map(|(sign, is_one_way)| {
+            let mut splits =
+                text.match_indices(sign).map(|(at, _)| (&text[..at], &text[at + sign.len()..]));
+            let (left, right) = splits.find(|(left, right)| is_side(left) && is_side(right))?;
+            Some((left.trim(), right.trim(), *is_one_way))
+        })
     }
 
     /// Kinds of message.
@@ -350,6 +401,15 @@ impl NameScope<'_> {
                 .fix(all, "for all");
         }
 
+        // It may be a numbered node in another notation, such as `node1` or `1`.
+        let prefix = word.trim_end_matches(|letter: char| letter.is_ascii_digit());
+        let node = format!("n{}", &word[prefix.len()..]);
+        if ["", "n", "node", "server"].contains(&prefix.trim_end_matches('-'))
+            && numbered(&node, 'n').is_some_and(|number| self.node(&node, number).is_ok())
+        {
+            return wrong(format!("there is no node `{}`", clip(written, 60))).fix(node, "");
+        }
+
         // Otherwise, suggest the nearest of all known names, and list the services if the suggestion does not.
         let mut help = suggestion(word, &self.known_names(sites));
         if self.hosted.iter().any(|name| !help.contains(name)) {
@@ -494,6 +554,15 @@ fn only_one_side(Words { text, items }: &Words, at: Range<usize>) -> Draft {
     let wrong = Draft::at(at, "a cut needs at least two sides");
     let side = clip(text.trim(), 60);
     if items.len() < 2 {
+        // Two names may be meant as the two sides.
+        if let [(_, left), (_, right)] = NameScope::split_names(&side)[..] {
+            let wrong = wrong.fix(format!("{left} | {right}"), "");
+            return if right == "rest" {
+                wrong
+            } else {
+                wrong.fix(format!("{side} | rest"), "to keep them together")
+            };
+        }
         return wrong
             .fix(format!("{side} | rest"), "")
             .fix(format!("{side} > rest"), "to cut one direction only");

@@ -222,22 +222,30 @@ pub(super) fn unknown<'a>(
     let known: Vec<&str> = known.into_iter().collect();
     let draft = Draft::at(place, format!("unknown {what} `{}`", clip(bad, 60)));
     if what == "key" && TOP.contains(&bad) {
-        let above = "belongs to the top level: move it above the first [section]";
-        return draft.help(format!("`{bad}` {above}"));
+        return draft.help(match synonym(bad, &known) {
+            Some(own) => format!(
+                "did you mean `{own}`? The scenario's `{bad}` belongs above the first [section]"
+            ),
+            None => format!("`{bad}` belongs to the top level: move it above the first [section]"),
+        });
     }
     draft.help(suggestion(bad, &known))
 }
 
 /// The known names that are like this one, or all of them.
 pub(super) fn suggestion(bad: &str, known: &[&str]) -> String {
-    let bad = plain(bad);
-    let like = synonym(&bad, known).or_else(|| corrections(&bad, known).first().copied());
-    let like = like.map_or_else(|| sharing(&bad, known), |name| vec![name]);
-    match question(&like) {
+    match near_suggestion(bad, known) {
         Some(question) => question,
         None if known.is_empty() => "there is nothing to choose from here".into(),
         None => format!("choose from {}", known.join(", ")),
     }
+}
+
+/// The question "did you mean …?", if some known names are like this one.
+pub(super) fn near_suggestion(bad: &str, known: &[&str]) -> Option<String> {
+    let bad = plain(bad);
+    let like = synonym(&bad, known).or_else(|| corrections(&bad, known).first().copied());
+    question(&like.map_or_else(|| sharing(&bad, known), |name| vec![name]))
 }
 
 /// Suggests an event. A protocol may have more than 50 of them.
@@ -250,28 +258,50 @@ pub(super) fn event_suggestion(bad: &str, known: &[String]) -> String {
 }
 
 /// Words that other tools and books use, and the names here.
-const SYNONYMS: [(&str, &str); 16] = [
+const SYNONYMS: &[(&str, &str)] = &[
     ("primary", "leader"),
     ("master", "leader"),
     ("coordinator", "leader"),
     ("backup", "a-follower"),
     ("replica", "a-follower"),
     ("partition", "cut"),
+    ("network-partition", "cut"),
+    ("netsplit", "cut"),
+    ("split", "cut"),
+    ("disconnect", "cut"),
     ("isolate", "cut"),
     ("kill", "crash"),
     ("stop", "crash"),
+    ("reboot", "crash"),
+    ("power-loss", "crash"),
+    ("recover", "restart"),
     ("freeze", "pause"),
+    ("suspend", "pause"),
     ("drop", "loss"),
+    ("packet-loss", "loss"),
     ("latency", "delay"),
+    ("clock-skew", "clock-jump"),
+    ("probability", "rate"),
+    ("duration", "for"),
     ("elected", "leads"),
     ("restarts", "boots"),
     ("starts", "boots"),
     ("servers", "nodes"),
+    ("replicas", "nodes"),
+    ("algorithm", "protocol"),
+    ("runs", "seeds"),
+    ("workload", "load"),
+    ("workload", "clients"),
 ];
 
-fn synonym<'a>(bad: &str, known: &[&'a str]) -> Option<&'a str> {
-    let (_, name) = SYNONYMS.iter().find(|(other, name)| *other == bad && known.contains(name))?;
-    known.iter().copied().find(|known| known == name)
+/// The names that scenario files use for a word of other tools and books: `cut` for `partition`.
+pub fn usual_names(word: &str) -> impl Iterator<Item = &'static str> + use<> {
+    let word = plain(word);
+    SYNONYMS.iter().filter(move |(other, _)| *other == word).map(|(_, name)| *name)
+}
+
+fn synonym(bad: &str, known: &[&str]) -> Option<&'static str> {
+    usual_names(bad).find(|name| known.contains(name))
 }
 
 /// Up to three known names that contain this one, or that it contains: `timeout` and `election-timeout`.

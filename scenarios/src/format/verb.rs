@@ -68,7 +68,7 @@ impl<'t> Verb<'t> {
         if let Some((key, _)) =
             table.iter().find(|(key, _)| !keys.contains(&key.get_ref().as_ref()))
         {
-            found.say(unknown(key.span(), "key", key.get_ref(), keys));
+            found.say(super::guesses::parameter(key.span(), key.get_ref(), &keys));
             return None;
         }
 

@@ -69,6 +69,73 @@ fn files_of_windows_programs_are_read() {
     }
 }
 
+/// The help of each error in a file with this fault.
+fn helps(fault: &str) -> Vec<String> {
+    let wrong = bad(format!("{HEAD}[[faults]]\n{fault}\n").as_bytes());
+    wrong.problems.into_iter().map(|problem| problem.help.expect("a help")).collect()
+}
+
+/// Checks that the wrong lines of a fault give one error, that its help shows the right line, and that this is valid.
+#[track_caller]
+fn leads_to(rest: &str, wrong: &str, right: &str) {
+    let helps = helps(&format!("{rest}\n{wrong}"));
+    assert!(matches!(&helps[..], [help] if help.contains(right)), "{wrong}: {helps:?}");
+    good(format!("{HEAD}[[faults]]\n{rest}\n{right}\n").as_bytes());
+}
+
+#[test]
+fn guessed_keys_for_the_timing_of_a_fault_lead_to_the_right_ones() {
+    leads_to("crash = \"n1\"\nat = \"1s\"", "duration = \"3s\"", "for = \"3s\"");
+    leads_to("pause = \"n1\"\nat = \"1s\"", "interval = \"3s\"", "every = \"3s\"");
+    leads_to("crash = \"n1\"", "time = \"2s\"", "at = \"2s\"");
+    leads_to("crash = \"n1\"", "when = \"2s\"", "at = \"2s\"");
+    leads_to("crash = \"n1\"", "when = \"leads\"", "on = \"leads\"");
+}
+
+#[test]
+fn faults_in_the_notation_of_other_tools_lead_to_one_line() {
+    for (wrong, right) in [
+        ("type = 'crash'\nnode = 'n2'", r#"crash = "n2""#),
+        ("kind = 'Pause'\ntarget = 'leader'", r#"pause = "leader""#),
+        ("action = 'reboot'\nnodes = [1, 2]", r#"crash = "n1 n2""#),
+        ("type = 'partition'\nnodes = ['n1', 'n2']", r#"cut = "n1 n2 | rest""#),
+        ("type = 'partition'\ngroups = [['n1'], ['n2', 'n3']]", r#"cut = "n1 | n2 n3""#),
+        (
+            "type = 'drop'\nlink = 'n1-n2'\nprobability = 0.5",
+            r#"loss = { links = "n1 | n2", rate = 0.5 }"#,
+        ),
+        ("type = 'delay'", r#"delay = { links = "all", by = "50ms..200ms" }"#),
+        ("type = 'earthquake'", r#"crash = "n1""#),
+        ("node = 'n3'", r#"crash = "n3""#),
+        ("crash = true\nnode = 'n3'", r#"crash = "n3""#),
+        ("loss = 'all'\nrate = '5%'", r#"loss = { links = "all", rate = '5%' }"#),
+        ("loss = { nodes = 'n1', rate = 0.1 }", "loss = { links = 'n1', rate = 0.1 }"),
+        ("earthquake = 'n1'", r#"crash = "n1""#),
+        ("crash = \"node2\"", r#"crash = "n2""#),
+    ] {
+        leads_to("at = \"1s\"", wrong, right);
+    }
+}
+
+#[test]
+fn other_signs_between_two_sides_lead_to_the_right_one() {
+    for sides in ["n1-n2", "n1 - n2", "n1->n2", "n1 <-> n2", "n1/n2", "n1 to n2"] {
+        let loss = |links: &str| format!("loss = {{ links = \"{links}\", rate = \"10%\" }}");
+        leads_to("at = \"1s\"", &loss(sides), &loss("n1 | n2"));
+        leads_to("at = \"1s\"", &format!("cut = \"{sides}\""), "cut = \"n1 > n2\"");
+    }
+    leads_to("at = \"1s\"", "cut = \"n1,n2\"", "cut = \"n1 | n2\"");
+    leads_to("at = \"1s\"", "cut = \"a-follower-leader\"", "cut = \"a-follower | leader\"");
+}
+
+#[test]
+fn keys_of_the_top_level_below_a_fault_are_sent_there() {
+    for line in ["seeds = 5", "nodes = 3", "duration = \"9s\""] {
+        let helps = helps(&format!("at = \"1s\"\nfor = \"1s\"\ncrash = \"n1\"\n{line}"));
+        assert!(matches!(&helps[..], [help] if help.contains("above the first")), "{helps:?}");
+    }
+}
+
 /// The errors for one wrong line after another, each in its own file.
 fn each(lines: &[&str]) -> String {
     let wrong = |line: &&str| bad(format!("{HEAD}{line}\n").as_bytes()).render(false);

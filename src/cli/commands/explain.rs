@@ -9,7 +9,7 @@ use crate::cli::select::scenario_files;
 use crate::failures::story::about_unpromised;
 use crate::storage;
 use protocols::Entry;
-use scenarios::format::{Scenario, read, write};
+use scenarios::format::{Scenario, read, usual_names, write};
 use scenarios::library::LIBRARY;
 use scenarios::near;
 use serde_json::Value;
@@ -44,6 +44,11 @@ pub fn run(app: &App, args: &Explain) -> Exit {
         };
     }
 
+    if let Some(text) = find_synonym(app, what) {
+        app.say(&text);
+        return Exit::Held;
+    }
+
     // Nothing matches, so suggest the nearest name.
     let names = names(app);
     let help = near::did_you_mean(what, names.iter().map(String::as_str));
@@ -57,6 +62,14 @@ fn find_in_other_spelling(app: &App, what: &str) -> Option<String> {
     let names = names(app);
     let name = names.iter().find(|name| near::is_same(name, what))?;
     find(app, name)
+}
+
+/// Describes the entry that other tools and books call by this word, such as `cut` for `partition`.
+fn find_synonym(app: &App, what: &str) -> Option<String> {
+    usual_names(what).find_map(|name| {
+        let text = find(app, name).or_else(|| listed(app, name))?;
+        Some(format!("In scenario files, `{what}` is called `{name}`.\n\n{text}"))
+    })
 }
 
 /// Describes a path that has more than keys, such as `faults.1.at`, `known-failures.NAME.log` or `failover.max`.
