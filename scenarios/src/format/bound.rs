@@ -194,8 +194,9 @@ impl FromStr for Bound {
     fn from_str(text: &str) -> Result<Bound, String> {
         let trimmed = text.trim();
         if let Some(rest) = trimmed.strip_prefix("closed-form") {
-            return closed_form(rest.trim())
-                .ok_or_else(|| format!("`{text}` is not a bound; write \"closed-form + 5%\""));
+            return closed_form(rest.trim()).ok_or_else(|| {
+                format!("`{text}` is not a valid expectation; write \"closed-form + 5%\"")
+            });
         }
 
         // Split off the comparison. A value without one must be met exactly.
@@ -203,7 +204,7 @@ impl FromStr for Bound {
         let (rest, op) = sign.unwrap_or((trimmed, Op::Equal));
         if !rest.trim().starts_with(|c: char| c.is_ascii_digit()) {
             return Err(format!(
-                "`{text}` is not a bound; write \">= 2\", \"< 2s\", \"10s..11s\" or a number"
+                "`{text}` is not a valid expectation; write \">= 2\", \"< 2s\", \"10s..11s\" or a number"
             ));
         }
 
@@ -254,7 +255,7 @@ impl<'de> Deserialize<'de> for Bound {
             type Value = Bound;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("a bound such as 0, \">= 2\", \"< 2s\" or \"10s..11s\"")
+                f.write_str("an expectation such as 0, \">= 2\", \"< 2s\" or \"10s..11s\"")
             }
 
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Bound, E> {
@@ -267,7 +268,9 @@ impl<'de> Deserialize<'de> for Bound {
 
             fn visit_f64<E: de::Error>(self, number: f64) -> Result<Bound, E> {
                 if !number.is_finite() {
-                    return Err(E::custom(format!("`{number}` is not a bound; write a number")));
+                    return Err(E::custom(format!(
+                        "`{number}` is not a valid expectation; write a number"
+                    )));
                 }
                 Ok(Bound::Is(Op::Equal, Quantity::Number(number)))
             }
@@ -283,7 +286,7 @@ impl JsonSchema for Bound {
     }
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
         json_schema!({
-            "title": "a bound",
+            "title": "an expected value or range",
             "type": ["string", "number"],
             "pattern": r"^\s*((<|<=|>|>=|==?|!=)?\s*\d.*|closed-form(\s*\+\s*\d[\d.]*\s*%)?)$",
             "examples": [0, ">= 2", "< 2s", "10s..11s", "closed-form + 5%"]

@@ -73,7 +73,7 @@ fn node_range(count: &Count, subjects: &[Chosen]) -> Result<Option<(u32, u32)>, 
         let most = grouped(u64::from(*limits::NODES.end()));
         let message = match bad {
             0 => "a cluster needs at least one node",
-            _ => "these are too many nodes",
+            _ => "the simulator cannot run this many nodes",
         };
         return Err((
             message.into(),
@@ -109,7 +109,7 @@ fn sizes_that_tolerate(faults: u32, subjects: &[Chosen]) -> Result<Vec<u32>, (St
         if size == u32::MAX {
             let name = entry.name();
             let message =
-                format!("{name} needs all its nodes: no number of them tolerates a fault");
+                format!("{name} needs all its nodes, so no cluster size tolerates a faulty node");
             return Err((message, "write the number of nodes, such as nodes = 5".into()));
         }
         sizes.push(size);
@@ -163,7 +163,10 @@ pub(super) fn nemesis(
     } else if strikes > limits::STRIKES {
         let strikes = grouped(strikes);
         let most = grouped(limits::STRIKES);
-        let wrong = Draft::at(every.clone(), format!("this makes up to {strikes} faults"));
+        let wrong = Draft::at(
+            every.clone(),
+            format!("the nemesis would inject up to {strikes} faults in a run"),
+        );
         found.say(wrong.help(format!("the maximum is {most}; use a longer `every`")));
     }
 
@@ -214,8 +217,10 @@ fn check_named_kinds(
         _ => kind.random() == Random::Never,
     };
     if let Some(kind) = named.iter().find(needs_settings) {
-        let wrong =
-            Draft::at(place.clone(), format!("`{kind}` needs settings, so it cannot be drawn"));
+        let wrong = Draft::at(
+            place.clone(),
+            format!("`{kind}` needs parameters, so the nemesis cannot inject it at random"),
+        );
         found.say(wrong.help("write it in [[faults]], with a range in `at` or `every`"));
         return false;
     }
@@ -249,7 +254,7 @@ fn check_promises(
         let uncovered: Vec<&str> = uncovered.map(|kind| kind.name()).collect();
         if !uncovered.is_empty() {
             let name = common::Textbook::of(options).unwrap_or(*entry).name();
-            let message = format!("{name} does not promise to survive {}", uncovered.join(", "));
+            let message = format!("{name} does not promise to tolerate {}", uncovered.join(", "));
             let help = "write kinds = \"promised\", or add beyond = true to allow such faults";
             found.say(Draft::at(kinds.clone(), message).help(help));
             break;
@@ -259,7 +264,8 @@ fn check_promises(
         let has_kind_left = survives.iter().any(|kind| is_drawn(nemesis, kind));
         if nemesis.kinds == FaultKinds::Promised && !has_kind_left {
             let name = entry.name();
-            let message = format!("no kind of fault is left that {name} promises to survive");
+            let message =
+                format!("`except` removes every kind of fault that {name} promises to tolerate");
             let help = "shorten `except`, or name other kinds and add beyond = true";
             found.say(Draft::at(except.clone(), message).help(help));
         }
@@ -281,7 +287,7 @@ pub(super) fn partitions(
     }
     let least = Span(duration.unwrap_or_default().0 / limits::STRIKES).max(Span::millis(1));
     if interval < least {
-        let wrong = Draft::at(place, "this makes too many partitions");
+        let wrong = Draft::at(place, "this interval would cause too many partitions in a run");
         found.say(wrong.help(format!("write partitions = \"{least}\" or more")));
     }
 }
@@ -397,7 +403,8 @@ impl Run<'_> {
         }
 
         let message = if step == Span::ZERO {
-            "without pause and delay, clients would send requests without end".to_string()
+            "with no think time and no network delay, clients would send requests endlessly"
+                .to_string()
         } else {
             format!("in {}, clients would start up to {} operations", length.short(), grouped(all))
         };

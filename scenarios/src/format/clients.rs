@@ -17,34 +17,39 @@ use toml::de::{DeTable, DeValue};
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub(super) struct Section {
-    /// The number of clients: c1, c2, and so on. Default: `4`, or 0 if the protocol serves no clients.
+    /// The number of clients. They are named c1, c2, and so on. Default: `4`, or 0 if the protocol serves no clients.
     #[schemars(with = "Option<u32>", range(max = 10_000))]
     count: Option<Spanned<u32>>,
-    /// What clients ask for; `splitbrain list workloads` shows all loads. Write the options of the load here too.
-    /// Default: the first load of the protocol.
+    /// The workload, which decides what requests the clients send. `splitbrain list workloads` shows all workloads. The
+    /// workload's own options also go into this section. Default: the first workload of the protocol.
     #[schemars(with = "Option<String>")]
     load: Option<Spanned<String>>,
-    /// The pause between an answer and the next request. Default: `"5ms..15ms"`.
+    /// The think time: how long a client waits after a response before it sends its next request. Default:
+    /// `"5ms..15ms"`.
     think: Option<SpanRange>,
-    /// How long a client waits for an answer before it asks another node. Default: `"500ms"`.
+    /// How long a client waits for a response before it retries at another node. Default: `"500ms"`.
     #[schemars(with = "Option<Span>")]
     timeout: Option<Spanned<Span>>,
-    /// When a client gives up an operation, whose outcome is then unknown. Operations that start after all faults have
-    /// healed are never given up. Default: `"5s"`.
+    /// How long a client keeps retrying an operation before it gives up and records the outcome as unknown. Clients
+    /// never give up an operation that starts after all faults have healed. Default: `"5s"`.
     #[schemars(with = "Option<Span>")]
     patience: Option<Spanned<Span>>,
-    /// Requests per second from each client, whether answers arrive or not; replaces `think`.
+    /// How many requests each client starts per second, without waiting for responses (an open loop). It replaces
+    /// `think`.
     #[schemars(with = "Option<u32>", range(min = 1))]
     rate: Option<Spanned<u32>>,
-    /// Time between the starts of a client's requests, whether answers arrive or not; replaces `think`.
+    /// The time from one request of a client to its next, without waiting for responses (an open loop). It replaces
+    /// `think`.
     #[schemars(with = "Option<Span>")]
     interval: Option<Spanned<Span>>,
-    /// The most operations that each client starts. Default: no limit.
+    /// The maximum number of operations that each client starts. Default: no limit.
     operations: Option<u32>,
-    /// If true, clients without exact requests in `operations` send random ones. If false, they send none.
+    /// Whether the clients that have no scripted request in the list `operations` still send random requests. If false,
+    /// they stay idle.
     others_random: bool,
-    /// How many of the clients, the last ones, are guests: they send only exact requests, and the run is as without
-    /// them until they do. At most `count`. Default: `0`.
+    /// How many of the clients, counted from the last, send only scripted requests. Until its first request, such a
+    /// client has no effect on the run, so you can add one to a seed without changing what happens before. At most
+    /// `count`. Default: `0`.
     #[schemars(with = "Option<u32>")]
     guests: Option<Spanned<u32>>,
 }
@@ -111,7 +116,7 @@ fn client_count(
 
     if *count.get_ref() > limits::CLIENTS {
         let most = grouped(u64::from(limits::CLIENTS));
-        let wrong = Draft::at(count.span(), "these are too many clients");
+        let wrong = Draft::at(count.span(), "the simulator cannot run this many clients");
         found.say(wrong.help(format!("the maximum is {most}")));
     }
     *count.get_ref()
@@ -154,7 +159,8 @@ fn load(
         if let Some(load) = &own.load
             && !known.contains(&load.get_ref().as_str())
         {
-            let message = format!("{} has no load `{}`", entry.name(), clip(load.get_ref(), 60));
+            let message =
+                format!("{} has no workload `{}`", entry.name(), clip(load.get_ref(), 60));
             found.say(Draft::at(load.span(), message).help(suggestion(load.get_ref(), &known)));
             return None;
         }
@@ -186,7 +192,7 @@ fn load_options(
         let load = load.or(entry.loads().first().copied()).unwrap_or_default();
         if !entry.loads().contains(&load) {
             let known = entry.loads().join(", ");
-            let message = format!("{} has no load `{load}`", entry.name());
+            let message = format!("{} has no workload `{load}`", entry.name());
             found.say(Draft::at(place.clone(), message).help(format!("choose from {known}")));
             failed = true;
         }
@@ -226,7 +232,10 @@ impl Section {
         if let Some(guests) = &self.guests
             && *guests.get_ref() > count
         {
-            let message = format!("{} guests are more than all clients", guests.get_ref());
+            let message = format!(
+                "`guests` is {}, which is more than the number of clients",
+                guests.get_ref()
+            );
             let wrong = Draft::at(guests.span(), message);
             found.say(wrong.help(format!("write a number from 0 to {count}, which is `count`")));
         }
@@ -250,8 +259,10 @@ impl Section {
     /// Reports a pace that is set twice, and a time or a rate of zero, which would give endless requests or none.
     fn check_pace(&self, found: &mut Diagnostics) {
         if let (Some(rate), Some(interval)) = (&self.rate, &self.interval) {
-            let wrong =
-                Draft::at(rate.span(), "`rate` and `interval` both set how often clients ask");
+            let wrong = Draft::at(
+                rate.span(),
+                "`rate` and `interval` both set how often clients send requests",
+            );
             found.say(wrong.also(Some(interval.span()), "the other").help("remove one of them"));
         }
 

@@ -48,7 +48,7 @@ impl Comparison {
             None => (1.0, right),
             Some((factor, right)) => match factor.trim().parse::<f64>() {
                 Ok(factor) if factor.is_finite() && factor > 0.0 => (factor, right.trim()),
-                _ => return unclear("before `x` there must be a positive number"),
+                _ => return unclear("the factor before `x` must be a positive number"),
             },
         };
 

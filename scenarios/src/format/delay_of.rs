@@ -24,7 +24,7 @@ pub(super) fn read(
     let Some(written) = written else { return };
     let Some(table) = written.get_ref().as_table() else {
         let wrong = Draft::at(written.span(), "`delay-of` needs a kind of message");
-        return found.say(wrong.help("put the kind after a point, as in delay-of.vote = \"5ms\""));
+        return found.say(wrong.help("put the kind after a dot, as in delay-of.vote = \"5ms\""));
     };
 
     // Foreign code does not declare its kinds of message, so any name is accepted for it.

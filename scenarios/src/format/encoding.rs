@@ -33,7 +33,7 @@ pub(super) fn checked<'t>(bytes: &'t [u8], path: &str) -> Result<Cow<'t, str>, P
 
     match decode(bytes) {
         Ok(text) if text.trim().is_empty() => {
-            let help = "`splitbrain new` writes a commented scenario to start from";
+            let help = "`splitbrain new` prints a commented scenario to start from";
             refuse(Draft::whole("the file is empty").help(help), "")
         }
         Ok(text) if text.contains('\0') => {

@@ -155,7 +155,7 @@ impl Known<'_> {
         if !self.measures.iter().any(|measure| measure.name == key) {
             return unknown(at, "key", key, KEYS);
         }
-        let wrong = format!("`{key}` is a measure, and this does not say for which runs");
+        let wrong = format!("`{key}` is a metric, so it needs `each` or `all` before it");
         Draft::at(at, wrong)
             .fix(format!("each.{key}"), "for every single run")
             .fix(format!("all.{key}"), "for all runs together")
@@ -186,7 +186,7 @@ impl Known<'_> {
     fn bounds(&self, of: &str, value: Value<'_>, found: &mut Diagnostics) -> Vec<Wanted> {
         let place = value.span();
         let DeValue::Table(table) = value.into_inner() else {
-            let wrong = Draft::at(place, format!("`{of}` is a section with measures"));
+            let wrong = Draft::at(place, format!("`{of}` is a section that lists metrics"));
             found
                 .say(wrong.help(format!("write [expect.{of}], and below it elections = \">= 2\"")));
             return Vec::new();
@@ -202,7 +202,7 @@ impl Known<'_> {
                 Some(measure) => self.measure(*measure, value, &mut wanted, found),
                 None => {
                     let names = self.measures.iter().map(|measure| measure.name);
-                    found.say(unknown(key.span(), "measure", name, names));
+                    found.say(unknown(key.span(), "metric", name, names));
                 }
             }
         }
@@ -213,7 +213,7 @@ impl Known<'_> {
     fn comparisons(&self, value: Value<'_>, found: &mut Diagnostics) -> Vec<Comparison> {
         let place = value.span();
         let DeValue::Table(table) = value.into_inner() else {
-            let wrong = Draft::at(place, "`between` is a section with measures");
+            let wrong = Draft::at(place, "`between` is a section that lists metrics");
             let how = "write [expect.between], and below it messages-per-op = \"pbft > 3 x raft\"";
             found.say(wrong.help(how));
             return Vec::new();
@@ -227,7 +227,7 @@ impl Known<'_> {
             let Some(measure) = self.measures.iter().copied().find(|measure| measure.name == name)
             else {
                 let names = self.measures.iter().map(|measure| measure.name);
-                found.say(unknown(key.span(), "measure", name, names));
+                found.say(unknown(key.span(), "metric", name, names));
                 continue;
             };
             add_comparisons(*measure, value, &contenders, &mut comparisons, found);
@@ -258,9 +258,12 @@ impl Known<'_> {
         let place = value.span();
         if measure.distribution {
             let DeValue::Table(table) = value.into_inner() else {
-                let wrong = Draft::at(place, format!("`{name}` has many values in a run"));
+                let wrong = Draft::at(
+                    place,
+                    format!("`{name}` has many values in a run, so it needs a statistic"),
+                );
                 return found
-                    .say(wrong.help(format!("choose a statistic: {name}.p99 = {example}")));
+                    .say(wrong.help(format!("write, for example, {name}.p99 = {example}")));
             };
             self.statistics(measure, table, wanted, found);
         } else if value.get_ref().is_table() {
@@ -303,11 +306,11 @@ impl Known<'_> {
     fn closed_form(&self, measure: &str, place: Range<usize>, found: &mut Diagnostics) {
         let lacks = self.closed_forms.iter().find(|(_, known)| !known.contains(&measure));
         let Some((protocol, known)) = lacks else { return };
-        let wrong = format!("{protocol} has no formula for `{measure}`");
+        let wrong = format!("{protocol} has no closed-form formula for `{measure}`");
         let known = known.join(", ");
         found.say(Draft::at(place, wrong).help(match known.as_str() {
-            "" => "write a bound such as \">= 2\"".to_owned(),
-            known => format!("write a bound such as \">= 2\"; it has formulas for {known}"),
+            "" => "write an expectation such as \">= 2\"".to_owned(),
+            known => format!("write an expectation such as \">= 2\"; it has formulas for {known}"),
         }));
     }
 
@@ -363,7 +366,8 @@ fn add_comparisons(
     // A distribution needs a table with a key for each statistic.
     let place = value.span();
     let DeValue::Table(table) = value.into_inner() else {
-        let wrong = Draft::at(place, format!("`{name}` has many values in a run"));
+        let wrong =
+            Draft::at(place, format!("`{name}` has many values in a run, so it needs a statistic"));
         let how = format!("compare one statistic: {name}.p99 = \"raft < pbft\"");
         return found.say(wrong.help(how));
     };

@@ -180,7 +180,7 @@ impl JsonSchema for Leap {
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
         json_schema!({
             "type": "string",
-            "title": "a jump of the clock, or a range from which each repetition draws one",
+            "title": "a jump of the clock, or a range from which one is chosen for each repetition",
             "pattern": PATTERN,
             "examples": ["2s", "-2s", "-2s..500ms"]
         })

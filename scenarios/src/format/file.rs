@@ -123,7 +123,8 @@ impl<'t> File<'t> {
     pub(super) fn duration(&mut self, found: &mut Diagnostics) -> Option<(Span, Range<usize>)> {
         let duration = self.span("duration", found);
         if duration.is_none() && !self.places.contains_key("duration") {
-            let wrong = Draft::whole("`duration` is missing: how long faults may occur");
+            let wrong =
+                Draft::whole("`duration` is missing: it sets for how long faults may occur");
             found.say(wrong.help("add duration = \"20s\" above the first [section]"));
         }
         duration
@@ -280,7 +281,7 @@ impl<'t> File<'t> {
                 let place = self.places.get(first_protocol.name()).cloned().unwrap_or_default();
                 return Some(Nodes { count: Count::N(count), least: count, most: count, place });
             }
-            let help = "add nodes = 5, or nodes = { tolerate = 1 } to survive one faulty node";
+            let help = "add nodes = 5, or nodes = { tolerate = 1 } to tolerate one faulty node";
             found.say(Draft::whole("`nodes` is missing").help(help));
             return None;
         };
@@ -396,16 +397,19 @@ impl<'t> File<'t> {
         let written = table.remove("crash-points")?;
 
         if let Some(entry) = scope.entries.iter().find(|entry| entry.adapter().services.is_none()) {
-            let wrong = format!("{} has no crash points: they are for real servers", entry.name());
+            let wrong = format!(
+                "{} has no crash points, because only unmodified programs have them",
+                entry.name()
+            );
             found.say(
                 Draft::at(written.span(), wrong)
-                    .help("write swarm = true, which aims faults at syncs"),
+                    .help("write swarm = true, which also triggers faults at fsyncs"),
             );
         }
 
         if !written.get_ref().is_str() {
             found.say(
-                Draft::at(written.span(), "`crash-points` needs a word")
+                Draft::at(written.span(), "`crash-points` takes one of three words")
                     .help("write \"all\", \"some\" or \"none\""),
             );
             return None;
@@ -426,7 +430,7 @@ impl<'t> File<'t> {
         if scope.entries.iter().any(|entry| !entry.adapter().has_unknown_messages) {
             let wrong = Draft::at(
                 written.span(),
-                "`aim` is only for programs whose messages have a `type`",
+                "`aim` is only for Maelstrom nodes, whose messages have a `type`",
             );
             found.say(
                 wrong.help(
@@ -459,7 +463,7 @@ impl<'t> File<'t> {
                 // After an error in the protocols, the meaning of other names is unknown.
                 _ if scope.protocols.is_empty() => {}
                 _ => found.say(
-                    Draft::at(place.clone(), "`spare` needs fixed names")
+                    Draft::at(place.clone(), "`spare` needs fixed names, not roles")
                         .help("name nodes, services or `clients`"),
                 ),
             }
@@ -547,7 +551,10 @@ fn check_format(format: &Value<'_>, found: &mut Diagnostics) -> Option<()> {
 fn check_nodes_of_services(nodes: &Nodes, services: &Services, found: &mut Diagnostics) {
     let Nodes { least, most, .. } = *nodes;
     if services.has_terminals && (least, most) != (services.nodes, services.nodes) {
-        let wrong = Draft::at(nodes.place.clone(), "`terminals` has another number of commands");
+        let wrong = Draft::at(
+            nodes.place.clone(),
+            "`nodes` differs from the number of commands in `terminals`",
+        );
         found.say(wrong.help("remove `nodes`"));
     } else if services.is_application() && (least < services.nodes || least < most) {
         let message = "this number of nodes does not fit the services or their tests";

@@ -20,12 +20,12 @@ const TIMING: [(&str, &[&str]); 5] = [
     ("at", &["time", "start", "starts", "start-at", "start-time", "begin", "when", "after"]),
     ("for", &["duration", "length", "lasts", "lasting", "downtime", "heal-after", "restart-after"]),
     ("every", &["interval", "period", "repeat-every"]),
-    ("on", &["trigger", "event"]),
-    ("as", &["name"]),
+    ("on", &["trigger"]),
+    ("as", &[]),
 ];
 
 /// Guessed keys whose value is the kind of fault.
-const KIND: [&str; 6] = ["type", "kind", "action", "fault", "what", "do"];
+const KIND: [&str; 7] = ["type", "kind", "action", "fault", "what", "do", "event"];
 
 /// Guessed keys whose value says which nodes or links the fault affects.
 const WHERE: [&str; 13] = [
@@ -58,9 +58,15 @@ pub(super) fn timing(
     found: &mut Diagnostics,
 ) -> Option<&'static str> {
     let Written { word, at, value } = written;
-    let is_event =
-        value.get_ref().as_str().is_some_and(|text| text.starts_with(char::is_alphabetic));
-    let key = if word == "when" && is_event { "on" } else { timing_key(word)? };
+
+    // `when` may give a time or an event, and `event` may give an event or the kind of fault.
+    let name = value.get_ref().as_str().filter(|text| text.starts_with(char::is_alphabetic));
+    let is_event = name.is_some_and(|name| Verb::named(name).is_none());
+    let key = if is_event && ["when", "event"].contains(&word.as_str()) {
+        "on"
+    } else {
+        timing_key(word)?
+    };
 
     let wrong = Draft::at(at.clone(), format!("a fault has no key `{}`", clip(word, LONGEST)));
     found.say(if word == "after" && present.contains_key("on") {

@@ -12,22 +12,23 @@ use toml::de::DeValue;
 /// By name.
 pub type KnownFailures = BTreeMap<String, Accepted>;
 
-/// A failure that does not fail the build. It must match each key that you write.
+/// A failure that you have accepted, so that it does not fail the build. A failure must match every key of the entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 #[non_exhaustive]
 pub struct Accepted {
-    /// The property, the test or the rule that fails.
+    /// The name of the property, test or assertion that fails.
     pub property: String,
-    /// Why you accept it, such as a link to the bug report.
+    /// Why you accept the failure, such as a link to the bug report.
     pub reason: String,
-    /// Its fingerprint. The name of its failure file ends with it.
+    /// The fingerprint of the failure: the six hexadecimal digits at the end of the name of its failure file.
     pub fingerprint: Option<String>,
-    /// A part of the text of its violation. Of the output of a program, only the lines from its last error on count.
+    /// Text that the description of the violation must contain. If that includes a program's output, only the lines
+    /// from its last error on are searched.
     pub message: Option<String>,
-    /// A part of a line that a node has logged before the violation.
+    /// Text that some node must have logged before the violation.
     pub log: Option<String>,
-    /// The most cases of a test suite that it fails.
+    /// If the failure is that of a test suite, how many of its test cases may fail at most.
     #[serde(default = "one_case")]
     pub cases: u32,
 }
@@ -86,9 +87,13 @@ impl Accepted {
         if is_blank(&self.reason) {
             Some(("reason", "the reason is empty", "say why you accept this failure"))
         } else if self.property == common::run::DETERMINISTIC {
-            Some(("property", "runs that differ cannot be judged", "remove this entry"))
+            Some((
+                "property",
+                "nondeterminism cannot be a known failure, because it makes every other check unreliable",
+                "remove this entry",
+            ))
         } else if self.fingerprint.is_none() && self.message.is_none() {
-            let message = "this would accept each failure of the property";
+            let message = "this would accept every failure of the property";
             Some(("property", message, "add `fingerprint` or `message`"))
         } else if !self.fingerprint.as_ref().is_none_or(is_fingerprint) {
             let help = "copy the six digits from the report, such as \"c5fcc6\"";

@@ -91,7 +91,7 @@ fn descend<'t>(
 
         _ => {
             let key = path.last().map_or("", |key| key.as_ref());
-            let wrong = format!("in {}, every value is a list", of.name);
+            let wrong = format!("in {}, each key needs a list of values", of.name);
             found.say(Draft::at(place, wrong).help(format!("list {}: {key} = […, …]", of.what)));
         }
     }

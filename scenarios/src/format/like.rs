@@ -32,7 +32,7 @@ pub(super) fn read<'t>(
             is_known = true;
             let earlier = chosen.replace(product_name.clone());
             if let Some(earlier) = earlier {
-                let wrong = format!("`{}` can be like only one product", entry.name());
+                let wrong = format!("`{}` can imitate only one product at a time", entry.name());
                 let wrong =
                     Draft::at(product_name.span(), wrong).also(Some(earlier.span()), "the other");
                 found.say(wrong.help("remove one of them, or compare them with [variants]"));

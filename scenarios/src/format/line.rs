@@ -19,35 +19,39 @@ use std::ops::Range;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-/// When a fault occurs, how long and how often.
+/// When a fault starts, how long it lasts, and how often it repeats.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub(super) struct When {
-    /// When the fault starts, or a range from which each seed draws a time. With `on`: when it begins to wait.
-    /// Required, or `on`.
+    /// When the fault starts. With a range, the time is chosen at random for each seed. With `on`, this is when the
+    /// fault begins to wait for its event. Required without `on`.
     #[schemars(with = "Option<SpanRange>")]
     at: Option<Spanned<SpanRange>>,
-    /// The event that the fault waits for: `on = "leads"`, or a table with more conditions.
+    /// The event that triggers the fault, such as `on = "leads"` for the moment at which a node becomes the leader. A
+    /// table can add conditions.
     on: Option<Moment>,
-    /// How long the fault lasts. `"forever"`: it never heals. Default: until `duration` ends; forever for Byzantine
-    /// nodes and `big-mac`.
+    /// How long the fault lasts. With `"forever"`, it never heals. Default: until `duration` ends; forever for
+    /// Byzantine nodes and `big-mac`.
     #[serde(rename = "for")]
     #[schemars(with = "Option<Lasting>")]
     lasts: Option<Spanned<Lasting>>,
-    /// Repeat the fault this far apart.
+    /// Repeat the fault, with this much time from one start to the next.
     #[schemars(with = "Option<SpanRange>")]
     every: Option<Spanned<SpanRange>>,
-    /// Start no repetition at this time or later. Default: when `duration` ends.
+    /// With `every`, the time at which the fault stops repeating. Default: when `duration` ends.
     #[schemars(with = "Option<Time>")]
     until: Option<Spanned<Time>>,
-    /// A name for the affected nodes, which later faults can use. It consists of small letters, digits and `-`.
+    /// A name for the nodes that this fault hits, so that a later fault can refer to the same nodes. Use lowercase
+    /// letters, digits and `-`.
     #[serde(rename = "as")]
     #[schemars(with = "Option<String>")]
     name: Option<Spanned<String>>,
-    /// Selects the fault's random numbers. `splitbrain shrink` writes it. Default: the fault's place in the file.
+    /// The number from which the fault's random choices are derived. `splitbrain shrink` writes it, so that the fault
+    /// stays the same when others are removed. Default: the fault's position in the file.
     #[schemars(with = "Option<u32>", range(min = 1, max = 1_000_000_000))]
     id: Option<Spanned<u32>>,
-    /// Which repetition of the fault with this `id` it is. `splitbrain shrink` writes it. Default: `1`.
+    /// Which repetition of a repeated fault with this `id` the entry stands for. `splitbrain shrink` writes it.
+    /// Default: `1`.
     #[schemars(with = "Option<u32>", range(min = 1, max = 1_000_000_000))]
     nth: Option<Spanned<u32>>,
 }
@@ -60,18 +64,18 @@ pub(super) const HEAD: [&str; 8] = ["at", "on", "for", "every", "until", "as", "
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 struct Moment {
     /// The event, such as `leads`, `commits`, `sends vote`, `receives vote` or `syncs`. `splitbrain list events` shows
-    /// all.
+    /// all events.
     #[schemars(with = "String")]
     event: Spanned<String>,
-    /// The nodes where it occurs. Default: any node.
+    /// Count the event only if it occurs at one of these nodes. Default: any node.
     by: Option<Nodes>,
-    /// Wait for the first, second, … such event. Default: `1`.
+    /// Which occurrence of the event triggers the fault: 2 means the second. Default: `1`.
     #[schemars(with = "Option<u32>", range(min = 1))]
     nth: Option<Spanned<u32>>,
     /// Start the fault this long after the event. Default: `"0s"`.
     #[schemars(with = "Option<SpanRange>")]
     after: Option<Spanned<SpanRange>>,
-    /// Start the fault before the messages and writes of this step leave the node.
+    /// Start the fault while the node handles the event, before the resulting messages and disk writes leave the node.
     #[serde(default)]
     before: bool,
 }
@@ -174,7 +178,7 @@ pub(super) fn read<'t>(
 fn two_verbs(first: &Verb<'_>, second: &str, at: Range<usize>) -> Draft {
     let message = format!("one fault cannot have both `{}` and `{second}`", first.name());
     let wrong = Draft::at(at, message).also(Some(first.key.clone()), "the first");
-    wrong.help("write [[faults]] above each of them")
+    wrong.help("make them two faults, each below its own [[faults]]")
 }
 
 /// `on = "leads"` as `on = { event = "leads" }`.
@@ -330,7 +334,7 @@ impl When {
         if let Some((_, _, other_place)) = clash {
             let wrong = Draft::at(place.clone(), format!("two faults have the id {id}"));
             let wrong = wrong.also(Some(other_place.clone()), "the first");
-            found.say(wrong.help("give each of them another `id` or another `nth`"));
+            found.say(wrong.help("give one of them a different `id` or `nth`"));
         }
         others.push((nth, repeats, place));
     }
@@ -345,7 +349,7 @@ impl When {
         if FaultKind::named(verb).is_some_and(|kind| !kind.lasts()) {
             let wrong = Draft::at(
                 lasts.span(),
-                format!("`{verb}` happens at one moment, so it has no length"),
+                format!("`{verb}` happens at one moment, so it cannot last for a time"),
             );
             found.say(wrong.help("remove `for`"));
         }
@@ -385,7 +389,7 @@ impl When {
         let until = self.until.as_ref().map_or(last, |until| *until.get_ref());
         if let Some(written) = &self.until {
             if until > last {
-                let wrong = Draft::at(written.span(), "this is after the end of `duration`");
+                let wrong = Draft::at(written.span(), "`until` is after the end of `duration`");
                 let wrong = wrong.also(end, "all faults end then");
                 found.say(wrong.help("use a longer `duration` or an earlier `until`"));
             } else if until.0 <= at.to.0 {

@@ -229,26 +229,29 @@ impl Clients {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Nemesis {
-    /// The kinds of fault: `"promised"` for those that the protocol promises to survive, `"all"`, or a list. Default:
-    /// `"promised"`.
+    /// The kinds of fault to inject: `"promised"` for those that the protocol promises to tolerate, `"all"`, or a list
+    /// such as `["crash", "cut"]`. Default: `"promised"`.
     pub kinds: FaultKinds,
     /// Kinds of fault to leave out.
     #[serde(deserialize_with = "kinds")]
     pub except: Vec<FaultKind>,
-    /// The time between the starts of two faults.
+    /// The time from the start of one fault to the start of the next.
     pub every: SpanRange,
-    /// How long each fault lasts. With the default and your own protocol, half of the seeds go up to its recovery time.
+    /// How long each fault lasts. If you test your own protocol and keep the default, faults in half of the seeds can
+    /// last as long as the protocol's recovery time, so that they outlast its timeouts.
     #[serde(rename = "for")]
     pub lasts: SpanRange,
-    /// The most nodes that may be down at once, at least 1; a cut counts as one. `swarm` can exceed it.
+    /// How many nodes may be down at the same time, at least 1. A partition counts as one node. With `swarm = true`,
+    /// some seeds exceed this number.
     pub at_once: u32,
-    /// Allow faults that the protocol does not promise to survive. Only the promises that still hold are checked.
+    /// Allow faults that are outside the protocol's fault model. A violation then fails the run only if the protocol
+    /// still promises that property under these faults.
     pub beyond: bool,
-    /// Events that faults wait for, such as `sends vote`; only with `swarm = true`. Default: the protocol's messages,
-    /// disk syncs and restarts.
+    /// The events that trigger random faults, such as `sends vote`. This needs `swarm = true`. Default: the protocol's
+    /// messages, fsyncs and restarts.
     pub moments: Vec<String>,
-    /// Each seed also draws how often and how hard faults occur, at which nodes, and for which events they wait. Some
-    /// seeds restart all nodes at once, unless `at-once = 1`.
+    /// Vary the faults from seed to seed (swarm testing): how often they occur, how severe they are, which nodes they
+    /// hit, and which events trigger them. Some seeds restart all nodes at once, unless `at-once = 1`.
     pub swarm: bool,
 }
 
@@ -415,11 +418,12 @@ impl JsonSchema for Count {
             })
         };
         let any = serde_json::json!({
-            "description": "Each seed draws one of these numbers of nodes.",
+            "description": "One of these numbers of nodes is chosen at random for each seed.",
             "type": "array", "items": count, "minItems": 1
         });
         let faults = serde_json::json!({
-            "description": "The cluster gets the size that its protocol needs to survive this many faulty nodes.",
+            "description": "The number of faulty nodes to tolerate. Each protocol gets as many nodes as it \
+                needs for that.",
             "type": "integer", "minimum": 0
         });
         json_schema!({ "anyOf": [count, table("tolerate", faults), table("any", any)] })

@@ -81,31 +81,55 @@ fn add_run_keys(
     key("$schema", "The location of this schema. splitbrain ignores it.", text());
     key("format", "The version of the file format. Default: `1`.", json!({ "const": 1 }));
     key("title", "What the scenario shows, in one sentence. Required.", text());
-    key("claim", "The name of the claim that the scenario demonstrates.", text());
+    key(
+        "claim",
+        "A label for the statement that the scenario demonstrates, such as \
+        `\"bully-split-brain\"`. It has no effect on a run.",
+        text(),
+    );
 
     // The cluster.
     let names: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
-    key("protocol", "The protocol to run. Required, or `protocols`.", json!({ "enum": names }));
+    key("protocol", "The protocol to run. Required without `protocols`.", json!({ "enum": names }));
     let several = json!({ "type": "array", "items": { "enum": names }, "minItems": 1 });
-    key("protocols", "Several protocols to run on the same seeds, faults and clients.", several);
-    let about = "The number of nodes. `{ any = [3, 5] }`: each seed draws one. `{ tolerate = 1 }`: the \
-                 size that the protocol needs to survive this many faulty nodes. Required.";
+    key(
+        "protocols",
+        "Several protocols to compare. Each runs with the same seeds, faults and workload.",
+        several,
+    );
+    let about = "The number of nodes. With `{ any = [3, 5] }`, one of the numbers is chosen at random for \
+        each seed. With `{ tolerate = 1 }`, each protocol gets as many nodes as it needs to \
+        tolerate one faulty node. Required.";
     key("nodes", about, of::<Count>(generator));
 
     // The length and the number of runs.
-    let about = "How long faults may occur. Then all of them heal. Required.";
+    let about = "For how long faults may occur, in simulated time. Afterwards the faults heal, and the \
+        cluster must recover. Required.";
     key("duration", about, of::<Span>(generator));
-    let about = "The recovery time after all faults have healed. Default: set by the protocol.";
+    let about = "How long the cluster gets to recover after the faults have healed. Default: set by the \
+        protocol.";
     key("settle", about, of::<Span>(generator));
     let seeds = json!({ "type": "integer", "minimum": 1, "maximum": 10_000_000 });
-    key("seeds", "The number of seeds, from seed 0. Default: `100`.", seeds);
+    key(
+        "seeds",
+        "How many seeds to run, starting with seed 0. Each seed is one run. Default: `100`.",
+        seeds,
+    );
     key("seed", "Run only this seed.", json!({ "type": "integer", "minimum": 0 }));
 
     // The surroundings of the nodes.
     let about = "The network between all nodes: delay, loss, bandwidth.";
     key("network", about, of::<NetworkSettings>(generator));
-    key("costs", "How long disks and processors take.", of::<Costs>(generator));
-    key("clocks", "Clock errors from the start.", of::<Clocks>(generator));
+    key(
+        "costs",
+        "How much simulated time disks and CPUs take for their work.",
+        of::<Costs>(generator),
+    );
+    key(
+        "clocks",
+        "The skew and drift that the clocks of the nodes have from the start of a run.",
+        of::<Clocks>(generator),
+    );
 }
 
 /// Adds the keys for requests and faults, and `like`.
@@ -118,21 +142,36 @@ fn add_workload_keys(
 
     key("clients", "The clients and their requests.", clients(catalogue, generator));
     let faults = json!({ "type": "array", "items": fault(generator) });
-    key("faults", "Faults. Each has a time or an event, and exactly one verb.", faults);
+    key(
+        "faults",
+        "Scripted faults. Each has a time (`at`) or a triggering event (`on`), and one key for \
+        its kind, such as `crash = \"n1\"`.",
+        faults,
+    );
     let messages = json!({ "type": "array", "items": message(generator) });
-    key("messages", "Faults of single messages.", messages);
+    key(
+        "messages",
+        "Scripted faults that each drop, delay, corrupt or duplicate a single message.",
+        messages,
+    );
     let operations = json!({ "type": "array", "items": operation(generator) });
-    key("operations", "Exact requests at exact times. Clients then draw none.", operations);
+    key(
+        "operations",
+        "Scripted requests, each with its time and its client. They replace the random workload, \
+        unless `clients.others-random` is set.",
+        operations,
+    );
 
     let products = catalogue.iter().flat_map(|entry| entry.products()).map(|product| product.name);
     let product = json!({ "enum": products.collect::<BTreeSet<_>>() });
-    let about = "The product whose defaults and limits apply, such as `\"zookeeper-3.8\"`; short for the \
-                 same key in the section of the protocol. A list names one product for each protocol that \
-                 has one.";
+    let about = "The real product whose defaults and limits the protocol should use, such as \
+        `\"zookeeper-3.8\"`. This is short for `like` in the section of the protocol. With \
+        several protocols, you can list one product for each.";
     key("like", about, json!({ "anyOf": [product, { "type": "array", "items": product }] }));
 
     key("nemesis", "Random faults.", nemesis(generator));
-    let about = "The requests and the bounds of the command `explore`.";
+    let about = "The settings of `splitbrain explore`, which tries every order of events: the requests to \
+        send, and the bounds of the search.";
     key("explore", about, of::<super::Explore>(generator));
 }
 
@@ -144,23 +183,28 @@ fn add_result_keys(
 ) {
     let mut key = |name, about, schema| add_key(keys, name, about, schema);
 
-    let about = "Failures that are counted and shown, but do not fail the build, by name.";
+    let about = "Failures that you have accepted, each under a name of your choice. The report counts and \
+        shows them, but they do not fail the build.";
     key("known-failures", about, of::<super::known_failures::KnownFailures>(generator));
-    let about = "What `shrink` has measured before the fix.";
+    let about = "What `splitbrain shrink` recorded about the failure, before the bug was fixed.";
     key("regression", about, of::<super::Regression>(generator));
-    let about = "Required results, in addition to the promises of the protocol.";
+    let about = "Your expectations about the results, which are checked in addition to the promises of \
+        the protocol.";
     key("expect", about, expect(catalogue, generator));
 }
 
 /// Adds `[swarm]`, `[sweep]` and `[variants]`, which replace the values of the keys so far.
 fn add_overrides(keys: &mut Map<String, Value>, generator: &SchemaGenerator) {
-    let about = "Settings that each seed draws: keys of the scenario, each with a list of values.";
+    let about = "Settings that vary from seed to seed. Give a key of the scenario a list of values, and \
+        one of them is chosen at random for each seed.";
     let mut swarm = described(lists(keys, generator), about);
-    let about = "Settings that one seed in 16 draws, all together. Only [swarm] has this section.";
+    let about = "Settings that apply together in only one of 16 seeds, such as a large cluster that is \
+        slow to run. [sweep] has no such section.";
     swarm["properties"][super::swarm::RARE] =
         described(json!({ "$ref": "#/properties/swarm" }), about);
 
-    let about = "One variant for each value: keys of the scenario, each with a list of values.";
+    let about = "Settings to compare. Give a key of the scenario a list of values, and each combination \
+        of values runs as one variant.";
     let sweep = described(json!({ "$ref": "#/properties/swarm" }), about);
     let variants = variants(keys);
 
@@ -194,24 +238,27 @@ fn described(schema: Value, about: &str) -> Value {
 fn nemesis(generator: &mut SchemaGenerator) -> Value {
     let mut table = Nemesis::json_schema(generator).to_value();
 
-    let about = "Cuts come and go as in Jepsen, and not as `every` and `for` say: the mean time for \
-                 which a partition lasts, and until the next one.";
+    let about = "Start and heal partitions in turn, as Jepsen does, and not by `every` and `for`. The \
+        value is the mean length of a partition, and also the mean time until the next one.";
     table["properties"]["partitions"] = described(of::<Span>(generator), about);
 
-    let about = "Whether half of the seeds aim their faults at the messages of a program. \
-                 See docs/reference/programs.md#faults-at-messages. Default: in a swarm without `moments`.";
+    let about = "Whether, in half of the seeds, faults are triggered by the messages that a Maelstrom \
+        node sends or receives. See docs/reference/programs.md#faults-at-messages. Default: true \
+        in a swarm without `moments`.";
     table["properties"]["aim"] = described(of::<bool>(generator), about);
 
     let about = "Whether a swarm may crash one node for the rest of a run. Write `false` if the system needs all its \
                  nodes. Default: `true`.";
     table["properties"]["forever"] = described(of::<bool>(generator), about);
 
-    let about = "Nodes or services at which no random fault is aimed. Other nodes can still be cut off from them.";
+    let about = "Nodes or services that random faults do not target. A partition can still separate other \
+        nodes from them.";
     table["properties"]["spare"] = described(of::<Nodes>(generator), about);
 
-    let about = "Crashes of real servers at their crash points: `none`, `some` in each seed that has crashes, \
-                 or `all` and no other random fault. See docs/reference/machine.md#crash-points. \
-                 Default: some in a part of the seeds of a swarm.";
+    let about = "Whether to crash unmodified programs at their crash points, such as just before an \
+        fsync. `none` never does, `some` does in each seed that has crashes, and `all` injects \
+        these crashes and no other random fault. See docs/reference/machine.md#crash-points. \
+        Default: `some` in a part of the seeds of a swarm.";
     table["properties"]["crash-points"] =
         described(of::<crate::nemesis::crash_points::CrashPoints>(generator), about);
 
@@ -301,7 +348,8 @@ fn variants(keys: &Map<String, Value>) -> Value {
     let own = table(keys.keys().filter(|key| may(key)).map(same).collect());
     let names = "^[A-Za-z0-9._-]{1,60}$";
     json!({
-        "description": "Copies of the scenario with some keys changed. All run on the same seeds.",
+        "description": "Named copies of the scenario, each with some keys changed. All run with the same \
+            seeds, so that you can compare them.",
         "type": "object",
         "patternProperties": { names: own },
         "additionalProperties": false,
@@ -451,18 +499,32 @@ fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     };
     key(
         "holds",
-        "Properties that must hold in every run, promised or not. `splitbrain list properties` \
-         shows all.",
+        "Properties that must hold in every run, even if the protocol does not promise them \
+            under these faults. `splitbrain list properties` shows all properties.",
         &properties,
     );
-    key("breaks", "Properties of which each must be violated in at least one run.", &properties);
-    key("each", "Bounds for every single run.", &measures);
-    key("all", "Bounds for all runs together.", &measures);
+    key(
+        "breaks",
+        "Properties that you expect to fail. Each must be violated in at least one run.",
+        &properties,
+    );
+    key(
+        "each",
+        "Expectations about metrics that every single run must meet, such as `elections = \">= \
+        2\"`.",
+        &measures,
+    );
+    key(
+        "all",
+        "Expectations about metrics over all runs together, such as `failover.p99 = \"< 2s\"`.",
+        &measures,
+    );
 
     // A comparison is a text, so the schema can only give an example.
     let comparison = json!({ "type": "string", "examples": ["pbft > 3 x raft"] });
     let comparison = define("ComparisonOfMeasure", comparison, generator);
-    let about = "Comparisons between the protocols or variants, over all runs.";
+    let about = "Expectations that compare a metric of two protocols or variants over all runs, such as \
+        `messages-per-op = \"pbft > 3 x raft\"`.";
     key(
         "between",
         about,

@@ -288,7 +288,7 @@ fn check_name(
 }
 
 const NO_TABLE: &str =
-    "this is no table of round trips; write west.east = \"65ms\", or the path of a .csv file";
+    "this is not a table of round trips; write west.east = \"65ms\", or the path of a .csv file";
 
 /// Collects the round trips between the listed sites.
 struct KnownTrips<'s> {
@@ -368,7 +368,10 @@ fn place_members(
     placement: &mut Placement,
 ) -> Result<(), Draft> {
     let Some(text) = item.get_ref().as_str() else {
-        return Err(wrong(item.span(), "a site names its nodes and clients; write \"n1 n2 c1\""));
+        return Err(wrong(
+            item.span(),
+            "a site needs the names of its nodes and clients; write \"n1 n2 c1\"",
+        ));
     };
 
     for word in text.split([' ', ',']).filter(|word| !word.is_empty()) {

@@ -91,11 +91,11 @@ fn repaired(line: &str) -> Option<(&'static str, String)> {
     let assigned = assigned(line);
     let fixed = first_valid(&[assigned.clone(), quoted(&assigned)])?;
     let why = if assigned != line {
-        "a key and its value have `=` between them"
+        "TOML needs `=` between a key and its value"
     } else if fixed.contains('"') {
         "text needs quotes"
     } else {
-        "TOML writes `true` and `false` in small letters"
+        "TOML writes `true` and `false` in lowercase"
     };
     Some((why, fixed))
 }

@@ -113,7 +113,7 @@ impl<'t> Laid<'t> {
 
         // Collect the usual keys. `rare` is among the known names only for the sake of suggestions.
         let known: Vec<&str> = DRAWN.into_iter().chain(protocols.iter().copied()).collect();
-        let what = "the values to draw from";
+        let what = "the values to choose from";
         let of = OfLists { name: "[swarm]", what, known: &known };
         let rare = section.remove_entry(RARE);
         let known_with_rare = [known.as_slice(), &[RARE]].concat();

@@ -130,7 +130,7 @@ impl NameScope<'_> {
             return None;
         }
         if let Some(sign) = text.find(['|', '>']) {
-            let wrong = "this fault affects nodes, so it has no sides";
+            let wrong = "this fault affects nodes and not links, so it takes no `|` or `>`";
             let all = text.replace(['|', '>'], " ").replace("rest", "");
             let all = all.split_whitespace().collect::<Vec<_>>().join(" ");
             let wrong = Draft::at(place.span(sign, 1), wrong);
@@ -155,7 +155,7 @@ impl NameScope<'_> {
         }
 
         if one_way && (text.contains('|') || text.matches('>').count() > 1) {
-            let wrong = Draft::at(whole, "a cut in one direction has exactly two sides");
+            let wrong = Draft::at(whole, "a one-way partition has exactly two sides");
             found.say(wrong.help("write \"A > B\", and another fault for each other direction"));
             return None;
         }
@@ -260,7 +260,10 @@ impl NameScope<'_> {
 
         if targets.is_empty() {
             let (message, help) = if has_other {
-                ("this side of the cut is empty", "name nodes on both: \"leader | rest\"")
+                (
+                    "this side of the partition is empty",
+                    "name nodes on both sides: \"leader | rest\"",
+                )
             } else {
                 ("no node is named here", "name nodes: \"n1 leader\"")
             };
@@ -313,7 +316,7 @@ impl NameScope<'_> {
         // Two words have a meaning only in some faults.
         if word == "rest" && !has_other {
             let message = "`rest` means all nodes that no other side names, and there are no sides";
-            return Err(wrong(message.into()).help("write `all`, or a cut: \"leader | rest\""));
+            return Err(wrong(message.into()).help("write `all`, or two sides: \"leader | rest\""));
         }
         if word == "doer" && !self.waits {
             let message = "`doer` means the node of the event in `on`, and this fault has no `on`";
@@ -366,7 +369,7 @@ impl NameScope<'_> {
             0 => {}
             1 => return Ok(Target::Site(word.to_owned())),
             _ => {
-                return Err(wrong(format!("`{word}` fits several services"))
+                return Err(wrong(format!("`{word}` matches several services"))
                     .help("spell a service in the same way in all steps, or rename one"));
             }
         }
@@ -449,7 +452,10 @@ impl NameScope<'_> {
             None => Ok(Target::Site(word.to_owned())),
             Some(nodes) => Err(Draft::at(0..0, format!("no node is at the site `{word}`"))
                 .also(self.nodes_at.clone(), format!("{nodes} nodes"))
-                .help(format!("nodes take the sites in turn; use at least {} nodes", place + 1))),
+                .help(format!(
+                    "nodes are assigned to the sites round-robin, so use at least {} nodes",
+                    place + 1
+                ))),
         }
     }
 
@@ -489,7 +495,7 @@ impl NameScope<'_> {
     pub(super) fn reserved(&self, name: &str) -> Option<String> {
         let letters = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
         if name.is_empty() || !name.chars().all(letters) {
-            return Some("use small letters, digits and hyphens".into());
+            return Some("use lowercase letters, digits and hyphens".into());
         }
         let taken = SHAPES.iter().any(|(shape, _)| *shape == name)
             || self.roles.contains_key(name) && !FREE_ROLES.contains(&name)
@@ -551,7 +557,7 @@ impl<'a> Place<'a> {
 
 /// The error for a cut without `|` or `>`, with the cuts that the user may have meant.
 fn only_one_side(Words { text, items }: &Words, at: Range<usize>) -> Draft {
-    let wrong = Draft::at(at, "a cut needs at least two sides");
+    let wrong = Draft::at(at, "a partition needs at least two sides");
     let side = clip(text.trim(), 60);
     if items.len() < 2 {
         // Two names may be meant as the two sides.
@@ -609,7 +615,9 @@ impl<'de> Deserialize<'de> for Words {
             }
 
             fn visit_i64<E: de::Error>(self, number: i64) -> Result<Words, E> {
-                Err(E::custom(format!("a node is named by text; write \"n{number}\"")))
+                Err(E::custom(format!(
+                    "a node needs a name in quotes, not a number; write \"n{number}\""
+                )))
             }
         }
 
@@ -625,9 +633,10 @@ impl JsonSchema for Nodes {
         json_schema!({
             "type": ["string", "array"],
             "title": "nodes",
-            "description": "Names with spaces between them: n1, c1, a role, a site, a service, random, rest, \
-                            all, clients, majority, minority, doer, or a name given with `as`. \
-                            `A | B`: the links between the two sides; `A > B`: only from A to B.",
+            "description": "Names of nodes, with spaces between them: a node (n1), a client (c1), a role \
+                (leader), a site, a service, a name given with `as`, or one of random, rest, \
+                all, clients, majority, minority and doer (the node of the event in `on`). `A | \
+                B` means the links between two sides, and `A > B` only those from A to B.",
             "pattern": r"^[A-Za-z0-9_ ,|>-]+$",
             "items": { "type": "string" },
             "examples": ["leader", "n3", "a-follower", "leader a-follower | rest", "leader > rest"]

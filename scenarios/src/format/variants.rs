@@ -87,7 +87,7 @@ impl<'t> Variants<'t> {
         // Report too many variants at the last key of the first one beyond the limit.
         let first_surplus = all.get(limits::VARIANTS);
         if let Some(key) = first_surplus.and_then(|over| over.values.last()) {
-            let message = format!("these are more than {} variants", limits::VARIANTS);
+            let message = format!("the scenario has more than {} variants", limits::VARIANTS);
             let wrong = Draft::at(key.at.clone(), message);
             found.say(wrong.help("sweep fewer values: each combination is one variant"));
             all.clear();
@@ -212,7 +212,7 @@ fn changes<'t>(
             value.get_ref().as_table().is_some_and(|keys| keys.contains_key("between"));
         let errors_before = found.len();
         if first == "expect" && has_between {
-            let wrong = "comparisons between variants do not belong to one of them";
+            let wrong = "a comparison between variants cannot be inside one variant";
             found.say(Draft::at(key.span(), wrong).help("move them to [expect.between]"));
         }
         if found.len() != errors_before {

@@ -106,7 +106,8 @@ impl<'t> Verb<'t> {
         // Only foreign code has files that a fault can damage.
         let Fault::Damage { .. } = self.word.fault() else { return None };
         let model = scope.entries.iter().find(|entry| !entry.is_foreign())?;
-        let message = format!("{} has records on its disk, and no files", model.name());
+        let message =
+            format!("{} stores records and not files, so it has no file to damage", model.name());
         Some(Draft::at(self.key.clone(), message).help(format!("write {}", kind.example())))
     }
 
@@ -121,7 +122,7 @@ impl<'t> Verb<'t> {
         // The forms that can be read return early. All others give an error.
         let wrong = match value.get_ref() {
             DeValue::String(sides) if kind == FaultKind::OneWayCut && !sides.contains('>') => {
-                Draft::at(place, "a cut in one direction has `>` between its sides")
+                Draft::at(place, "a one-way partition needs `>` between its sides")
                     .help("write cut = \"n1 > n2\": no message passes from n1 to n2")
             }
             DeValue::String(_) | DeValue::Array(_) => {
@@ -133,7 +134,8 @@ impl<'t> Verb<'t> {
             }
 
             DeValue::Integer(number) if first == "nodes" && is_bare(arguments) => {
-                Draft::at(place, "a node is named by text").fix(format!("\"n{number}\""), "")
+                Draft::at(place, "a node needs a name in quotes, not a number")
+                    .fix(format!("\"n{number}\""), "")
             }
             other => {
                 let wrong = format!("`{name}` needs text or a table, not {}", other.type_str());
@@ -195,7 +197,7 @@ impl Reader<'_, '_> {
             ArgumentValue::Disk(disk) => *disk = self.parse(written)?,
             ArgumentValue::Jump(..) => self.leap = Some(self.parse(written)?),
             ArgumentValue::Drift(ppm) => {
-                let wrong = "a clock runs at most 50% fast or slow";
+                let wrong = "a clock can run at most 50% fast or slow";
                 *ppm = self.number(key, written, limits::PPM, wrong)?;
             }
 
@@ -216,7 +218,7 @@ impl Reader<'_, '_> {
             }
             ArgumentValue::Lie(lie) => {
                 let name: Spanned<String> = self.parse(written)?;
-                known("lie", &name, &scope.lies, self.found)?;
+                known("Byzantine message", &name, &scope.lies, self.found)?;
                 *lie = Some(name.into_inner());
             }
         }
@@ -283,10 +285,10 @@ impl Reader<'_, '_> {
 
         // Report the first rule that the targets break.
         let wrong = if kind.is_of_connection() && (has_client || has_tester) {
-            Draft::at(place, "this fault takes only a message that a server sends")
-                .help("name the server that answers")
+            Draft::at(place, "this fault can hit only a message that a server sends")
+                .help("name the server that responds")
         } else if has_tester {
-            Draft::at(place, "only faults of the network can hit the tests")
+            Draft::at(place, "only network faults can hit the node that runs the tests")
                 .help("write cut = \"test | rest\"")
         } else if has_client && kind.is_for_servers() && !kind.is_crash() {
             Draft::at(place, "this fault affects nodes, not clients")

@@ -21,55 +21,56 @@ use std::ops::Range;
 use toml::Spanned;
 use toml::de::DeValue;
 
-/// A fault of one message.
+/// A fault that hits a single message.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub(super) struct MessageLine {
-    /// The sender and the receiver, nodes or clients: `n1 > n2`.
+    /// The sender and the receiver of the message, such as `n1 > n2`. Each is a node or a client.
     #[schemars(with = "String", regex(pattern = r"^\s*[nc][0-9]+\s*>\s*[nc][0-9]+\s*$"))]
     link: Option<Spanned<String>>,
-    /// The first message on this link from this time on.
+    /// The fault hits the first message on the link at or after this time.
     #[schemars(with = "Time")]
     at: Option<Spanned<Time>>,
-    /// The second, third, … message from `at` on. Default: `1`.
+    /// Which message the fault hits, counted from the time `at`: 2 means the second. Default: `1`.
     #[schemars(with = "Option<u32>", range(min = 1))]
     nth: Option<Spanned<u32>>,
-    /// The message is lost; a stream sends it again.
+    /// The message is lost. With `transport = "stream"`, it is retransmitted.
     #[schemars(with = "Option<bool>")]
     lose: Option<Spanned<bool>>,
-    /// The message is damaged; the checksum detects it.
+    /// The message is corrupted on its way, and the receiver's checksum detects that.
     #[schemars(with = "Option<bool>")]
     damage: Option<Spanned<bool>>,
-    /// The message takes this much longer.
+    /// The message arrives this much later.
     #[schemars(with = "Option<Span>")]
     late: Option<Spanned<Span>>,
-    /// The message waits this long, and later messages overtake it.
+    /// The message is held back for this long, so later messages can overtake it.
     #[schemars(with = "Option<Span>")]
     held_back: Option<Spanned<Span>>,
     /// The message arrives a second time, this long after the first.
     #[schemars(with = "Option<Span>")]
     again: Option<Spanned<Span>>,
-    /// The same as `again`, and the copy also counts as a delayed message.
+    /// The message arrives a second time, as with `again`, but the copy counts as a delayed message too.
     #[schemars(with = "Option<Span>")]
     stale: Option<Spanned<Span>>,
 }
 
-/// An exact request of a client.
+/// A scripted request of a client.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub(super) struct OperationLine {
-    /// When the client sends it; later if the client still waits for an answer.
+    /// When the client sends the request. If it is still waiting for an earlier response, it sends the request
+    /// afterwards.
     #[schemars(with = "Time")]
     at: Option<Spanned<Time>>,
-    /// The client, such as `c2`. Default: `"c1"`.
+    /// The client that sends the request, such as `c2`. Default: `"c1"`.
     #[schemars(with = "Option<String>", regex(pattern = r"^c[0-9]+$"))]
     client: Option<Spanned<String>>,
-    /// The request, such as `put x 1`. With `put x 1 @ n2`, the client asks n2 first.
+    /// The request, such as `put x 1`. With `put x 1 @ n2`, the client sends it to n2 first.
     #[serde(rename = "do")]
     #[schemars(with = "String")]
     what: Option<Spanned<String>>,
-    /// The state of the client's random generator, as 16 hexadecimal digits. `splitbrain shrink` writes it; leave it
-    /// out.
+    /// The state of the client's random generator, as 16 hexadecimal digits. `splitbrain shrink` writes it so that the
+    /// client repeats its choices; leave it out of your own files.
     #[schemars(with = "Option<String>", regex(pattern = r"^[0-9a-f]{16}$"))]
     draws: Option<Spanned<String>>,
 }
@@ -103,7 +104,7 @@ impl Around<'_> {
     ) -> Option<Disturbance> {
         let what = self.trouble(&line, &place, found);
         let (Some(link), Some(at)) = (line.link, line.at) else {
-            let wrong = Draft::at(place, "this does not say which message");
+            let wrong = Draft::at(place, "this entry does not say which message it hits");
             let help = "add link = \"n1 > n2\", at = \"1.2s\" for the first message from 1.2s on";
             found.say(wrong.help(help));
             return None;
@@ -121,7 +122,8 @@ impl Around<'_> {
 
     fn link(&self, link: &Spanned<String>, found: &mut Diagnostics) -> Option<(NodeId, NodeId)> {
         let Some((from, to)) = link.get_ref().split_once('>') else {
-            let wrong = Draft::at(link.span(), "this does not say who sends the message to whom");
+            let wrong =
+                Draft::at(link.span(), "a link needs `>` between its sender and its receiver");
             found.say(wrong.help("write link = \"n1 > n2\""));
             return None;
         };
@@ -185,7 +187,8 @@ impl Around<'_> {
     ) -> Option<Trouble> {
         let mut written = TroubleKey::all_of(line).into_iter();
         let Some(TroubleKey { name: first, at, trouble, happens }) = written.next() else {
-            let wrong = Draft::at(place.clone(), "this does not say what happens to the message");
+            let wrong =
+                Draft::at(place.clone(), "this entry does not say what happens to the message");
             found.say(wrong.help(
                 "add one of lose = true, damage = true, late = \"5ms\", held-back = \"5ms\", \
                  again = \"5ms\" or stale = \"5ms\"",
@@ -208,7 +211,7 @@ impl Around<'_> {
         let changes_order =
             matches!(trouble, Trouble::Again(_) | Trouble::Stale(_) | Trouble::HeldBack(_));
         if changes_order && self.transport == Transport::Stream {
-            let wrong = Draft::at(at, "on a stream, no message arrives twice or is overtaken");
+            let wrong = Draft::at(at, "a stream transport never duplicates or reorders messages");
             found.say(
                 wrong.help("write late = \"5ms\", or set transport = \"datagram\" in [network]"),
             );
@@ -407,7 +410,7 @@ fn state(draws: &Spanned<String>, found: &mut Diagnostics) -> Option<u64> {
     let text = draws.get_ref();
     let state = u64::from_str_radix(text, 16).ok().filter(|_| text.len() == 16);
     if state.is_none() {
-        let wrong = Draft::at(draws.span(), "`draws` has 16 hexadecimal digits");
+        let wrong = Draft::at(draws.span(), "`draws` needs 16 hexadecimal digits");
         found.say(wrong.help("remove `draws`; only `splitbrain shrink` needs it"));
     }
     state

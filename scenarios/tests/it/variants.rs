@@ -114,19 +114,19 @@ fn what_is_wrong_with_variants_is_told_once() {
         ("[variants.a]\nclaim = \"x\"\n", "unknown key `claim`"),
         (
             "[variants.a]\nexpect.between.messages = \"a > b\"\n",
-            "comparisons between variants do not belong to one of them",
+            "a comparison between variants cannot be inside one variant",
         ),
         (
             "[variants.a]\nraft.heartbeat = 5\n[variants.b]\nraft.heartbeat = 5\n",
             "a length of time needs a unit",
         ),
-        ("[sweep]\nnodes = 3\n", "in [sweep], every value is a list"),
+        ("[sweep]\nnodes = 3\n", "in [sweep], each key needs a list of values"),
         ("[sweep]\ntitle = [\"a\"]\n", "unknown key `title`"),
         ("[sweep]\nnodes = [3, 3]\n", "two variants have the name `nodes-3`"),
         (
             "[sweep]\nnodes = [1, 2, 3, 4, 5, 6, 7, 8, 9]\nsettle = [\"1s\", \"2s\", \"3s\", \"4s\", \
              \"5s\", \"6s\", \"7s\", \"8s\"]\n",
-            "these are more than 64 variants",
+            "the scenario has more than 64 variants",
         ),
         (
             "[sweep]\nnodes = [3, 5]\n[expect.between]\nmessages-per-op = \"nodes-3 > nodes-4\"\n",
@@ -134,7 +134,7 @@ fn what_is_wrong_with_variants_is_told_once() {
         ),
         (
             "[expect.each]\nmessages-per-op = \"closed-form\"\n",
-            "raft has no formula for `messages-per-op`",
+            "raft has no closed-form formula for `messages-per-op`",
         ),
     ];
     for (rest, message) in of {

@@ -172,7 +172,11 @@ fn find(app: &App, what: &str) -> Option<String> {
 
     if let Some(measure) = app.catalogue.all_measures().iter().find(|measure| measure.name == what)
     {
-        let kind = if measure.distribution { "many values per run" } else { "one value per run" };
+        let kind = if measure.distribution {
+            "a distribution, with many values per run"
+        } else {
+            "one value per run"
+        };
         let unit = measure.unit.name();
         let key = keys_too(app, what);
         return Some(format!("{}: {}\n  unit: {unit}, {kind}{key}", measure.name, measure.about));
@@ -240,12 +244,12 @@ fn protocol(entry: &dyn Entry) -> String {
     let mut text = format!("{}: {}\n", entry.name(), entry.about());
 
     // The options come from their schema.
-    let _ = writeln!(text, "\nOptions of [{}]", entry.name());
+    let _ = writeln!(text, "\nOptions in the section [{}], with their defaults", entry.name());
     let schema = options_schema(entry);
     text.push_str(&options(&schema, &entry.defaults()));
 
     // List what it promises, at what cost, and under which faults.
-    let _ = writeln!(text, "\nPromises with the default options");
+    let _ = writeln!(text, "\nProperties that it promises with the default options");
     for promise in entry.promises(&entry.default_options()) {
         let _ = writeln!(text, "  {:22} {}", promise.property, promise.words);
     }
@@ -258,27 +262,31 @@ fn protocol(entry: &dyn Entry) -> String {
     }
     let survives = entry.survives(&entry.default_options());
     let kinds: Vec<&str> = survives.iter().map(|kind| kind.name()).collect();
-    let _ = writeln!(text, "\nIt keeps them under these faults: {}", kinds.join(", "));
+    let _ = writeln!(text, "\nIt keeps its promises under these faults: {}", kinds.join(", "));
 
     // List the names that faults and clients can use.
     let roles: Vec<&str> = entry.roles().iter().map(|(name, _)| *name).collect();
-    let _ = writeln!(text, "\nRoles     {}", roles.join(", "));
-    let _ = writeln!(text, "Messages  {}", entry.kinds().join(", "));
-    let _ = writeln!(text, "Loads     {}", entry.loads().join(", "));
+    let _ = writeln!(text, "\nRoles      {}", roles.join(", "));
+    let _ = writeln!(text, "Messages   {}", entry.kinds().join(", "));
+    let _ = writeln!(text, "Workloads  {}", entry.loads().join(", "));
     let requests = entry.loads().first().map(|load| entry.example_ops(load)).unwrap_or_default();
     if !requests.is_empty() {
-        let _ = writeln!(text, "Requests  `{}`", requests.join("`, `"));
-    }
-    for (at, (name, about)) in entry.lies().iter().enumerate() {
-        let head = if at == 0 { "Lies" } else { "" };
-        let _ = writeln!(text, "{head:9} {name}: {about}");
+        let _ = writeln!(text, "Requests   `{}`", requests.join("`, `"));
     }
 
     // The bugs are too many to list here.
     let bugs = entry.plantable_bugs().len();
     let program = invocation::typed();
     let name = entry.name();
-    let _ = write!(text, "Bugs      {bugs}: `{program} list bugs {name}` shows them");
+    let _ =
+        write!(text, "Bugs       {bugs} can be planted; `{program} list bugs {name}` shows them");
+
+    if !entry.lies().is_empty() {
+        text.push_str("\n\nByzantine messages that the fault `forge` can send (its key `lie`)");
+    }
+    for (name, about) in entry.lies().iter() {
+        let _ = write!(text, "\n  {name:22}  {about}");
+    }
 
     wrap_columns(&text)
 }
@@ -407,7 +415,7 @@ fn property(entry: &dyn Entry, name: &str) -> Option<String> {
         None => "not promised with the default options".to_owned(),
         Some(promise) => {
             let kinds: Vec<&str> = promise.under.iter().map(|kind| kind.name()).collect();
-            format!("promised under {}", kinds.join(", "))
+            format!("promised under these faults: {}", kinds.join(", "))
         }
     };
     Some(format!("{}/{known}: {words}\n  {under}", entry.name()))
@@ -418,7 +426,9 @@ const CHANGED_BY: [(FaultKind, &str); 1] = [(FaultKind::FullDisk, "heartbeats-wa
 
 /// The faults that make a node Byzantine. A scenario has no key for all of them.
 fn lies() -> String {
-    let mut text = "A Byzantine node lies. These faults make a node Byzantine:\n".to_owned();
+    let mut text =
+        "A Byzantine node can deviate from the protocol in any way. These faults make one:\n"
+            .to_owned();
     for verb in Verb::all().filter(|verb| verb.kind().makes_liars()) {
         let line = format!("{}: {}", verb.name(), verb.about());
         let _ = writeln!(text, "{}", reports::words::fill(&line, terminal::width(), 2).trim_end());
@@ -430,7 +440,11 @@ fn fault(app: &App, verb: Verb) -> String {
     let mut text = format!("{}: {}\n", verb.name(), verb.about());
     let kind = verb.kind();
     let _ = writeln!(text, "\nAn example:\n  [[faults]]\n  at = \"1s\"\n  {}\n", verb.example());
-    let _ = writeln!(text, "`{} explain faults` shows the other keys.", invocation::typed());
+    let _ = writeln!(
+        text,
+        "`{} explain faults` shows the keys for its timing, such as `for`.",
+        invocation::typed()
+    );
 
     let tolerant = app
         .catalogue
@@ -445,7 +459,7 @@ fn fault(app: &App, verb: Verb) -> String {
     if let Some(option) =
         CHANGED_BY.iter().find(|(of, _)| *of == kind).and_then(|(_, name)| option(app, name))
     {
-        let _ = write!(text, "\nWhat happens depends on an option:\n{option}");
+        let _ = write!(text, "\nIts effect depends on an option of the protocol:\n{option}");
     }
     text
 }
@@ -459,7 +473,7 @@ fn topology_text(topology: &Topology) -> String {
         }
     }
     let rule = format!(
-        "Nodes take the sites in turn, and so do clients. A site is a target of faults: \
+        "Nodes and clients are assigned to the sites round-robin. A fault can name a site: \
          crash = \"{0}\" stops its nodes, and cut = \"{0} | rest\" also cuts off its clients.",
         topology.sites[0]
     );

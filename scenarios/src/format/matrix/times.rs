@@ -90,7 +90,7 @@ pub(super) fn read(
     let unit = stated.unwrap_or(MILLISECOND);
     if may_have_thousands(number, thousands, unit) {
         return Err(
-            "may have decimals or thousands; write at most two decimals, and no separator of thousands",
+            "has an ambiguous separator; write at most two decimals, and no thousands separator",
         );
     }
 
@@ -102,7 +102,7 @@ pub(super) fn read(
         },
         _ => {
             let length =
-                time.parse().map_err(|_| "is no time; write milliseconds, such as 65 or 0.5")?;
+                time.parse().map_err(|_| "is not a time; write milliseconds, such as 65 or 0.5")?;
             Trip { length, has_unit: true }
         }
     };

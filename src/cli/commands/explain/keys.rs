@@ -146,7 +146,7 @@ fn details(key: &Value, whole: &Value) -> String {
 
     let mut text = String::new();
     if (1..=MOST_WORDS).contains(&words.len()) {
-        text += &format!(" Words: {}.", words.join(", "));
+        text += &format!(" Values: {}.", words.join(", "));
     }
 
     // As in the catalogue, a default in the doc comment replaces that of the type.
