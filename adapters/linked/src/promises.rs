@@ -18,12 +18,8 @@ pub fn usual_promises<S: Model>(
 
 fn meaning(property: &str) -> &'static str {
     match property {
-        "linearizable" => {
-            "every operation takes effect at one instant between its call and its return"
-        }
-        "serializable" => {
-            "every transaction takes effect at one instant between its call and its return"
-        }
+        "linearizable" => "operations appear atomic, in an order that respects real time",
+        "serializable" => "transactions appear atomic, in an order that respects real time",
         "live-again" => "after all faults have healed, new requests succeed within the time limit",
         "catch-up" => "after all faults have healed, every member learns all decisions in time",
         "single-leader" => "at most one node leads in each epoch",

@@ -69,12 +69,9 @@ const JUDGED: [(&str, &str); 16] = [
         "eventual",
         "reads show only updates that were made, and the final reads show all that succeeded",
     ),
-    ("linearizable", "each operation takes effect at one instant between its call and its return"),
+    ("linearizable", "operations appear atomic, in an order that respects real time"),
     ("ordered-logs", "each offset has one message, and polls return all messages in order"),
-    (
-        "strict-serializable",
-        "each transaction takes effect at one instant between its call and its return",
-    ),
+    ("strict-serializable", "transactions appear atomic, in an order that respects real time"),
     (
         "strong-session-serializable",
         "some serial order of the transactions explains all reads, and keeps each client's order",

@@ -123,9 +123,7 @@ pub fn about_unpromised(entry: &dyn Entry, property: &str) -> &'static str {
 /// Descriptions of the properties that several protocols share.
 pub fn about_general(property: &str) -> &'static str {
     match property {
-        "linearizable" => {
-            "every operation takes effect at one instant between its call and its return"
-        }
+        "linearizable" => "operations appear atomic, in an order that respects real time",
         "serializable" => {
             "transactions are strictly serializable: each takes effect at one instant between its \
              call and its return"

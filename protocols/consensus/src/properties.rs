@@ -5,8 +5,8 @@ use sim_core::Property;
 
 pub(crate) const EXACTLY_ONCE: Property = properties::EXACTLY_ONCE
     .means("a request changes the state at most once, even if it is sent several times");
-pub(crate) const LINEARIZABLE: Property = properties::LINEARIZABLE
-    .means("every operation takes effect at one instant between its call and its return");
+pub(crate) const LINEARIZABLE: Property =
+    properties::LINEARIZABLE.means("operations appear atomic, in an order that respects real time");
 pub(crate) const LIVE_AGAIN: Property = properties::LIVE_AGAIN.means(
     "after all faults have healed, the cluster completes new requests within the time limit",
 );

@@ -70,7 +70,7 @@ pub(crate) fn is_general(property: &str) -> bool {
 pub(super) fn general(property: &str) -> Option<&'static str> {
     Some(match property {
         "linearizable" => "operations appear atomic, in an order that respects real time",
-        "writes-again" => "the cluster accepts a write again after the faults",
+        "writes-again" => "a write succeeds again after the faults",
         "nodes-recover" => "each node is ready and responds again after the faults",
         "serializable" => "transactions act as if they ran one after the other",
         "live-again" => "clients are served again after the faults",

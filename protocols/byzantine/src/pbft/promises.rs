@@ -45,8 +45,8 @@ pub(super) const CERTIFICATES: Property = Property::safety(
     "certificates",
     "a replica acts only after enough replicas have sent matching messages",
 );
-pub(super) const LINEARIZABLE: Property = properties::LINEARIZABLE
-    .means("every operation takes effect at one instant between its call and its return");
+pub(super) const LINEARIZABLE: Property =
+    properties::LINEARIZABLE.means("operations appear atomic, in an order that respects real time");
 pub(super) const LIVE_AGAIN: Property = properties::LIVE_AGAIN.means(
     "after all faults have healed, the cluster completes new requests within the time limit",
 );

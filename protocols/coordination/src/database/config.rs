@@ -31,7 +31,7 @@ pub struct Config {
     /// The longest wait before a transaction retries after its first abort. It doubles with each further abort, up to
     /// 64 times this value.
     pub back_off: Span = Span::millis(10),
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

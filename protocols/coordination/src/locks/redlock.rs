@@ -35,7 +35,7 @@ pub struct Config {
     /// How long an instance ignores requests after a restart. With `in-memory`, the lock is safe only if this is longer
     /// than its expiry.
     pub restart_delay: Span,
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     #[schemars(with = "Vec<Bug>")]
     pub bugs: Vec<String>,
 }

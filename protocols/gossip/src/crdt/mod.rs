@@ -34,7 +34,7 @@ use invariants::{NoLostUpdate, StrongConvergence};
 options! {
     /// The options of `crdt`.
     CrdtOptions {
-        /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+        /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
         bugs: Vec<Bug>,
     }
 }

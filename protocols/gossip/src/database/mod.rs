@@ -32,7 +32,7 @@ options! {
         /// The number of nodes that keep a dormant copy of each expired death certificate. They spread it again if they
         /// receive the deleted value.
         dormant: u32,
-        /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+        /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
         bugs: Vec<Bug>,
     }
 }

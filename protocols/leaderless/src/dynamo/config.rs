@@ -54,7 +54,7 @@ pub struct Config {
     pub ring_changes: Vec<RingChange> = Vec::new(),
     /// Whether a joining node gets the data of its keys before it serves reads.
     pub auto_bootstrap: bool = true,
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

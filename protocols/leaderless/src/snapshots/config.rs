@@ -22,7 +22,7 @@ pub struct Config {
     pub fifo: bool = true,
     /// The time after which a channel retransmits unacknowledged messages.
     pub retry: Span = Span::millis(200),
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

@@ -101,7 +101,7 @@ pub struct Config {
     /// The options of the failure detector among the agents, except `bugs`; `splitbrain explain swim` lists them.
     /// Default: those of SWIM.
     pub swim: swim::Config = swim::Config::default(),
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

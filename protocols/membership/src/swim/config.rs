@@ -56,7 +56,7 @@ pub struct Config {
     pub push_pull: Span = Span::secs(30),
     /// If true, all members start their periods at the same time, as the paper's analysis assumes.
     pub in_step: bool = false,
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

@@ -13,7 +13,7 @@ pub const STEPS_ONCE: Property =
     Property::safety("steps-once", "each step and each compensation takes effect at most once");
 pub const UNDO_WHAT_WAS_DONE: Property = Property::safety(
     "undo-what-was-done",
-    "only completed steps are undone, and a step that was undone is not done again",
+    "only completed steps are undone, and they are not done again",
 );
 pub const REVERSE_ORDER: Property =
     Property::safety("reverse-order", "steps are undone in reverse order");

@@ -24,7 +24,7 @@ pub struct Config {
     /// With `fencing = "stonith"`: how long the grantor waits for the old leader to be powered off. With
     /// `power-switch`, it then repeats its command.
     pub power_off: Span = Span::secs(1),
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

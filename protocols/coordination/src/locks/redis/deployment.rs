@@ -44,7 +44,7 @@ pub struct Deployment {
     /// The timeout of `WAIT`. When it expires, a worker releases a lock that it has just taken, or retries an
     /// extension. The report warns unless this is shorter than `clients.timeout`.
     pub wait_timeout: Span = Span::millis(400),
-    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
 }

@@ -67,6 +67,6 @@ impl Invariant<Node> for Power {
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        self.cuts.show(|node| ("power cuts", format!("the switch cuts the power of {node}")))
+        self.cuts.show(|node| ("power losses", format!("the switch cuts the power of {node}")))
     }
 }
