@@ -124,10 +124,7 @@ pub fn about_unpromised(entry: &dyn Entry, property: &str) -> &'static str {
 pub fn about_general(property: &str) -> &'static str {
     match property {
         "linearizable" => "operations appear atomic, in an order that respects real time",
-        "serializable" => {
-            "transactions are strictly serializable: each takes effect at one instant between its \
-             call and its return"
-        }
+        "serializable" => "transactions appear atomic, in an order that respects real time",
         "all-end" => "after all faults have healed, every open transaction ends",
         "live-again" => {
             "after all faults have healed, the cluster completes new requests within the time limit"

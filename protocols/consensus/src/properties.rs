@@ -15,10 +15,8 @@ pub(crate) const CATCH_UP: Property = properties::CATCH_UP.means(
     "after all faults have healed, every live node learns all decisions within the time limit",
 );
 #[cfg(any(feature = "raft", feature = "paxos"))]
-pub(crate) const LINEARIZABLE_WITH_LEASES: Property = properties::LINEARIZABLE.means(
-    "every operation takes effect at one instant between its call and its return, if clock drift is within \
-     `lease-drift`",
-);
+pub(crate) const LINEARIZABLE_WITH_LEASES: Property = properties::LINEARIZABLE
+    .means("operations appear atomic, if clock drift is within `lease-drift`");
 #[cfg(any(feature = "raft", feature = "paxos"))]
 pub(crate) const LEASE_DISJOINTNESS: Property = Property::safety(
     "lease-disjointness",
