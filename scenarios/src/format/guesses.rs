@@ -119,6 +119,21 @@ pub(super) fn report(
     !shared.is_empty()
 }
 
+/// Reports a kind whose value is only an amount, such as `delay = "100ms"`. Returns whether it is one.
+pub(super) fn only_amount(
+    verb: &Written<'_>,
+    scope: &NameScope<'_>,
+    found: &mut Diagnostics,
+) -> bool {
+    let meant = Meant::of(&[], Some(verb), scope);
+    let Some(key) = amount_key(meant.verb, &verb.value) else { return false };
+    let message = format!("`{}` needs a table with `{}` and `{key}`", verb.word, meant.keys[0]);
+    found.say(
+        Draft::at(verb.value.span(), message).help(format!("write {}", meant.line(&[], scope))),
+    );
+    true
+}
+
 /// The error for a key that is no part of a guessed fault.
 fn stranger(Written { word, at, .. }: &Written<'_>, has_kind: bool) -> Draft {
     if word == "lie" {
@@ -203,8 +218,11 @@ impl<'a, 't> Meant<'a, 't> {
     fn given<'v>(&'v self, key: &str, beside: &[&'v Written<'t>]) -> Option<&'v Value<'t>> {
         let inside = self.written.and_then(|written| match written.value.get_ref() {
             DeValue::Table(table) => table.get(key),
-            DeValue::String(_) | DeValue::Array(_) if key == self.keys[0] => Some(&written.value),
-            _ => None,
+            DeValue::Boolean(_) => None,
+            _ => {
+                let own = amount_key(self.verb, &written.value).unwrap_or(self.keys[0]);
+                (own == key).then_some(&written.value)
+            }
         });
         let beside = beside.iter().find(|other| self.parameter(&other.word) == Some(key));
         inside.or(beside.map(|other| &other.value))
@@ -214,10 +232,11 @@ impl<'a, 't> Meant<'a, 't> {
     fn line(&self, beside: &[&Written<'t>], scope: &NameScope<'_>) -> String {
         let mut fault = self.verb.fault();
         let arguments = fault.arguments();
+        let are_sides = beside.iter().any(|key| ["between", "sides"].contains(&key.word.as_str()));
         let mut pairs = Vec::new();
         for (place, argument) in arguments.iter().enumerate() {
             let given = self.given(argument.key, beside).and_then(|value| match place {
-                0 => self.targets(value, &argument.value, scope),
+                0 => self.targets(value, &argument.value, are_sides, scope),
                 _ => scope.text.get(value.span()).map(str::to_owned),
             });
             let given = given.filter(|text| text.len() <= LONGEST && !text.contains('\n'));
@@ -242,9 +261,10 @@ impl<'a, 't> Meant<'a, 't> {
         &self,
         value: &Value<'_>,
         parameter: &ArgumentValue<'_>,
+        are_sides: bool,
         scope: &NameScope<'_>,
     ) -> Option<String> {
-        let mut text = names(value)?;
+        let mut text = names(value, are_sides, scope)?;
         if let Some((left, right, is_one_way)) = scope.two_sides(&text) {
             let is_of_nodes =
                 !matches!(parameter, ArgumentValue::Sides(_) | ArgumentValue::Links(_));
@@ -290,16 +310,36 @@ fn kind_called(word: &str, scope: &NameScope<'_>) -> Option<Verb> {
     names.find(|verb| refusal(scope.entries, verb.kind()).is_none())
 }
 
-/// The nodes in a value, as one text. A number is a node, and a list of lists has one list for each side.
-fn names(value: &Value<'_>) -> Option<String> {
+/// The nodes in a value, as one text. A number is a node. The items of a list are sides if they are lists themselves,
+/// or if `are_sides`.
+fn names(value: &Value<'_>, are_sides: bool, scope: &NameScope<'_>) -> Option<String> {
     match value.get_ref() {
-        DeValue::String(text) => Some(text.to_string()),
+        DeValue::String(text) => Some(scope.usual_node(text).unwrap_or_else(|| text.to_string())),
         DeValue::Integer(number) => Some(format!("n{number}")),
         DeValue::Array(items) => {
-            let has_sides = items.iter().any(|item| item.get_ref().is_array());
-            let items: Vec<String> = items.iter().map(names).collect::<Option<_>>()?;
-            Some(items.join(if has_sides { " | " } else { " " }))
+            let are_sides = are_sides || items.iter().any(|item| item.get_ref().is_array());
+            let items = items.iter().map(|item| names(item, false, scope));
+            Some(items.collect::<Option<Vec<_>>>()?.join(if are_sides { " | " } else { " " }))
         }
         _ => None,
     }
+}
+
+/// The parameter that the value of a kind stands for, if it is an amount in place of nodes: `by` in `delay = "100ms"`.
+fn amount_key(verb: Verb, value: &Value<'_>) -> Option<&'static str> {
+    let (is_rate, is_time, is_whole) = match value.get_ref() {
+        DeValue::String(text) if text.trim_start_matches('-').starts_with(char::is_numeric) => {
+            (text.ends_with('%'), text.ends_with(['s', 'm', 'h']), false)
+        }
+        other => (other.is_float(), false, other.is_integer()),
+    };
+    let mut fault = verb.fault();
+    let arguments = fault.arguments();
+    let fitting = arguments.iter().find(|argument| match argument.value {
+        ArgumentValue::Rate(..) | ArgumentValue::Share(..) => is_rate,
+        ArgumentValue::Time(..) | ArgumentValue::Jump(..) => is_time,
+        ArgumentValue::Factor(..) | ArgumentValue::Drift(_) => is_whole,
+        _ => false,
+    });
+    fitting.filter(|_| !is_bare(&arguments)).map(|argument| argument.key)
 }

@@ -165,7 +165,11 @@ pub(super) fn read<'t>(
         let wrong = Draft::at(place.clone(), "this fault does not say what happens");
         found.say(wrong.help(guesses::EXAMPLE));
     }
-    if !strangers.is_empty() && guesses::report(&strangers, verb_key.as_ref(), scope, found) {
+
+    // If an error shows a whole new line for the verb, the old one needs no further errors.
+    let is_replaced =
+        !strangers.is_empty() && guesses::report(&strangers, verb_key.as_ref(), scope, found);
+    if is_replaced || verb_key.is_some_and(|key| guesses::only_amount(&key, scope, found)) {
         verb = None;
     }
 

@@ -405,11 +405,7 @@ impl NameScope<'_> {
         }
 
         // It may be a numbered node in another notation, such as `node1` or `1`.
-        let prefix = word.trim_end_matches(|letter: char| letter.is_ascii_digit());
-        let node = format!("n{}", &word[prefix.len()..]);
-        if ["", "n", "node", "server"].contains(&prefix.trim_end_matches('-'))
-            && numbered(&node, 'n').is_some_and(|number| self.node(&node, number).is_ok())
-        {
+        if let Some(node) = self.usual_node(word) {
             return wrong(format!("there is no node `{}`", clip(written, 60))).fix(node, "");
         }
 
@@ -429,6 +425,15 @@ impl NameScope<'_> {
         };
         let message = format!("{} has no {kinds} `{}`", self.protocols, clip(written, 60));
         self.site_elsewhere(word).unwrap_or_else(|| wrong(message).help(help))
+    }
+
+    /// Returns `n1` for `node1` or `1`, if that node exists and the word has no meaning of its own.
+    pub(super) fn usual_node(&self, word: &str) -> Option<String> {
+        let prefix = word.trim_end_matches(|letter: char| letter.is_ascii_digit());
+        let node = format!("n{}", &word[prefix.len()..]);
+        let is_other_notation = ["", "n", "node", "server"].contains(&prefix.trim_end_matches('-'))
+            && !self.known_names(&[]).contains(&word);
+        (is_other_notation && self.node(&node, numbered(&node, 'n')?).is_ok()).then_some(node)
     }
 
     /// Lists all names of targets, for suggestions.

@@ -110,6 +110,10 @@ fn faults_in_the_notation_of_other_tools_lead_to_one_line() {
         ("crash = true\nnode = 'n3'", r#"crash = "n3""#),
         ("loss = 'all'\nrate = '5%'", r#"loss = { links = "all", rate = '5%' }"#),
         ("loss = { nodes = 'n1', rate = 0.1 }", "loss = { links = 'n1', rate = 0.1 }"),
+        ("type = 'cut'\nbetween = ['node1', 'node2']", r#"cut = "n1 | n2""#),
+        ("delay = '100ms'", r#"delay = { links = "all", by = '100ms' }"#),
+        ("loss = 0.1", r#"loss = { links = "all", rate = 0.1 }"#),
+        ("slow-disk = 5\nnode = 'n2'", r#"slow-disk = { nodes = "n2", factor = 5 }"#),
         ("earthquake = 'n1'", r#"crash = "n1""#),
         ("crash = \"node2\"", r#"crash = "n2""#),
     ] {
