@@ -184,11 +184,11 @@ fn together(group: &[(&PropertyTally, Runs)]) -> Row {
     let (mut result, style) = result(runs);
     let is_partial = group.iter().any(|(_, runs)| runs.not_judged > 0);
     if !runs.is_open() && is_partial {
-        result = "never failed".to_owned();
+        result = "held where checked".to_owned();
     }
 
-    let name = format!("{} more", count(group.len() as u64));
-    let about = "invariants of the implementation; --verbose lists them".to_owned();
+    let name = format!("{} more checks", count(group.len() as u64));
+    let about = "mostly internal invariants; --verbose lists them".to_owned();
     Row { cells: [name, about, result], style }
 }
 

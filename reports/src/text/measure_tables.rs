@@ -159,7 +159,7 @@ fn explanation(measure: &MeasureSummary, meaning: Option<&OwnMeasure>) -> String
 
     // Where more is better, the worst case is the minimum, which the columns do not show.
     if measure_ranking::stake(declared) == Stake::Work && measure.min < measure.p50 {
-        parts.push(format!("min {}", value(measure, measure.min)));
+        return format!("{} (min {})", parts.join(", "), value(measure, measure.min));
     }
     parts.join(", ")
 }
@@ -183,7 +183,8 @@ fn never_ended(measure: &MeasureSummary, layout: Layout) -> Option<String> {
     let OpenWaits { count: waits, max, .. } = measure.never_ended?;
     let longest = quantity(&measure.unit, max);
     let all = words::counted(measure.samples, "wait");
-    let text = format!("    {} of {all} never ended; the longest lasted {longest}", count(waits));
+    let text =
+        format!("    {} of {all} never ended; the longest lasted at least {longest}", count(waits));
     Some(layout.colour.paint(WARN, &text))
 }
 

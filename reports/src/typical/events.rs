@@ -397,7 +397,7 @@ impl Collector<'_> {
         let outage = Self::unusual_wait(outcome, "unavailable");
         if let Some((waited, Some(at))) = Self::unusual_wait(outcome, "start-up") {
             let waited = brief(waited);
-            let weight = if outage.is_some() { CONSEQUENCE } else { OUTAGE };
+            let weight = if outage.is_some() { DETAIL } else { OUTAGE };
             self.add(
                 at,
                 weight,

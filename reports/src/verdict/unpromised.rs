@@ -21,24 +21,21 @@ pub(super) fn properties(summary: &Summary) -> Vec<&PropertyTally> {
     all
 }
 
-/// Returns "linearizable and 4 other properties failed, but raft does not promise them here".
+/// Returns "linearizable and 4 other properties failed, but they are not promised here".
 pub(super) fn sentence(summary: &Summary) -> Option<String> {
     let all = properties(summary);
-    let (in_runs, them) = match all[..] {
+    let (in_runs, they_are) = match all[..] {
         [] => return None,
         [one] if summary.seeds.run > 1 => {
             let runs = Runs::of(summary, one);
-            (format!(" in {}", of_runs(runs.unpromised, summary.seeds.run)), "it")
+            (format!(" in {}", of_runs(runs.unpromised, summary.seeds.run)), "it is")
         }
-        [_] => (String::new(), "it"),
-        _ => (String::new(), "them"),
+        [_] => (String::new(), "it is"),
+        _ => (String::new(), "they are"),
     };
 
     let names = leading_names(&all);
-    Some(format!(
-        "{names} failed{in_runs}, but {} does not promise {them} here",
-        guarantor(summary)
-    ))
+    Some(format!("{names} failed{in_runs}, but {they_are} not promised here"))
 }
 
 /// Returns a line that says why these failures do not count, and a line that says how to make them count.
