@@ -428,7 +428,7 @@ impl Report<'_> {
         // A reduced run also offers its original. Any other run from a file can be shrunk, unless it ran in real time.
         if self.summary.reduced.is_some() {
             let command = colour.paint(NAME, &violation.replay);
-            self.line(&format!("Original run (seed {}):  {command}", violation.seed));
+            self.line(&format!("First failing run (seed {}):  {command}", violation.seed));
         } else if !self.summary.is_real_time
             && let Some((program, file)) = stored_text::replayed_file(&violation.replay)
         {

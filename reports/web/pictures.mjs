@@ -1,7 +1,7 @@
 // Makes the pictures of the documents: `npm run pictures`, or `npm run pictures -- path/to/splitbrain`.
 
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -19,12 +19,13 @@ function command(...words) {
   if (run.status > 1) throw new Error(run.stderr.toString());
 }
 
-/** Finds and reduces a failure, and gives the path of its page. */
-function failure(name, ...what) {
-  const page = join(folder, `${name}.html`);
-  command("fuzz", ...what);
-  command("replay", "last", "--report", page);
-  return page;
+/** Replays the failure that the README shows, and gives the path of its report. */
+function failureOfReadme() {
+  const readme = readFileSync(join(root, "README.md"), "utf8");
+  writeFileSync(join(folder, "split.toml"), readme.match(/```toml split\.toml\n(.*?)```/s)[1]);
+  const [, words] = readme.match(/^splitbrain (replay split\.toml .*--report failure\.html)/m);
+  command(...words.split(" "));
+  return join(folder, "failure.html");
 }
 
 /** Compares and gives the path of the page. */
@@ -46,7 +47,7 @@ async function picture(browser, name, page, options, time) {
 mkdirSync(pictures, { recursive: true });
 const browser = await Browser.launch();
 try {
-  const broken = failure("broken", "raft", "--seeds", "20", "--bug", "vote-not-persisted");
+  const broken = failureOfReadme();
   await picture(browser, "broken", broken, { width: 1366, height: 768 });
   await picture(browser, "play", join(root, "docs/playground.html"), { width: 1280, height: 720, hash: "#lesson=minority" }, 1.18e9);
   const compared = comparison("compared", "raft", "multi-paxos", "pbft", "--seeds", "10");

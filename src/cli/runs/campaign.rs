@@ -316,7 +316,7 @@ fn reduced_story(smallest: &Smallest, original: &SeedViolation) -> String {
     let story = smallest.story(false, layout) + &smallest.origin(layout);
     let replay = &smallest.violation.replay;
     format!(
-        "{story}\nShrunk run:  {replay}\nOriginal run (seed {}):  {}\n",
+        "{story}\nShrunk run:  {replay}\nFirst failing run (seed {}):  {}\n",
         original.seed, original.replay
     )
 }
