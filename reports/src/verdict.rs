@@ -72,7 +72,7 @@ impl Headline {
         let bugs = bugs(summary, &planted);
         let room = LONGEST.min(LONGEST_WITH_NAME.saturating_sub(summary.scenario.len()));
         // Reserve room for the planted bug, because without it the headline would blame the protocol.
-        let parts = [(requests(summary), bugs.len()), (faults(summary), bugs.len()), (bugs, 0)];
+        let parts = [(faults(summary), bugs.len()), (requests(summary), bugs.len()), (bugs, 0)];
         for (part, reserved) in parts {
             if text.len() + part.len() + reserved <= room {
                 text += &part;
@@ -629,7 +629,7 @@ fn requests(summary: &Summary) -> String {
         0 if summary.properties.iter().any(|tally| tally.rule.is_some()) => String::new(),
         0 if summary.seeds.broken > 0 || !summary.algorithm.is_empty() => String::new(),
         0 => "; there were no clients".to_owned(),
-        _ => ", but the clients sent no requests".to_owned(),
+        _ => "; the clients sent no requests".to_owned(),
     }
 }
 

@@ -35,7 +35,8 @@ type Normalise = fn(&str) -> String;
 pub fn all() -> Vec<Trial> {
     let mut names = page::below("docs/guides");
     names.push("README.md".into());
-    let references = ["commands", "histories", "reports", "verdicts"];
+    let references =
+        ["commands", "costs", "histories", "reports", "scenarios", "stalls", "verdicts"];
     names.extend(references.map(|name| format!("docs/reference/{name}.md")));
     let systems = ["raft", "paxos", "byzantine", "elections", "transactions", "bugs-found"];
     names.extend(systems.map(|name| format!("docs/systems/{name}.md")));

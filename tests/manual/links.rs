@@ -5,11 +5,14 @@ use crate::{root, trial};
 use libtest_mimic::Trial;
 use std::fs;
 
+/// The most words of prose in `docs/reference` and `docs/systems` together.
+const MOST_WORDS: usize = 1;
+
 pub fn all() -> Vec<Trial> {
     vec![
         trial("links::each_leads_to_a_file_and_a_heading".into(), each_leads_somewhere),
         trial("links::the_book_lists_each_page".into(), the_book_lists_each_page),
-        trial("links::the_manual_is_short".into(), the_manual_is_short),
+        trial("links::the_reference_is_short".into(), the_reference_is_short),
     ]
 }
 
@@ -37,12 +40,10 @@ fn the_book_lists_each_page() {
     assert!(missing.is_empty(), "docs/SUMMARY.md has no link to {missing:?}");
 }
 
-fn the_manual_is_short() {
-    let words = |name: &str| {
-        fs::read_to_string(root().join(name)).expect("a page").split_whitespace().count()
-    };
-    let written = page::below("docs").into_iter().filter(|it| !it.starts_with("docs/catalogue/"));
-    let all: usize = written.map(|name| words(&name)).sum();
-    assert!(all <= 75_000, "docs/ has {all} written words; see CONTRIBUTING.md");
-    assert!(words("README.md") <= 900, "README.md has more than 900 words");
+/// The pages for look-up must not collect special cases. Only their prose counts, so that examples cost nothing. The
+/// README and the guides have no limit, because each of them has one task.
+fn the_reference_is_short() {
+    let pages = [page::below("docs/reference"), page::below("docs/systems")].concat();
+    let words: usize = pages.iter().map(|name| Page::read(name).words).sum();
+    assert!(words <= MOST_WORDS, "reference/ and systems/ have {words} words; see CONTRIBUTING.md");
 }

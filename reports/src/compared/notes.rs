@@ -70,7 +70,7 @@ fn setup(compared: &Compared) -> Option<String> {
     let mut parts = Vec::new();
     parts.extend(common("duration").map(|time| format!("{time} of simulated time per run")));
     parts.extend(common("network").map(|network| format!("The network has {network}")));
-    parts.extend(common("load").map(|load| format!("The workload has {load}")));
+    parts.extend(common("load").map(|load| format!("Each run has {load}")));
 
     let mut clients = describe_routes(&compared.contenders);
     let subject = if clients.is_empty() { "clients" } else { "they" };

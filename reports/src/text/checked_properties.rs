@@ -147,7 +147,7 @@ fn promise(summary: &Summary, details: &Details<'_>, tally: &PropertyTally, runs
     } else if runs.not_judged == 0 {
         meaning(tally, summary, details)
     } else if runs.is_open() {
-        format!("not judged: {}", tally.why_not)
+        tally.why_not.clone()
     } else {
         not_judged_in(runs.not_judged, tally)
     };

@@ -240,15 +240,16 @@ impl Summary {
     /// something.
     #[doc(hidden)]
     pub fn nothing_promised(&self) -> Option<String> {
-        let mut except = "";
+        const NOTHING: &str = "nothing is";
+        let mut promised = NOTHING;
         for tally in self.properties.iter().filter(|tally| tally.promised) {
             // That one leader remains in the end says nothing about the time of the faults.
             if tally.property == "leader-again" {
-                except = "but leader-again and no-panic ";
+                promised = "only leader-again and no-panic are";
             } else if !BASIC.contains(&tally.property.as_str()) {
                 return None;
-            } else if except.is_empty() {
-                except = "but no-panic ";
+            } else if promised == NOTHING {
+                promised = "only no-panic is";
             }
         }
 
@@ -257,6 +258,6 @@ impl Summary {
         others().next()?;
         let why = others().find(|tally| tally.not_judged == 0 && !tally.why_not.is_empty());
         let why = why.map_or(String::new(), |tally| format!(", because {}", tally.why_not));
-        Some(format!("nothing {except}is promised{why}"))
+        Some(format!("{promised} promised{why}"))
     }
 }

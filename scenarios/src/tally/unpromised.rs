@@ -55,7 +55,7 @@ fn reason(beyond: &BTreeSet<FaultKind>, runner: &Runner<'_>) -> String {
     if kinds.is_empty() || promises.iter().all(|promise| promise.property == "no-panic") {
         format!("{name} makes no other promise with these options")
     } else {
-        format!("the promises of {name} do not cover {}", join(&kinds))
+        format!("the fault model of {name} does not include {}", join(&kinds))
     }
 }
 

@@ -268,7 +268,9 @@ fn protocol(entry: &dyn Entry) -> String {
     let roles: Vec<&str> = entry.roles().iter().map(|(name, _)| *name).collect();
     let _ = writeln!(text, "\nRoles      {}", roles.join(", "));
     let _ = writeln!(text, "Messages   {}", entry.kinds().join(", "));
-    let _ = writeln!(text, "Workloads  {}", entry.loads().join(", "));
+    if !entry.loads().is_empty() {
+        let _ = writeln!(text, "Workloads  {}", entry.loads().join(", "));
+    }
     let requests = entry.loads().first().map(|load| entry.example_ops(load)).unwrap_or_default();
     if !requests.is_empty() {
         let _ = writeln!(text, "Requests   `{}`", requests.join("`, `"));

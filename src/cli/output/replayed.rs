@@ -33,7 +33,7 @@ impl Replayed<'_> {
             runner.name,
             runner.entry().name(),
             outcome.seed,
-            outcome.steps,
+            reports::words::count(outcome.steps),
             scenarios::failure::hex(outcome.digest)
         );
 
