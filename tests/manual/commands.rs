@@ -7,7 +7,7 @@ use libtest_mimic::Trial;
 use tempfile::TempDir;
 
 /// Only the full tests run these pages.
-const LONG: [&str; 10] = [
+const LONG: [&str; 11] = [
     "README.md",
     "/bugs-found.md",
     "/ci.md",
@@ -17,6 +17,7 @@ const LONG: [&str; 10] = [
     "/explore.md",
     "/first-scenario.md",
     "/programs.md",
+    "/replay.md",
     "/reports.md",
 ];
 

@@ -6,7 +6,7 @@ use libtest_mimic::Trial;
 use std::fs;
 
 /// The most words of prose in `docs/reference` and `docs/systems` together.
-const MOST_WORDS: usize = 1;
+const MOST_WORDS: usize = 75_000;
 
 pub fn all() -> Vec<Trial> {
     vec![

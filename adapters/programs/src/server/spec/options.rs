@@ -175,7 +175,7 @@ pub struct Options {
     /// Your own tests: shell commands that pass if they exit with 0.
     pub test: Option<Test>,
     /// The messages of assertions to ignore, such as one that forbids any disk error. See
-    /// docs/reference/applications.md#rules.
+    /// docs/reference/applications.md#assertions.
     #[serde(default)]
     pub ignore_rules: Vec<String>,
     /// The versions of the server to which the fault `upgrade` can switch a node, by name.
