@@ -246,7 +246,7 @@ impl Found {
             text += &format!(" ({} without a verdict)", self.not_judged);
         }
         let Some((failed, runs)) = before.failed.zip(before.nearby) else {
-            return text + "; how many failed before the fix is unknown";
+            return text + "; the file has no earlier count to compare with";
         };
         text += &format!("; {failed} of {runs} failed before the fix");
         let judged = u32::from(self.runs - self.not_judged);

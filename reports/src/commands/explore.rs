@@ -140,7 +140,12 @@ pub fn limits(result: &Exploration) -> Vec<String> {
         if expectation.met != Some(true) && result.violation.is_none() {
             let Expectation { scope, text, measured, .. } = expectation;
             let word = if expectation.met.is_none() { "Not checked" } else { "Not met" };
-            all.push(format!("{word}: {scope} `{text}` ({measured})."));
+            let key = match scope.as_str() {
+                "reach" => "explore.reach".to_owned(),
+                "strict" => "--strict".to_owned(),
+                scope => format!("expect.{scope}"),
+            };
+            all.push(format!("{word}: `{text}`, which `{key}` asks for ({measured})."));
         }
     }
 

@@ -59,9 +59,16 @@ pub fn table(rows: &[MutantRow], verbose: bool, layout: impl Into<Layout>) -> St
 
     // After a race of the two kinds of search, explain its numbers and say which kind has won.
     if widths.is_race {
-        let text = "Each number is how many runs a search needed to find the bug, as the median of all \
-                    searches. `(16/20)` means that 16 of 20 searches found it.";
-        out.extend(wrap(text, layout.width).into_iter().map(|line| line + "\n"));
+        let mut text =
+            "Each number is how many runs a search needed to find the bug, as the median of all searches.".to_owned();
+        let mut races =
+            rows.iter().filter_map(|row| row.races).flat_map(|(uniform, guided)| [uniform, guided]);
+        if let Some(Race { caught, of, .. }) =
+            races.find(|race| (1..race.of).contains(&race.caught))
+        {
+            text += &format!(" `({caught}/{of})` means that {caught} of {of} searches found it.");
+        }
+        out.extend(wrap(&text, layout.width).into_iter().map(|line| line + "\n"));
     }
     if let Some((factor, hard)) = gain(rows) {
         let of = if hard == 1 { "bug" } else { "bugs" };

@@ -172,8 +172,8 @@ fn violation_in_extra_runs(compared: &Compared, is_promised: bool) -> Option<Str
         let remark = match (names.len(), is_promised) {
             (0, _) => return None,
             (_, true) => "which is promised, in extra runs that do not change the verdict",
-            (1, false) => "which it does not promise",
-            (_, false) => "which they do not promise",
+            (1, false) => "which it does not promise, in extra runs that test this guarantee",
+            (_, false) => "which they do not promise, in extra runs that test this guarantee",
         };
         Some(format!("{} violated \"{}\", {remark}.", listed(&names), guarantee.label))
     })

@@ -1,10 +1,21 @@
 //! Chooses the columns and the rows of each table.
 
-use super::cells::{self, DASH, LESS};
+use super::cells::{self, DASH, LESS, MORE};
 use super::overview::{Detail, grouped};
 use super::rows::{self, OTHERS, RELEASED, SETTINGS, Source};
 use results::compared::table::{Row, Table};
 use results::compared::{Compared, Contender};
+use results::outage::Cause;
+
+const KNOWN_CAUSES: [Cause; 7] = [
+    Cause::BlockedTransaction,
+    Cause::NoQuorum,
+    Cause::NeverHadLeader,
+    Cause::NoLeader,
+    Cause::DeadNode,
+    Cause::MissingNode,
+    Cause::BehindReads,
+];
 
 /// Returns the main tables. The first axis of the comparison gives the columns, and the other axes give the tables.
 pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
@@ -99,6 +110,26 @@ pub(super) fn shorten(table: &mut Table, chosen: &[String]) {
     for cell in table.rows.iter_mut().flat_map(|row| &mut row.cells) {
         if cell.ratio.starts_with(LESS) && cell.values.is_some_and(|values| values[0] == 0) {
             cell.ratio.clear();
+        }
+    }
+
+    // Beside a first column of 0, a value needs no "more".
+    for row in &mut table.rows {
+        if row.cells.first().and_then(|cell| cell.values).is_some_and(|values| values[0] == 0) {
+            for cell in &mut row.cells {
+                if cell.ratio.starts_with(MORE) && cell.values.is_some_and(|values| values[0] > 0) {
+                    cell.ratio.clear();
+                }
+            }
+        }
+    }
+
+    // Label the cause of an outage, which is the first note of its cell.
+    for cell in table.rows.iter_mut().flat_map(|row| &mut row.cells) {
+        if let Some(note) = cell.notes.first_mut()
+            && KNOWN_CAUSES.iter().any(|cause| cause.words() == note.as_str())
+        {
+            note.insert_str(0, "cause: ");
         }
     }
 

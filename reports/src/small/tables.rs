@@ -364,7 +364,10 @@ fn cost_row(run: &SmallRun, cost: &Cost) -> Vec<String> {
     let mut lines = vec![kinds(cost)];
     if let Cause::Operations(_) = cost.cause {
         let with_clients =
-            Vec::from_iter(cost.with_clients.iter().map(|(kind, n)| counted(*n, kind)));
+            Vec::from_iter(cost.with_clients.iter().map(|(kind, n)| match &kind[..] {
+                "answer" => counted(*n, "response"),
+                kind => counted(*n, kind),
+            }));
         if !with_clients.is_empty() {
             lines.push(format!("also with the client: {}", with_clients.join(", ")));
         }

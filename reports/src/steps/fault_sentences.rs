@@ -3,7 +3,7 @@
 use crate::collect_btree::tree;
 use crate::steps::node_states::is_crash;
 use crate::words::{count, join};
-use results::fault::{Disturbs, FaultKind};
+use results::fault::{About, Disturbs, Fault, FaultKind, Lie};
 use results::sorted::VecSet;
 use results::trace::{Highlight, Trace, TraceCause};
 use results::{CompactSort, NodeId};
@@ -28,11 +28,11 @@ pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
         points.filter_map(|event| event.text.split_once(' ')).find(|(fault, _)| fault == id);
     let at = point.map_or(String::new(), |(_, when)| format!("{when}, "));
 
-    // A partition is described by its sides. A fault without words of its own keeps the text of the trace.
+    // A partition is described by its sides. Other faults are described by their kind and their nodes.
     let is_or_are = if hit.len() == 1 { "is" } else { "are" };
     at + &match trace.details.sides.get(&place) {
         Some(sides) => separates(sides, is(kind, FaultKind::OneWayCut)),
-        None if hit.is_empty() => text.clone(),
+        None if hit.is_empty() => statement(kind, hit, text),
         None if is(kind, FaultKind::Pause) => format!("{} {is_or_are} paused", nodes(hit)),
         None if is(kind, FaultKind::Timeout) => {
             format!("{} {is_or_are} the first to time out", nodes(hit))
@@ -41,8 +41,57 @@ pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
         None if is(kind, FaultKind::Stop) => gets(hit, "SIGTERM"),
         None if is(kind, FaultKind::Freeze) => gets(hit, "SIGSTOP"),
         None if is_crash(kind) => crashes(kind, hit, trace.details.kills.contains(id)),
-        None => text.clone(),
+        // A fault without a number changes a single message of an exact order, so nothing starts.
+        None if id == "0" => text.clone(),
+        None => statement(kind, hit, text),
     }
+}
+
+/// States what a fault does. `text` is its description in the trace, an imperative such as `fill the disk of n1`. Only
+/// that text has the fault's rate, factor or kinds of message, so such a fault keeps it, after a subject.
+fn statement(kind: &str, hit: &[NodeId], text: &str) -> String {
+    use FaultKind::{Corrupt, Delay, Duplicate, Loss, Reorder};
+    let Some(kind) = FaultKind::named(kind) else { return text.to_owned() };
+
+    let who = nodes(hit);
+    let s = if hit.len() == 1 { "s" } else { "" };
+    match kind {
+        Loss | Delay | Duplicate | Reorder | Corrupt => format!("the network starts to {text}"),
+        _ if hit.is_empty() => text.to_owned(),
+        FaultKind::FullDisk => format!("{who} run{s} out of disk space"),
+        FaultKind::IoError => format!("fsyncs start to fail on {who}"),
+        FaultKind::LyingSync => format!("fsyncs on {who} start to report success without writing"),
+        FaultKind::Restart => format!("{who} restart{s}"),
+        FaultKind::Twins => format!("two copies of {who} run under one identity"),
+        FaultKind::Reset => format!("a connection of {who} is reset"),
+        FaultKind::HoldConnection => format!("a connection of {who} stalls"),
+        FaultKind::FalseReply => format!("{who} start{s} to send wrong responses to clients"),
+        FaultKind::SlowNode
+        | FaultKind::SlowDisk
+        | FaultKind::ClockDrift
+        | FaultKind::Silence
+        | FaultKind::Equivocate
+        | FaultKind::Forge
+        | FaultKind::Replay
+        | FaultKind::Dawdle => match byzantine_behaviour(kind, hit, text) {
+            Some(does) => format!("{who} start{s} to {does}"),
+            None => format!("the simulator starts to {text}"),
+        },
+        _ => text.to_owned(),
+    }
+}
+
+/// What Byzantine nodes do. None for other faults, and for one that names receivers, kinds of message or a behaviour.
+fn byzantine_behaviour(kind: FaultKind, hit: &[NodeId], text: &str) -> Option<&'static str> {
+    let (lie, does) = match kind {
+        FaultKind::Silence => (Lie::Silence, "withhold messages"),
+        FaultKind::Equivocate => (Lie::Equivocate, "send conflicting messages"),
+        FaultKind::Forge => (Lie::Forge(None), "send wrong messages"),
+        FaultKind::Replay => (Lie::Replay, "send old messages again"),
+        _ => return None,
+    };
+    let plain = Fault::Lie { nodes: Vec::new(), lie, about: About::default() };
+    (results::fault::words(&plain, &[hit.to_vec()]) == text).then_some(does)
 }
 
 /// Whether a fault stops a process, a link or a disk, and does not only change a speed, a clock or single messages.
@@ -105,16 +154,18 @@ pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
     match kind {
         FaultKind::Cut | FaultKind::OneWayCut => "the network partition heals".to_owned(),
         // Other faults may still do the same, so these sentences are about this one.
-        FaultKind::Loss => "it stops dropping messages".to_owned(),
-        FaultKind::Delay | FaultKind::Reorder => "it stops delaying messages".to_owned(),
-        FaultKind::HoldConnection => "it stops holding the connection".to_owned(),
-        FaultKind::Duplicate => "it stops duplicating messages".to_owned(),
-        FaultKind::Corrupt => "it stops corrupting messages".to_owned(),
+        FaultKind::Loss => "the network stops losing these messages".to_owned(),
+        FaultKind::Delay | FaultKind::Reorder => {
+            "the network stops delaying these messages".to_owned()
+        }
+        FaultKind::HoldConnection => "the stalled connection continues".to_owned(),
+        FaultKind::Duplicate => "the network stops duplicating these messages".to_owned(),
+        FaultKind::Corrupt => "the network stops damaging these messages".to_owned(),
         _ if hit.is_empty() => text,
         FaultKind::Stop => format!("{who} may start again"),
         FaultKind::Pause | FaultKind::Freeze => format!("{who} continue{s}"),
         FaultKind::SlowNode => format!("{who} run{s} at normal speed again"),
-        FaultKind::SlowDisk => format!("it stops slowing the disk of {who}"),
+        FaultKind::SlowDisk => format!("{who} {has} a disk with normal speed again"),
         FaultKind::FullDisk => format!("{who} {has} free disk space again"),
         FaultKind::IoError => format!("the fsyncs of {who} succeed again"),
         FaultKind::ClockDrift => format!("{who} {has} a clock with normal speed again"),
@@ -167,12 +218,29 @@ mod tests {
     }
 
     #[test]
+    fn a_fault_is_a_statement() {
+        let one = [NodeId(0)];
+        assert_eq!(statement("full-disk", &one, ""), "n1 runs out of disk space");
+        assert_eq!(
+            statement("equivocate", &one, "make n1 send conflicting messages"),
+            "n1 starts to send conflicting messages"
+        );
+        assert_eq!(
+            statement("silence", &one, "make n1 send no messages to n2"),
+            "the simulator starts to make n1 send no messages to n2"
+        );
+    }
+
+    #[test]
     fn the_end_of_a_fault_is_described() {
         let one = [NodeId(0)];
         let two = [NodeId(0), NodeId(1)];
         assert_eq!(ends("pause", &one, "healed: pause n1"), "n1 continues");
         assert_eq!(ends("slow-node", &two, ""), "n1 and n2 run at normal speed again");
-        assert_eq!(ends("loss", &[], "healed: lose messages"), "it stops dropping messages");
+        assert_eq!(
+            ends("loss", &[], "healed: lose messages"),
+            "the network stops losing these messages"
+        );
         assert_eq!(ends("silence", &one, ""), "n1 follows the protocol again");
     }
 }

@@ -192,14 +192,16 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
     let mut log = choose_log_lines(violation, trace, lines, &rows, trail.as_ref(), focus);
     let mut out = trail.map_or(String::new(), |trail| trail.text(trace, until, layout));
 
-    out += &format!(
-        "\n{} {} of {} events, and {} of {} log lines\n",
-        layout.colour.paint(NAME, "How it happened:"),
-        rows.len(),
-        count(all_events as u64),
-        log.len(),
-        count(all_lines as u64),
-    );
+    // The heading has figures only for what the timeline shows in part.
+    let mut parts = Vec::new();
+    for (shown, all, what) in
+        [(rows.len(), all_events, "events"), (log.len(), all_lines, "log lines")]
+    {
+        if (1..all).contains(&shown) {
+            parts.push(format!(" {shown} of {} {what}", count(all as u64)));
+        }
+    }
+    out += &format!("\n{}{}\n", layout.colour.paint(NAME, "How it happened:"), parts.join(", and"));
 
     // Merge the events and the log lines by their time.
     let has_left_out = rows.len() < all_events;
@@ -408,7 +410,7 @@ fn log_lines(
         // Of the unnamed lines that are alike, show only the first, with the number of the rest.
         let more = match alike.remove(&shape(text)) {
             None if is_unnamed => continue,
-            Some(many @ 3..) if is_unnamed => format!(" (and {} like it)", count(many - 1)),
+            Some(many @ 3..) if is_unnamed => format!(" (and {} similar lines)", count(many - 1)),
             _ => String::new(),
         };
 

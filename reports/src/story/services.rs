@@ -186,7 +186,7 @@ fn last_lines(lines: &[&Line<'_>]) -> Vec<String> {
         last.iter().rev().map(|(at, _, text)| format!("{} | {}", at.short(), cut(text, QUOTED))),
     );
     if let Some(text) = texts.last_mut() {
-        *text += " (its last line)";
+        *text += " (the last line that it logged)";
     }
     texts
 }

@@ -263,9 +263,7 @@ fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> S
         "nodes-recover" if summary.most_clients() == 0 => {
             "each node is ready again after the faults"
         }
-        "no-panic" if summary.properties.iter().any(|other| other.property == "nodes-recover") => {
-            about
-        }
+        "no-panic" if !about.is_empty() => about,
         name => general(name).unwrap_or(about),
     };
 

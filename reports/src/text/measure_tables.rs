@@ -301,15 +301,18 @@ pub(crate) fn tested(summary: &Summary) -> Option<String> {
     // Without any, the headline says so.
     let faults = summary.measure("faults-struck").filter(|faults| faults.total > 0)?;
     let faults = words::counted(faults.total, "fault");
-    let mut text = format!("In total, the runs injected {faults} during {time} of virtual time.");
+    let mut text = format!(
+        "In total, the runs injected {faults}. At least one was active for {time} of virtual time."
+    );
 
     if let Some(MeasureSummary { total, min, samples, .. }) = summary.measure("drivers-passed") {
         text += &format!(
-            " A load generator succeeded {} between the first fault and the recovery",
+            " As a sign of how much work got done under faults, a load generator succeeded {} between the first \
+             fault and the recovery",
             words::counted(*total, "time")
         );
         if *samples > 1 {
-            text += &format!("; the fewest in one run: {}", count(*min));
+            text += &format!(" ({} in the worst run)", words::counted(*min, "time"));
         }
         text += ".";
     }

@@ -230,6 +230,5 @@ pub(crate) fn seen(summary: &Summary) -> Option<String> {
     held.compact_sort_by_key(|tally| !is_general(&tally.property));
     let names: Vec<String> = held.iter().map(|tally| tally.property.clone()).collect();
     let runs = in_runs(summary.seeds.run, summary.seeds.run);
-    (!names.is_empty())
-        .then(|| format!("Of what clients can observe, these held in {runs}: {}.", join(&names)))
+    (!names.is_empty()).then(|| format!("Properties that held in {runs} include {}.", join(&names)))
 }

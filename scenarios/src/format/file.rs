@@ -174,6 +174,11 @@ impl<'t> File<'t> {
                 found.say(wrong.help("list all protocols in `protocols`, and remove `protocol`"));
                 Vec::new()
             }
+            (Some((key, list)), None) if matches!(list.get_ref(), DeValue::Array(_)) => {
+                let wrong = Draft::at(key, "`protocol` takes one name, not a list");
+                found.say(wrong.help("to run several protocols, name the key `protocols`"));
+                Vec::new()
+            }
             (Some((_, single)), None) => value(single, found).into_iter().collect(),
             (None, Some((_, many))) => {
                 let place = many.span();

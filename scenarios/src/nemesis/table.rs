@@ -562,14 +562,15 @@ mod tests {
 
     fn lists() -> [String; 2] {
         let mut main =
-            "| Main pattern | Applications | Other servers | What it does |\n|---|---|---|---|\n"
+            "| Main schedule | Seeds of 16: applications | Seeds of 16: other programs | What it does |\n\
+             |---|---|---|---|\n"
                 .to_owned();
         for Pattern { name, share, about, .. } in MAIN {
             main +=
                 &format!("| `{name}` | {} | {} | {about} |\n", share.applications, share.servers);
         }
         let mut added =
-            "| Addition | Share | Of the seeds with | What it does |\n|---|---|---|---|\n"
+            "| Addition | Share of seeds | Among the seeds with | What it does |\n|---|---|---|---|\n"
                 .to_owned();
         for Pattern { name, share, about, .. } in ADDITIONS {
             let seeds = match share.seeds {
@@ -579,7 +580,7 @@ mod tests {
                 OfTen(digits) => format!("{} in 10", digits.len()),
             };
             let to = match share.to {
-                ANY => "any pattern".to_owned(),
+                ANY => "any schedule".to_owned(),
                 MIXED => "mixed faults".to_owned(),
                 names => format!("`{}`", names.join("`, `")),
             };

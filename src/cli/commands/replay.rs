@@ -284,9 +284,9 @@ fn judgement(runner: &Runner<'_>, summary: &Summary, file: Option<&FailureFile>)
 /// A sentence for each failed or undecided claim that has no story.
 fn beside_properties(judgement: &Judgement) -> Vec<String> {
     let sentence = |Claim { name, why, source, state, .. }: &Claim| match (source, state) {
-        (Source::Expectation, State::Failed) if why.is_empty() => {
-            Some(format!("expectation not met: {name}"))
-        }
+        (Source::Expectation, State::Failed) if why.is_empty() => Some(format!(
+            "expectation not met: {name} (the scenario expects this property to hold)"
+        )),
         (Source::Expectation, State::Failed) => {
             Some(format!("expectation not met: {name} ({why})"))
         }

@@ -17,6 +17,7 @@ use crate::failures::story::about_property;
 use crate::storage;
 use protocols::RunOutput;
 use reports::story;
+use reports::words::counted;
 use scenarios::failure::{Failure, Replayed};
 use scenarios::format::{Regression, Scenario};
 use scenarios::nearby::Search;
@@ -256,11 +257,21 @@ fn watched(
 fn remains(best: &Scenario, runs: u64) -> String {
     let Size { faults, operations, messages, clients, .. } = Size::of(best);
     let are_drawn = best.operations.is_none() && clients > 0;
-    let operations = if are_drawn { "random".into() } else { operations.to_string() };
-    format!(
-        "after {runs} runs, left: {faults} faults, {operations} operations, {messages} message \
-         faults"
-    )
+
+    let mut parts = Vec::new();
+    let operations = if are_drawn { 0 } else { operations };
+    for (number, what) in
+        [(faults, "fault"), (operations, "operation"), (messages, "message fault")]
+    {
+        if number > 0 {
+            parts.push(counted(number as u64, what));
+        }
+    }
+    if are_drawn {
+        parts.push("random operations".to_owned());
+    }
+    let parts = if parts.is_empty() { "no faults".to_owned() } else { parts.join(", ") };
+    format!("after {}, the scenario has {parts}", counted(runs, "run"))
 }
 
 /// What to type instead of a failure together with a bug that was not planted in it.

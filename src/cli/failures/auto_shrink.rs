@@ -170,6 +170,7 @@ fn reduce(
     let mut violation = tally::breach(&ran.outcome, ran.outcome.finding(&original.property)?);
     violation.replay = replay_command(invocation::typed(), &path);
     let needed = what_is_needed(&format!("shrink {}", invocation::quoted(&path.to_string_lossy())));
+    let choice = if seed == original.seed { "" } else { ", the shortest of the failing runs" };
     Some(Smallest {
         violation,
         about: about_property(runner, &original.property),
@@ -177,8 +178,8 @@ fn reduce(
         path,
         scenario,
         text,
-        size: format!("This run was shrunk from seed {seed}. It has {setup}."),
-        note: format!("This run was shrunk from seed {seed} ({removed}); {needed}."),
+        size: format!("This run was shrunk from seed {seed}{choice}. It has {setup}."),
+        note: format!("This run was shrunk from seed {seed}{choice} ({removed}); {needed}."),
     })
 }
 

@@ -63,6 +63,8 @@ pub fn profile(runner: &Runner<'_>, case: &Case<'_>, explains: bool) -> String {
         for (name, about) in patterns {
             text += &format!("\n  {name}: {about}");
         }
+    } else {
+        text += "\n  These are the seed's fault schedules and machine behaviours; see docs/reference/swarm.md.";
     }
     text + "\n"
 }

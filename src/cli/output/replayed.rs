@@ -66,7 +66,7 @@ impl Replayed<'_> {
             text +=
                 &format!("\n{}\n", story::text(&violation, about, trace, self.is_verbose, layout));
         }
-        text + &profile(runner, case, false) + &self.warnings() + &self.undecided()
+        text + &profile(runner, case, self.is_verbose) + &self.warnings() + &self.undecided()
     }
 
     /// Writes the text of a run with a violation. `lead` is the finding whose story comes first.
@@ -104,7 +104,7 @@ impl Replayed<'_> {
             text += &fill(&setup, layout.width, 2);
             text.push('\n');
         }
-        text += &profile(runner, case, false);
+        text += &profile(runner, case, self.is_verbose);
         if lead.promised && (is_whole || !self.missed.is_empty()) {
             text += &self.caveats();
         }
@@ -120,7 +120,7 @@ impl Replayed<'_> {
         let caveats = self.caveats();
         let undecided = self.undecided();
 
-        let mut text = profile(runner, case, false) + &caveats + &self.warnings();
+        let mut text = profile(runner, case, self.is_verbose) + &caveats + &self.warnings();
         if undecided.is_empty() {
             let other = if caveats.is_empty() { "" } else { " other" };
             let passed = self.with(Verdict::Holds).count();

@@ -71,7 +71,7 @@ fn describe(spent: VecMap<(String, &str), Duration>, runs: u64) -> Option<String
 
     (total.as_secs() >= runs.clamp(3, 30)).then(|| {
         format!(
-            "Real time spent, by program: {}. By phase: {}",
+            "These runs were slow. Share of the real time by program: {}; by phase of a run: {}",
             shares(|(program, _)| program.clone()),
             shares(|(_, phase)| (*phase).into())
         )
@@ -87,7 +87,8 @@ mod tests {
         let spent = [("db", "start", 1), ("db", "faults", 2), ("web", "start", 7)];
         let spent = spent
             .map(|(name, phase, seconds)| ((name.to_owned(), phase), Duration::from_secs(seconds)));
-        let text = "Real time spent, by program: web 70%, db 30%. By phase: start 80%, faults 20%";
+        let text = "These runs were slow. Share of the real time by program: web 70%, db 30%; \
+                    by phase of a run: start 80%, faults 20%";
         assert_eq!(describe(spent.clone().into(), 2).unwrap(), text);
         assert_eq!(describe(spent.into(), 20), None);
     }

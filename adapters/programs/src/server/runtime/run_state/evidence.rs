@@ -12,7 +12,6 @@ use sim_core::files::DiskRules;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::sorted::VecMap;
 use sim_core::trace::Trace;
-use sim_core::words::join;
 use sim_core::{FaultStep, Time};
 use sim_core::{Highlight, NodeId};
 use sockets::Packet;
@@ -99,10 +98,10 @@ impl RunState {
                 );
             }
             Some(_) => {
-                text += &format!(
-                    "This run simulated these legal behaviours of Linux: {}. See docs/reference/machine.md#choices.",
-                    join(&names)
-                );
+                text += "This run simulated these legal behaviours of Linux:";
+                for (name, choice) in names.iter().zip(self.choices.taken.iter()) {
+                    text += &format!("\n- {name}: {}.", choice.about());
+                }
             }
             None => {}
         }

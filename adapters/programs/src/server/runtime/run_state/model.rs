@@ -79,9 +79,10 @@ impl RunState {
         let count = unchecked.count();
         let lacks_ids = terms.promises.contains(&"highest-leads") && terms.ranking.is_empty();
         let hint = if lacks_ids { ". To check `highest-leads`, set `ids` in [server]" } else { "" };
+        let promises = if count == 1 { "promise" } else { "promises" };
         (count > 0).then(|| {
             format!(
-                "the log lines do not show enough to check {count} of the promises of {name}; `--verbose` lists \
+                "the log lines do not show enough to check {count} further {promises} of {name}; `--verbose` lists \
                  what was checked, and `splitbrain explain {name}` lists all promises{hint}"
             )
         })

@@ -128,7 +128,7 @@ impl RunState {
         for (node, past) in (0..).map(NodeId).zip(&self.nodes) {
             let is_stuck = past.was_ready && !past.is_ready() && !past.has_ended();
             if has_failed && is_stuck && past.last_ready <= self.settings.deadlines.healed {
-                let text = format!("{node} is ready for the last time");
+                let text = format!("{node} is still ready here, but never again after this");
                 self.evidence.highlights.push(Highlight {
                     at: past.last_ready,
                     text,
