@@ -327,7 +327,7 @@ impl From<Searches> for Search {
     "max-time",
     help(
         "Stop after this much real time, such as `90s`, and keep the smallest scenario so far \
-         [default: 10m for real programs, no limit for built-in protocols]"
+         [default: 10m for unmodified programs, no limit for built-in protocols]"
     )
 ))]
 #[command(mut_arg("report", help("Write an HTML report of the shrunk run")))]

@@ -41,7 +41,7 @@ const MAIN: [(&str, &str, &str); 4] = [
         "Examples:\n  splitbrain fuzz mine.toml --max-time 10m --junit results.xml\n  \
          splitbrain fuzz raft --seeds 50 --bug vote-not-persisted\n\n\
          `fuzz` takes the same scenarios as `run`. It also shrinks each failure (except those\n\
-         of real programs), and can split a search across machines with --shard.",
+         of unmodified programs), and can split a search across machines with --shard.",
     ),
 ];
 

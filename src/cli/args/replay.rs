@@ -41,9 +41,9 @@ pub struct Replay {
     pub inside: Inside,
 }
 
-/// The options that look into real programs. None of them has a variable or a key, so no file can set it.
+/// The options that look into unmodified programs. None of them has a variable or a key, so no file can set it.
 #[derive(Debug, Args)]
-#[command(next_help_heading = "Look inside real programs")]
+#[command(next_help_heading = "Look inside unmodified programs")]
 #[command(group(ArgGroup::new("tool").args(["dump", "exec", "gdb"]).multiple(true)))]
 pub struct Inside {
     /// Write the log, the files and the core dumps of each node into this new directory

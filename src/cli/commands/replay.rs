@@ -333,7 +333,7 @@ fn show_step(
 ) -> Result<Exit, String> {
     if runner.external().is_some() {
         return Err(
-            "--step works only for nodes written in Rust against splitbrain; for real programs, \
+            "--step works only for nodes written in Rust against splitbrain; for unmodified programs, \
              use --on NODE --gdb --at T"
                 .into(),
         );

@@ -14,7 +14,7 @@ pub fn check(folder: &Path, runner: &Runner<'_>) -> Result<(), String> {
     // Only programs with real files refuse some faults.
     if runner.external().is_none_or(|program| !program.refused.is_empty()) {
         return Err(
-            "--dump works only for real programs with a simulated disk; for other runs, use \
+            "--dump works only for unmodified programs with a simulated disk; for other runs, use \
              --trace"
                 .into(),
         );

@@ -298,7 +298,7 @@ pub fn read(catalogue: Catalogue, name: &str, bytes: &[u8]) -> Result<Source, Er
     let scenario = format::read(bytes, shown, &catalogue).map_err(|problems| {
         match live::editor::protocol_of(&text).as_deref() {
             Some("program" | "server") if !cfg!(feature = "programs") => Error::Message(format!(
-                "{shown} runs real programs; they need the installed splitbrain, with the feature `programs`"
+                "{shown} runs unmodified programs; they need the installed splitbrain, with the feature `programs`"
             )),
             _ => Error::Scenario(problems),
         }
