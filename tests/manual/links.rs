@@ -3,7 +3,6 @@
 use crate::page::{self, Page};
 use crate::{root, trial};
 use libtest_mimic::Trial;
-use std::fs;
 
 /// The most words of prose in `docs/reference` and `docs/systems` together.
 const MOST_WORDS: usize = 75_000;
