@@ -90,5 +90,5 @@ pub const TRUTHFUL_ANSWERS: Property =
 /// Checked for the parts of the state that a protocol declares with `Description::durable`.
 pub const DURABLE_STATE: Property = Property::safety(
     "durable-state",
-    "a restart that loses no writes restores a node's durable state",
+    "a node writes to disk all state that it needs after a restart",
 );

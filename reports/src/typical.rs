@@ -239,7 +239,9 @@ fn in_all(outcome: &Outcome, events: &[Event], trace: &Trace) -> String {
     let elections = number("elections");
     let campaigns = number("campaigns");
     let ok = number("ok");
-    if elections > 0 {
+    if elections == 1 {
+        parts.push(format!("no change of {}", trace.details.wording.leader));
+    } else if elections > 1 {
         parts.push(leaders(trace, elections));
     } else if campaigns > 0 && ok == 0 {
         parts.push(format!("no leader after {}", counted(campaigns, "attempt")));

@@ -301,7 +301,7 @@ fn harm(summary: &Summary) -> String {
     failed_properties(summary) + &harm_of_servers(summary)
 }
 
-/// Returns " (linearizable and 2 other properties)". The first name is that of the counterexample below the headline.
+/// Returns " (violation of linearizable and 2 other properties)". It first names that of the counterexample.
 fn failed_properties(summary: &Summary) -> String {
     let mut failed = Vec::from_iter(summary.properties.iter().filter(|tally| {
         let misses_expectation = tally.unpromised > 0 && is_required(summary, tally);
@@ -310,7 +310,11 @@ fn failed_properties(summary: &Summary) -> String {
     let shown = summary.failures().next().map(|violation| &violation.property);
     failed.compact_sort_by_key(|tally| (Some(&tally.property) != shown, prominence(tally)));
 
-    if failed.is_empty() { String::new() } else { format!(" ({})", leading_names(&failed)) }
+    if failed.is_empty() {
+        String::new()
+    } else {
+        format!(" (violation of {})", leading_names(&failed))
+    }
 }
 
 /// Describes the first harm that users of an unmodified program have suffered, such as lost writes.

@@ -12,7 +12,7 @@ pub(crate) fn swim() -> Vec<OwnMeasure> {
             "times that a running node was declared dead; each incarnation counts once")
             .means(Stake::Harm)
             .first()
-            .labelled("running nodes declared dead per run")
+            .labelled("running nodes declared dead")
             .asks("How often is a running node declared dead?", Better::Less),
         own_measure!("first-suspicion", Time samples,
             "time from a crash until the first member suspects the node or declares it dead")

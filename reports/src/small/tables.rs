@@ -391,7 +391,7 @@ fn kinds(cost: &Cost) -> String {
     let kind = |(kind, all): &(String, u64)| {
         let lost = cost.lost.iter().find(|(lost, _)| lost == kind && cost.cause != Cause::Idle);
         format!(
-            "{} {kind}{}",
+            "{} × {kind}{}",
             count(*all),
             lost.map(|(_, n)| format!(" ({} lost)", count(*n))).unwrap_or_default()
         )

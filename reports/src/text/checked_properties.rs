@@ -19,6 +19,7 @@ const LISTED: usize = 2;
 pub(super) const OWN: &str = "Your tests and assertions";
 pub(super) const REQUIRED: &str = "Expectations of the scenario";
 
+const HELD_WHERE_CHECKED: &str = "held where checked";
 const MET: &str = "met";
 const NOT_MET: &str = "not met";
 
@@ -127,7 +128,7 @@ fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally
     rows.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
     for group in [open, held] {
         if group.len() > LISTED {
-            rows.push(together(&group));
+            rows.push(together(summary, &group));
             continue;
         }
         for (tally, runs) in &group {
@@ -139,25 +140,27 @@ fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally
 
 /// Returns the row of one promise.
 fn promise(summary: &Summary, details: &Details<'_>, tally: &PropertyTally, runs: &Runs) -> Row {
-    // If some runs were not covered or not judged, the row says so in place of the meaning.
-    let (result, style) = result(runs);
-    let about = if runs.unpromised > 0 && runs.broken == 0 {
+    // If some runs were not covered or not judged, the row says so after the meaning. If all were, it says only that.
+    let (result, style) = result(summary, runs);
+    let mut parts = vec![meaning(tally, summary, details)];
+    if runs.is_open() {
+        parts = vec![tally.why_not.clone()];
+    } else if runs.unpromised > 0 && runs.broken == 0 {
         let failed = counted(runs.unpromised, "run");
-        format!("failed in {failed}, under faults that it does not cover")
-    } else if runs.not_judged == 0 {
-        meaning(tally, summary, details)
-    } else if runs.is_open() {
-        tally.why_not.clone()
-    } else {
-        not_judged_in(runs.not_judged, tally)
-    };
+        parts.push(format!("failed in {failed}, under faults that the promise does not cover"));
+    } else if runs.not_judged > 0 {
+        parts.push(not_judged_in(runs.not_judged, tally));
+    }
+
+    parts.retain(|part| !part.is_empty());
+    let about = parts.join("; ");
     Row { cells: [tally.property.clone(), about, result], style }
 }
 
 /// An assertion or a test of an application.
 fn rule(summary: &Summary, tally: &PropertyTally) -> Row {
     let runs = Runs::of(summary, tally);
-    let (result, style) = result(&runs);
+    let (mut result, style) = result(summary, &runs);
     let mut about = String::from_iter(tally.rule.iter().map(ToString::to_string));
     // One run is enough for the other kinds.
     let is_for_each_run = tally
@@ -168,23 +171,26 @@ fn rule(summary: &Summary, tally: &PropertyTally) -> Row {
         about += &format!("; {}", tally.why_not);
     } else if runs.not_judged > 0 && is_for_each_run {
         about += &format!("; {}", not_judged_in(runs.not_judged, tally));
+    } else if result == HELD_WHERE_CHECKED {
+        // For an assertion such as `sometimes`, the number of runs shows how hard it is to reach.
+        result = format!("held in {}", of_runs(runs.held, summary.seeds.run));
     }
     Row { cells: [tally.property.clone(), about, result], style }
 }
 
 /// A tally keeps only the reason of its lowest seed.
 fn not_judged_in(runs: u64, tally: &PropertyTally) -> String {
-    let first = if runs > 1 { "; in the first" } else { "" };
-    format!("not judged in {}{first}: {}", counted(runs, "run"), tally.why_not)
+    let because = if runs > 1 { "for example because" } else { "because" };
+    format!("not judged in {}, {because} {}", counted(runs, "run"), tally.why_not)
 }
 
 /// One row for several details, which all held or were all not judged.
-fn together(group: &[(&PropertyTally, Runs)]) -> Row {
+fn together(summary: &Summary, group: &[(&PropertyTally, Runs)]) -> Row {
     let (_, runs) = &group[0];
-    let (mut result, style) = result(runs);
-    let is_partial = group.iter().any(|(_, runs)| runs.not_judged > 0);
+    let (mut result, style) = result(summary, runs);
+    let is_partial = group.iter().any(|(_, runs)| runs.held < summary.seeds.run);
     if !runs.is_open() && is_partial {
-        result = "held where checked".to_owned();
+        result = HELD_WHERE_CHECKED.to_owned();
     }
 
     let name = format!("{} more checks", count(group.len() as u64));
@@ -192,19 +198,22 @@ fn together(group: &[(&PropertyTally, Runs)]) -> Row {
     Row { cells: [name, about, result], style }
 }
 
-/// Returns "held" if a property held in all runs. Otherwise, says in how many.
-fn held(runs: &Runs) -> String {
-    if runs.held == runs.all {
-        return "held".to_owned();
+/// Returns "held" only if all runs have checked a property, and none has violated it.
+fn held(summary: &Summary, runs: &Runs) -> String {
+    if runs.unpromised > 0 {
+        format!("held in {}", of_runs(runs.held, runs.all))
+    } else if runs.held < summary.seeds.run {
+        HELD_WHERE_CHECKED.to_owned()
+    } else {
+        "held".to_owned()
     }
-    format!("held in {}", of_runs(runs.held, runs.all))
 }
 
-fn result(runs: &Runs) -> (String, Style) {
+fn result(summary: &Summary, runs: &Runs) -> (String, Style) {
     match (runs.broken, runs.unknown) {
         (0, 0) if runs.is_open() => ("not judged".to_owned(), WARN),
-        (0, 0) if runs.unpromised > 0 => (held(runs), WARN),
-        (0, 0) => (held(runs), GOOD),
+        (0, 0) if runs.unpromised > 0 => (held(summary, runs), WARN),
+        (0, 0) => (held(summary, runs), GOOD),
         (0, unknown) => (format!("undecided in {}", of_runs(unknown, runs.all)), WARN),
         (broken, _) => (format!("failed in {}", of_runs(broken, runs.all)), BAD),
     }
@@ -222,7 +231,7 @@ fn beyond(summary: &Summary, details: &Details<'_>, tally: &PropertyTally) -> Op
             (format!("undecided in {}", of_runs(runs.unknown, runs.all)), WARN)
         }
         0 if runs.is_open() => ("not judged".to_owned(), Style::new()),
-        0 => (held(&runs), Style::new()),
+        0 => (held(summary, &runs), Style::new()),
         _ => (format!("failed in {}", of_runs(failed, runs.all)), WARN),
     };
 

@@ -27,7 +27,11 @@ pub(super) fn text(summary: &Summary, planted: &[String], layout: Layout) -> Str
             out += &format!("{:INDENT$}{} {line}\n", "", if place == 0 { '-' } else { ' ' });
         }
     }
-    for text in [summary.title.clone(), lesson(summary, &meant, planted)] {
+
+    // Below a list of caveats, a title without a label would read like one more of them.
+    let is_labelled = !headline.caveats.is_empty() && !summary.title.is_empty();
+    let title = format!("{}{}", if is_labelled { "Scenario: " } else { "" }, summary.title);
+    for text in [title, lesson(summary, &meant, planted)] {
         if !text.is_empty() {
             lines(&mut out, &text, layout);
         }

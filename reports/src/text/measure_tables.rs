@@ -150,7 +150,8 @@ fn table_of(summary: &Summary, shown: &[Shown<'_>], layout: Layout) -> String {
 /// Returns the words beside the name of a metric.
 fn explanation(measure: &MeasureSummary, meaning: Option<&OwnMeasure>) -> String {
     let Some(declared) = meaning else { return String::new() };
-    let mut parts = Vec::from_iter(declared.label.map(str::to_owned));
+    let Some(label) = declared.label else { return declared.measure.about.to_owned() };
+    let mut parts = vec![label.to_owned()];
 
     // The percentiles of most metrics are those of events, such as requests. The others have one value in each run.
     if !declared.measure.distribution {
@@ -164,14 +165,10 @@ fn explanation(measure: &MeasureSummary, meaning: Option<&OwnMeasure>) -> String
     parts.join(", ")
 }
 
-/// Returns p50, p90, p99 and max as four cells. One or two samples have no p90 and no p99.
+/// Returns p50, p90, p99 and max as four cells.
 fn percentiles(measure: &MeasureSummary) -> String {
     let MeasureSummary { p50, p90, p99, max, .. } = *measure;
-    let mut cells = [p50, p90, p99, max].map(|number| aligned(&value(measure, number)));
-    if measure.samples <= 2 {
-        cells[1..3].fill(aligned("-"));
-    }
-    cells.concat()
+    [p50, p90, p99, max].map(|number| aligned(&value(measure, number))).concat()
 }
 
 /// A value of a metric as the table shows it.

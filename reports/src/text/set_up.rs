@@ -102,8 +102,12 @@ impl Report<'_> {
             clients = format!("{clients} (workload: {})", summary.load);
         }
 
+        // A list of sizes has commas of its own.
+        let are_drawn = summary.nodes.len() > 1 || summary.clients.len() > 1;
+        let parts = [protocol, nodes, clients].join(if are_drawn { "; " } else { ", " });
+
         // With sites, the latency depends above all on the node that a client asks.
-        let mut text = format!("Set-up: {protocol}, {nodes}, {clients}.");
+        let mut text = format!("Set-up: {parts}.");
         if !summary.routes.is_empty() {
             text += &format!(" Clients ask {}.", summary.routes);
         }

@@ -135,7 +135,7 @@ pub fn say_choice(entry: &dyn Entry, chosen: &str) {
     let program = invocation::typed();
     let name = entry.name();
     terminal::note(&format!(
-        "{name} is a protocol, so this runs {chosen}. To see its other scenarios: {program} \
+        "Using {chosen}, the default scenario of {name}. To see the others: {program} \
          list scenarios --protocol {name}"
     ));
 }

@@ -44,8 +44,10 @@ impl Invariant<Saga<Orders>> for Hosts {
             if !names.is_empty() && !self.named.contains_key(node) {
                 let plural = if names.len() > 1 { "s" } else { "" };
                 let text = format!("{node} hosts the {} service{plural}", join(&names));
-                self.named
-                    .insert(*node, Highlight { at: step.at, text, kind: "hosts with faults" });
+                self.named.insert(
+                    *node,
+                    Highlight { at: step.at, text, kind: "service hosts hit by a fault" },
+                );
             }
         }
     }
