@@ -15,7 +15,8 @@ static COMMON: LazyLock<Vec<OwnMeasure>> = LazyLock::new(|| {
         is("conflicts", Loss).labelled("decisions that differ from an earlier one"),
         is("paid-out", Loss),
         is("late-writes", Loss),
-        is("unavailable", Harm).labelled("longest outage of a run: no request completes").follows(&["latency", "committed"]),
+        is("unavailable", Harm).labelled("longest outage of a run: no request completes")
+            .follows(&["latency", "committed"]),
         is("write-outage", Harm).labelled("longest time in a run without a successful write")
             .follows(&["unavailable", "latency", "committed"]),
         is("leaders-overlap", Harm).labelled("time in which two nodes claim to lead").follows(&["failover"]),

@@ -24,7 +24,8 @@ measures! {
     "false-suspicions" Count false "times that a running node was suspected; each incarnation counts once";
     "false-deaths" Count false "times that a running node was declared dead; each incarnation counts once";
     "healthy-deaths" Count false "times that a node was declared dead although it never crashed, paused or was slow";
-    "failed-probes" Ratio false "share of the probes of running nodes that got no response, directly or through a relay";
+    "failed-probes" Ratio false
+        "share of the probes of running nodes that got no response, directly or through a relay";
     "messages-per-probe" Ratio false "pings, requests to relays and their replies, per probe";
     "probe-gap" Count true "protocol periods between two probes of the same member by the same node";
     "deregistration-time" Time true "time from a fault at an instance or its node until the catalog stops listing it";

@@ -258,7 +258,7 @@ fn nemesis(generator: &mut SchemaGenerator) -> Value {
     let about = "Whether to crash unmodified programs at their crash points, such as just before an \
         fsync. `none` never does, `some` does in each seed that has crashes, and `all` injects \
         these crashes and no other random fault. See docs/reference/machine.md#crash-points. \
-        Default: `some` in a part of the seeds of a swarm.";
+        Default: as with `some`, in a part of the seeds of a swarm.";
     table["properties"]["crash-points"] =
         described(of::<crate::nemesis::crash_points::CrashPoints>(generator), about);
 

@@ -347,7 +347,7 @@ fn the_defaults_of_the_page_are_those_of_the_reader() {
             check("a fault", None, &without, &with);
         }
     }
-    for row in of(&rows, "Load").filter(|row| row.sections == ["clients"]) {
+    for row in of(&rows, "Workload").filter(|row| row.sections == ["clients"]) {
         check("clients", Some(row.name()), "", &codes(&row.cells[2]).join("\n"));
     }
     assert!(checked > 150, "only {checked} defaults were found");
@@ -416,7 +416,7 @@ fn the_page_lists_what_protocols_and_runs_have() {
 #[test]
 fn clients_can_send_the_requests_of_the_page() {
     let (rows, words) = (rows(), all());
-    for row in of(&rows, "Load").filter(|row| row.sections == ["operations"]) {
+    for row in of(&rows, "Workload").filter(|row| row.sections == ["operations"]) {
         let serves = |load| words.iter().filter(move |it| it.loads().contains(&load));
         for request in codes(&row.cells[1]) {
             for protocol in serves(row.name()) {
