@@ -81,10 +81,14 @@ fn the_matrix_has_its_cells_below_the_names_of_their_protocols() {
 #[test]
 fn protocols_are_compared_in_the_forms_that_fit() {
     for (typed, forms, note) in [
-        ("raft paxos", ["raft", "multi-paxos"], "paxos runs in its form multi-paxos"),
-        ("bully raft", ["bully", "raft-election"], "raft runs in its form raft-election"),
-        ("2PC saga", ["two-phase-commit", "saga-transfer"], "saga runs in its form saga-transfer"),
-        ("raft dynamo", ["raft-store", "dynamo"], "raft runs in its form raft-store"),
+        ("raft paxos", ["raft", "multi-paxos"], "paxos runs as its variant multi-paxos"),
+        ("bully raft", ["bully", "raft-election"], "raft runs as its variant raft-election"),
+        (
+            "2PC saga",
+            ["two-phase-commit", "saga-transfer"],
+            "saga runs as its variant saga-transfer",
+        ),
+        ("raft dynamo", ["raft-store", "dynamo"], "raft runs as its variant raft-store"),
     ] {
         let said = Room::new().run(&format!("compare {typed} --seeds 1 --format json")).ended(0);
         let json = said.json();
@@ -195,16 +199,14 @@ fn what_clients_can_see_is_listed_also_when_it_held() {
     let unpromised = room(lost);
     let text = unpromised.run("run s.toml").ended(0).out;
     let row = text.lines().find(|line| line.starts_with("  linearizable"));
-    assert!(
-        row.is_some_and(|row| row.ends_with("2 of 2 runs") && !row.contains("failed")),
-        "{text}"
-    );
-    assert!(flat(&text).contains("nothing but no-panic is promised, because the promises of raft"));
+    assert!(row.is_some_and(|row| row.ends_with("  held") && !row.contains("failed")), "{text}");
+    assert!(flat(&text).contains("only no-panic is promised, because the fault model of raft"));
     unpromised.run("run s.toml --strict").ended(1);
     room(&format!("expect.each.ok = '> 1'\n{lost}")).run("run s.toml --strict").ended(0);
     let required = room(&format!("expect.holds = ['monotonicity']\n{lost}"));
     let text = flat(&required.run("run s.toml --verbose").ended(1).out);
-    assert!(text.contains("Held in all 2 runs: catch-up, linearizable and live-again."), "{text}");
+    let held = "held in all 2 runs include catch-up, linearizable and live-again.";
+    assert!(text.contains(held), "{text}");
 }
 
 #[test]

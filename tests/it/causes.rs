@@ -29,7 +29,11 @@ fn a_transaction_in_doubt_is_named_with_its_votes() {
 
 #[test]
 fn a_violation_during_a_cut_says_that_the_cut_lasts() {
-    let text = says("bully-after-partition", 0, &["n5 leads, while fault 1 (cut) has lasted for"]);
+    let text = run("bully-after-partition", "run s.toml", 0).out;
+    // The columns of a diagram stand between the lines of a sentence.
+    let text = flat(&text.replace('│', ""));
+
+    assert!(text.contains("n5 leads, while fault 1 (cut) has lasted for"), "{text}");
     assert!(!text.contains("long after the last fault"), "{text}");
 }
 

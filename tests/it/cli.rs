@@ -187,7 +187,7 @@ fn sized_what_new_writes_runs_and_is_never_written_over() {
     room.run("new raft.toml").refused();
     assert_snapshot!("new", room.run("new --protocol raft").out);
     let said = room.run("new --protocol spanner").refused();
-    assert!(said.err.starts_with("error: there is no protocol `spanner`; there are raft"));
+    assert!(said.err.starts_with("error: there is no protocol `spanner`; the protocols are raft"));
 }
 
 pub fn validator(room: &Room, what: &str) -> Peer {
@@ -317,7 +317,7 @@ fn the_page_of_a_run_is_the_same_whoever_writes_it() {
     let room = Room::new();
     room.write("small.toml", SMALL);
     let said = room.run("run small.toml --seeds 1..4 --report run.html").ended(0);
-    assert!(said.err.contains("wrote the report of seed 1 to run.html"), "{}", said.err);
+    assert!(said.err.contains("wrote the HTML report of seed 1 to run.html"), "{}", said.err);
     room.run("replay small.toml --seed 1 --report replay.html").ended(0);
     let page = room.read("run.html");
     assert!(page.starts_with("<!doctype html>") && page.len() < 1_000_000, "{}", page.len());
@@ -333,7 +333,7 @@ fn the_page_of_many_runs_is_about_the_first_that_broke() {
     let first = said.out.lines().find_map(|line| line.split_once(" failed in seed "));
     let first = first.and_then(|(_, seed)| seed.split(' ').next()).expect("a seed");
     assert!(
-        said.err.contains(&format!("wrote the report of seed {first} to r.html")),
+        said.err.contains(&format!("wrote the HTML report of seed {first} to r.html")),
         "{}",
         said.err
     );

@@ -53,7 +53,7 @@ fn an_undone_saga_is_no_success() {
         0,
         &[
             "rejected, cannot charge",
-            "!operations that succeeded 1",
+            "!operations that succeeded, per run 1",
             "step 1 (create the order) of saga 1.1",
         ],
     );
@@ -64,11 +64,12 @@ fn harm_comes_first() {
     assert!(
         medians("two-leaders.toml", "leaders-overlap").iter().any(|time| *time > 7_000_000_000)
     );
-    says(
-        "run two-leaders.toml --seeds 1",
-        0,
-        &["largest leaders-overlap time with two leaders 7."],
-    );
+
+    let text = flat(&run("run two-leaders.toml --seeds 1").ended(0).out);
+    let (_, metrics) = text.split_once("Metrics p50").expect("a table");
+    let overlap = "leaders-overlap time in which two nodes claim to lead, per run 7.";
+    let (above, _) = metrics.split_once(overlap).expect(overlap);
+    assert!(!above.contains(" ok ") && !above.contains(" latency "), "{text}");
 }
 
 #[test]
@@ -76,20 +77,20 @@ fn stale_answers_hide_no_outage() {
     says(
         "run stale-outage.toml --seeds 1",
         0,
-        &["for a successful write 8.", "writes succeed again, after 8."],
+        &["without a successful write 8.", "writes succeed again, after an outage of 8."],
     );
-    says("run bully-dead.toml --seeds 1", 0, &["without any answer in a run 5"]);
+    says("run bully-dead.toml --seeds 1", 0, &["longest outage of a run: no request completes 5"]);
 }
 
 #[test]
 fn a_repeated_answer_is_no_recovery_and_a_lone_view_change_is_shown() {
-    let parts = [
-        "end to an answer 430ms",
-        "n4 leaves its view and asks for view 1",
-        "the primary of view 1",
-        "!installs",
-    ];
+    let parts = ["n4 leaves its view and asks for view 1", "the primary of view 1", "!installs"];
     says("run pbft-lone-replica.toml --seed 2", 0, &parts);
+    says(
+        "run pbft-lone-replica.toml --seed 2 --show recovery",
+        0,
+        &["the last fault to a response 430ms"],
+    );
 }
 
 #[test]
@@ -123,7 +124,7 @@ fn only_elections_with_a_new_winner_count() {
 
 #[test]
 fn measures_can_be_chosen() {
-    says("run votes.toml --seeds 1 --show retries", 0, &["largest retries", "!latency"]);
+    says("run votes.toml --seeds 1 --show retries", 0, &["max retries", "!latency"]);
     says("compare no-faults.toml --show latency.max", 0, &["More latency.max"]);
     says("compare no-faults.toml --show committed", 0, &["More committed - -"]);
     says("run votes.toml --show latncy", 2, &["did you mean `latency`"]);
@@ -137,7 +138,7 @@ fn stories_have_the_facts_and_the_words_of_their_protocol() {
     says(
         read,
         1,
-        &["a read from its own state alone", "!after asking the leader", "!Done(", "!Refused("],
+        &["a read from its local state", "!after asking the leader", "!Done(", "!Refused("],
     );
     says(
         "explore paxos --bug own-value-despite-promises",
@@ -154,12 +155,12 @@ fn what_has_no_effect_is_named_by_each_command() {
     for (command, seeds) in [("run", "--seeds 1"), ("fuzz", "--seeds 1"), ("replay", "--seed 0")] {
         says(&format!("{command} idle-cut.toml {seeds}"), 0, &["it affected no message"]);
         let with_bug = |bug| format!("{command} votes.toml {seeds} --bug {bug}");
-        says(&with_bug("raft/quorum-half"), 0, &["it never acted"]);
+        says(&with_bug("raft/quorum-half"), 0, &["it never changed anything"]);
         says(&with_bug("zab/quorum-half"), 2, &["`zab/quorum-half`"]);
         says(&with_bug("vote-ignores-log"), 0, &["raft.pre-vote was changed to false"]);
     }
     says("run idle-disk.toml --strict", 1, &["did not use their disks"]);
-    says("run idle-cut.toml --strict", 1, &["had none"]);
+    says("run idle-cut.toml --strict", 1, &["had no effect: it affected no message not met"]);
 }
 
 #[test]
@@ -185,13 +186,17 @@ fn random_faults_without_an_effect_count_each_seed_once() {
 #[test]
 #[cfg(all(unix, feature = "programs"))]
 fn a_key_that_needs_others_is_not_blamed_for_a_wrong_one() {
-    says("run participants-as-list.toml", 2, &["expected text in quotes", "!no pattern shows"]);
+    says(
+        "run participants-as-list.toml",
+        2,
+        &["expected text in quotes", "!no log pattern matches"],
+    );
 }
 
 #[test]
 fn doubtful_keys_are_noted() {
-    says("check key-missing.jsonl", 0, &["has no key, but others have one"]);
-    says("check key-with-blank.jsonl", 0, &["only by blanks or quotes"]);
+    says("check key-missing.jsonl", 0, &["has no key, although others have one"]);
+    says("check key-with-blank.jsonl", 0, &["only in spaces or quotes"]);
 }
 
 #[test]

@@ -24,7 +24,7 @@ fn output_is_the_same_with_any_number_of_threads_and_every_time() {
                 room.run(&words).ended(0).out
             };
             let alone = run(1);
-            assert!(alone.contains("digest") && alone.lines().count() >= 1);
+            assert!(alone.to_lowercase().contains("digest") && alone.lines().count() >= 1);
             assert_eq!(alone, run(2), "{scenario} in {format}: two threads");
             assert_eq!(alone, run(2), "{scenario} in {format}: once more");
         }
@@ -68,7 +68,7 @@ fn a_seed_runs_alone_as_it_runs_among_others() {
 fn running_twice_finds_nothing_that_differs() {
     let room = room();
     let said = room.run("run small.toml --seeds 5 --twice").ended(0);
-    assert!(said.err.contains("Both runs of every seed were identical"), "{}", said.err);
+    assert!(said.err.contains("both runs of every seed were identical"), "{}", said.err);
     assert!(!said.out.contains("NOT DETERMINISTIC"));
     let alias = room.run("run small.toml --seeds 5 --check-determinism").ended(0);
     assert_eq!(alias.out, said.out);

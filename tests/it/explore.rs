@@ -117,7 +117,7 @@ fn a_failure_has_the_smallest_bounds_and_replays() {
 #[test]
 fn sized_a_limit_gives_no_verdict() {
     let out = Room::new().run("explore raft --timeouts 9 --max-time 200ms").ended(3).out;
-    assert!(out.starts_with("UNDECIDED") && out.contains("Only up to"), "{out}");
+    assert!(out.starts_with("UNDECIDED") && out.contains("Incomplete: with"), "{out}");
     if cfg!(target_os = "linux") && support::is_full() {
         assert!(
             Room::new()
@@ -132,8 +132,8 @@ fn sized_a_limit_gives_no_verdict() {
 #[test]
 fn what_cannot_be_explored_is_refused_with_the_reason() {
     for (words, why) in [
-        ("redlock", "no true time"),
-        ("paxos --lies 1", "no wrong messages"),
+        ("redlock", "does not model elapsed time"),
+        ("paxos --lies 1", "no Byzantine messages"),
         ("paxos --crashes 16", "at most 15"),
         ("paxos --nodes 1", "no node `n2`"),
         ("paxos --request put", "does not know the request"),

@@ -1,6 +1,7 @@
 //! Failure files: their contents, their replay, and damaged ones.
 
 use crate::room::{ENDLESS, Room, Said};
+use crate::verdicts::flat;
 use serde_json::Value;
 use sim_core::Rng;
 use std::time::Duration;
@@ -130,23 +131,24 @@ fn long_an_edited_failure_departs_from_what_was_recorded() {
         assert!(said.out.contains("the first difference is between steps"), "{}", said.out);
         assert!(said.out.contains(why), "no `{why}` in {}", said.out);
     };
-    departs(&|f| f["seed"] = 77.into(), "changed the file: its seed");
-    departs(&|f| f["plan"]["strikes"] = Value::Array(Vec::new()), "changed the file: its plan");
-    departs(&|f| f["plan"]["strikes"][0]["at"] = "7s".into(), "its plan");
+    departs(&|f| f["seed"] = 77.into(), "was edited: its seed");
+    departs(&|f| f["plan"]["strikes"] = Value::Array(Vec::new()), "was edited: its list of faults");
+    departs(&|f| f["plan"]["strikes"][0]["at"] = "7s".into(), "its list of faults");
     departs(&|f| f["overrides"]["bugs"] = Value::Array(Vec::new()), "the changes to its scenario");
     departs(&|f| f["digest"] = "0123456789abcdef".into(), "its record of the run");
     let fewer_clients = |f: &mut Value| {
         let scenario = text(&f["scenario"]).replace("count = 4", "count = 3");
         f["scenario"] = scenario.into();
     };
-    departs(&fewer_clients, "changed the file: its scenario");
+    departs(&fewer_clients, "was edited: its scenario");
     // Files of older versions do not record this.
     let older = |f: &mut Value| {
         fewer_clients(f);
         f.as_object_mut().expect("an object").remove("asked");
     };
-    let out = edited(&room, &failure, older).ended(1).out;
-    assert!(out.contains("not the recorded run") && out.contains("executions here agree"), "{out}");
+    let out = flat(&edited(&room, &failure, older).ended(1).out);
+    assert!(out.contains("This run differs from the recorded one"), "{out}");
+    assert!(out.contains("executions on this machine agree"), "{out}");
     // What a seed does can change with the version, so this is no failure of the replay.
     let said = edited(&room, &failure, |f| {
         older(f);
@@ -154,7 +156,7 @@ fn long_an_edited_failure_departs_from_what_was_recorded() {
     });
     assert!(!said.out.contains("CHANGED"), "{}", said.out);
     assert!(
-        said.err.contains("recorded with version 0.0.9, and runs differ since"),
+        said.err.contains("recorded with version 0.0.9, whose runs are different"),
         "{}",
         said.err
     );
@@ -170,11 +172,11 @@ fn what_cannot_be_replayed_is_refused_by_name() {
     let newer = refused(&|f| f["schema"] = "splitbrain.failure/2".into());
     assert!(newer.contains("splitbrain.failure/2"), "{newer}");
     assert!(newer.contains("splitbrain.failure/1"), "{newer}");
-    assert!(refused(&|f| f["digest"] = "xyz".into()).contains("`xyz` is no digest"));
-    assert!(refused(&|f| f["waypoints"][0][1] = "xyz".into()).contains("`xyz` is no digest"));
+    assert!(refused(&|f| f["digest"] = "xyz".into()).contains("`xyz` is not a digest"));
+    assert!(refused(&|f| f["waypoints"][0][1] = "xyz".into()).contains("`xyz` is not a digest"));
     assert!(refused(&|f| f["protocol"] = "bully".into()).contains("does not run `bully`"));
     assert!(refused(&|f| f["overrides"]["bugs"][0] = "nope".into()).contains("no bug `nope`"));
-    assert!(refused(&|f| f["plan"]["heal"] = "19s".into()).contains("heals after 19s"));
+    assert!(refused(&|f| f["plan"]["heal"] = "19s".into()).contains("heal after 19s"));
     assert!(refused(&|f| f["surprise"] = 1.into()).contains("surprise"));
     assert!(refused(&|f| f["scenario"] = "nodes = 3".into()).contains("protocol"));
     refused(&|f| f["seed"] = (-1).into());

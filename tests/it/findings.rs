@@ -176,7 +176,7 @@ fn written_operations_stand_alone_unless_the_others_go_on() {
     room.write("s.toml", format!("title = \"One\"\n{RAFT}{clients}{operation}"));
     let alone = room.run("run s.toml").ended(0).out;
     assert!(
-        alone.replace("\n       ", " ").contains("clients ask only for the 1 written operation"),
+        alone.replace("\n       ", " ").contains("clients send only the 1 scripted request"),
         "{alone}"
     );
     let others = clients.replace("[clients]", "[clients]\nothers-random = true");

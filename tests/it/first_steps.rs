@@ -22,7 +22,7 @@ fn sized_each_main_algorithm_works_in_each_command() {
         for command in ["run", "fuzz"] {
             has(
                 run(format!("{command} {name} --seeds 1"), 0),
-                &["^HOLDS", &format!("this runs {name}/")],
+                &["^HOLDS", &format!("Using {name}/")],
             );
         }
 

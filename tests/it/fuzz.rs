@@ -130,7 +130,7 @@ fn known_failures_come_first_and_what_is_mended_says_so() {
     }
     let said = room.run("fuzz swarm.toml --seeds 20 --corpus corpus").ended(0);
     assert!(said.out.contains("NO LONGER FAILS"), "{}", said.out);
-    assert!(said.out.contains("the run has changed between steps"), "{}", said.out);
+    assert!(said.out.contains("differs from the recorded one between steps"), "{}", said.out);
 }
 
 /// A failure file from an earlier search.
@@ -219,11 +219,11 @@ fn a_bad_file_in_the_corpus_ends_no_campaign() {
     let room = with_swarm();
     room.write("corpus/bad.json", "{ \"schema\": ");
     let said = room.run("fuzz swarm.toml --seeds 20 --corpus corpus --junit report.xml").ended(2);
-    assert!(said.out.contains("CANNOT BE PLAYED corpus/bad.json"), "{}", said.out);
+    assert!(said.out.contains("CANNOT REPLAY    corpus/bad.json"), "{}", said.out);
     assert!(said.out.contains("HOLDS"), "{}", said.out);
     assert!(room.read("report.xml").contains("<error message="), "{}", room.read("report.xml"));
     let said = room.run(&format!("{BUGGY} --corpus corpus")).ended(1);
-    assert!(said.out.contains("CANNOT BE PLAYED") && said.out.contains("BROKEN"), "{}", said.out);
+    assert!(said.out.contains("CANNOT REPLAY") && said.out.contains("BROKEN"), "{}", said.out);
 }
 
 #[test]
@@ -319,7 +319,7 @@ fn shrunk_failures_are_played_first() {
     room.run(line.trim_start_matches("splitbrain ")).ended(0);
     room.write("regressions/typo.toml", "titel = 1");
     let said = room.run("run swarm.toml --seeds 2").ended(2);
-    assert!(said.out.contains("CANNOT BE PLAYED regressions/typo.toml"), "{}", said.out);
+    assert!(said.out.contains("CANNOT REPLAY    regressions/typo.toml"), "{}", said.out);
     room.run("run swarm.toml --seeds 2 --regressions elsewhere").ended(0);
 }
 
@@ -419,7 +419,9 @@ fn a_junit_report_is_sound_and_tells_the_story() {
     let closed = report.matches("</testcase>").count() + report.matches("/>").count()
         - report.matches("<skipped").count();
     assert_eq!(opened, closed, "{report}");
-    assert!(report.contains("<failure type=") && report.contains("Replay it:"), "{report}");
+    for part in ["<failure type=", "Shrunk run:  splitbrain replay", "First failing run (seed"] {
+        assert!(report.contains(part), "no `{part}` in\n{report}");
+    }
 }
 
 #[test]
@@ -445,7 +447,7 @@ fn long_shares_that_began_with_another_corpus_are_joined_with_a_warning() {
         room.run(&format!("{words} --shard 2/2 --json s2.json {corpus}")).ended(1);
         let said = room.run("merge s1.json s2.json").ended(1);
         assert!(
-            said.err.contains("s2.json") && said.err.contains("another corpus"),
+            said.err.contains("s2.json") && said.err.contains("a different corpus"),
             "{}",
             said.err
         );

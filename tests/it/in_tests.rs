@@ -74,7 +74,7 @@ fn what_breaks_them_panics_with_its_story_and_is_kept() {
     for word in [
         "linearizable",
         "How it happened",
-        "The smallest scenario that fails in this way",
+        "The failure was shrunk to this scenario",
         "SPLITBRAIN_REPLAY=",
         "Commit",
     ] {
@@ -152,7 +152,7 @@ fn a_scenario_sets_the_other_sections() {
     );
     let is_down =
         "[[faults]]\nat = '0s'\ncrash = 'n1'\nfor = 'forever'\n[expect]\nholds = ['live-again']";
-    assert!(panic_of(|| hasty(is_down).find()).contains("no run could judge it"));
+    assert!(panic_of(|| hasty(is_down).find()).contains("no run could check it"));
 }
 
 #[test]
@@ -166,7 +166,10 @@ fn faults_occur_at_exact_times_and_must_count() {
     );
     assert!(panic_of(|| with(&["at = '9s', crash = 'n1', for = '8s'"])).contains("heal at 12s"));
     assert!(panic_of(|| with(&["at = '1s', hodl = 'n1'"])).contains("hold"));
-    assert!(panic_of(|| with(&["at = '1s', hold = 'n1'"])).contains("no promise covers `delay`"));
+    assert!(
+        panic_of(|| with(&["at = '1s', hold = 'n1'"]))
+            .contains("no promise covers the fault `delay`")
+    );
     assert!(panic_of(|| with(&["at = '1s', crash = 'leader'"])).contains("no effect in any run"));
 }
 

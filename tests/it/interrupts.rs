@@ -17,7 +17,7 @@ fn max_time_ends_a_running_seed() {
     assert_eq!(
         said.out,
         "NOT JUDGED s.toml@long: no run was completed\n       T\n       \
-         In CI, use --strict to fail on what is not judged.\nStopped before seed 0.\n"
+         In CI, add --strict, so that NOT JUDGED fails the build.\nStopped before seed 0.\n"
     );
     assert!(said.took < ENDLESS);
 }

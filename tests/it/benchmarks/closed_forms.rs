@@ -21,7 +21,7 @@ fn a_write_takes_its_message_delays_even_in_a_short_run() {
     let table = table(&format!("{EXACT}{text}"), "");
 
     assert_near(&table, "write latency", &[40.0, 40.0, 50.0]);
-    assert_near(&table, "latency of the slowest 1 %", &[40.0, 40.0, 50.0]);
+    assert_near(&table, "p99 latency", &[40.0, 40.0, 50.0]);
     assert_near(&table, "operations per second", &[20.0, 20.0, 16.7]);
 }
 
@@ -80,7 +80,7 @@ fn an_outage_is_in_the_tail_whether_or_not_clients_wait_for_answers() {
         variants = { closed = {}, open.clients.rate = 20 }";
     let table = table(&format!("{EXACT}{text}"), "");
 
-    assert_near(&table, "latency of the slowest 1 %", &[4_000.0, 4_000.0]);
+    assert_near(&table, "p99 latency", &[4_000.0, 4_000.0]);
 }
 
 /// Little's law: 8 batches are agreed on at a time, each in 3 delays. Clients offer 400 requests a second.
@@ -156,5 +156,5 @@ fn a_wait_that_ends_in_an_abort_is_in_the_tail() {
         own-saga.steps = [{ name = 'a' }, { name = 'b' }, { name = 'c', kind = 'pivot' }]";
     let table = table(&format!("{EXACT}{SAGA}{text}"), "");
 
-    assert_near(&table, "latency of the slowest 1 %", &[3_000.0, 3_000.0]);
+    assert_near(&table, "p99 latency", &[3_000.0, 3_000.0]);
 }

@@ -114,7 +114,10 @@ fn seven_contenders_stand_side_by_side() {
 #[test]
 fn a_set_up_that_does_not_fit_a_contender_gets_a_note() {
     for (protocols, note) in [
-        ("['2pc', 'saga-transfer']", "Note for saga-transfer: it has no transactions on lists"),
+        (
+            "['2pc', 'saga-transfer']",
+            "Note for saga-transfer: it does not support transactions on lists",
+        ),
         ("['raft', 'pbft']", "Note for pbft: it needs 4 nodes"),
     ] {
         let notes =

@@ -6,8 +6,12 @@ use crate::room::Room;
 #[test]
 fn expectations_count_as_in_a_run() {
     let small = "explore explore-breaks.toml --nodes 2";
-    says(small, 0, &["^HOLDS", "as expected, linearizable fails after", "every event"]);
-    says(&format!("{small} --set raft.reads=log"), 1, &["Not met: breaks `linearizable`"]);
+    says(small, 0, &["^HOLDS", "as expected, linearizable fails after", "all events, numbered"]);
+    says(
+        &format!("{small} --set raft.reads=log"),
+        1,
+        &["Not met: `linearizable`, which `expect.breaks` asks for"],
+    );
     says(&format!("{small} --set expect={{}}"), 0, &["linearizable fails after", "(not promised)"]);
     says(&format!("{small} --set expect={{holds=['linearizable']}}"), 1, &["^BROKEN"]);
 }
@@ -15,9 +19,13 @@ fn expectations_count_as_in_a_run() {
 #[test]
 fn what_had_no_effect_is_in_the_verdict() {
     let words = "explore raft --nodes 4 --timeouts 1 --crashes 0 --duplicates 1 --bug duplicate-vote-counted";
-    says(words, 0, &["but the bound on duplicates had no effect", "never acted"]);
+    says(words, 0, &["but the bound on duplicates had no effect", "never changed anything"]);
     says(&format!("{words} --strict"), 1, &["every bound has an effect"]);
-    says(&format!("{words} --set explore.ordered=false"), 1, &["after 4 events", "!never acted"]);
+    says(
+        &format!("{words} --set explore.ordered=false"),
+        1,
+        &["after 4 events", "!never changed anything"],
+    );
 }
 
 #[test]
@@ -31,11 +39,11 @@ fn a_requirement_is_checked_or_named() {
     says(
         "explore explore-wiped.toml --timeouts 0",
         0,
-        &["^NOT JUDGED", "did not try wiped-crash", "use --strict"],
+        &["^NOT JUDGED", "did not try wiped-crash", "add --strict"],
     );
     says("explore explore-wiped.toml --timeouts 0 --strict", 1, &[]);
     let audits = "--set clients.load=transfers --set expect.holds=['audits-add-up']";
-    says(&format!("run explore-all-end.toml --seeds 1 {audits} --strict"), 1, &["never judged"]);
+    says(&format!("run explore-all-end.toml --seeds 1 {audits} --strict"), 1, &["never checked"]);
 }
 
 #[test]
