@@ -137,7 +137,7 @@ fn an_interrupt_prints_what_is_known() {
     let child = piped(&(hard() + &"\n".repeat(1 << 21)));
     Command::new("sh").args(["-c", &format!("kill -INT {}", child.id())]).status().unwrap();
     let out = Said::of(child.wait_with_output().unwrap()).ended(130).out;
-    assert!(out.contains("interrupted; until then"), "{out}");
+    assert!(out.contains("interrupted; up to that point"), "{out}");
 }
 
 #[test]
@@ -154,7 +154,7 @@ fn compressed_files_are_read_unless_they_are_damaged() {
         room.write("packed", &packed);
         room.run("check packed").ended(1);
         room.write("packed", &packed[..packed.len() - 12]);
-        assert!(room.run("check packed").refused().err.contains("cannot unpack"));
+        assert!(room.run("check packed").refused().err.contains("cannot decompress"));
     }
 }
 

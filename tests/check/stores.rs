@@ -89,7 +89,7 @@ fn an_interrupted_test_is_judged_by_its_log() {
         let out = room.run(&format!("check {named}")).ended(1).out;
         assert!(out.contains("duplicate-id") && out.contains("the log ends before"), "{out}");
     }
-    assert!(room.run("check store/ids/2").refused().err.contains("has no test"));
+    assert!(room.run("check store/ids/2").refused().err.contains("has no recorded history"));
     assert!(room.run("check store/ids/2/jepsen.log").refused().err.contains("no operation"));
 }
 
@@ -116,8 +116,8 @@ fn a_file_without_operations_gives_way_to_another_one() {
     room.write("b/history.edn", edn(STALE));
     room.write("b/jepsen.log", log(":workload :own", ""));
     for (named, note) in [
-        ("a", "history.edn has no operations, so jepsen.log is judged"),
-        ("b/jepsen.log", "jepsen.log has no operations, so history.edn is judged"),
+        ("a", "history.edn has no operations, so jepsen.log is checked instead"),
+        ("b/jepsen.log", "jepsen.log has no operations, so history.edn is checked instead"),
     ] {
         assert!(room.run(&format!("check {named}")).ended(1).out.contains(note));
     }
@@ -131,7 +131,7 @@ fn a_test_that_failed_outside_of_its_workload_is_reported() {
                   :workload {:valid? true} :valid? false}";
     room.write("test/results.edn", failed);
     let out = room.run("check test").ended(0).out;
-    assert!(out.contains("the stored test failed, in `:stats`, `:availability`"), "{out}");
+    assert!(out.contains("the recorded test failed, in `:stats`, `:availability`"), "{out}");
     room.write("test/results.edn", VALID);
     assert!(!room.run("check test").ended(0).out.contains("test failed"));
 }

@@ -52,7 +52,7 @@ fn errors_name_the_line_and_what_is_expected() {
     let error = jepsen_log::cas_register(log).unwrap_err().to_string();
     assert_eq!(error, "line 1: `x` is not a whole number");
     let error = porcupine::text_kv("{:process 0, :type :invoke, :f :get}").unwrap_err().to_string();
-    assert!(error.contains("no `:key`"));
+    assert!(error.contains("needs a `:key`"));
 }
 
 #[test]

@@ -265,7 +265,7 @@ mod tests {
     #[test]
     fn numbers_read_as_people_write_them() {
         assert_eq!(
-            ["7", "999", "1 207", "98 214"],
+            ["7", "999", "1,207", "98,214"],
             [7, 999, 1_207, 98_214].map(count).each_ref()[..]
         );
         assert_eq!(brief(Span(6_123_456)), "6.1ms");
@@ -281,7 +281,7 @@ mod tests {
 
     #[test]
     fn the_largest_numbers_do_no_harm() {
-        assert_eq!(thousandths(u64::MAX), "18 446 744 073 709 551.6");
+        assert_eq!(thousandths(u64::MAX), "18,446,744,073,709,551.6");
         assert!(bytes(u64::MAX).ends_with("GiB"));
         assert!(brief(Span(u64::MAX)).ends_with('h'));
     }
@@ -290,7 +290,7 @@ mod tests {
     fn what_seeds_draw_is_told_as_a_choice() {
         let told = [&[][..], &[0], &[1], &[4], &[4, 12], &[3, 5, 1_000]].map(|n| drawn(n, "node"));
         let want =
-            ["no nodes", "no nodes", "1 node", "4 nodes", "4 or 12 nodes", "3, 5 or 1 000 nodes"];
+            ["no nodes", "no nodes", "1 node", "4 nodes", "4 or 12 nodes", "3, 5 or 1,000 nodes"];
         assert_eq!(told, want);
     }
 

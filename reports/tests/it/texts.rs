@@ -78,8 +78,10 @@ fn undecided_runs_and_missing_faults_are_reported() {
 
     summary.expectations[0] = expected("each", "elections >= 2", "1 to 5", Some(false));
     let text = plain(&summary);
-    assert!(text.starts_with("BROKEN raft/minority-leader: a requirement"), "{text}");
-    assert!(text.contains("(fails in") && text.contains("seed 3)"), "{text}");
+    let headline = "BROKEN raft/minority-leader: the expectation `elections >= 2` was not met";
+    assert!(text.starts_with(headline), "{text}");
+    let words = Vec::from_iter(text.split_whitespace()).join(" ");
+    assert!(words.contains("(fails in seed 3)"), "{text}");
 }
 
 #[test]
@@ -87,12 +89,12 @@ fn a_run_without_requests_is_marked_in_its_headline() {
     let mut summary = minority_leader();
     summary.operations = 0;
     let text = plain(&summary);
-    assert!(text.contains("but the clients sent no requests"), "{text}");
+    assert!(text.contains("promise; the clients sent no requests"), "{text}");
     summary.measures.push(number("operations", "count", 100));
     assert!(!plain(&summary).contains("no requests"), "operations were sent, but not checked");
     summary.measures.pop();
     summary.clients = vec![0];
-    assert!(plain(&summary).contains("kept every promise, without clients"));
+    assert!(plain(&summary).contains("kept every promise; there were no clients"));
 }
 
 #[test]

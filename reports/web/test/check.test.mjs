@@ -46,7 +46,7 @@ describe("the page of a recorded history", { skip: command === undefined }, () =
 
   it("shows the part of a long history that has the conflict", () =>
     browser.look(stale(30000), async (page) => {
-      await page.getByText("20000 of the 30001 operations").waitFor();
+      await page.getByText("20,000 of the 30,001 operations").waitFor();
       await page.getByRole("button", { name: "All", exact: true }).click();
       assert.equal(await page.locator("svg .op").count(), 3);
     }));

@@ -270,7 +270,7 @@ onPage("a search in the user's scenario adds random faults, and keeps its text",
   assert.equal((await pressed(page, "Find it with random faults")).code, 1);
   assert.equal(await editor(page).inputValue(), SMALL.replace('"2s"', '"8s"'));
   await pressed(page, "Edit that run");
-  assert.match(await editor(page).inputValue(), /reduced from/);
+  assert.match(await editor(page).inputValue(), /shrunk from/);
   assert.match(await verdict(page), /Broken/);
 });
 
@@ -394,7 +394,7 @@ onPage("a damaged or huge link is refused, and the text stays", async (page) => 
 
 onPage("an endless scenario shows its progress, and can be stopped", async (page) => {
   const [long, many] = [SMALL.replace('"2s"', '"20h"'), SMALL.replace("seeds = 2", "seeds = 10000000")];
-  for (const [endless, name, progress] of [[long, "Run", /for [2-9] s/], [many, "Find a bug", /of 10\s000\s000 runs/]]) {
+  for (const [endless, name, progress] of [[long, "Run", /for [2-9] s/], [many, "Find a bug", /of 10,000,000 runs/]]) {
     await edited(page, endless);
     await button(page, name).click();
     await page.locator(".result .progress").getByText(progress).waitFor();

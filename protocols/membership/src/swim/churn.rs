@@ -189,16 +189,13 @@ mod tests {
             None
         );
         for (changes, part) in [
-            ("{'at':'1s'}", "either join or leave"),
-            ("{'at':'1s','join':'n0'}", "no list of nodes"),
-            ("{'at':'1s','join':''}", "no list of nodes"),
-            ("{'at':'1s','join':'n2','through':'n2'}", "through belongs"),
-            ("{'at':'1s','leave':'n2','through':'n1'}", "through belongs"),
-            ("{'at':'1s','join':'n2'}, {'at':'2s','join':'n2'}", "n2 must join and leave in turn"),
-            (
-                "{'at':'1s..3s','join':'n2'}, {'at':'2s','leave':'n2'}",
-                "n2 must join and leave in turn",
-            ),
+            ("{'at':'1s'}", "either `join` or `leave`"),
+            ("{'at':'1s','join':'n0'}", "not a list of nodes"),
+            ("{'at':'1s','join':''}", "not a list of nodes"),
+            ("{'at':'1s','join':'n2','through':'n2'}", "`through` is allowed only"),
+            ("{'at':'1s','leave':'n2','through':'n1'}", "`through` is allowed only"),
+            ("{'at':'1s','join':'n2'}, {'at':'2s','join':'n2'}", "n2 must alternate"),
+            ("{'at':'1s..3s','join':'n2'}, {'at':'2s','leave':'n2'}", "n2 must alternate"),
         ] {
             assert!(complaint(changes).is_some_and(|why| why.contains(part)), "{changes}");
         }

@@ -174,7 +174,7 @@ mod tests {
         for (text, why) in [
             ("{nme}", "{{nme}}"),
             ("{each:{ip}", "incomplete"),
-            ("{each:{each:}}", "inside"),
+            ("{each:{each:}}", "nested"),
             ("{each n4:}", "n3"),
         ] {
             assert!(fill(text).unwrap_err().contains(why), "{text}");
