@@ -168,6 +168,7 @@ pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
         FaultKind::SlowDisk => format!("{who} {has} a disk with normal speed again"),
         FaultKind::FullDisk => format!("{who} {has} free disk space again"),
         FaultKind::IoError => format!("the fsyncs of {who} succeed again"),
+        FaultKind::LyingSync => format!("the fsyncs of {who} write to disk again"),
         FaultKind::ClockDrift => format!("{who} {has} a clock with normal speed again"),
         kind if kind.makes_liars() => format!("{who} follow{s} the protocol again"),
         _ => text,

@@ -189,13 +189,20 @@ fn never_ended(measure: &MeasureSummary, layout: Layout) -> Option<String> {
 /// report, the explanation is below.
 fn labelled(name: &str, names: usize, about: &str, numbers: &str, layout: Layout) -> Vec<String> {
     let room = layout.width.saturating_sub(width(numbers));
+    let below = wrap(about, layout.width - 4).into_iter().map(|line| format!("    {line}"));
+
+    // Very large numbers leave no room for the name, so they get a line of their own.
+    if room < NUMBER {
+        let lines = [format!("  {}", cut(name, LONGEST_NAME)), numbers.to_owned()];
+        return lines.into_iter().chain(below).collect();
+    }
+
     let name = format!("  {}", cut(name, LONGEST_NAME.min(room.saturating_sub(4))));
     let first = |text: &str| format!("{}{numbers}", pad(text, room));
     if about.is_empty() {
         return vec![first(&name)];
     }
     if room < NARROW {
-        let below = wrap(about, layout.width - 4).into_iter().map(|line| format!("    {line}"));
         return std::iter::once(first(&name)).chain(below).collect();
     }
 

@@ -107,8 +107,8 @@ fn results(run: &SmallRun) -> Vec<String> {
     for operation in &run.operations {
         answers.push(match (&operation.answer, operation.steps.last()) {
             (Some(answer), _) => format!("{} {answer}", operation.id),
-            (None, Some(last)) => format!("{} no response ({last})", operation.id),
-            (None, None) => format!("{} no response", operation.id),
+            (None, Some(last)) => format!("{} no answer ({last})", operation.id),
+            (None, None) => format!("{} no answer", operation.id),
         });
     }
     answers.sort();
