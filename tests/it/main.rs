@@ -22,6 +22,7 @@
 //! | [`failures`] | failure files: written, replayed, damaged |
 //! | [`findings`] | small scenarios that were once answered wrongly |
 //! | [`verdicts`] | what a report says beside HOLDS: evidence, open waits, warnings, the subject of a run |
+//! | [`default_report`] | the report without `--verbose`: its first line, its length, and what it leaves out |
 //! | [`times`] | outages, recoveries and failovers in the story, the table and `[expect]` |
 //! | [`causes`] | the causes that a report names; planted bugs and settings without an effect |
 //! | [`interrupts`] | signals and time limits during a long run |
@@ -61,6 +62,7 @@ mod checkout;
 mod cli;
 mod compared;
 mod conclusions;
+mod default_report;
 mod determinism;
 mod explore;
 mod exports;
