@@ -406,6 +406,6 @@ fn only_the_costs_of_an_unanswered_operation_get_a_note() {
          faults = [{ at = '10ms', crash = 'n2 n3', for = 'forever' }]\noperations = [{ at = '1s', do = 'put x 1' }]",
     );
     let out = room.run("compare s.toml --seeds 1").out;
-    let notes = Vec::from_iter(out.lines().filter(|line| line.contains("got no answer")));
+    let notes = Vec::from_iter(out.lines().filter(|line| line.contains("got no response")));
     assert!(notes.len() == 1 && notes[0].contains("nodes-3"), "{out}");
 }

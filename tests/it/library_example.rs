@@ -82,7 +82,7 @@ fn it_knows_no_shipped_model() {
     let said = run(&["new", "--protocol", "raft"]).refused();
     assert_eq!(
         said.err.trim_end(),
-        "error: there is no protocol `raft`; there are mine, program, server"
+        "error: there is no protocol `raft`; the protocols are mine, program, server"
     );
     let said = run(&["run", "raft/minority-leader"]).refused();
     assert!(said.err.contains("unknown protocol `raft`"), "{}", said.err);

@@ -27,7 +27,7 @@ fn options_with_paths(room: &Room, command: &str) -> Vec<String> {
         match (words.next(), words.next()) {
             // These only read.
             (Some("--regressions" | "--from" | "--gdb-script"), _) => {}
-            (Some(option), Some("<FORM=FILE>")) => {
+            (Some(option), Some("<FORMAT=FILE>")) => {
                 options.extend(
                     ["svg", "jepsen-edn", "jepsen-json"].map(|form| format!("{option} {form}=")),
                 );

@@ -136,5 +136,7 @@ fn a_single_seed_becomes_many_unless_it_is_that_of_a_failure() {
     };
 
     assert_eq!(seeds("A lesson"), "7..27");
+    assert_eq!(seeds("election-safety fails: shrunk from raft/swarm"), "7..8");
+    // Older versions wrote this title.
     assert_eq!(seeds("election-safety fails: reduced from raft/swarm"), "7..8");
 }

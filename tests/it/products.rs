@@ -17,6 +17,11 @@ fn text(room: &Room, lines: &str, code: i32) -> String {
     format!("{} {}", said.out, said.err).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
+/// Whether a report shows a session that expires. The meaning of the promise `timely-expiry` has that word, too.
+fn shows_expiry(report: &str) -> bool {
+    report.replace("a session or lease expires, but", "").contains("expires")
+}
+
 #[test]
 fn a_run_without_like_says_so_and_strict_accepts_it() {
     let room = Room::new();
@@ -104,7 +109,7 @@ fn renewals_of_the_products_keep_a_lock_without_entries_of_the_log() {
         require(&room, &lines, "ok", "3..8");
         let out = text(&room, &lines, 0);
         assert!(
-            out.contains("no longer holds the lock, after 10s") && !out.contains("expires"),
+            out.contains("no longer holds the lock, after 10s") && !shows_expiry(&out),
             "{out}"
         );
         require(&room, &format!("protocol = \"{protocol}\"\n{clients}"), "ok", "> 8");
@@ -250,7 +255,7 @@ fn a_worker_that_gives_up_before_its_lease_arrives_revokes_it() {
     let lines = "protocol = \"etcd\"\nlike = \"etcd-3.4\"\n\
                  clients = { count = 2, expiry = \"2s\", acquire-timeout = \"1ms\" }";
     let out = text(&Room::new(), lines, 0);
-    assert!(out.contains("no grants of the lock") && !out.contains("expires"), "{out}");
+    assert!(out.contains("no grants of the lock") && !shows_expiry(&out), "{out}");
 }
 
 #[test]

@@ -75,7 +75,11 @@ fn failures_of_the_second_version_replay_with_their_stories() {
         let story = room.read(&format!("764ff8a/failures/{name}.txt"));
         let headline = story.lines().find(|line| line.contains(" failed in seed ")).expect(name);
         let replayed = room.run(&format!("replay 764ff8a/failures/{name}.json")).ended(1);
-        assert!(replayed.out.contains(headline), "{headline}: {}", replayed.out);
+
+        // That version wrote 5,818 as `5 818`.
+        let (start, step) = headline.split_once(" in step ").expect(headline);
+        let headline = format!("{start} in step {}", step.replace(' ', ","));
+        assert!(replayed.out.contains(&headline), "{headline}: {}", replayed.out);
     }
 }
 
@@ -128,6 +132,21 @@ fn failures_of_two_phase_commit_and_their_shrunk_scenarios_fail_again() {
         let run = room.run(&format!("run {name}.toml --format json")).ended(1).json();
         let broken = run["broken"].as_array().expect("a list");
         assert!(broken.iter().any(|found| found["fingerprint"] == fingerprint), "{broken:?}");
+    }
+}
+
+#[test]
+fn a_scenario_with_the_old_title_of_shrink_is_replaced_like_one_with_the_new_title() {
+    let room = crate::overwriting::project();
+    for (title, code) in [
+        ("linearizable fails: shrunk from fails.toml", 0),
+        ("linearizable fails: reduced from fails.toml", 0),
+        ("A scenario of the user", 2),
+    ] {
+        let stored = format!("title = \"{title}\"\nprotocol = \"unreplicated\"\n");
+        room.write("small.toml", &stored);
+        room.run("shrink failure.json --runs 5 -o small.toml").ended(code);
+        assert_eq!(room.read("small.toml") == stored, code == 2, "{title}");
     }
 }
 

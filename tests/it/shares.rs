@@ -36,7 +36,7 @@ fn a_share_of_ranges_does_not_merge_with_a_share_of_single_seeds() {
     stored["targets"][0].as_object_mut().expect("a target").remove("division");
     room.write("s2.json", stored.to_string());
     let said = room.run("merge s1.json s2.json").refused();
-    assert!(said.err.contains("different campaigns"), "{}", said.err);
+    assert!(said.err.contains("different searches"), "{}", said.err);
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn a_scenario_without_a_run_fails_a_strict_merge_and_shows_in_junit() {
     room.run("fuzz swarm.toml --json ran.json").ended(0);
     room.run("fuzz other.toml --max-time 0s --json cut.json").ended(0);
     let said = room.run("merge ran.json cut.json --strict --junit report.xml").ended(3);
-    assert!(said.err.contains("other.toml: no run was completed"), "{}", said.err);
+    assert!(said.err.contains("other.toml: no run finished"), "{}", said.err);
     assert!(room.read("report.xml").contains("<skipped>no run was completed<"));
 }
 

@@ -30,7 +30,7 @@ fn a_printed_setting_keeps_its_texts() {
     for title in ["a & b", "Ann's <a & b>"] {
         let setting = format!("title=\"{title}\"");
         let said = room.run_words(&["run", "small.toml", "--set", &setting]).ended(0);
-        let command = after("All steps on a page:", &said.out);
+        let command = after("HTML report of this run:", &said.out);
         let pasted = room.paste(&command.replace(" replay ", " run ")).ended(0);
         assert!(pasted.out.contains(&format!(" {title}\n")), "{command}\n{}", pasted.out);
     }
@@ -50,7 +50,7 @@ fn a_printed_pattern_names_the_scenarios_of_a_folder() {
 fn python_is_refused_without_a_verdict() {
     let room = Room::new();
     let said = room.run("new own --start election --language python").ended(0);
-    assert!(said.err.contains("Python cannot run"), "{}", said.err);
+    assert!(said.err.contains("cannot simulate Python programs"), "{}", said.err);
     room.write("node.py", room.read("own/node.py"));
     for words in
         ["run own/swarm.toml", "--allow node.py run own/swarm.toml", "test -w echo --bin node.py"]

@@ -44,7 +44,7 @@ fn long_the_same_failure_gives_the_same_bytes() {
     let (room, stem) = failed();
     let words = format!("shrink failures/{stem}.json --runs 80");
     let first = room.run(&words).ended(0);
-    assert!(first.out.contains("the maximum number of runs was reached"), "{}", first.out);
+    assert!(first.out.contains("shrinking used up its runs"), "{}", first.out);
     assert_eq!(room.run(&words).ended(0).out, first.out);
     let few = room.run(&format!("shrink failures/{stem}.json --runs 7")).ended(0).err;
     let runs = few.split_once(" runs in").and_then(|(before, _)| before.lines().last());

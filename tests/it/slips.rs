@@ -47,7 +47,7 @@ fn long_a_bug_can_be_named_as_the_list_prints_it() {
 #[test]
 fn words_of_other_tools_are_explained() {
     let room = Room::new();
-    for (word, name) in [("partition", "cut"), ("Packet_Loss", "loss"), ("workload", "load")] {
+    for (word, name) in [("partition", "cut"), ("Power_Loss", "crash"), ("workload", "load")] {
         let usual = room.run(&format!("explain {name}")).ended(0).out;
         let said = room.run(&format!("explain {word}")).ended(0).out;
         assert!(said.ends_with(&usual), "{word}: {said}");

@@ -108,7 +108,7 @@ fn only_an_exercise_keeps_its_tables() {
 #[test]
 fn the_page_has_the_states_the_logs_and_the_disks_of_the_engine() {
     let room = room_with(include_str!("stories/stale-voter.toml"));
-    assert!(!room.run("replay run.toml --report p.html").ended(1).out.contains("As a page"));
+    assert!(!room.run("replay run.toml --report p.html").ended(1).out.contains("HTML report:"));
     let page = page(&room, "p.html");
 
     // No effect has waited for the sync of term 5, so no step shows its end.

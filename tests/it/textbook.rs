@@ -288,7 +288,7 @@ fn the_report_says_how_each_node_ends_and_why() {
         (
             "2pc",
             asks("transfer 1 2 50") + dies,
-            "is down; it had in memory: start 1: 1.1 preparing",
+            "is down; its state before the crash: start 1: 1.1 preparing",
         ),
         (
             "paxos",

@@ -18,7 +18,7 @@ fn measures(scenario: &str, code: i32, wanted: &[(&str, Range<f64>)]) {
 #[test]
 fn an_outage_continues_while_clients_pause_between_requests() {
     measures("outage-counted-short", 1, &[("unavailable", 55.0..66.0)]);
-    says("outage-counted-short", 1, &["clients receive answers again, after"]);
+    says("outage-counted-short", 1, &["clients get responses again, after"]);
 }
 
 #[test]
@@ -154,7 +154,7 @@ fn a_missed_limit_says_in_how_many_runs_nothing_was_measured() {
     let scenario = "protocol = 'raft'\nfaults = [{ at = '1s', crash = 'n1' }]\n\
                     expect.each.failover.max = '< 1s'";
     let said = run(scenario, "run s.toml --seeds 12", 1).out;
-    assert!(crate::verdicts::flat(&said).contains("; nothing in "), "{said}");
+    assert!(crate::verdicts::flat(&said).contains("; nothing measured in "), "{said}");
 }
 
 #[test]
@@ -184,5 +184,5 @@ fn rivals_for_the_first_election_are_no_failover() {
 fn a_limit_on_latency_names_the_requests_that_were_given_up() {
     let scenario = "protocol = 'raft'\nfaults = [{ at = '1s', crash = 'all', for = '1s' }]\n\
                     clients.patience = '300ms'\nexpect.each.latency.max = '< 1s'";
-    says(scenario, 0, &["NOT JUDGED", "requests without an answer"]);
+    says(scenario, 0, &["NOT JUDGED", "requests without a response"]);
 }

@@ -50,7 +50,7 @@ fn not_judged(scenario: &str, names: &[&str]) -> Value {
 
 #[test]
 fn a_dead_cluster_is_not_live_in_any_format() {
-    const DEAD: &str = "the cluster never served again";
+    const DEAD: &str = "the cluster never served clients again";
     let summary = not_judged("dead-cluster-is-live", &["live-again", "catch-up"]);
     assert!(summary["caveats"].to_string().contains(DEAD));
     for measure in ["unavailable", "recovery", "failover", "election-time"] {
@@ -61,15 +61,18 @@ fn a_dead_cluster_is_not_live_in_any_format() {
         assert!(said.lines().take(2).any(|line| line.contains(DEAD)), "{said}");
     }
     assert!(run("dead-cluster-is-live", "fuzz s.toml --junit -", 0).out.contains(DEAD));
-    assert!(
-        run("dead-cluster-is-live", "compare s.toml s.toml", 0).out.contains("never served again")
-    );
+    let compared = run("dead-cluster-is-live", "compare s.toml s.toml", 0).out;
+    assert!(compared.contains("the cluster never resumed serving clients"), "{compared}");
 }
 
 #[test]
 fn a_failure_without_a_promise_is_in_the_headline_and_in_junit() {
     let scenario = "protocol = 'unreplicated'";
-    says(scenario, 0, &["HOLDS", "- linearizable failed (not promised)"]);
+    says(
+        scenario,
+        0,
+        &["HOLDS s.toml: linearizable failed in 2 of 2 runs, but it is not promised"],
+    );
     assert!(
         run(scenario, "fuzz s.toml --junit -", 0)
             .out
@@ -175,14 +178,17 @@ fn a_report_shows_its_subject() {
 fn run_lists_the_faults_that_never_occurred() {
     let scenario =
         "protocol = 'raft'\nnemesis = { kinds = ['crash', 'pause', 'cut'], every = '2s' }";
-    says(scenario, 0, &["Possible, but did not occur in any run:"]);
+    says(scenario, 0, &["Random faults that did not occur in any run:"]);
 }
 
 #[test]
 fn the_wait_of_a_paused_client_is_no_failure_of_the_cluster() {
     let scenario = "protocol = 'raft'\nclients = { count = 1, think = '0s' }
                     faults = [{ at = '1s', pause = 'c1', for = 'forever' }]";
-    assert!(!says(scenario, 0, &["not judged: live-again"]).contains("never"));
+    let text = says(scenario, 0, &["not judged: live-again"]);
+
+    // Only the meaning of `state-machine-safety` may have the word.
+    assert!(!text.replace("two servers never apply", "").contains("never"), "{text}");
 }
 
 #[test]
@@ -229,7 +235,7 @@ fn a_store_that_only_reads_or_only_writes_is_not_live() {
              faults = [{{ at = '1s', crash = 'n3', for = 'forever' }}]"
         );
         not_judged(&scenario, &["live-again"]);
-        says(&scenario, 0, &["- the cluster never served again (only 2 of 3"]);
+        says(&scenario, 0, &["- the cluster never served clients again (only 2 of 3"]);
     }
     // The leader cannot write, but answers reads and keeps its followers from electing another one.
     let stuck = "protocol = 'raft'\nraft = { reads = 'local', heartbeats-wait-for-disk = false }
@@ -271,8 +277,10 @@ fn a_report_names_the_lost_service_and_counts_the_unfinished_sagas() {
 fn a_headline_names_every_failed_property() {
     let scenario = "protocol = 'dynamo'\ndynamo = { conflicts = 'last-write-wins', r = 1, w = 1 }";
     let summary = run(scenario, "run s.toml --format json", 0).json();
-    let headline = summary["caveats"][0].as_str().expect("a sentence");
-    assert!(headline.contains("no-lost-write") && !headline.contains("others"), "{headline}");
+    let headline = format!("{} {}", summary["headline"], summary["caveats"]);
+    for name in ["fresh-reads", "linearizable", "no-lost-write", "read-your-writes"] {
+        assert!(headline.contains(name), "{name}: {headline}");
+    }
 }
 
 #[test]
@@ -298,7 +306,7 @@ fn a_requirement_that_needs_more_runs_is_named() {
     for command in ["run s.toml --seeds 1", "compare s.toml --seeds 1"] {
         let text = run(scenario, command, 0).out;
         assert!(
-            flat(&text).contains("`latency.p50 < 1s` is not judged in fewer than 2 runs"),
+            flat(&text).contains("`latency.p50 < 1s` was not checked, because it needs 2 runs"),
             "{text}"
         );
     }
@@ -320,7 +328,8 @@ fn a_limit_on_all_runs_fails_as_soon_as_more_runs_cannot_meet_it() {
     ] {
         let scenario = format!("protocol = 'raft'\nexpect.all.{limit}");
         let text = flat(&run(&scenario, "run s.toml --seeds 1", code).out);
-        assert_eq!(text.contains("not judged"), code == 0, "{text}");
+        let is_open = text.contains("not judged") || text.contains("was not checked");
+        assert_eq!(is_open, code == 0, "{text}");
     }
 }
 
@@ -343,7 +352,7 @@ fn a_story_says_that_all_clients_waited_for_a_crashed_follower() {
         format!("protocol = 'raft'\nfaults = [{{ at = '1s', crash = '{node}', for = '1s' }}]")
     };
     says(&crash("a-follower"), 0, &["which was down (see clients.timeout)"]);
-    assert!(!says(&crash("leader"), 0, &["answers again"]).contains("which was down"));
+    assert!(!says(&crash("leader"), 0, &["get responses again"]).contains("which was down"));
 }
 
 #[test]
@@ -353,7 +362,7 @@ fn a_replayed_seed_must_meet_the_limits_for_each_run() {
     for (limit, code) in [("0s", 1), ("0s..2s", 0)] {
         let scenario = format!("{paused}\nexpect.each.leaders-overlap = '{limit}'");
         let said = run(&scenario, "replay s.toml --seed 0", code).out;
-        assert_eq!(said.contains("required, but not met: leaders-overlap"), code == 1, "{said}");
+        assert_eq!(said.contains("expectation not met: leaders-overlap"), code == 1, "{said}");
         let json = run(&scenario, "replay s.toml --seed 0 --format json", code).out;
         assert_eq!(json.contains(r#""verdict":"broken""#), code == 1, "{json}");
     }
@@ -398,7 +407,7 @@ fn two_leaders_during_a_cut_fail_one_leader_which_is_not_promised_then() {
 #[test]
 fn a_node_that_leads_twice_is_one_leader() {
     let scenario = "protocol = '2pc'\nfaults = [{ at = '1s', crash = 'n1', for = '1s' }]";
-    says(scenario, 0, &["1 coordinator (2 takeovers)"]);
+    says(scenario, 0, &["1 coordinator (2 elections won)"]);
 }
 
 #[test]
@@ -406,7 +415,7 @@ fn a_comparison_counts_the_open_requirements_of_all_contenders() {
     let scenario =
         "protocol = 'raft'\nvariants.a.expect.all.ok = '> 1'\nvariants.b.expect.all.ok = '> 2'";
     let text = flat(&run(scenario, "compare s.toml --seeds 1", 0).out);
-    assert!(text.contains("2 requirements are not judged"), "{text}");
+    assert!(text.contains("2 expectations were not checked"), "{text}");
 }
 
 #[test]
@@ -417,8 +426,8 @@ fn a_report_names_the_required_failure_before_those_that_do_not_count() {
         scenario,
         1,
         &[
-            "failed T leaders-agree failed in seed 0",
-            "Note: leaders-agree failed (required). Note: ",
+            "failed (violation of leaders-agree) T leaders-agree failed in seed 0",
+            "Note: leaders-agree failed, which `expect.holds` requires. Note: ",
         ],
     );
 }

@@ -70,7 +70,7 @@ fn an_error_names_what_does_the_job() {
         ("fuzz raft --json", "`--format json`"),
         ("compare raft pbft --max-time 1s", "`--seeds N`"),
         ("replay last -j2", "one thread"),
-        ("check x --bug y", "it belongs to `run`"),
+        ("check x --bug y", "it is an option of `run`"),
         ("--seeds 3 run raft", "must come after `run`"),
     ] {
         let error = Room::new().run(line).refused().err;

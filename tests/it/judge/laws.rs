@@ -35,7 +35,7 @@ fn sized_formats_searches_and_shares_agree() {
         let word = ["HOLDS", "NOT JUDGED", "UNDECIDED", "BROKEN"][summary.verdict() as usize];
         let report = text::run(&summary, &[], false, Colour::Never);
         demand(report.starts_with(word), "the text does", made)?;
-        let names_strict = report.contains("use --strict");
+        let names_strict = report.contains("add --strict");
         demand(names_strict == (word == "NOT JUDGED"), "NOT JUDGED names --strict", made)?;
         demand(
             shown["headline"].as_str().is_some_and(|it| it.len() < 130),
