@@ -14,8 +14,11 @@ use results::sorted::VecSet;
 use results::summary::{Expectation, PropertyTally, Summary};
 use std::cmp::Reverse;
 
-/// The most properties that a headline names in one list. It names all that failed unexpectedly.
+/// The most names in a list of a headline. Only the caveat on failures without a promise lists all of its properties.
 const NAMED: usize = 3;
+
+/// The most failed properties that the first line names.
+const LEADING: usize = 2;
 
 /// The most characters of a headline, so that it fits on two lines with the verdict and a short name.
 const LONGEST: usize = 120;
@@ -225,7 +228,7 @@ fn known_properties(summary: &Summary) -> String {
 fn leading_names(properties: &[&PropertyTally]) -> String {
     let names = Vec::from_iter(properties.iter().map(|tally| named(&tally.property)));
     match names.len() {
-        ..=2 => join(&names),
+        ..=LEADING => join(&names),
         all => format!("{} and {} other properties", names[0], all - 1),
     }
 }
@@ -537,10 +540,11 @@ struct Caveats {
 
 impl Caveats {
     fn of(summary: &Summary) -> Caveats {
-        let mut unpromised = Vec::new();
-        if !names_unpromised(summary) {
-            let properties = unpromised::properties(summary);
-            unpromised.extend(properties.iter().map(|tally| tally.property.clone()));
+        // List the properties that failed without a promise, unless the first line has named them all.
+        let properties = unpromised::properties(summary);
+        let mut unpromised = Vec::from_iter(properties.iter().map(|tally| tally.property.clone()));
+        if names_unpromised(summary) && unpromised.len() <= LEADING {
+            unpromised.clear();
         }
         Caveats {
             runs: summary.seeds.run,

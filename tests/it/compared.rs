@@ -145,7 +145,7 @@ fn long_protocols_with_the_same_service_are_compared_by_their_names() {
     let room = Room::new();
     for names in ["raft PBFT multi-paxos", "raft bully zookeeper", "zookeeper etcd consul"] {
         let text = room.run(&format!("compare {names} --seeds 6")).ended(0).out;
-        assert!(text.lines().count() <= 40, "{text}");
+        assert!(text.lines().count() <= 45, "{text}");
     }
     for names in [
         "zab unreplicated",

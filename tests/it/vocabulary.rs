@@ -10,7 +10,7 @@ fn each_command_takes_the_options_that_the_manual_lists_for_it() {
     for row in section.lines().filter(|line| line.starts_with("| `")) {
         let cells = Vec::from_iter(row.split('|'));
         for option in cells[1].split('`').skip(1).step_by(2) {
-            let option = option.replace("KEY", "key").replace("FORM", "svg").replace(" T", " 1s");
+            let option = option.replace("KEY", "key").replace("FORMAT", "svg").replace(" T", " 1s");
             let option = option.replace(" N", " 3").replace("SEEDS", "3");
             for command in cells[3].split('`').skip(1).step_by(2) {
                 Room::new().run(&format!("{command} {option} --help")).ended(0);

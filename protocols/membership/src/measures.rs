@@ -36,9 +36,9 @@ pub(crate) fn swim() -> Vec<OwnMeasure> {
 
         // Probes.
         own_measure!("failed-probes", Ratio,
-            "share of probes of running nodes that got no response, directly or through a relay")
+            "share of the probes of running nodes that got no response, directly or through a relay")
             .means(Stake::Effort),
-        own_measure!("messages-per-probe", Ratio, "pings, requests to relays and their responses, per probe")
+        own_measure!("messages-per-probe", Ratio, "pings, requests to relays and their replies, per probe")
             .means(Stake::Cost),
         own_measure!("probe-gap", Count samples,
             "protocol periods between two probes of the same member by the same node")
@@ -66,7 +66,7 @@ pub(crate) fn consul() -> Vec<OwnMeasure> {
             "time from a fault at an instance or its node until the catalog stops listing it")
             .means(Stake::Harm)
             .labelled("time to unlist a failed instance"),
-        own_measure!("unserved-calls", Ratio, "share of calls to instances listed in the catalog that got no response")
+        own_measure!("unserved-calls", Ratio, "share of the calls to instances from the catalog that got no response")
             .means(Stake::Harm)
             .first(),
         own_measure!("remote-lookups", Count, "lookups that another data center served")

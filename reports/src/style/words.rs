@@ -3,7 +3,6 @@
 use results::summary::Summary;
 pub use results::words::{count, either, join};
 use results::{Span, Time};
-use textwrap::core::Word;
 use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
 use unicode_width::UnicodeWidthChar;
 
@@ -239,21 +238,7 @@ fn wrapping<'a>(to: usize) -> Options<'a> {
     Options::new(to)
         .wrap_algorithm(WrapAlgorithm::FirstFit)
         .word_splitter(WordSplitter::NoHyphenation)
-        .word_separator(WordSeparator::Custom(unbroken))
-}
-
-/// The words of a line. A number with separated thousands is one word.
-fn unbroken(line: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
-    let starts = line.match_indices(' ').filter_map(|(at, _)| {
-        let before = &line[..at];
-        let after = &line[at + 1..];
-        let digits = after.chars().take_while(char::is_ascii_digit).count();
-        let is_in_number = digits == 3 && before.ends_with(|c: char| c.is_ascii_digit());
-        let is_start = after.starts_with(|c| c != ' ') && !before.trim_start().is_empty();
-        (is_start && !is_in_number).then_some(at + 1)
-    });
-    let bounds = [0].into_iter().chain(starts.clone()).zip(starts.chain([line.len()]));
-    Box::new(bounds.map(|(start, end)| Word::from(&line[start..end])))
+        .word_separator(WordSeparator::AsciiSpace)
 }
 
 #[cfg(test)]
