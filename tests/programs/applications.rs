@@ -75,7 +75,7 @@ fn tests_run_in_their_order_and_share_files_that_the_host_never_gets() {
     write(&room, "", &steps);
     has(
         &room.run("--allow sh run s.toml --strict").ended(0).out,
-        &["Your tests and rules", "3 nodes"],
+        &["Your tests and assertions", "3 nodes"],
     );
     assert_eq!(room.read("order"), "host\n");
 }
@@ -116,7 +116,7 @@ fn long_a_failure_of_a_driver_can_be_allowed_only_while_faults_explain_it() {
     for allowed in ["server.test.allowed-codes = [7]", "server.test.allowed-output = 'refused'"] {
         has(
             &run(&room, "", &[&failing("0[2-6]"), kill, allowed]).ended(0).out,
-            &["that the scenario allows"],
+            &["but only as `allowed-codes` or `allowed-output` permit"],
         );
         run(&room, "", &[&failing("0[23]"), allowed]).ended(1);
         has(
@@ -179,7 +179,7 @@ fn rules_are_rows_and_cases_and_their_text_stays_text() {
     let (room, rules) =
         (Room::new(), "rule always true 'it is kept'; rule sometimes false 'it is retried'");
     let rows = [
-        "it is kept always, at a<b.sh:7 1 of 1 run",
+        "it is kept always, at a<b.sh:7 held",
         "not judged: \"it is retried\" (its condition was never true)",
     ];
     has(&run(&room, rules, &[]).ended(0).out, &rows);
@@ -268,7 +268,7 @@ fn mistakes_in_services_and_tests_are_named() {
         ("faults = [{ at = '1s', kill = 'wep' }]", "did you mean `web`"),
         (
             "faults = [{ at = '1s', kill = 'test' }]\nserver.test.first = 'true'",
-            "only faults of the network",
+            "only network faults",
         ),
         (
             "faults = [{ at = '1s', command = { nodes = 'db', run = 'ls' } }]",
@@ -278,7 +278,7 @@ fn mistakes_in_services_and_tests_are_named() {
             "faults = [{ at = '1s', upgrade = { nodes = 'db', to = 'v2' } }]",
             "[server.versions] has no `v2`",
         ),
-        ("nemesis.kinds = ['upgrade']", "needs settings"),
+        ("nemesis.kinds = ['upgrade']", "needs parameters"),
         ("nemesis.spare = 'db web'", "leaves no node"),
         ("nodes = 2", "at least 3"),
         (
@@ -290,7 +290,7 @@ fn mistakes_in_services_and_tests_are_named() {
             "| server.groups.web.after",
         ),
         ("server.groups.db.count = 0", "from 1 to 100"),
-        ("server.groups.leader = {}", "another meaning"),
+        ("server.groups.leader = {}", "a reserved name"),
         ("server.test.count = 2", "has no command"),
         ("server.test.finaly = 'true'", "did you mean `finally`"),
         ("server.test.template = '.'", "parallel_driver_"),

@@ -88,5 +88,5 @@ fn a_capture_has_handshakes_retransmissions_resets_and_datagrams() {
 
 fn only_servers_have_a_capture() {
     let said = Room::new().run("run raft/minority-leader --export pcap=run.pcap").ended(2);
-    has(&said.err, &["only for real servers", "`raft`"]);
+    has(&said.err, &["only for unmodified programs", "`raft`"]);
 }

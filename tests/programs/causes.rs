@@ -52,8 +52,8 @@ fn long_a_wait_on_a_lost_connection_is_named() {
     has(
         &said.out,
         &[
-            "no answer from store, port 80, to [TAKE]",
-            "store lost its end in fault 1",
+            "no response from store, port 80, to [TAKE]",
+            "store lost its end of the connection in fault 1",
             "ask (worker.c:19)",
         ],
     );

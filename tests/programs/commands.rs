@@ -59,13 +59,13 @@ fn options_that_cannot_apply_are_named() {
     has(&test("--nodes a,b").refused().err, &["use --node-count"]);
     has(
         &test("--consistency-models causal").refused().err,
-        &["cannot check this model", "read-committed"],
+        &["cannot check this consistency model", "read-committed"],
     );
     has(
         &test("--consistency-models serializable,strong-snapshot-isolation").refused().err,
         &["run one test for each"],
     );
-    has(&test("--nemesis twins").refused().err, &["cannot take this fault", "partition"]);
+    has(&test("--nemesis twins").refused().err, &["this fault cannot be injected", "partition"]);
     has(
         &test("--nemesis bit-rot --engine lock-step").refused().err,
         &["only the engines `native` and `wasi` have a simulated disk"],
@@ -170,8 +170,11 @@ fn long_logs_show_errors_and_messages_with_the_names_of_the_program() {
     has(&logged.err, &["0.000000s n0 hello", "n0 ► n1 broadcast"]);
     assert!(!logged.err.contains('◄'));
     let hinted = room.run(&format!("{test} -- -x")).ended(0).out;
-    let hint =
-        hinted.lines().find_map(|line| line.split_once("page:  splitbrain ")).expect("a hint").1;
+    let hint = hinted
+        .lines()
+        .find_map(|line| line.split_once("this run:  splitbrain "))
+        .expect("a hint")
+        .1;
     room.run(hint).ended(0);
     has(&room.read("run.html"), &["<html"]);
 }
@@ -207,7 +210,7 @@ fn a_program_in_real_time_says_so_and_refuses_what_needs_repetition() {
     let room = room_with("tests/programs/nodes");
     let test = "test -w echo --bin echo.py --real-time --node-count 1 --time-limit 1 --rate 50";
     let passed = room.run(&format!("{test} --nemesis pause")).ended(0).out;
-    has(&passed, &["real time: the seed repeats the faults, not the run", "the only run"]);
+    has(&passed, &["real time, so a seed repeats only its faults", "the only run"]);
     has(&room.run(&format!("{test} --twice")).refused().err, &["--twice cannot apply"]);
     has(&room.run(&format!("{test} --nemesis clock-jump")).refused().err, &["real clock"]);
     has(&room.run(&format!("{test} wrong")).ended(1).out, &["wrong-echo"]);

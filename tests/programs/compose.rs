@@ -92,7 +92,7 @@ fn new_leads_from_a_compose_file_to_a_verdict() {
     let (room, command) = (room(), "--allow compose.yaml run compose.toml --seeds 2");
     write(&room, &["web: { APP, image: other, ports: ['80:80'] }"], "");
     has(&room.run("new --from compose.yaml").ended(0).out, &["docker save -o images.tar other"]);
-    has(&room.run("new --from compose.yaml").ended(2).err, &["exists already"]);
+    has(&room.run("new --from compose.yaml").ended(2).err, &["already exists"]);
     has(
         &room.run("run compose.toml").ended(2).err,
         &["runs the image other", "own of the host as /own", "--allow compose.yaml"],

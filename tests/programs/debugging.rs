@@ -20,7 +20,7 @@ pub fn all() -> Vec<Test> {
     ]
 }
 
-const UNCHANGED: &str = "Looking did not change the run";
+const UNCHANGED: &str = "The inspection did not change the run";
 const ALLOW: [&str; 6] = ["--allow", "./seats", "--allow", "sh", "--allow", "/usr/bin/python3"];
 
 /// `more` are words with blanks.
@@ -75,7 +75,7 @@ fn a_failure_replays_in_another_folder_and_names_an_edited_module() {
     shell(&room, copy).ended(0);
     let replay = || shell(&room, "cd b/c/d/longer; $SB --allow sh replay last").ended(1).out;
     let same = replay();
-    assert!(!same.contains("recorded run"), "{same}");
+    assert!(!same.contains("differs from the recorded"), "{same}");
     room.write("b/c/d/longer/part.py", "TEXT = 'a'\n");
     has(
         &shell(&room, "cd b/c/d/longer; $SB --allow sh replay last --dump d").err,
@@ -85,7 +85,11 @@ fn a_failure_replays_in_another_folder_and_names_an_edited_module() {
     room.write("b/c/d/longer/part.py", "TEXT = 'other'");
     has(
         &replay(),
-        &["not the recorded run: `part.py` has changed.", "How it happened", "--on db --gdb"],
+        &[
+            "differs from the recorded one: `part.py` has changed.",
+            "How it happened",
+            "--on db --gdb",
+        ],
     );
 }
 
@@ -150,9 +154,17 @@ fn long_nearby_runs_catch_a_fix_that_only_moves_a_race() {
     sb(&room, "run regressions/r.toml --nearby 0", &[]).ended(0);
     let out = sb(&room, "run seats.toml --seeds 1", &[]).ended(1).out;
     has(&out, &["FAILS AGAIN", "its own run passes, but", "of 6 failed before the fix"]);
-    assert!(!sb(&room, "replay failures/nearby", &[]).ended(1).out.contains("recorded run"));
+    assert!(
+        !sb(&room, "replay failures/nearby", &[])
+            .ended(1)
+            .out
+            .contains("differs from the recorded")
+    );
     build(&room, 2);
-    has(&sb(&room, "run regressions/r.toml", &[]).ended(0).out, &["0 of 6 nearby runs fail"]);
+    has(
+        &sb(&room, "run regressions/r.toml", &[]).ended(0).out,
+        &["0 of 6 reruns with perturbed timing fail"],
+    );
 }
 
 fn long_shrink_turns_a_lucky_time_into_a_crash_point() {
@@ -200,7 +212,7 @@ fn long_a_command_runs_in_the_image_and_an_edited_mount_is_named() {
     room.write("own/app.yml", "a: 22");
     has(
         &room.run("--allow compose.yaml replay last").ended(1).out,
-        &["run: `own/app.yml` has changed."],
+        &["recorded one: `own/app.yml` has changed."],
     );
 }
 

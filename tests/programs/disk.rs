@@ -33,7 +33,7 @@ fn a_failure_says_what_was_lost_and_shrink_tries_ext4() {
         (Room::new(), "server.file-system = 'posix'", once("echo new > a; sync a"));
     let parts = [
         "has lost `data/a` (2s old; the directory `data` was not synced)",
-        "weaker rules than ext4",
+        "POSIX, which are weaker than those of ext4",
     ];
     write(&room, &service, &[POWER_CUT, "nemesis = { swarm = true, kinds = ['delay'] }"]);
     room.run("--allow sh run s.toml --seed 0").ended(0);
@@ -162,7 +162,7 @@ fn a_fault_that_no_call_meets_and_untried_points_fail_a_strict_run() {
 fn models_refuse_what_is_for_files() {
     for (line, part) in [
         ("nemesis.crash-points = 'all'", "raft has no crash points"),
-        ("faults = [{ at = '1s', damage = 'n1' }]", "no files"),
+        ("faults = [{ at = '1s', damage = 'n1' }]", "no file to damage"),
         ("faults = [{ at = '1s', io-error = 'n1' }]", "cannot take the fault `io-error`"),
     ] {
         let room = Room::new();

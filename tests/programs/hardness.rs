@@ -103,7 +103,7 @@ fn long_the_shares_of_overlap_and_of_faults_agree_with_the_trace() {
     let failed = room.run(&format!("{test} --seeds 1 wrong")).ended(1).out;
     has(
         &failed,
-        &["% of the operations overlapped another, and a fault was active for 0 % of the time"],
+        &["% of the operations overlapped another, and a fault was active for 0% of the time"],
     );
 }
 
@@ -144,8 +144,10 @@ fn a_named_fault_that_never_occurs_is_in_the_headline_and_fails_strict() {
     let room = nodes();
     let test = "test -w echo --bin echo.py --node-count 1 --time-limit 2 --seeds 1 --nemesis partition,pause";
     let passed = room.run(test).ended(0).out;
-    has(&passed, &["kept every promise, but the fault cut never occurred", "Faults: pause"]);
-    assert!(!passed.contains("Each fault of the scenario had an effect"));
+    has(
+        &passed,
+        &["kept every promise, but the fault cut never occurred", "Faults injected: pause"],
+    );
     has(&room.run(&format!("{test} --strict")).ended(1).out, &["never occurred: cut"]);
 }
 
@@ -172,6 +174,6 @@ for request, body in node.requests():
     let report = room.run(test).ended(0).out;
     has(&report, &["not judged: each-kind-served"]);
     // The quiet time before the final reads is no outage.
-    assert!(!report.contains("20.000s  clients receive answers again"), "{report}");
+    assert!(!report.contains("20.000s  clients get responses again"), "{report}");
     has(&room.run(&format!("{test} wrong")).ended(1).out, &["no add succeeded"]);
 }

@@ -51,22 +51,22 @@ fn long_the_faults_wait_for_a_written_warm_up() {
     assert_eq!(run(&room, "minute", "half", words).ended(1).json()["verdict"], "broken");
     // This job runs only during the warm-up.
     let out = run(&room, "midnight", "right", "--seed 17 --set server.warm-up=100s").ended(0).out;
-    has(&out, &["occurred only before the faults: `worker > store:80 [DONE]`"]);
+    has(&out, &["were sent only before the faults: `worker > store:80 [DONE]`"]);
 }
 
 fn long_a_report_names_the_requests_that_came_after_the_faults() {
     let room = room();
-    let late = "occurred only after the faults: `worker > store:80 [MAIL]`";
+    let late = "were sent only after the faults: `worker > store:80 [MAIL]`";
     let early = run(&room, "minute", "dies", "--seeds 4 --set settle=60s").ended(0).out;
     has(&early, &["at 3 kinds of request", late]);
     let with_late_work = run(&room, "minute", "right", "--seeds 14..17 --set settle=60s");
-    assert!(!with_late_work.ended(0).out.contains("occurred only"));
+    assert!(!with_late_work.ended(0).out.contains("were sent only"));
 }
 
 fn long_a_failure_of_a_job_replays_and_shrinks() {
     let room = room();
     run(&room, "midnight", "half", "--seed 17").ended(1);
-    let replayed = sb(&room, "replay last").ended(1);
+    let replayed = sb(&room, "replay last -v").ended(1);
     has(&replayed.out, &["Profile: late-work"]);
     has(&replayed.err, &["Executions: 1 from the beginning, 0 from a copy"]);
     sb(&room, "shrink last --runs 12 --nearby 1 -o small.toml").ended(0);

@@ -105,7 +105,14 @@ fn long_random_faults_get_their_time_after_the_start() {
     let faults = "faults = [{ at = '5s', kill = 'web', for = '2s' }, { at = '6s', cut = 'web | test', for = '2s' }]";
     let test = "server.test = { from = 'web', drivers = 'true', pause = '1s' }";
     let said = run(&room, &["web: { APP }"], "", &[faults, test]);
-    has(&said.ended(0).out, &["3s under faults, 2 injected faults. 7 drivers succeeded"]);
+    has(
+        &said.ended(0).out,
+        &[
+            "injected 2 faults",
+            "At least one was active for 3s",
+            "a load generator succeeded 7 times",
+        ],
+    );
 }
 
 fn long_a_driver_that_never_passes_stops_the_command() {
@@ -166,7 +173,10 @@ fn the_facts_of_an_application_are_judged() {
     let decides = r#"echo '{"splitbrain":"decides","slot":1,"value":"'$HOSTNAME'"}'"#;
     has(&run(&room, &web, decides, &[]).ended(1).out, &["agreement failed"]);
     let leads = "server.leads = '^I lead {epoch}'";
-    has(&run(&room, &web, "echo I lead 1", &[leads]).ended(0).out, &["as shards do"]);
+    has(
+        &run(&room, &web, "echo I lead 1", &[leads]).ended(0).out,
+        &["normal if they lead different shards"],
+    );
     let said = run(&room, &web, "echo I lead 1", &[leads, "server.shard = 'all'"]);
     has(&said.ended(1).out, &["single-leader failed"]);
 }

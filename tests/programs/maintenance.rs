@@ -177,7 +177,10 @@ fn long_only_one_pattern_attacks_the_first_start() {
     let unsynced = ": > old; sync; echo 7 > id";
     let at_start = format!("{unsynced}; echo up");
     assert_eq!(failing_seeds(&at_start, ""), [3]);
-    has(&room.run("--allow sh replay last").ended(1).out, &["the files of the first start"]);
+    has(
+        &room.run("--allow sh replay last").ended(1).out,
+        &["unsynced files from a node's first start"],
+    );
 
     assert_eq!(failing_seeds(&at_start, "first-start = 'safe'").len(), 0);
     assert_eq!(failing_seeds(&at_start, "first-start = 'exposed'").len(), 6);

@@ -81,7 +81,10 @@ fn long_a_race_between_threads_is_found_replayed_and_shrunk() {
         &["no-duplicates failed"],
     );
     let replayed = room.run("--allow node replay last").ended(1).out;
-    assert!(replayed.contains("no-duplicates") && !replayed.contains("recorded run"), "{replayed}");
+    assert!(
+        replayed.contains("no-duplicates") && !replayed.contains("differs from the recorded"),
+        "{replayed}"
+    );
     room.run("--allow node shrink last --runs 30 --nearby 1 -o small.toml").ended(0);
     has(&room.read("small.toml"), &["race", "max-messages"]);
     has(&room.run("--allow node run small.toml").ended(1).out, &["no-duplicates"]);
@@ -140,7 +143,7 @@ fn the_journal_saves_a_name_whose_directory_was_not_synced() {
     let (room, test) = (room(), format!("{SET} --nemesis kill no-directory-sync"));
     has(
         &room.run(&test).ended(1).out,
-        &["lost-element", "safe only after a sync of its directory"],
+        &["lost-element", "durable only after an fsync of its directory"],
     );
     has(&room.run(&format!("{test} --journal --save s.toml")).ended(0).out, &["had a journal"]);
     has(&room.read("s.toml"), &["journal = true"]);
@@ -330,5 +333,5 @@ fn a_go_package_runs_natively_or_as_webassembly() {
     assert!(!earlier.contains("wasi"), "{earlier}");
     room.write("earlier.json", earlier);
     let replayed = room.run("--allow . replay earlier.json").ended(1).out;
-    assert!(!replayed.contains("recorded run"), "{replayed}");
+    assert!(!replayed.contains("differs from the recorded"), "{replayed}");
 }

@@ -187,7 +187,10 @@ fn long_a_request_fails_repeatedly_and_shrink_names_it() {
     let code = "while True: ask(b'poll'); always(any(ask(b'pay 1') for _ in range(3)), 'it pays'); time.sleep(0.1)";
     let room = room(code, &swarm("reset"));
     // Two kinds have 13 actions each. Both got resets of their requests, and repeatedly.
-    has(&run(&room, "repeated-failures").ended(1).out, &["4 of 39 possible faults (10%)"]);
+    has(
+        &run(&room, "repeated-failures").ended(1).out,
+        &["of 39 possible faults", "the runs tried 4 (10%)"],
+    );
     let failure = room.files("failures").into_iter().find(|it| it.ends_with(".json")).unwrap();
     has(
         &room.run(&format!("--allow sh replay failures/{failure}")).ended(1).out,
@@ -271,9 +274,9 @@ fn long_a_wrong_name_of_a_request_gets_a_hint() {
     );
     has(
         &room.run("--allow sh run s.toml").ended(0).out,
-        &["the most similar is `before answer [pay]"],
+        &["the most similar one that was reached is `before answer [pay]"],
     );
     // Stored scenarios have the longer name.
     room.write("s.toml", room.read("s.toml").replace("pay nw", "pay now"));
-    has(&room.run("--allow sh run s.toml").ended(0).out, &["1 injected fault"]);
+    has(&room.run("--allow sh run s.toml").ended(0).out, &["injected 1 fault"]);
 }

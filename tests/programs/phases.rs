@@ -35,7 +35,7 @@ pub fn first(script: &str) -> String {
 fn a_cluster_must_take_a_write_again() {
     for load in [SET, ""] {
         let said = run(&room(), "read-only", &[SHORT, load, POWER_CUT]).ended(1);
-        has(&said.out, &["the cluster took no write again", "writes-again failed"]);
+        has(&said.out, &["the cluster accepted no write again", "writes-again failed"]);
     }
 }
 
@@ -112,7 +112,10 @@ fn long_random_faults_wait_for_the_first_answer() {
     let nemesis =
         "duration = '6s'\nnemesis = { kinds = ['crash'], every = '300ms', for = '100ms' }";
     let room = room();
-    has(&run(&room, "", &[SET, &script, nemesis]).ended(0).out, &["HOLDS", "Faults: crash"]);
+    has(
+        &run(&room, "", &[SET, &script, nemesis]).ended(0).out,
+        &["HOLDS", "Faults injected: crash"],
+    );
     let early = run(&room, "", &[SET, &script, nemesis, "server.faults-at-start = true"]);
     has(&early.out, &["exited with code 1"]);
     // The faults that were left out must not come back when they are written down.
@@ -141,7 +144,7 @@ fn long_a_node_that_has_stopped_to_serve_is_named() {
     for load in ["clients.load = 'g-set'", "clients.load = 'lin-kv'"] {
         has(
             &run(&room, "follower-refuses", &[load]).ended(0).out,
-            &["n2 had served, but only refused after"],
+            &["n2 served requests earlier, but refused all of them after"],
         );
         let all = [load, "server.all-serve = true", POWER_CUT];
         has(

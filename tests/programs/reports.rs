@@ -45,7 +45,7 @@ fn an_error_without_a_code_leaves_the_result_unknown() {
 fn a_reply_of_a_wrong_form_is_named_and_the_run_goes_on() {
     let fields = "{} if n == 3 else {'id': n}";
     let report = answering(fields, "-w unique-ids").ended(0).out;
-    has(&report, &["HOLDS", "- well-formed failed (not promised)", "\"id\" is missing"]);
+    has(&report, &["HOLDS", "well-formed failed, but it is not promised", "\"id\" is missing"]);
     has(&answering(fields, "-w unique-ids --strict").ended(1).out, &["every reply is well-formed"]);
 }
 
@@ -83,7 +83,7 @@ fn long_a_service_has_its_own_name_and_its_old_answers_are_marked() {
         &[
             "seq-kv gets",
             "(old;",
-            "Old answers of services",
+            "Stale responses from services",
             "seq-kv gives n",
             "The newest value is",
         ],

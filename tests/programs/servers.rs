@@ -100,7 +100,7 @@ fn long_a_lost_write_is_explained_dumped_and_shrunk() {
     );
     has(&room.run(&format!("{ALLOW} replay last --dump d")).ended(2).err, &["not empty"]);
     let hurried = room.run(&format!("{ALLOW} shrink last --max-time 0s")).ended(0);
-    has(&hurried.out, &["lost-element", "the time limit was reached"]);
+    has(&hurried.out, &["lost-element", "reached its time limit"]);
     room.run(&format!("{ALLOW} shrink last --runs 20 --nearby 1 -o small.toml")).ended(0);
     has(&room.run(&format!("{ALLOW} run small.toml")).ended(1).out, &["lost-element"]);
 }
@@ -118,7 +118,10 @@ fn long_a_run_that_tests_too_little_does_not_hold() {
     );
     has(&run(&room, "never-swaps", &[]).ended(0).out, &["not judged: each-kind-served"]);
     let early = ["server.groups.late = { nodes = 'n1', at = '2500ms' }", POWER_CUT];
-    has(&run(&room, "no-sync", &early).ended(0).out, &["NOT JUDGED", "the faults were over"]);
+    has(
+        &run(&room, "no-sync", &early).ended(0).out,
+        &["NOT JUDGED", "all faults had ended before"],
+    );
     room.run(&format!("{ALLOW} run s.toml --strict")).ended(1);
 }
 
@@ -129,7 +132,7 @@ fn a_lock_needs_one_holder_and_rising_tokens() {
     has(&run(&room, "two-holders", &[lock]).ended(1).out, &["mutual-exclusion failed"]);
     has(
         &run(&room, "", &paused).ended(0).out,
-        &["mutual-exclusion failed (not promised)", "was refused"],
+        &["mutual-exclusion failed in 2 of 2 runs, but it is not promised", "was refused"],
     );
     has(&run(&room, "same-token", &paused).ended(1).out, &["fenced failed"]);
 }
@@ -212,8 +215,8 @@ fn mistakes_in_the_section_are_named_once() {
     let room = room();
     for (change, why) in [
         ("server.setup = '{nme}'", "in `setup`, there is no placeholder {nme}"),
-        ("server.leads = '('", "no regular expression"),
-        ("server.files.'../x' = ''", "no file below /data"),
+        ("server.leads = '('", "not a valid regular expression"),
+        ("server.files.'../x' = ''", "not a file below /data"),
         ("server.groups.g.node = 'n1'", "did you mean `nodes`"),
         ("server.bin = 'no-such-server'", "cannot find the program"),
     ] {

@@ -28,12 +28,13 @@ fn with_copies(room: &Room, most: &str, words: &str) -> Said {
 fn a_failing_seed_is_executed_twice_whatever_is_shown_of_it() {
     let room = room();
     run(&room, "no-sync", &["clients.load = 'g-set'", POWER_CUT]).ended(1);
-    let all = "run s.toml --seed 0 --report p.html --export pcap=p.pcap --export jepsen-edn=h.edn --junit j.xml";
+    let all = "run s.toml --seed 0 --report p.html --export pcap=p.pcap --export jepsen-edn=h.edn --junit j.xml -v";
     has(
         &with_copies(&room, "0", all).ended(1).err,
         &["Executions: 2 from the beginning, 0 from a copy"],
     );
-    let family = with_copies(&room, "500", "run s.toml --seeds 7..16 -j 1 --failures new").ended(1);
+    let family =
+        with_copies(&room, "500", "run s.toml --seeds 7..16 -j 1 --failures new -v").ended(1);
     has(&family.out, &["all 9 runs failed"]);
     has(&family.err, &["Executions: 3 from the beginning, 7 from a copy"]);
 }
@@ -45,19 +46,19 @@ fn a_stored_failure_is_executed_once_whatever_is_shown_of_it() {
     let keys = ["faults = [{ at = '1s', kill = 'db', for = '1s' }]"];
     write(&room, "echo $1 > name; sleep 2; rule always false 'a rule'", &keys);
     room.run("--allow sh run s.toml").ended(1);
-    let replayed = room.run("--allow sh replay last").ended(1);
+    let replayed = room.run("--allow sh replay last -v").ended(1);
     has(&replayed.err, &[ONCE]);
-    let words = ["--allow=sh", "replay", "last", "--on=web-2", "--exec=cat name", "--at=1s"];
+    let words = ["--allow=sh", "replay", "last", "--on=web-2", "--exec=cat name", "--at=1s", "-v"];
     let executed = room.run_words(&words).ended(1);
     has(&executed.err, &[ONCE]);
-    has(&executed.out, &["--- web-2 at 1.000s web-2 ---", "Looking did not change the run"]);
-    has(&room.run("--allow sh replay last --dump out").ended(1).err, &[ONCE]);
+    has(&executed.out, &["--- web-2 at 1.000s web-2 ---", "The inspection did not change the run"]);
+    has(&room.run("--allow sh replay last --dump out -v").ended(1).err, &[ONCE]);
     assert_eq!(room.read("out/web-2/data/name"), "web-2\n");
 
     // The first execution is another run now, so nothing of it may remain.
     write(&room, "echo new > name; sleep 3; rule always false 'a rule'", &keys);
     let changed = room.run("--allow sh replay last --dump new").ended(1);
-    has(&changed.out, &["This is not the recorded run", "The logs and files at 3."]);
+    has(&changed.out, &["This run differs from the recorded one", "The logs and files at 3."]);
     assert_eq!(room.read("new/web-2/data/name"), "new\n");
 }
 
@@ -71,7 +72,7 @@ fn long_stored_answers_count_only_for_the_stored_run() {
     write(&room, "", &keys);
     room.write("driver.sh", "test -e tried || { touch tried; exit 1; }");
     room.run("--allow sh run s.toml").ended(1);
-    has(&room.run("--allow sh replay last").ended(1).err, &[ONCE]);
+    has(&room.run("--allow sh replay last -v").ended(1).err, &[ONCE]);
     room.write("driver.sh", "echo never > tried; exit 1");
     room.run("--allow sh replay last").ended(3);
 }
@@ -80,7 +81,7 @@ fn long_an_application_starts_once_unless_its_start_has_faults() {
     let room = Room::new();
     let swarm = "nemesis = { swarm = true, kinds = ['kill'] }";
     write(&room, "", &[swarm]);
-    let shared = room.run("--allow sh run s.toml --seeds 20 -j 1").ended(0).err;
+    let shared = room.run("--allow sh run s.toml --seeds 20 -j 1 -v").ended(0).err;
     has(&shared, &["Executions: 2 from the beginning, 20 from a copy"]);
 
     let service = "test -e begun && ! test -e ended && rule always false 'no half start'
@@ -106,7 +107,7 @@ fn long_a_seed_gives_the_same_run_with_and_without_copies() {
     let (cold, copied) = (json("0", 2), json("500", 1));
     assert_eq!([&cold.out; 3], [&copied.out, &json("500", 3).out, &json("1", 1).out]);
     has(
-        &with_copies(&room, "500", "run s.toml --seeds 4..10 -j 1 --twice").ended(0).err,
+        &with_copies(&room, "500", "run s.toml --seeds 4..10 -j 1 --twice -v").ended(0).err,
         &["8 from the beginning, 6 from a copy"],
     );
 }
@@ -150,9 +151,8 @@ fn long_shrinking_continues_from_copies_with_the_same_result() {
     let room = room();
     run(&room, "no-sync", &["clients.load = 'g-set'", POWER_CUT]).ended(1);
     let [cold, copied] = ["0", "500"].map(|most| {
-        let err = with_copies(&room, most, &format!("shrink last --nearby 1 -o {most}/small.toml"))
-            .ended(0)
-            .err;
+        let shrink = format!("shrink last --nearby 1 -o {most}/small.toml -v");
+        let err = with_copies(&room, most, &shrink).ended(0).err;
         assert_eq!(err.contains(" 0 from a copy"), most == "0", "{err}");
         room.read(&format!("{most}/small.toml")).replace(&format!("{most}/small"), "")
     });

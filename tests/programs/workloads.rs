@@ -142,7 +142,7 @@ fn long_missing_answers_without_a_fault_are_reported() {
     has(&answering("unique-ids", silent).ended(1).out, &["n1 answered no operation"]);
     has(
         &answering("unique-ids", one).ended(0).out,
-        &["without faults", "2 operations got no answer"],
+        &["without faults", "2 operations got no response"],
     );
     has(&answering("echo", one).ended(1).out, &["available", "100% must"]);
 }

@@ -46,7 +46,7 @@ impl Cluster {
 
 fn the_first_look_takes_one_execution() {
     let cluster = Cluster::new("bully", "right").without("leads").without("follows");
-    let said = cluster.command("run cluster.toml --seeds 1").ended(0);
+    let said = cluster.command("run cluster.toml --seeds 1 -v").ended(0);
     has(&said.out, &["NOT JUDGED", "| I am the leader", "--strict"]);
     has(&said.err, &["Executions: 1 from the beginning, 0 from a copy"]);
 }
@@ -56,7 +56,10 @@ fn an_algorithm_brings_its_faults_and_names_what_is_unchecked() {
     let said = cluster.command("run cluster.toml").ended(0);
     has(
         &said.out,
-        &["do not cover `cut`", "cannot show these promises of bully: truthful-answers"],
+        &[
+            "the fault model of bully does not include `cut`",
+            "do not show enough to check 6 further promises of bully",
+        ],
     );
     cluster.without("algorithm").is("broken", "leader-again");
 }
