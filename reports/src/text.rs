@@ -279,6 +279,7 @@ impl Report<'_> {
     fn write_remarks(&mut self, mut notes: Vec<String>, with_defaults: bool) {
         let all = warnings(self.summary, self.details.verbose || with_defaults);
         notes.extend(self.summary.notes.sentences());
+        notes.extend(self.summary.notes.unchecked_promises().filter(|_| self.details.verbose));
         notes.extend(unlike_product(self.summary));
         if !all.is_empty() || !notes.is_empty() {
             self.out.push('\n');

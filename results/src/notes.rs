@@ -13,6 +13,7 @@ const TRIED: &str = " tried crash points";
 /// Each element is a kind of request, a tab, and an action.
 const POSSIBLE_PAIRS: &str = " possible faults at requests";
 const TRIED_PAIRS: &str = " tried faults at requests";
+const UNCHECKED: &str = " unchecked promises";
 /// The kinds of request that have occurred before, during and after the time for faults.
 const PERIODS: [&str; 3] =
     [" requests before faults", " requests during faults", " requests after faults"];
@@ -23,7 +24,8 @@ const PERIODS: [&str; 3] =
 pub struct Notes(BTreeMap<String, BTreeSet<String>>);
 
 fn is_list(text: &str) -> bool {
-    [REACHED, TRIED, POSSIBLE_PAIRS, TRIED_PAIRS].contains(&text) || PERIODS.contains(&text)
+    [REACHED, TRIED, POSSIBLE_PAIRS, TRIED_PAIRS, UNCHECKED].contains(&text)
+        || PERIODS.contains(&text)
 }
 
 impl Notes {
@@ -64,6 +66,19 @@ impl Notes {
     #[doc(hidden)]
     pub fn add_reached_point(&mut self, name: &str) {
         self.add(REACHED, Some(name.to_owned()));
+    }
+
+    /// Records a promise of an algorithm that a program's log lines cannot show.
+    #[doc(hidden)]
+    pub fn add_unchecked_promise(&mut self, property: &str) {
+        self.add(UNCHECKED, Some(property.to_owned()));
+    }
+
+    /// The sentence that names these promises, for a verbose report. None if there are none.
+    #[doc(hidden)]
+    pub fn unchecked_promises(&self) -> Option<String> {
+        let names = Vec::from_iter(self.0.get(UNCHECKED)?.iter().cloned());
+        Some(format!("the log lines cannot show {}", join(&names)))
     }
 
     /// Counts an action that a swarm could try at a kind of request.

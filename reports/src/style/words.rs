@@ -285,7 +285,7 @@ mod tests {
         for line in wrap(&format!("a few words and {long}, and more"), 20) {
             assert!(width(&line) <= 20, "{line}");
         }
-        assert_eq!(wrap("after 41 466 operations", 10), ["after", "41 466", "operations"]);
+        assert_eq!(wrap("after 41,466 operations", 10), ["after", "41,466", "operations"]);
         assert_eq!(cut("a few words", 6), "a few…");
         assert_eq!(cut("\u{1b}[31mred", 20), "[31mred");
     }

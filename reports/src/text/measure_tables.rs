@@ -301,13 +301,14 @@ pub(crate) fn hardness(summary: &Summary) -> Option<String> {
 
 /// How much all runs of real servers have tested. None for other runs.
 pub(crate) fn tested(summary: &Summary) -> Option<String> {
-    let time = words::spelled(Span(summary.measure("fault-time")?.total));
+    let time = Span(summary.measure("fault-time")?.total);
     // Without any, the headline says so.
     let faults = summary.measure("faults-struck").filter(|faults| faults.total > 0)?;
     let faults = words::counted(faults.total, "fault");
-    let mut text = format!(
-        "In total, the runs injected {faults}. At least one was active for {time} of virtual time."
-    );
+    let mut text = format!("In total, the runs injected {faults}.");
+    if time > Span::ZERO {
+        text += &format!(" At least one was active for {} of virtual time.", words::spelled(time));
+    }
 
     if let Some(MeasureSummary { total, min, samples, .. }) = summary.measure("drivers-passed") {
         text += &format!(

@@ -21,8 +21,12 @@ use std::fmt::Write as _;
 pub fn run(app: &App, args: &Explain) -> Exit {
     let what = args.what.trim();
 
+    // `workload` is also a key that only Maelstrom nodes have, but the manual uses the word for `load`.
+    let synonym = if what == "workload" { find_synonym(app, what) } else { None };
+
     // Look for a scenario without its folder late: `crash` is the fault, and not `swim/crash`.
-    let description = find(app, what)
+    let description = synonym
+        .or_else(|| find(app, what))
         .or_else(|| find_in_other_spelling(app, what))
         .or_else(|| listed(app, what))
         .or_else(|| scenario(app, what))

@@ -149,7 +149,9 @@ impl Replayed<'_> {
 
     fn warnings(&self) -> String {
         let mut text = String::new();
-        for note in self.run.outcome.notes.sentences() {
+        let notes = &self.run.outcome.notes;
+        let unchecked = notes.unchecked_promises().filter(|_| self.is_verbose);
+        for note in notes.sentences().into_iter().chain(unchecked) {
             text += &format!("Note: {note}.\n");
         }
         for warning in self.unused {

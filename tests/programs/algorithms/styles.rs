@@ -61,6 +61,9 @@ fn an_algorithm_brings_its_faults_and_names_what_is_unchecked() {
             "do not show enough to check 6 further promises of bully",
         ],
     );
+    assert!(!said.out.contains("truthful-answers"), "{}", said.out);
+    let verbose = cluster.command("run cluster.toml --verbose").ended(0);
+    has(&verbose.out, &["the log lines cannot show bounded-wait", "truthful-answers"]);
     cluster.without("algorithm").is("broken", "leader-again");
 }
 

@@ -190,10 +190,8 @@ impl RunState {
     /// Adds notes on what the checks have left out, and on mistakes in the scenario that may explain a violation.
     fn add_notes(&self, outcome: &mut Outcome) {
         let facts = &self.run.facts;
-        if outcome.verdict() < Verdict::Unknown
-            && let Some(note) = self.unchecked_promises(facts)
-        {
-            outcome.notes.add(&note, None);
+        if outcome.verdict() < Verdict::Unknown {
+            self.note_unchecked_promises(facts, &mut outcome.notes);
         }
 
         // Name the twins, which are nodes with the same command as others, that do not print the same lines.

@@ -5,6 +5,7 @@ use crate::server::spec::patterns::Statement;
 use crate::workload::facts::{Algorithm, Facts, Work};
 use common::run::are_quorums;
 use common::{Job, Textbook};
+use sim_core::outcome::Notes;
 use sim_core::{CompactSort, NodeId, Settings};
 
 pub struct Model {
@@ -66,26 +67,34 @@ impl RunState {
         ranking
     }
 
-    /// A sentence that counts the promises of the model which no run of this scenario checks.
-    pub(super) fn unchecked_promises(&self, facts: &Facts) -> Option<String> {
+    /// Notes which promises of the algorithm no run of this scenario checks. Only a verbose report names them.
+    pub(super) fn note_unchecked_promises(&self, facts: &Facts, notes: &mut Notes) {
         let terms = &facts.terms;
         let Some(name) = terms.algorithm.map(Algorithm::name) else {
-            let note = "only general promises were checked; to check those of an algorithm too, name it in \
-                        [server], such as algorithm = \"raft\"";
-            return (self.settings.has_terminals && self.set_up.has_terms).then(|| note.into());
+            if self.settings.has_terminals && self.set_up.has_terms {
+                let note = "only general promises were checked; to check those of an algorithm too, name it in \
+                            [server], such as algorithm = \"raft\"";
+                notes.add(note, None);
+            }
+            return;
         };
 
-        let unchecked = terms.promises.iter().filter(|promise| !self.can_show(promise, facts));
-        let count = unchecked.count();
+        let mut count = 0;
+        for promise in terms.promises.iter().filter(|promise| !self.can_show(promise, facts)) {
+            notes.add_unchecked_promise(promise);
+            count += 1;
+        }
+        if count == 0 {
+            return;
+        }
+
         let lacks_ids = terms.promises.contains(&"highest-leads") && terms.ranking.is_empty();
         let hint = if lacks_ids { ". To check `highest-leads`, set `ids` in [server]" } else { "" };
         let promises = if count == 1 { "promise" } else { "promises" };
-        (count > 0).then(|| {
-            format!(
-                "the log lines do not show enough to check {count} further {promises} of {name}; `--verbose` lists \
-                 what was checked, and `splitbrain explain {name}` lists all promises{hint}"
-            )
-        })
+        let note = format!(
+            "the log lines do not show enough to check {count} further {promises} of {name}; --verbose names them{hint}"
+        );
+        notes.add(&note, None);
     }
 
     /// Whether the check of this promise has anything to judge, given the patterns and the run without faults.

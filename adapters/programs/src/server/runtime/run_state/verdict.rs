@@ -286,8 +286,7 @@ impl RunState {
             }
 
             let demand = if past.first_port.is_some() { "open a port" } else { "keep running" };
-            let note =
-                format!("had no health check, so to count as recovered it only had to {demand}");
+            let note = format!("had no health check, so the only sign of recovery was to {demand}");
             outcome.notes.add(&note, [node.to_string()]);
 
             // If its port came late or never, the run has not shown that it recovers.
