@@ -8,7 +8,7 @@ use crate::text::{Runs, in_runs, is_general, of_runs, prominence};
 use crate::words::{counted, join};
 use results::CompactSort;
 use results::json::compared::{Standing, State};
-use results::judge::{self, Claim, Judgement, Source};
+use results::judge::{self, Claim, Excuse, Judgement, Source};
 use results::outcome::{Finding, Outcome, RuleKind, Verdict};
 use results::sorted::VecSet;
 use results::summary::{Expectation, PropertyTally, Summary};
@@ -137,7 +137,7 @@ fn caveats_of_failures(summary: &Summary, judgement: &Judgement) -> Vec<String> 
 
 /// What runs that have passed leave open. Some of the lines may be empty.
 fn caveats_of_pass(summary: &Summary, judgement: &Judgement) -> Vec<String> {
-    let mut caveats = vec![unanswered(summary), never_ended(summary)];
+    let mut caveats = vec![without_success(summary), unanswered(summary), never_ended(summary)];
 
     let awaited = awaited(summary);
     if !awaited.is_empty() {
@@ -348,6 +348,16 @@ fn harm_of_servers(summary: &Summary) -> String {
     String::new()
 }
 
+/// Says that no request has succeeded, because most safety properties then hold trivially.
+fn without_success(summary: &Summary) -> String {
+    let total = |name| summary.measure(name).map(|measure| measure.total);
+    let has_asked = total("operations").is_some_and(|operations| operations > 0);
+    if has_asked && total("ok") == Some(0) && summary.listed.is_none() {
+        return "no request succeeded in any run".to_owned();
+    }
+    String::new()
+}
+
 /// The operations that a program did not answer although no fault can explain it.
 fn unanswered(summary: &Summary) -> String {
     let has_faults = summary.fired.iter().any(|fired| fired.times > 0);
@@ -467,7 +477,15 @@ pub fn caveats_under(outcome: &Outcome, judgement: &Judgement) -> String {
         let kinds: VecSet<_> =
             tree(outcome.findings.iter().flat_map(|finding| &finding.beyond).copied());
         let kinds: Vec<String> = kinds.iter().map(|kind| format!("`{kind}`")).collect();
-        parts.insert(0, format!("nothing is promised under {}", join(&kinds)));
+
+        // A protocol may tolerate these kinds of fault, but in fewer nodes.
+        let has_too_many = outcome.excuses.iter().any(|(_, why)| *why == Excuse::TooManyByzantine);
+        let why = if has_too_many {
+            ", because more nodes were Byzantine than the protocol tolerates".to_owned()
+        } else {
+            format!(" under {}", join(&kinds))
+        };
+        parts.insert(0, format!("nothing is promised{why}"));
     }
 
     // What was not judged comes last. The claims that withhold the verdict have lines of their own.

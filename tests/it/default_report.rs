@@ -176,3 +176,25 @@ fn only_a_verbose_report_says_how_often_each_check_was_exercised() {
         assert!(!plain.contains(counter), "{counter}: {plain}");
     }
 }
+
+#[test]
+fn a_replay_blames_the_number_of_byzantine_nodes_and_not_their_kind() {
+    let replayed = room_with(TWO_BYZANTINE_NODES).run("replay s.toml --seed 1").ended(0).out;
+    assert!(flat(&replayed).contains("because more nodes were Byzantine"), "{replayed}");
+}
+
+#[test]
+fn a_pass_without_any_successful_request_says_so() {
+    let scenario = |faults: &str| {
+        format!("protocol = '2pc'\nnodes = 4\nduration = '2s'\nseeds = 2\nfaults = [{faults}]\n")
+    };
+    let blocked = scenario("{ on = 'votes', crash = 'coordinator', for = 'forever' }");
+    for (scenario, has_success) in [(blocked, false), (scenario(""), true)] {
+        let room = room_with(&scenario);
+        let summary = room.run("run s.toml --format json").ended(0).json();
+        assert_eq!(summary["measures"]["ok"]["total"] != 0, has_success, "{summary}");
+
+        let report = room.run("run s.toml").ended(0).out;
+        assert_eq!(!report.contains("- no request succeeded in any run"), has_success, "{report}");
+    }
+}
