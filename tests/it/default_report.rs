@@ -186,7 +186,9 @@ fn a_replay_blames_the_number_of_byzantine_nodes_and_not_their_kind() {
 #[test]
 fn a_pass_without_any_successful_request_says_so() {
     let scenario = |faults: &str| {
-        format!("protocol = '2pc'\nnodes = 4\nduration = '2s'\nseeds = 2\nfaults = [{faults}]\n")
+        format!(
+            "title = 't'\nprotocol = '2pc'\nnodes = 4\nduration = '2s'\nseeds = 2\nfaults = [{faults}]"
+        )
     };
     let blocked = scenario("{ on = 'votes', crash = 'coordinator', for = 'forever' }");
     for (scenario, has_success) in [(blocked, false), (scenario(""), true)] {
