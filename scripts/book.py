@@ -18,7 +18,7 @@ CONTENTS = "docs/SUMMARY.md"
 COPIED = (".png", ".html")
 LANGUAGES = {".rs": "rust", ".py": "python", ".toml": "toml", ".yml": "yaml"}
 CODE_OR_LINK = re.compile(
-    r"^```\w*(?: (?P<tag>\S+))?$.*?^```$|`[^`]+`|(?<=\]\()(?P<link>[^)#:\s]+)(?=[)#])",
+    r"^ *```\w*(?: (?P<tag>\S+))?$.*?^ *```$|`[^`]+`|(?<=\]\()(?P<link>[^)#:\s]+)(?=[)#])",
     re.MULTILINE | re.DOTALL,
 )
 
