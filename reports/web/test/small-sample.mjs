@@ -2,7 +2,7 @@
 
 import { mulberry, sample } from "./sample.mjs";
 
-export const PHASES = ["request", "pre-prepare", "prepare", "commit", "answer"];
+export const PHASES = ["request", "pre-prepare", "prepare", "commit", "response"];
 const [MESSAGE, REQUEST, ANSWER, TIMER, CLIENT, STRIKES] = [1, 2, 3, 4, 6, 7];
 const CRASH = 600e6;
 

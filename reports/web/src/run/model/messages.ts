@@ -42,7 +42,7 @@ interface Draft {
 }
 
 export function decodeMessages(steps: Steps, lost: Lost, names: string[], texts: Texts): Messages {
-  const kinds = [...names, "request", "reply", "other"];
+  const kinds = [...names, "request", "response", "other"];
   const drafts = arrivals(steps, names.length);
   const kindOf = new Map<number, number>();
   for (const { text, kind } of drafts) if (text !== 0) kindOf.set(text, kind);
