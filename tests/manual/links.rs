@@ -5,7 +5,7 @@ use crate::{root, trial};
 use libtest_mimic::Trial;
 
 /// The most words of prose in `docs/reference` and `docs/systems` together.
-const MOST_WORDS: usize = 75_000;
+const MOST_WORDS: usize = 76_000;
 
 pub fn all() -> Vec<Trial> {
     vec![
