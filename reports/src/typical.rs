@@ -16,7 +16,7 @@ use results::{CompactSort, Fact, Time};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// The most events that a timeline shows: by default, in a report of many runs, and in a brief one.
+/// The most events in the timeline of a replay or a verbose report, of a default report, and of a brief one.
 const MOST: usize = 12;
 const MOST_IN_SUMMARY: usize = 8;
 const MOST_IN_BRIEF: usize = 6;

@@ -160,7 +160,7 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
     let runs = |some| in_runs(some, seeds.run);
 
     // A violation comes first, even if it does not count. Only the reason for a worse verdict precedes it.
-    let unpromised = unpromised::sentence(summary).filter(|_| names_unpromised(summary));
+    let unpromised = unpromised_failures(summary);
     let also = unpromised.as_ref().map_or(String::new(), |sentence| format!("; {sentence}"));
 
     match judgement.verdict {
@@ -199,7 +199,7 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
     }
 }
 
-/// Whether the first line is about a failure that does not count. It is not if another property has failed, too.
+/// Whether the first line names a failure that does not count. A failure that counts, or an expected one, comes first.
 fn names_unpromised(summary: &Summary) -> bool {
     summary.seeds.broken == 0
         && meant(summary).is_empty()

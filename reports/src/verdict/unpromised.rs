@@ -80,8 +80,9 @@ fn reason(summary: &Summary, tally: &PropertyTally) -> String {
         });
     }
 
+    // Some properties are never promised, and no run records a reason for that.
     if reasons.is_empty() {
-        return format!("this scenario is outside the fault model of {protocol}");
+        return format!("{protocol} does not promise it in this scenario");
     }
     reasons.join(", or ")
 }
