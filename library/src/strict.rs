@@ -17,7 +17,11 @@ pub fn require(summary: &mut Summary, runner: &Runner<'_>) {
         has_servers && runner.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm);
     let never =
         if is_sample && !summary.fired.is_empty() { Vec::new() } else { summary.never.clone() };
-    let open = open_requirements(&summary.judgement()).filter(|_| has_started(summary));
+
+    // The condition on promises already names those that are open.
+    let mut claims = summary.judgement().claims;
+    claims.retain(|claim| !is_question_about_promise(claim, summary));
+    let open = open_requirements(&claims).filter(|_| has_started(summary));
     require_with(summary, &never);
     summary.expectations.extend(open);
 }
@@ -81,11 +85,17 @@ fn requirement((text, missing): (&str, String)) -> Expectation {
 
 /// Adds the same to the expectations that compare protocols or variants.
 pub fn require_between(expectations: &mut Vec<Expectation>) {
-    expectations.extend(open_requirements(&Judgement::between(expectations)));
+    expectations.extend(open_requirements(&Judgement::between(expectations).claims));
 }
 
-fn open_requirements(judgement: &Judgement) -> Option<Expectation> {
-    let open = judgement.claims.iter().filter(|claim| {
+/// Whether some run could not decide a promise without an answer from the user.
+fn is_question_about_promise(claim: &Claim, summary: &Summary) -> bool {
+    let mut promises = summary.properties.iter().filter(|tally| tally.promised);
+    claim.source == Source::Runs && promises.any(|tally| tally.property == claim.name)
+}
+
+fn open_requirements(claims: &[Claim]) -> Option<Expectation> {
+    let open = claims.iter().filter(|claim| {
         claim.withholds() && claim.source != Source::Test && claim.name != Claim::PROMISES
     });
     Some(requirement(("every requirement is judged", reasons(open))))
@@ -156,7 +166,7 @@ fn open(summary: &Summary) -> String {
 
     let is_promise = |claim: &&Claim| match claim.source {
         Source::Promise | Source::Test | Source::Coverage => true,
-        _ => summary.expects("holds", &claim.name),
+        _ => summary.expects("holds", &claim.name) || is_question_about_promise(claim, summary),
     };
     reasons(summary.judgement().with(State::Open).filter(is_promise))
 }

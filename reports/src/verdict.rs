@@ -234,20 +234,27 @@ fn leading_names(properties: &[&PropertyTally]) -> String {
 }
 
 /// Why some runs have no verdict.
-fn why_undecided(summary: &Summary) -> &'static str {
-    if has_not_started(summary) {
+fn why_undecided(summary: &Summary) -> String {
+    let doubted = summary.notes.doubted_patterns();
+    let why = if has_not_started(summary) {
         "a server, command or client did not work"
+    } else if let Some(key) = doubted.first() {
+        return format!("a promise seems violated, but the log pattern `{key}` may be mistyped");
     } else if summary.open_claims.iter().any(|claim| claim.source == Source::Evidence) {
         "a check got no response; the scenario may be wrong"
     } else if summary.undecided.iter().all(|violation| violation.property != "no-panic") {
         "a checker reached its limit"
     } else {
         "a message storm stopped the run"
-    }
+    };
+    why.to_owned()
 }
 
-/// Whether a promise had no verdict in some runs.
+/// Whether a promise had no verdict in some runs, or the log lines of a program cannot show it.
 fn has_unjudged_promise(summary: &Summary) -> bool {
+    if !summary.notes.unobservable_promises().is_empty() {
+        return true;
+    }
     summary.properties.iter().any(|tally| {
         // One run is enough for these kinds of rules.
         let is_met =
@@ -654,6 +661,7 @@ fn requests(summary: &Summary) -> String {
         },
         0 if summary.properties.iter().any(|tally| tally.rule.is_some()) => String::new(),
         0 if summary.seeds.broken > 0 || !summary.algorithm.is_empty() => String::new(),
+        0 if !summary.notes.set_up().is_empty() => String::new(),
         0 => "; there were no clients".to_owned(),
         _ => "; the clients sent no requests".to_owned(),
     }

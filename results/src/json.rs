@@ -110,6 +110,12 @@ pub struct Run {
     /// What a reader should know about a program, as sentences: the calls that were refused, and the rule of its disk.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
+    /// For programs with log patterns: what the checks assume about the nodes, as text for people.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub set_up: String,
+    /// For programs with `algorithm`: the promises of that algorithm which their log lines do not show.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub not_observable: Vec<String>,
     /// For a model of a product: whether the runs had its settings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub product: Option<ProductSummary>,

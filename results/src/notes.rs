@@ -13,7 +13,15 @@ const TRIED: &str = " tried crash points";
 /// Each element is a kind of request, a tab, and an action.
 const POSSIBLE_PAIRS: &str = " possible faults at requests";
 const TRIED_PAIRS: &str = " tried faults at requests";
+/// The name of the algorithm that a program implements, and its promises that some run has checked or left unchecked.
+const ALGORITHM: &str = " algorithm";
+const CHECKED: &str = " checked promises";
 const UNCHECKED: &str = " unchecked promises";
+/// What the fault-free run has shown about the nodes, in sentences.
+const SET_UP: &str = " set-up";
+/// The keys of the log patterns that have matched, and of those whose silence has left a violation undecided.
+const MATCHED: &str = " matched patterns";
+const DOUBTED: &str = " doubted patterns";
 /// The kinds of request that have occurred before, during and after the time for faults.
 const PERIODS: [&str; 3] =
     [" requests before faults", " requests during faults", " requests after faults"];
@@ -24,7 +32,8 @@ const PERIODS: [&str; 3] =
 pub struct Notes(BTreeMap<String, BTreeSet<String>>);
 
 fn is_list(text: &str) -> bool {
-    [REACHED, TRIED, POSSIBLE_PAIRS, TRIED_PAIRS, UNCHECKED].contains(&text)
+    [REACHED, TRIED, POSSIBLE_PAIRS, TRIED_PAIRS].contains(&text)
+        || [ALGORITHM, CHECKED, UNCHECKED, SET_UP, MATCHED, DOUBTED].contains(&text)
         || PERIODS.contains(&text)
 }
 
@@ -68,17 +77,82 @@ impl Notes {
         self.add(REACHED, Some(name.to_owned()));
     }
 
-    /// Records a promise of an algorithm that a program's log lines cannot show.
+    fn list(&self, name: &str) -> Vec<String> {
+        Vec::from_iter(self.0.get(name).into_iter().flatten().cloned())
+    }
+
+    /// Records a promise of the algorithm that a program implements, and whether the run has a finding for it.
     #[doc(hidden)]
-    pub fn add_unchecked_promise(&mut self, property: &str) {
-        self.add(UNCHECKED, Some(property.to_owned()));
+    pub fn add_promise(&mut self, algorithm: &str, property: &str, has_finding: bool) {
+        self.add(ALGORITHM, Some(algorithm.to_owned()));
+        self.add(if has_finding { CHECKED } else { UNCHECKED }, Some(property.to_owned()));
+    }
+
+    /// The promises of the algorithm for which no run has a finding.
+    #[doc(hidden)]
+    pub fn unobservable_promises(&self) -> Vec<String> {
+        let checked = self.list(CHECKED);
+        let mut names = self.list(UNCHECKED);
+        names.retain(|name| !checked.contains(name));
+        names
     }
 
     /// The sentence that names these promises, for a verbose report. None if there are none.
     #[doc(hidden)]
     pub fn unchecked_promises(&self) -> Option<String> {
-        let names = Vec::from_iter(self.0.get(UNCHECKED)?.iter().cloned());
-        Some(format!("the log lines cannot show {}", join(&names)))
+        let names = self.unobservable_promises();
+        (!names.is_empty()).then(|| format!("the log lines cannot show {}", join(&names)))
+    }
+
+    fn count_of_unchecked_promises(&self) -> Option<String> {
+        let algorithm = self.0.get(ALGORITHM)?.first()?;
+        let promises = match self.unobservable_promises().len() {
+            0 => return None,
+            1 => "1 further promise".to_owned(),
+            count => format!("{count} further promises"),
+        };
+        Some(format!(
+            "the log lines do not show enough to check {promises} of {algorithm}; --verbose names them"
+        ))
+    }
+
+    /// Records what the checks assume about the nodes of a program, in whole sentences.
+    #[doc(hidden)]
+    pub fn add_set_up(&mut self, sentences: &str) {
+        self.add(SET_UP, Some(sentences.to_owned()));
+    }
+
+    /// These assumptions, followed by the log patterns that have matched. Empty if the checks assume nothing.
+    #[doc(hidden)]
+    pub fn set_up(&self) -> String {
+        let mut sentences = self.list(SET_UP);
+        let matched = self.list(MATCHED);
+        if !sentences.is_empty() && !matched.is_empty() {
+            sentences.push(format!("Log patterns that matched: {}.", matched.join(", ")));
+        }
+        sentences.join(" ")
+    }
+
+    /// Records that the log pattern with this key has matched.
+    #[doc(hidden)]
+    pub fn add_matched_pattern(&mut self, key: &str) {
+        self.add(MATCHED, Some(key.to_owned()));
+    }
+
+    #[doc(hidden)]
+    pub fn has_matched_pattern(&self, key: &str) -> bool {
+        self.0.get(MATCHED).is_some_and(|keys| keys.contains(key))
+    }
+
+    /// Records that a violation is undecided, because the log pattern with this key may be mistyped.
+    #[doc(hidden)]
+    pub fn add_doubted_pattern(&mut self, key: &str) {
+        self.add(DOUBTED, Some(key.to_owned()));
+    }
+
+    #[doc(hidden)]
+    pub fn doubted_patterns(&self) -> Vec<String> {
+        self.list(DOUBTED)
     }
 
     /// Counts an action that a swarm could try at a kind of request.
@@ -209,6 +283,7 @@ impl Notes {
             .iter()
             .filter(|(text, _)| !is_list(text))
             .map(sentence)
+            .chain(self.count_of_unchecked_promises())
             .chain(self.crash_points())
             .chain(self.requests())
             .chain(self.undisturbed())

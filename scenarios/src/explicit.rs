@@ -60,9 +60,15 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
 /// For servers, this needs a run.
 #[doc(hidden)]
 pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
+    let adapter = runner.entry().adapter();
+    let has_random_faults = adapter.starts_slowly && case.scenario.nemesis.is_some();
+    if !has_random_faults && common::OtherSeeds::of(&case.options).0.is_empty() {
+        return explicit(runner, case);
+    }
+
     let mut case = case.clone();
-    if runner.entry().adapter().starts_slowly && case.scenario.nemesis.is_some() {
-        let outcome = runner.run_case(&case, Default::default()).outcome;
+    let outcome = runner.run_case(&case, Default::default()).outcome;
+    if has_random_faults {
         let idle = &outcome.no_effect;
         case.plan.strikes.retain(|fault| {
             !idle
@@ -71,7 +77,12 @@ pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
         });
         crate::nemesis::crash_points::name(&mut case.plan.strikes, &outcome);
     }
-    explicit(runner, &case)
+
+    // The new scenario has no other seeds, so it must say what they have proved.
+    let mut scenario = explicit(runner, &case);
+    let subject = &mut scenario.subjects[0];
+    subject.options = (adapter.with_proofs)(&subject.options, &outcome);
+    scenario
 }
 
 /// The fault line that gives this repetition for every seed.

@@ -7,6 +7,7 @@ mod aim;
 mod assumptions;
 pub(crate) mod bugs;
 pub(crate) mod foreign;
+mod other_seeds;
 mod seeds;
 mod start;
 mod story;
@@ -50,6 +51,7 @@ pub struct Runner<'a> {
     message_types: std::sync::OnceLock<Vec<String>>,
     /// How long real servers need to start.
     start_time: std::sync::OnceLock<sim_core::Span>,
+    other_seeds: other_seeds::Cache,
     /// Whether a report needs the measures of a benchmark.
     is_benchmark: AtomicBool,
     is_compared: AtomicBool,
@@ -285,6 +287,7 @@ impl<'a> Runner<'a> {
             idle_bugs,
             message_types: Default::default(),
             start_time: Default::default(),
+            other_seeds: Default::default(),
             is_benchmark: false.into(),
             is_compared: false.into(),
         })
@@ -390,7 +393,9 @@ impl<'a> Runner<'a> {
     fn case_while(&self, seed: u64, go_on: &dyn Fn(Time) -> bool) -> Case<'a> {
         let mut case = self.drawn(seed);
         self.aim(&mut case);
-        self.wait_for_start(&mut case, go_on);
+        let start = self.start_of(&case, go_on);
+        self.move_behind_start(&mut case, start);
+        self.add_other_seeds(&mut case, start);
         case
     }
 
@@ -410,7 +415,12 @@ impl<'a> Runner<'a> {
         let (scenario, choices) = self.lay(input.choices.clone());
         let (drawn, options, load) = self.options_in(&scenario);
         let Input { seed, nodes, plan, .. } = input.clone();
-        self.with_warm_up(Case { seed, choices, drawn, options, load, nodes, plan, scenario })
+        let case = Case { seed, choices, drawn, options, load, nodes, plan, scenario };
+
+        // The plan already includes the start. To measure it only for the other seeds would cost each replay a run.
+        let mut case = self.with_warm_up(case);
+        self.add_other_seeds(&mut case, sim_core::Span::ZERO);
+        case
     }
 
     /// The scenario with the values that were chosen for the keys of `[swarm]`, and the choices that fit together.

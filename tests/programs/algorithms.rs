@@ -1,5 +1,7 @@
 //! Right programs for the seven algorithms, and the textbook mistakes in `algorithms/mistakes.toml`.
 
+mod laws;
+mod set_up;
 mod styles;
 
 use crate::room::Room;
@@ -23,6 +25,8 @@ const ALLOW: &str = "--allow python3 --allow sh";
 
 pub fn all() -> Vec<Test> {
     let mut all = styles::all();
+    all.extend(set_up::all());
+    all.extend(laws::all());
     for (program, _, _, promise) in PROGRAMS {
         let mut add = |name: String, test: Box<dyn FnOnce() + Send>| {
             all.push((name, Needs::NativePython, test));

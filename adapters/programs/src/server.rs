@@ -103,6 +103,7 @@ impl Protocol for Server {
                     let all = base_options::<options::Options>(options).clone();
                     Arc::new(options::Options { warm_up: all.warm_up.max(Some(span)), ..all })
                 };
+                adapter.with_proofs = runtime::with_proofs;
                 adapter.services = Some(|options| groups::services(base_options(options)));
                 adapter.has_roles =
                     |options| base_options::<options::Options>(options).has_leaders();

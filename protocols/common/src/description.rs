@@ -15,7 +15,7 @@ mod hooks;
 mod promises;
 
 pub use adapter::{
-    Adapter, FirstRandom, OnlyStart, OtherRuns, Recorded, Services, Textbook, WarmUp,
+    Adapter, FirstRandom, OnlyStart, OtherRuns, OtherSeeds, Recorded, Services, Textbook, WarmUp,
 };
 pub use bugs::PlantedBug;
 pub(crate) use cluster::has_majority;

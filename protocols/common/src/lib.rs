@@ -45,7 +45,9 @@ pub use catalogue::{AddedConfig, AddedOptions, Additions, Product};
 pub use catalogue::{Catalogue, Entry};
 pub use description::{Adapter, Configured, Description, PlantedBug};
 #[doc(hidden)]
-pub use description::{FirstRandom, OnlyStart, OtherRuns, Recorded, Services, Textbook, WarmUp};
+pub use description::{
+    FirstRandom, OnlyStart, OtherRuns, OtherSeeds, Recorded, Services, Textbook, WarmUp,
+};
 #[doc(hidden)]
 pub use lock_measures::lock_measures;
 #[doc(hidden)]

@@ -57,6 +57,10 @@ impl Report<'_> {
             self.paragraph(&tested, Style::new());
         }
         self.paragraph(&self.describe_set_up(), DIM);
+        let nodes = summary.notes.set_up();
+        if !nodes.is_empty() {
+            self.paragraph(&nodes, DIM);
+        }
 
         // Say how hard the runs were, unless the table of metrics does.
         let has_table = self.details.stories.is_empty() || self.details.verbose;
@@ -104,7 +108,13 @@ impl Report<'_> {
 
         // A list of sizes has commas of its own.
         let are_drawn = summary.nodes.len() > 1 || summary.clients.len() > 1;
-        let parts = [protocol, nodes, clients].join(if are_drawn { "; " } else { ", " });
+        let mut parts = vec![protocol, nodes];
+
+        // The next paragraph says which nodes are clients, and "0 clients" would contradict it.
+        if summary.most_clients() > 0 || summary.notes.set_up().is_empty() {
+            parts.push(clients);
+        }
+        let parts = parts.join(if are_drawn { "; " } else { ", " });
 
         // With sites, the latency depends above all on the node that a client asks.
         let mut text = format!("Set-up: {parts}.");

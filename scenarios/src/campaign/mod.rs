@@ -206,6 +206,9 @@ pub fn run_divided(
     report: &mut dyn FnMut(usize, &SearchResult),
 ) -> Vec<SearchResult> {
     let mut results: Vec<SearchResult> = targets.iter().map(|_| SearchResult::default()).collect();
+    for target in targets {
+        target.course.set_seeds_of_command(target.portion.seeds.clone());
+    }
 
     // Keep the first turns short, so that a time limit leaves out no target. A guided search needs whole ranges.
     let starts_short = division == Division::Seeds && targets.len() > 1;

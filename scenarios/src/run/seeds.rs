@@ -47,6 +47,7 @@ impl Runner<'_> {
         first_at: &dyn Fn(Time),
         save: &(dyn Fn(&Case<'_>, &Outcome) + Sync),
     ) -> Summary {
+        self.set_seeds_of_command(seeds.clone());
         if self.external.is_none() || seeds.is_empty() {
             return self.collect(seeds.clone(), stop, save, seen).sum_up(self, seeds.start);
         }

@@ -16,16 +16,19 @@ impl Runner<'_> {
         self.entry.adapter().starts_slowly && self.scenario.nemesis.is_some()
     }
 
-    /// Written faults keep their times. `go_on` can stop the run that measures the start.
-    pub(super) fn wait_for_start(&self, case: &mut Case<'_>, go_on: &dyn Fn(Time) -> bool) {
+    /// The time for which the random faults of a case must wait. `go_on` can stop the run that measures it.
+    pub(super) fn start_of(&self, case: &Case<'_>, go_on: &dyn Fn(Time) -> bool) -> Span {
         if !self.waits_for_start()
             || plan::is_first_look(&case.scenario, &self.cluster(case), case.seed)
         {
-            return;
+            return Span::ZERO;
         }
+        *self.start_time.get_or_init(|| self.measure_start(go_on))
+    }
 
-        let start = *self.start_time.get_or_init(|| self.measure_start(go_on));
-        if start * NEGLIGIBLE < case.scenario.duration {
+    /// Postpones the random faults of a case by the time of the start. Written faults keep their times.
+    pub(super) fn move_behind_start(&self, case: &mut Case<'_>, start: Span) {
+        if start == Span::ZERO || start * NEGLIGIBLE < case.scenario.duration {
             return;
         }
 

@@ -154,6 +154,10 @@ impl Replayed<'_> {
         for note in notes.sentences().into_iter().chain(unchecked) {
             text += &format!("Note: {note}.\n");
         }
+        let set_up = notes.set_up();
+        if self.is_verbose && !set_up.is_empty() {
+            text += &format!("{set_up}\n");
+        }
         for warning in self.unused {
             text += &format!("Warning: {warning}.\n");
         }

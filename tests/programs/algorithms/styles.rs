@@ -28,7 +28,7 @@ const TOTAL_CUT: &str = "[{ at = '1500ms', cut = 'n1 | n2 | n3', for = '4s' }]";
 impl Cluster {
     /// One run has this verdict, because of this claim.
     #[track_caller]
-    fn is(&self, verdict: &str, claim: &str) {
+    pub(super) fn is(&self, verdict: &str, claim: &str) {
         let state = match verdict {
             "holds" => "met",
             "broken" => "failed",

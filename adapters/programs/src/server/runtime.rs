@@ -37,4 +37,4 @@ mod shared_start;
 mod supervisor;
 mod tester;
 
-pub use run_state::is_first_look;
+pub use run_state::{is_first_look, with_proofs};

@@ -28,3 +28,4 @@ mod search_path;
 pub mod secrets;
 pub mod steps;
 pub mod terminals;
+mod twins;

@@ -10,6 +10,10 @@ pub trait Cluster {
     fn asked(&self, nodes: u32) -> Vec<NodeId> {
         (0..nodes).map(NodeId).collect()
     }
+    /// What has become of the program of a node. None if the node only runs tests.
+    fn presence(&self, _node: NodeId) -> Option<super::facts::Presence> {
+        Some(super::facts::Presence::Running)
+    }
     /// Whether clients may start.
     fn is_open(&self) -> bool {
         true

@@ -1,6 +1,5 @@
 //! What the workloads demand of any cluster.
 
-use super::facts::Standing;
 use super::{FINAL_READS, run};
 use checkers::properties::{ALL_END, LIVE_AGAIN, SINGLE_LEADER};
 use common::{Description, Promise, Protocol, Setup};
@@ -78,14 +77,8 @@ fn doubts(property: &str) -> Option<String> {
                 "several nodes led the first term, which is normal if they lead different shards; name the shard or \
                  shards with `shard` in [server]",
             )
-        } else if let Some(standing) = run.facts.progress.standing(property) {
-            match standing {
-                Standing::Met | Standing::Late(_) => None,
-                Standing::Untested(why) => Some(*why),
-                Standing::Unclear(_) => Some(
-                    "the nodes did not make this progress, but the scenario may not have allowed it",
-                ),
-            }
+        } else if let Some(doubt) = run.facts.doubt(property) {
+            Some(doubt)
         } else if run.facts.rests_on_hidden_line(property) {
             Some(
                 "a participant logged nothing for a committed transaction, but a crash may have hidden its line",

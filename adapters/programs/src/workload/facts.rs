@@ -11,14 +11,16 @@ mod progress;
 mod promises;
 mod proposals;
 mod sagas;
+mod survivors;
 mod terms;
 mod transactions;
 
 pub use algorithm::Algorithm;
 pub use decisions::Decided;
 pub use leaders::{Election, Source};
-pub use progress::{Endurance, Standing, Survivors};
+pub use progress::{Endurance, Standing};
 pub use promises::{OF_PROGRESS, OfServers, Stated, decide, promised, promised_by_servers};
+pub use survivors::{Presence, Survivors};
 pub use terms::{Baseline, Role, Terms, Work, include};
 
 use super::run::Run;
@@ -57,6 +59,8 @@ pub struct Facts {
     pub progress: progress::Progress,
     pub terms: Terms,
     pub lives: Lives,
+    /// At the last look after the faults.
+    pub survivors: Survivors,
     /// The nodes that have stated a decision or an outcome, and when one last did.
     pub deciders: Vec<NodeId>,
     pub last_result: Option<Time>,
@@ -333,8 +337,9 @@ mod tests {
                 }
             }
         }
-        let facts = std::mem::take(&mut run.facts);
-        let late = facts.unfinished(&[0, 1, 2].map(NodeId), true).into_iter().map(|(name, _)| name);
+        let mut facts = std::mem::take(&mut run.facts);
+        facts.survivors.up = [0, 1, 2].map(NodeId).to_vec();
+        let late = facts.unfinished().into_iter().map(|(name, _)| name);
         Vec::from_iter(facts.found.iter().map(|one| one.property).chain(late)).join(" ")
     }
 

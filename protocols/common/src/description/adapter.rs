@@ -5,10 +5,11 @@ use crate::catalogue::additions;
 use crate::protocol::{External, Protocol};
 use crate::run::{Job, Options, RunOutput, Simulate};
 use serde::{Deserialize, Serialize};
-use sim_core::fault::FaultKind;
+use sim_core::fault::{FaultKind, Plan};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::Trace;
 use sim_core::{NodeId, Span, Time};
+use std::sync::Arc;
 
 type Around = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool, Simulate) -> RunOutput;
 
@@ -47,6 +48,8 @@ pub struct Adapter {
     pub under_swarm: fn(&Options) -> Options,
     /// The options that say in a scenario what [`WarmUp`] says.
     pub with_warm_up: fn(&Options, Span) -> Options,
+    /// The options that say in a scenario what [`OtherSeeds`] have shown for the run with this outcome.
+    pub with_proofs: fn(&Options, &Outcome) -> Options,
     /// What a seed chooses for its machines, in a few words each.
     pub choices: fn(&Options, u64) -> Vec<String>,
     /// Whether its syncs can fail, although it runs no real servers.
@@ -76,6 +79,8 @@ pub struct Services {
     pub has_client: bool,
     /// Whether each node has its own command.
     pub has_terminals: bool,
+    /// Whether log patterns turn the lines of the nodes into facts.
+    pub has_patterns: bool,
     /// Whether no pattern, client or test looks at what these commands do.
     pub is_unchecked: bool,
     /// Whether a test or a transaction may need each node at the end.
@@ -187,6 +192,31 @@ impl WarmUp {
     }
 }
 
+/// The first seeds of the command that a job belongs to, each with its number of nodes and its faults.
+///
+/// A log pattern that never matches in a run may be mistyped. These seeds can prove that it is not, and they are the
+/// same for each run of the command, also in a shard.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct OtherSeeds(pub Arc<Vec<(u64, u32, Plan)>>);
+
+impl OtherSeeds {
+    pub fn new(seeds: Vec<(u64, u32, Plan)>) -> OtherSeeds {
+        OtherSeeds(seeds.into())
+    }
+
+    /// These options with it.
+    pub fn added_to(self, options: &Options) -> Options {
+        additions::join(additions::plain(options), additions::added(options).with(self))
+    }
+
+    /// That of these options.
+    pub fn of(options: &Options) -> OtherSeeds {
+        additions::added(options).get()
+    }
+}
+
 /// What further runs have shown about a failure of real programs. Its replay need not repeat them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
@@ -243,6 +273,7 @@ impl Default for Adapter {
             under_disk_faults: Options::clone,
             under_swarm: Options::clone,
             with_warm_up: |options, _| options.clone(),
+            with_proofs: |options, _| options.clone(),
             choices: |_, _| Vec::new(),
             takes_io_errors: false,
             first_files: &[],

@@ -379,10 +379,10 @@ impl Computer {
         if packet.message().is_some() {
             ctx.shared.ports.links.insert([from, self.id]);
             let facts = &mut ctx.run.facts;
-            match ctx.shared.gives_work(from, &facts.terms) {
-                _ if !ctx.shared.settings.end(self.id).is_under_test => {}
-                true => facts.see_work(self.id),
-                false => facts.lives.see_input(self.id),
+            match [from, self.id].map(|end| ctx.shared.settings.end(end).is_under_test) {
+                [true, true] => facts.see_message(from, self.id),
+                [false, true] => facts.see_work(self.id),
+                [_, false] => {}
             }
         }
 

@@ -10,7 +10,8 @@ use crate::server::spec::options::Options;
 use crate::server::spec::patterns;
 use crate::session::{SESSION, lock, worker};
 use common::catalogue::base_options;
-use common::{Job, Recorded, RunOutput};
+use common::{Job, OtherSeeds, Recorded, RunOutput};
+use sim_core::drive::replay::hash_of;
 use sim_core::fault::{FaultKind, Lasts};
 use sim_core::trace::Trace;
 use sim_core::{Span, Time};
@@ -24,7 +25,7 @@ struct Executions<'a> {
     go_on: &'a dyn Fn(Time) -> bool,
     simulate: Simulate,
     is_cold: bool,
-    known: RefCell<Answers>,
+    known: &'a RefCell<Answers>,
 }
 
 /// Runs a job with the rehearsals that it needs, and keeps their answers for the other seeds of the scenario.
@@ -37,15 +38,19 @@ pub fn around(
     let options: &Options = base_options(job.options);
     let proofs = Proofs::of(options);
     let key = format!("{options:?}{:?}", job.settings);
+    let key_of_seeds = format!("{key}{}", hash_of(&*OtherSeeds::of(job.options).0));
 
     // Start from the answers that the rehearsals of earlier runs have found. A web page ignores them, because it stays
     // open while its user edits the programs.
     let is_page = permission::check_unsealed().is_err();
-    let known = if is_page { Answers::default() } else { load_answers(&key) };
+    let mut known = Answers::default();
+    if !is_page {
+        known = [load_answers(&key), load_answers(&key_of_seeds)].concat();
+    }
 
     // A cold run executes the programs from their start, and plays nothing from a tape.
     let is_cold = job.record || is_page || dump::wants_calls() || proofs.is_unsteady();
-    let executions = Executions { job, trace, go_on, simulate, is_cold, known: known.into() };
+    let executions = Executions { job, trace, go_on, simulate, is_cold, known: &known.into() };
 
     // If this run repeats the last one, it need not find the same busy loops again.
     let is_repetition =
@@ -63,7 +68,11 @@ pub fn around(
 
     // Keep the answers only if the run was not interrupted, because an interrupted rehearsal has shown nothing.
     if go_on(Time::ZERO) {
-        store_answers(key, executions.known.take());
+        // What other seeds have proved holds only for a command with the same seeds and faults.
+        let is_of_seeds = |(key, _): &(String, bool)| !Question::patterns_in(key).is_empty();
+        let (of_seeds, others) = executions.known.take().into_iter().partition(is_of_seeds);
+        store_answers(key, others);
+        store_answers(key_of_seeds, of_seeds);
     }
     output
 }
@@ -75,6 +84,9 @@ fn load_answers(key: &String) -> Answers {
 
 /// Adds the answers that are new to those that the session has for the scenario with this key.
 fn store_answers(key: String, mut found: Answers) {
+    if found.is_empty() {
+        return;
+    }
     let mut answers = lock(&SESSION.servers.answers);
     let known = answers.entry(key).or_default();
     found.retain(|answer| !known.contains(answer));
@@ -137,12 +149,31 @@ impl Executions<'_> {
     }
 
     fn rehearse(&self, question: Question) {
-        let (.., end) = self.run(Some(question.clone()), Machines::Kind);
+        let end = match &question {
+            Question::Match(keys) => Some(Break::Answers(self.match_in_other_seeds(keys.clone()))),
+            _ => self.run(Some(question.clone()), Machines::Kind).1,
+        };
         self.known.borrow_mut().push(match end {
             Some(Break::Shows(baseline)) => question.with_baseline(&baseline),
             _ => (question.key(), matches!(end, Some(Break::Answers(true)))),
         });
         dump::forget_calls();
+    }
+
+    /// Runs the other seeds of the command until each log pattern with these keys has matched. Returns whether they do.
+    fn match_in_other_seeds(&self, mut keys: Vec<&str>) -> bool {
+        let options = &OtherSeeds::default().added_to(self.job.options);
+        let go_on = &|_| (self.go_on)(Time::ZERO);
+        for job in rehearsal::other_jobs(self.job) {
+            if keys.is_empty() || !go_on(Time::ZERO) {
+                break;
+            }
+            let job = &Job { options, ..job };
+            let other = Executions { job, trace: None, go_on, ..*self };
+            let (output, _) = other.run(None, Machines::Drawn);
+            keys.retain(|key| !output.outcome.notes.has_matched_pattern(key));
+        }
+        keys.is_empty()
     }
 
     /// Executes the job once, or the rehearsal of `subject`. Also returns why it broke off, if it did.

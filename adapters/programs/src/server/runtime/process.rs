@@ -2,7 +2,6 @@
 
 use super::client::Client;
 use super::computer::{self, Computer};
-use super::operator::Membership;
 use super::rehearsal::Break;
 use super::run_state::{self, RunState};
 use super::run_state::{Complaint, Suspect};
@@ -102,8 +101,6 @@ impl Stop {
 
 /// What the machines still wait for after the faults.
 struct Pending {
-    /// The nodes that are not up, or have left their cluster.
-    down: VecSet<NodeId>,
     debts: Vec<Debt>,
     suspects: Vec<Suspect>,
     /// The first demand of the scenario that is not met yet.
@@ -123,9 +120,6 @@ impl Pending {
 
             // Wait until each member is ready, and has shown that it stays up.
             Software::Node(supervisor) => {
-                if supervisor.is_up(shared) {
-                    self.down.remove(&supervisor.id);
-                }
                 if let Some((why, suspect)) = supervisor.unready(shared, run) {
                     self.debts.push(Debt::new(NODES_RECOVER.name, why));
                     self.suspects.push(suspect);
@@ -193,29 +187,29 @@ impl Server {
 
     /// Whether enough nodes are up to serve.
     pub fn are_enough(nodes: &Nodes<Server>) -> bool {
+        let survivors = Server::find_survivors(nodes);
         enter(|shared, run| {
-            let past = |node: &NodeId| &shared.nodes[node.index()];
-
             // The quorums of a model are those of all its nodes.
             let mut members = shared.settings.roles.asked.clone();
             if shared.settings.model.is_none() {
-                members.retain(|node| past(node).membership != Membership::Retired);
+                members.retain(|node| !survivors.retired.contains(node));
             }
 
             let mut down = members.clone();
-            down.retain(|node| nodes.process(node.0).is_none() || !past(node).is_member());
+            down.retain(|node| survivors.has_lost(node));
             run.facts.are_enough(&down, members.len())
         })
     }
 
     /// Lists the promises of progress that are not met yet, each with the reason.
     pub fn lack_of_progress(nodes: &Nodes<Server>) -> Vec<(&'static str, String)> {
+        let survivors = Server::find_survivors(nodes);
         enter(|shared, run| {
             if !shared.set_up.has_terms || shared.rehearsal.subject.is_some() {
                 return Vec::new();
             }
 
-            run.facts.look_at_progress(&Server::find_survivors(nodes, shared));
+            run.facts.look_at_progress(&survivors);
 
             // An entry without a name keeps the run going, but is no violation.
             let mut all = Vec::new();
@@ -223,27 +217,17 @@ impl Server {
                 match standing {
                     Standing::Met => {}
                     Standing::Late(why) => all.push((*property, why.clone())),
-                    Standing::Untested(_) | Standing::Unclear(_) => all.push(("", String::new())),
+                    Standing::Untested(_) | Standing::Unclear(_) | Standing::Unasked => {
+                        all.push(("", String::new()))
+                    }
                 }
             }
             all
         })
     }
 
-    /// Sorts the nodes into those that have crashed, those that have ended or left, and those that are up.
-    fn find_survivors(nodes: &Nodes<Server>, shared: &RunState) -> Survivors {
-        let mut survivors = Survivors::default();
-        for (node, past) in (0..).map(NodeId).zip(&shared.nodes) {
-            if nodes.process(node.0).is_none() {
-                survivors.crashed.push(node);
-            } else if past.has_ended() || !past.is_member() || shared.operator.stop(node).is_some()
-            {
-                survivors.ended.push(node);
-            } else {
-                survivors.up.push(node);
-            }
-        }
-        survivors
+    fn find_survivors(nodes: &Nodes<Server>) -> Survivors {
+        Survivors::of(nodes, &run_state::Servers)
     }
 
     /// Lists what keeps a run going after the faults. The details stay in the evidence, for the verdict.
@@ -251,18 +235,17 @@ impl Server {
     /// Each entry is a *debt*: something that must still happen. If the recovery time ends first, the debt violates its
     /// property. The default debt has no property, and only keeps the run going.
     pub fn unfinished(nodes: &Nodes<Server>) -> Vec<(&'static str, String)> {
+        let up = Server::find_survivors(nodes).up;
+        let all = (0..nodes.len() as u32).map(NodeId);
+        let down = VecSet::from_iter(all.filter(|node| !up.contains(node)));
+
         enter(|shared, run| {
-            let mut pending = Pending {
-                down: VecSet::from_iter((0..nodes.len() as u32).map(NodeId)),
-                debts: Vec::new(),
-                suspects: Vec::new(),
-                owed: None,
-            };
+            let mut pending = Pending { debts: Vec::new(), suspects: Vec::new(), owed: None };
             for running in nodes.live().filter_map(|(_, node)| node.0.as_ref()) {
                 let (_, software) = &*running.get();
                 pending.add_machine(software, shared, run);
             }
-            let Pending { down, mut debts, mut suspects, owed } = pending;
+            let Pending { mut debts, mut suspects, owed } = pending;
             debts.extend(shared.early_exit().map(|why| Debt::new(NODES_RECOVER.name, why)));
 
             // Add what the clients and the checks of recovery still wait for.

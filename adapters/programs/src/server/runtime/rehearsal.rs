@@ -6,7 +6,7 @@
 use crate::server::spec::steps::{Selection, Steps};
 use crate::workload::facts::Baseline;
 use common::catalogue::added_options;
-use common::{Job, OnlyStart};
+use common::{Job, OnlyStart, OtherSeeds};
 use sim_core::fault::Plan;
 use sim_core::{Chance, NodeId, Span, Time};
 
@@ -17,6 +17,8 @@ const FOR_ALL: Span = Span::secs(300);
 const ROUND: Span = Span::secs(30);
 /// How often it lets a driver fail.
 pub const ATTEMPTS: u32 = 8;
+/// How the key of [`Question::Match`] starts.
+const MATCH: &str = "match ";
 
 /// The answer is no, unless a rehearsal shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,8 +34,10 @@ pub enum Question {
     Outlasts(String, Span),
     /// What the nodes do until this time. The answer is a [`Baseline`], which is a part of its key.
     Baseline(Time),
-    /// Whether the nodes still decide or commit after this time.
+    /// Whether the nodes still decide or commit after this time. The answer is a [`Baseline`] too.
     GoesOn(Time),
+    /// Whether each log pattern with these keys matches in some other seed. These seeds answer it, with their faults.
+    Match(Vec<&'static str>),
 }
 
 /// By the keys of their questions.
@@ -91,12 +95,17 @@ impl Rehearsal {
         known.1
     }
 
-    /// Like [`ask`](Self::ask). A rehearsal gets none.
-    pub fn baseline(&mut self, healed: Time) -> Option<Baseline> {
+    /// The answer to a question, if it is known without a further run.
+    pub fn knows(&self, question: &Question) -> Option<bool> {
+        let key = question.key();
+        self.known.iter().find(|(known, _)| *known == key).map(|(_, answer)| *answer)
+    }
+
+    /// Like [`ask`](Self::ask), for a question whose answer is a baseline. A rehearsal gets none.
+    pub fn baseline(&mut self, question: Question) -> Option<Baseline> {
         if self.subject.is_some() {
             return None;
         }
-        let question = Question::baseline(healed);
         let Some((known, baseline)) = question.find_baseline(&self.known) else {
             self.end.get_or_insert(Break::Asks(question));
             return None;
@@ -115,6 +124,25 @@ impl Rehearsal {
 
 pub fn is_only_start(job: &Job<'_>) -> bool {
     added_options(job.options).find::<OnlyStart>().is_some()
+}
+
+/// The jobs of the other seeds of the command, which can answer [`Question::Match`].
+pub fn other_jobs<'a>(usual: &Job<'a>) -> Vec<Job<'a>> {
+    let mut jobs = Vec::new();
+    for (seed, nodes, plan) in OtherSeeds::of(usual.options).0.iter() {
+        let is_same_run = *seed == usual.seed && *plan == usual.plan;
+        if is_same_run || *nodes != usual.settings.nodes {
+            continue;
+        }
+
+        let mut job = Job { seed: *seed, plan: plan.clone(), limit: u64::MAX, ..usual.clone() };
+        (job.trace, job.show, job.record, job.brief) = (false, false, false, false);
+        if let Some(clients) = &mut job.clients {
+            clients.persists_from = plan.heal;
+        }
+        jobs.push(job);
+    }
+    jobs
 }
 
 fn rounded(time: Time) -> Time {
@@ -149,8 +177,14 @@ impl Question {
             Question::NeverPasses(driver) => format!("never-passes {driver}"),
             Question::Outlasts(driver, span) => format!("outlasts {} {driver}", span.0),
             Question::Baseline(until) => format!("baseline {} ", until.0),
-            Question::GoesOn(after) => format!("goes-on {}", after.0),
+            Question::GoesOn(after) => format!("work-after {} ", after.0),
+            Question::Match(keys) => format!("{MATCH}{}", keys.join(" ")),
         }
+    }
+
+    /// The keys of the log patterns that the question with this key is about. Empty for any other question.
+    pub fn patterns_in(key: &str) -> Vec<&str> {
+        key.strip_prefix(MATCH).map_or(Vec::new(), |keys| keys.split(' ').collect())
     }
 
     /// Leaves the tests that its rehearsal needs.
@@ -160,7 +194,9 @@ impl Question {
             // The services may only seem to be ready.
             Question::OpensPort(_) => Selection::Nothing,
             Question::Completes(_) => Selection::WithoutDrivers,
-            Question::Starts | Question::Baseline(_) | Question::GoesOn(_) => Selection::Drawn,
+            Question::Starts | Question::Baseline(_) | Question::GoesOn(_) | Question::Match(_) => {
+                Selection::Drawn
+            }
             Question::NeverPasses(driver) => Selection::WithDriver(driver.clone()),
             Question::Outlasts(driver, _) => Selection::OnlyDriver(driver.clone()),
         };
@@ -179,6 +215,7 @@ impl Question {
             Question::Starts => usual.plan.heal.max(Time::ZERO + FOR_ALL),
             Question::Baseline(until) => *until,
             Question::GoesOn(after) => *after + ROUND,
+            Question::Match(_) => unreachable!("other seeds answer this question"),
         };
 
         // A baseline must not lose messages.

@@ -5,7 +5,10 @@ mod crash_points;
 mod evidence;
 mod missing_evidence;
 mod model;
+mod names;
+mod order;
 pub mod ports;
+mod proofs;
 mod set_up;
 mod settings;
 mod signs;
@@ -13,6 +16,7 @@ pub mod statements;
 mod verdict;
 
 pub use missing_evidence::is_first_look;
+pub use proofs::with_proofs;
 pub(super) use verdict::{Complaint, STARTED, Suspect};
 
 use super::connection_faults::Connections;
@@ -27,7 +31,7 @@ use super::shared_start::{Phase, SharedStart};
 use crate::launch::{capture, tape};
 use crate::server::spec::compose;
 use crate::server::spec::patterns::Statement;
-use crate::workload::facts::Election;
+use crate::workload::facts::{Election, Presence};
 use crate::workload::{Cluster, run};
 use common::catalogue::base_options;
 use common::{Job, RunOutput};
@@ -96,6 +100,8 @@ pub(super) struct Past {
     /// Whether its server has failed twice in a row, last near the end, and has not lived long since.
     pub keeps_failing: bool,
     state: State,
+    /// Whether its program had done its work when it last exited.
+    pub has_finished: bool,
     pub membership: Membership,
     pub is_set_up: bool,
     /// Whether the first start on its disk has yet to end.
@@ -162,11 +168,24 @@ pub fn around(
     (output, STATE.take())
 }
 
-struct Servers;
+pub(super) struct Servers;
 
 impl Cluster for Servers {
     fn asked(&self, _: u32) -> Vec<NodeId> {
         with(|shared| shared.settings.roles.asked.clone())
+    }
+    fn presence(&self, node: NodeId) -> Option<Presence> {
+        with(|shared| {
+            let past = shared.nodes.get(node.index())?;
+            Some(match past.membership {
+                Membership::Retired => Presence::Retired,
+                Membership::Leaving(_) => Presence::Leaving,
+                Membership::Member if past.has_ended() && past.has_finished => Presence::Finished,
+                Membership::Member if past.has_ended() => Presence::Stopped,
+                Membership::Member if shared.operator.stop(node).is_some() => Presence::Stopped,
+                Membership::Member => Presence::Running,
+            })
+        })
     }
     fn is_open(&self) -> bool {
         with(|shared| shared.is_open())
@@ -271,6 +290,9 @@ impl RunState {
         let policy = &self.settings.roles.nodes[node.index()].policy;
         let past = &mut self.nodes[node.index()];
         let (state, action) = life_cycle::next(policy, past.state, event);
+        if past.state != State::Ended {
+            past.has_finished = action == Action::Complete;
+        }
         past.state = state;
         action
     }

@@ -165,6 +165,7 @@ pub fn services(options: &Options) -> Services {
     // Describe what checks it.
     services.algorithm = options.algorithm().map(Algorithm::name);
     services.facts = super::patterns::events(options);
+    services.has_patterns = super::patterns::has_any(options);
     services.has_tests = options.test.is_some();
     services.has_client = options.client.is_some();
     let has_checks = super::patterns::has_any(options) || services.has_tests || services.has_client;

@@ -53,6 +53,8 @@ pub struct Installed {
     pub project: Arc<Project>,
     /// The folders of failures. They change between a run and its replay.
     pub hidden: Vec<String>,
+    /// For each of the `terminals`.
+    pub shapes: Vec<super::twins::Shape>,
 }
 
 /// Whether the command line allows all programs of these options.
@@ -133,6 +135,9 @@ impl Installed {
         installed.containers = Containers::new(options)?;
         installed.versions = std::mem::take(&mut installed.containers.versions);
         installed.find_folders()?;
+        for command in &options.terminals {
+            installed.shapes.push(super::twins::Shape::of(command, Path::new(&installed.here)));
+        }
 
         // Read the template of the tests, which lies on the host or in the image of a service.
         if let Some(Test { template: Some(folder), from, .. }) = &options.test {

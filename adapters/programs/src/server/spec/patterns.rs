@@ -1,10 +1,13 @@
 //! The patterns that turn log lines into facts.
 
+use super::groups::nodes_named;
 use super::options::{Group, Options};
 use super::placeholders::Placeholders;
 use super::roles::{in_key, pattern};
+use crate::workload::MOST_NODES;
 use crate::workload::facts::Algorithm;
 use regex_lite::Regex;
+use sim_core::NodeId;
 
 /// What a line can say, in the order in which one line is read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,9 +41,12 @@ const KEYS: [(Statement, &str); 11] = [
 ];
 
 const NAME: &str = r"[\w.:-]*\w";
+const NAME_OR_URL: &str = r"(?:\w+://[\w.:-]*\w/?|[\w.:-]*\w)";
+/// The time to compile a pattern grows faster than its number of placeholders.
+const MOST_PLACEHOLDERS: usize = 50;
 /// The placeholders that capture a part of a line.
 const CAPTURES: [(&str, &str); 5] = [
-    ("leader", NAME),
+    ("leader", NAME_OR_URL),
     ("slot", NAME),
     ("step", NAME),
     ("transaction", NAME),
@@ -73,6 +79,7 @@ impl Pattern {
             let accepted = match name {
                 "epoch" => "digits",
                 "value" => "one word",
+                "leader" => "a URL without a path, or letters, digits and `_.:-`",
                 _ => "letters, digits and `_.:-`",
             };
             let groups = self.regex.capture_names().flatten();
@@ -130,6 +137,15 @@ pub fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>, String
         let Some(text) = statement.text(names.options, group) else { continue };
         if text.contains("{term}") && !names.options.values.contains_key("term") {
             return Err(format!("`{key}` has the unknown placeholder {{term}}; write {{epoch}}"));
+        }
+
+        let names_of_groups = CAPTURES.map(|(name, _)| name).into_iter().chain(["epoch"]);
+        let count: usize =
+            names_of_groups.map(|name| text.matches(&format!("{{{name}}}")).count()).sum();
+        if count > MOST_PLACEHOLDERS {
+            return Err(format!(
+                "`{key}` has {count} placeholders; write at most {MOST_PLACEHOLDERS}"
+            ));
         }
 
         let (filled, groups) = insert_groups(text, names.options);
@@ -233,10 +249,43 @@ pub fn check(options: &Options) -> Result<(), String> {
         "no log pattern matches what the `participants` do; add `votes` or `does`"
     } else if options.log.as_ref().is_some_and(is_no_ending) {
         "`log` must be the suffix of a path, without `*` or placeholders; write one such as \".log\""
+    } else if options.proved_patterns.iter().any(|key| KEYS.iter().all(|known| known.1 != key)) {
+        "`proved-patterns` must list the keys of log patterns; write a list such as [\"leads\"]"
     } else {
-        return Ok(());
+        let count =
+            if options.terminals.is_empty() { MOST_NODES } else { options.terminals.len() as u32 };
+        return order(options, count).map(drop);
     };
     Err(why.into())
+}
+
+/// The nodes of `order` from the lowest to the highest, in a cluster of this size. Empty without that key.
+pub fn order(options: &Options, count: u32) -> Result<Vec<NodeId>, String> {
+    let Some(text) = &options.order else { return Ok(Vec::new()) };
+    if !matches!(options.algorithm(), Some(Algorithm::Bully | Algorithm::Ring)) {
+        return Err(
+            "`order` is for elections by rank; add algorithm = \"bully\" or \"ring\"".into()
+        );
+    }
+
+    let mut nodes = Vec::new();
+    for name in text.split([' ', ',', '<']).filter(|name| !name.is_empty()) {
+        match in_key("order", nodes_named(name, options, count))?[..] {
+            [node] if !nodes.contains(&node) => nodes.push(node),
+            _ => {
+                return Err(format!(
+                    "in `order`, {name} is not one further node; name each node once"
+                ));
+            }
+        }
+    }
+    if nodes.len() < 2 {
+        return Err(
+            "`order` must list the nodes from the lowest to the highest, such as \"n1 n3 n2\""
+                .into(),
+        );
+    }
+    Ok(nodes)
 }
 
 #[cfg(test)]
@@ -251,7 +300,8 @@ mod tests {
         let pattern = Pattern { statement: Statement::Follows, text: text.into(), regex };
         let why = |line: &str| pattern.explain_mismatch(line).unwrap_or_default();
 
-        assert!(why("Set http://n2/ as the leader").ends_with("has `http://n2/` there"));
+        assert!(why("Set <n2> as the leader").ends_with("has `<n2>` there"));
+        assert_eq!(why("Set http://localhost:7002/ as the leader"), "");
         assert!(why("set n2 as the leader").ends_with("upper and lower case"));
         assert_eq!(why("Set n2 as the leader"), "");
         assert_eq!(why("starting"), "");

@@ -1,5 +1,6 @@
 //! Who leads each shard, and which leader the other nodes follow.
 
+mod finished;
 mod tenure;
 
 use super::Numbers;
@@ -42,6 +43,7 @@ pub struct Leaders {
     /// Whether a majority elects each leader, so that a higher epoch ends all lower ones.
     pub has_terms: bool,
     pub tenure: tenure::Tenure,
+    pub finished: finished::Finished,
     /// The nodes that have ever led.
     pub all: Vec<NodeId>,
 }
@@ -90,7 +92,8 @@ impl Leaders {
 
         let shard = &mut self.shards[number - 1];
         shard.beliefs.resize(shard.beliefs.len().max(node.index() + 1), None);
-        shard.beliefs[node.index()] = Some(belief);
+        let old = shard.beliefs[node.index()].replace(belief);
+        self.finished.see_role(node, old, belief);
         shard
     }
 
@@ -159,6 +162,12 @@ impl Leaders {
 
     /// Its machine is down. It cannot step down, but it is no rival.
     pub fn see_crash(&mut self, node: NodeId) {
+        if self.finished.nodes.contains(&node) {
+            return;
+        }
+        if self.tenure.has_role(node) {
+            self.finished.see_change();
+        }
         self.tenure.forget(node);
     }
 
@@ -200,6 +209,9 @@ impl Leaders {
     }
 
     pub fn forget(&mut self, node: NodeId) {
+        if self.is_elector(node) {
+            self.finished.see_change();
+        }
         self.tenure.forget(node);
         for shard in &mut self.shards {
             if let Some(Some(belief)) = shard.beliefs.get_mut(node.index()) {

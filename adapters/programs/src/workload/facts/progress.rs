@@ -1,9 +1,9 @@
 //! Whether a cluster works again after the faults: it decides, it commits, and each live node catches up.
 
 use super::terms::Work;
-use super::{Algorithm, Facts};
+use super::{Algorithm, Baseline, Facts, SPREAD, Survivors};
 use checkers::properties::CATCH_UP;
-use sim_core::{NodeId, Property, Span};
+use sim_core::{NodeId, Property, Span, Time};
 
 pub const DECIDES_AGAIN: Property = Property::liveness(
     "decides-again",
@@ -31,6 +31,8 @@ pub enum Standing {
     Untested(&'static str),
     /// It is not met, and only the user knows whether it must be. This says what to write.
     Unclear(String),
+    /// The requests had run out before the faults ended. Another seed may test it.
+    Unasked,
 }
 
 /// Whether the nodes would still make progress at this time without faults. Only a further run shows it.
@@ -50,16 +52,21 @@ pub struct Progress {
     pub endurance: Endurance,
     /// How often a node has got work since the faults.
     attempts: u64,
+    /// If the work stops by itself: all that the nodes get done without faults.
+    pub fault_free: Baseline,
+    /// When a fault last began or ended.
+    pub(super) last_fault: Time,
+    /// When a node last got work, or any message from a node that may be a client.
+    last_request: Option<Time>,
 }
 
-/// The nodes after the faults.
-#[derive(Default)]
-pub struct Survivors {
-    pub up: Vec<NodeId>,
-    /// Their machines are down.
-    pub crashed: Vec<NodeId>,
-    /// Their programs have ended, or were stopped.
-    pub ended: Vec<NodeId>,
+/// How far the decisions or the commits of a run have got.
+struct Output {
+    /// What is missing after the faults.
+    lack: &'static str,
+    count: usize,
+    fault_free_count: usize,
+    last: Time,
 }
 
 impl Progress {
@@ -79,6 +86,22 @@ impl Facts {
     pub fn see_work(&mut self, node: NodeId) {
         self.lives.see_work(node);
         self.progress.attempts += u64::from(self.lives.now > self.terms.healed);
+        self.progress.last_request = Some(self.lives.now);
+    }
+
+    /// A node gets a message from another node.
+    pub fn see_message(&mut self, from: NodeId, to: NodeId) {
+        let terms = &self.terms;
+        if terms.work == Work::Nothing && terms.baseline.clients.contains(&from) {
+            return self.see_work(to);
+        }
+
+        // A client that listens for responses looks like any other server. So its messages cannot prove a violation,
+        // but they keep a standstill from passing.
+        if terms.outsiders.contains(&from) && !terms.outsiders.contains(&to) {
+            self.progress.last_request = Some(self.lives.now);
+        }
+        self.lives.see_input(to);
     }
 
     pub fn look_at_progress(&mut self, nodes: &Survivors) {
@@ -135,7 +158,13 @@ impl Facts {
         };
         let has_fresh_work = terms.work == Work::Fresh && slots > 1;
         let is_due = terms.has_one_decision || has_fresh_work;
-        let standing = self.standstill(what, is_due, nodes)?;
+        let output = Output {
+            lack: what,
+            count: self.decisions.slots.len(),
+            fault_free_count: self.progress.fault_free.slots,
+            last: self.decisions.last_progress,
+        };
+        let standing = self.standstill(&output, is_due, nodes)?;
         match standing {
             Standing::Late(_) => self.excuse_unknown_role(what, nodes).or(Some(standing)),
             _ => Some(standing),
@@ -177,7 +206,13 @@ impl Facts {
         let may_be_chance =
             aborts > 0 && baseline.aborts > 0 && !is_rare && nodes.crashed.is_empty();
 
-        match self.standstill("no new transaction committed", is_due, nodes)? {
+        let output = Output {
+            lack: "no new transaction committed",
+            count: transactions.commits,
+            fault_free_count: self.progress.fault_free.commits,
+            last: transactions.last_commit,
+        };
+        match self.standstill(&output, is_due, nodes)? {
             Standing::Late(_) if may_be_chance => Some(Standing::Unclear(format!(
                 "the last {aborts} transactions aborted, but some also abort without faults, so this may be chance; \
                  raise `settle`"
@@ -187,14 +222,17 @@ impl Facts {
     }
 
     /// Judges a cluster that makes no progress. `is_due` says that its work cannot have run out.
-    fn standstill(&mut self, what: &str, is_due: bool, nodes: &Survivors) -> Option<Standing> {
+    fn standstill(&mut self, output: &Output, is_due: bool, nodes: &Survivors) -> Option<Standing> {
+        let what = output.lack;
         let Facts { terms, lives, progress, .. } = self;
 
         // Unless the work is due, only a run without faults shows whether it would go on.
         match progress.endurance {
             _ if is_due => {}
             Endurance::GoesOn => {}
-            Endurance::Stops if terms.work == Work::Nothing => return None,
+            Endurance::Stops if terms.work == Work::Nothing => {
+                return self.judge_finite_work(output, nodes);
+            }
             Endurance::Stops => {
                 let why = format!(
                     "{what}, but the fault-free run stops too; keep sending the nodes new requests, for example \
@@ -211,6 +249,38 @@ impl Facts {
         }
 
         Some(self.blame_standstill(what, nodes))
+    }
+
+    /// Judges a cluster whose work runs out by itself, such as a fixed number of requests from a client. None if it has
+    /// done all of it before the last fault ended, so that nothing could show its recovery.
+    fn judge_finite_work(&self, output: &Output, nodes: &Survivors) -> Option<Standing> {
+        let Facts { terms, progress, .. } = self;
+        let calm = progress.last_fault + BACKLOG;
+        let has_resumed = output.last > calm;
+        if output.count >= output.fault_free_count {
+            return has_resumed.then_some(Standing::Met);
+        }
+        if !self.may_be_enough(nodes) {
+            return Some(Standing::Untested("too few nodes were up"));
+        }
+
+        // Faults may have lost the missing requests. That explains the standstill only if no client can still be
+        // waiting, and if no later request was ignored.
+        let is_outsider = |node: &NodeId| terms.outsiders.contains(node);
+        let had_source = progress.last_request.is_some()
+            || !nodes.ended.is_empty()
+            || nodes.crashed.iter().any(is_outsider);
+        let has_work_ended = had_source && !nodes.up.iter().any(is_outsider);
+        let answered_until = if has_resumed { output.last + SPREAD } else { calm };
+        if has_work_ended && progress.last_request <= Some(answered_until) {
+            return Some(if has_resumed { Standing::Met } else { Standing::Unasked });
+        }
+
+        Some(Standing::Unclear(format!(
+            "the nodes stopped after {} of the {} results that they log without faults. That may be a bug; to find \
+             out, keep sending them requests until the run ends",
+            output.count, output.fault_free_count
+        )))
     }
 
     /// Judges a standstill that a run without faults would not have. It is a violation only if a live node has kept

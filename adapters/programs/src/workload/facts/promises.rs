@@ -4,7 +4,7 @@ use super::decisions::{APPLIED_ONCE, VALIDITY, checks_requests};
 use super::progress::{COMMITS_AGAIN, DECIDES_AGAIN};
 use super::sagas::{REVERSE_ORDER, SAGA_ATOMICITY, SAGAS_END, STEPS_ONCE, UNDO_WHAT_WAS_DONE};
 use super::transactions::EVERY_YES;
-use super::{Algorithm, Facts, READABLE};
+use super::{Algorithm, Facts, READABLE, Standing, Survivors};
 use crate::workload::run;
 use checkers::properties::{
     AGREEMENT, ALL_END, CATCH_UP, EXACTLY_ONCE, HIGHEST_LEADS, LEADER_AGAIN, NO_LOWER_LEADER,
@@ -12,7 +12,7 @@ use checkers::properties::{
 };
 use common::{Description, Protocol};
 use sim_core::fault::FaultKind;
-use sim_core::observe::FaultStep;
+use sim_core::observe::{FaultPhase, FaultStep};
 use sim_core::{Evidence, Invariant, NodeId, Nodes, Process, Property, Span, Step, Violation};
 
 /// The timeouts of a program are unknown, so it gets the recovery time for this.
@@ -52,20 +52,23 @@ const LATE_LINE: Span = Span::millis(500);
 
 impl Facts {
     /// Lists the promises about facts that are not met yet. An entry that names no property only keeps the run going.
-    pub(super) fn unfinished(
-        &self,
-        live: &[NodeId],
-        is_whole: bool,
-    ) -> Vec<(&'static str, String)> {
-        let Facts { leaders, transactions, terms, lives, .. } = self;
+    pub(super) fn unfinished(&self) -> Vec<(&'static str, String)> {
+        let Facts { leaders, transactions, terms, lives, survivors, .. } = self;
         let mut unmet = Vec::new();
 
         // Demand one leader. It must also stay, unless lost heartbeats can unseat any leader.
         let must_stay = !terms.is_lossy && !terms.has_endless_fault;
-        if let Some(why) = leaders.disagreement(live) {
+        let electorate = &leaders.electorate(survivors);
+        if self.lacks_any_role() {
+            let why = "the nodes elect a leader in other seeds, but here no node logged one";
+            unmet.push((LEADER_AGAIN.name, why.into()));
+        } else if self.has_outdated_roles() {
+            unmet.push(("", String::new()));
+        } else if let Some(why) = leaders.disagreement(electorate) {
             unmet.push((LEADER_AGAIN.name, why));
         } else if leaders.is_promised() && leaders.electors() > 0 {
-            unmet.extend(leaders.lower_leader(live, terms).map(|why| (HIGHEST_LEADS.name, why)));
+            let lower = leaders.lower_leader(electorate, terms);
+            unmet.extend(lower.map(|why| (HIGHEST_LEADS.name, why)));
             if must_stay && !leaders.tenure.is_stable(lives.now, terms) {
                 unmet.push(("", String::new()));
             }
@@ -76,7 +79,7 @@ impl Facts {
         }
 
         // A transaction may wait for a node that is down, so all must end only if the cluster is whole.
-        if is_whole {
+        if survivors.is_whole() {
             let doubt = transactions.in_doubt().or_else(|| transactions.surely_lost_vote(lives));
             unmet.extend(doubt.map(|why| (ALL_END.name, why)));
             unmet.extend(transactions.missed_commit().map(|why| ("", why)));
@@ -86,13 +89,41 @@ impl Facts {
         unmet
     }
 
+    /// Whether an election that works in other seeds has printed nothing in this run.
+    fn lacks_any_role(&self) -> bool {
+        self.terms.elects_in_other_seeds && self.leaders.electors() == 0
+    }
+
+    /// Whether the nodes disagree on their leader, but some had exited before the cluster changed.
+    fn has_outdated_roles(&self) -> bool {
+        let leaders = &self.leaders;
+        leaders.finished.are_outdated
+            && leaders.disagreement(&leaders.electorate(&self.survivors)).is_some()
+    }
+
+    /// Why this run cannot show that a promise of progress or of an election has held.
+    pub fn doubt(&self, property: &str) -> Option<&'static str> {
+        if [LEADER_AGAIN.name, HIGHEST_LEADS.name].contains(&property) && self.has_outdated_roles()
+        {
+            return Some("some programs had finished before the election was repeated");
+        }
+        match self.progress.standing(property)? {
+            Standing::Met | Standing::Late(_) => None,
+            Standing::Untested(why) => Some(why),
+            Standing::Unasked => Some("the requests had ended before the faults did"),
+            Standing::Unclear(_) => Some(
+                "the nodes did not make this progress, but the scenario may not have allowed it",
+            ),
+        }
+    }
+
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let Facts { leaders, decisions, transactions, sagas, terms, .. } = self;
         let requests =
             |property| if checks_requests(terms, property) { decisions.count } else { 0 };
         let all = [
             (SINGLE_LEADER, leaders.epochs, "leaders"),
-            (LEADER_AGAIN, leaders.electors(), "nodes"),
+            (LEADER_AGAIN, leaders.electors().max(self.lacks_any_role().into()), "nodes"),
             (HIGHEST_LEADS, leaders.electors().min(terms.ranking.len() as u64), "nodes"),
             (AGREEMENT, decisions.count, "decisions"),
             (VALIDITY, requests(VALIDITY), "decisions"),
@@ -164,6 +195,9 @@ impl<P: Process> Invariant<P> for Stated {
             facts.report(of_roles);
 
             facts.leaders.tenure.disturbed = step.at;
+            if step.phase != FaultPhase::Idle {
+                facts.progress.last_fault = step.at;
+            }
             for node in (0..nodes.len() as u32).map(NodeId).filter(|node| !live.contains(node)) {
                 facts.lives.see_stop(node);
                 facts.leaders.see_crash(node);
@@ -222,8 +256,9 @@ pub fn promised<'a, P: Protocol>(
         .promise(kinds, &OF_ALL_PROGRAMS)
         .deadlines(&[LEADER_AGAIN, ALL_END], |_, nodes, _| {
             run::with(|run| {
-                run.is_whole = nodes.live().count() == nodes.len();
-                run.facts.unfinished(&checkers::liveness::live(nodes, None), run.is_whole)
+                run.facts.survivors = Survivors::of(nodes, run.cluster());
+                run.is_whole = run.facts.survivors.is_whole();
+                run.facts.unfinished()
             })
         })
         .without(&[READABLE])

@@ -28,6 +28,10 @@ pub struct Terms {
     pub roles: Vec<Role>,
     /// The electors from the lowest to the highest. Empty if this is unknown, or if it does not matter.
     pub ranking: Vec<NodeId>,
+    /// The nodes that take no visible part in the algorithm. Any of them may be a client.
+    pub outsiders: Vec<NodeId>,
+    /// Whether the nodes are known to log a leader in some seeds, although they do not in the run without faults.
+    pub elects_in_other_seeds: bool,
 
     pub baseline: Baseline,
 }
@@ -61,6 +65,17 @@ pub struct Baseline {
     pub electors: Vec<NodeId>,
     /// The nodes that state any decision or outcome.
     pub deciders: Vec<NodeId>,
+    /// The nodes that send messages, but open no port and state nothing.
+    pub clients: Vec<NodeId>,
+    /// Whether the nodes still decide or commit at the time that the rehearsal asks about.
+    pub goes_on: bool,
+
+    /// The names by which the log lines call leaders.
+    pub names: Vec<(NodeId, String)>,
+    /// Whether the followers name their leader in a way that the arguments of the commands do not explain.
+    pub has_foreign_names: bool,
+    /// The numbers in the commands that are ports of nodes.
+    pub ports: Vec<u64>,
 
     pub slots: usize,
     /// The hash of the first value.
@@ -79,6 +94,13 @@ pub struct Baseline {
     pub coordinators: Vec<NodeId>,
     /// The fewest steps of a completed saga.
     pub steps: usize,
+}
+
+impl Baseline {
+    /// Whether this node states a role, a vote, a step or a result.
+    pub fn takes_part(&self, node: &NodeId) -> bool {
+        self.electors.contains(node) || self.deciders.contains(node) || self.voters.contains(node)
+    }
 }
 
 impl Terms {

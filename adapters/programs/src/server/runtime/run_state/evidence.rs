@@ -19,6 +19,7 @@ use sockets::Packet;
 #[derive(Default)]
 pub struct Evidence {
     pub statements: super::statements::Statements,
+    pub names: super::names::Names,
     pub connections: ConnectionLog,
     pub hits: Vec<Hit>,
     pub signs: Signs,

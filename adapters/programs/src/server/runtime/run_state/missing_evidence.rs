@@ -5,8 +5,9 @@
 use super::RunState;
 use crate::server::spec::patterns::Statement;
 use crate::workload::facts::{self, Algorithm, Facts, Standing};
+use checkers::properties::HIGHEST_LEADS;
 use sim_core::judge::{Claim, Source};
-use sim_core::outcome::{Outcome, Verdict};
+use sim_core::outcome::{Notes, Outcome, Verdict};
 
 const THE_ALGORITHM: &str = "the algorithm";
 
@@ -29,6 +30,7 @@ pub fn is_first_look(outcome: &Outcome) -> bool {
 impl RunState {
     /// Adds the claims that this run leaves open, and notes on likely mistakes in the scenario.
     pub(super) fn add_open_claims(&self, outcome: &mut Outcome) {
+        self.doubt_order(outcome);
         self.doubt_set_up(outcome);
         self.add_notes(outcome);
 
@@ -101,45 +103,6 @@ impl RunState {
         claims
     }
 
-    /// A missing line is a violation only if the set-up can show such a line. Otherwise the run is undecided.
-    fn doubt_set_up(&self, outcome: &mut Outcome) {
-        for finding in outcome.findings.iter_mut().filter(|finding| finding.promised) {
-            if finding.verdict == Verdict::Broken
-                && let Some(doubt) = self.doubt_about(&finding.property)
-            {
-                finding.verdict = Verdict::Unknown;
-                finding.why =
-                    format!("{doubt}. If the scenario is right, this is a bug: {}", finding.why);
-            }
-        }
-    }
-
-    fn doubt_about(&self, property: &str) -> Option<String> {
-        let facts = &self.run.facts;
-        let needed: &[Statement] = match (property, facts.transactions.first_doubt()) {
-            ("leader-again" | "highest-leads", _) => &Statement::ROLES,
-            ("commit-needs-every-yes", _) if !facts.terms.participants.is_empty() => {
-                &[Statement::Votes]
-            }
-            ("saga-atomicity" | "undo-what-was-done", _) => &[Statement::Does],
-            ("sagas-end", _) => &[Statement::Commits, Statement::Aborts, Statement::Undoes],
-            ("all-end", Some((node, since, false)))
-                if self.evidence.statements.has_other_line(Some(node), since) =>
-            {
-                &Statement::OUTCOMES
-            }
-            _ => return None,
-        };
-        if self.isolation(&self.run).is_some() {
-            return Some("the nodes never reached each other".into());
-        }
-
-        // If each line has matched a pattern, none is mistyped.
-        let unmatched = needed.iter().find(|statement| self.lacks_lines(&[**statement], facts))?;
-        let may_be_mistyped = self.evidence.statements.has_other_line(None, Default::default());
-        may_be_mistyped.then(|| format!("no line has matched `{}`", unmatched.key()))
-    }
-
     /// Lists an open claim for each thing in this run that is a bug in some programs, and right in others.
     fn questions(&self, outcome: &Outcome) -> Vec<Claim> {
         let facts = &self.run.facts;
@@ -149,10 +112,15 @@ impl RunState {
         // Ask about a promise of progress that is neither met nor clearly violated. A saga may wait for a node that is
         // down.
         for (property, standing) in &facts.progress.standings {
-            let Standing::Unclear(why) = standing else { continue };
             let is_excused = *property == "sagas-end" && !self.run.is_whole;
-            if is_promised(property) && !is_excused {
-                claims.push(open_in(outcome.seed, property, why));
+            match standing {
+                _ if !is_promised(property) || is_excused => {}
+                Standing::Unclear(why) => claims.push(open_in(outcome.seed, property, why)),
+                Standing::Unasked => {
+                    let why = "the requests ended before the faults did; keep sending them until the run ends";
+                    claims.push(open("work after the faults", why, Vec::new()));
+                }
+                Standing::Met | Standing::Late(_) | Standing::Untested(_) => {}
             }
         }
 
@@ -190,21 +158,25 @@ impl RunState {
     /// Adds notes on what the checks have left out, and on mistakes in the scenario that may explain a violation.
     fn add_notes(&self, outcome: &mut Outcome) {
         let facts = &self.run.facts;
+        if self.evidence.given_up.is_none() {
+            self.account_for_promises(outcome);
+            self.report_set_up(&mut outcome.notes);
+        }
         if outcome.verdict() < Verdict::Unknown {
-            self.note_unchecked_promises(facts, &mut outcome.notes);
+            self.note_unchecked_algorithm(&mut outcome.notes);
         }
 
         // Name the twins, which are nodes with the same command as others, that do not print the same lines.
         let baseline = &facts.terms.baseline;
         let electors = facts.leaders.unsharded_electors();
-        for node in self.with_twins(&baseline.electors) {
+        for node in self.with_twins(&baseline.electors, baseline) {
             if facts.leaders.are_named() && !electors.contains(&node) {
                 let note = "never logged who the leader is. That is a violation only if you set `algorithm` in \
                             [server]";
                 outcome.notes.add(note, [node.to_string()]);
             }
         }
-        for node in self.with_twins(&baseline.learners) {
+        for node in self.with_twins(&baseline.learners, baseline) {
             if !baseline.learners.contains(&node) {
                 let note = "did not log every decision even in the fault-free run, so the check `catch-up` skips it";
                 outcome.notes.add(note, [node.to_string()]);
@@ -217,6 +189,23 @@ impl RunState {
         }
 
         self.note_possible_mistakes(outcome);
+    }
+
+    /// Says what to write so that more of the algorithm is checked.
+    fn note_unchecked_algorithm(&self, notes: &mut Notes) {
+        let terms = &self.run.facts.terms;
+        if terms.algorithm.is_none() && self.settings.has_terminals && self.set_up.has_terms {
+            let note = "only general promises were checked; to check those of an algorithm too, name it in \
+                        [server], such as algorithm = \"raft\"";
+            notes.add(note, None);
+        }
+
+        let has_electors = !terms.baseline.electors.is_empty();
+        if terms.model_promises(HIGHEST_LEADS) && terms.ranking.is_empty() && has_electors {
+            let note = "the order of the nodes is unknown. To check that the highest one leads, list them all from \
+                        the lowest to the highest in [server], such as order = \"n1 n3 n2\"";
+            notes.add(note, None);
+        }
     }
 
     /// Some mistakes of a scenario look like violations. Adds a note for each violation that may be one.
@@ -233,8 +222,8 @@ impl RunState {
                      that prints a match counts as a leader"
                 }
                 "highest-leads" => {
-                    "`highest-leads` expects the live node with the highest id to win. If your algorithm does not, \
-                     remove `algorithm`, and write kinds = [\"crash\"] in [nemesis]"
+                    "`highest-leads` expects the live node with the highest id to win. If your nodes have another \
+                     order, list them in [server] with the winner last, such as order = \"n3 n2 n1\""
                 }
                 "agreement" if facts.terms.has_one_decision => {
                     "`decides` has no {slot}, so all its lines count as the same decision; for a sequence of \

@@ -2,11 +2,14 @@
 
 use super::RunState;
 use crate::server::spec::patterns::Statement;
-use crate::workload::facts::{Algorithm, Facts, Work};
+use crate::workload::facts::Algorithm;
 use common::run::are_quorums;
 use common::{Job, Textbook};
-use sim_core::outcome::Notes;
-use sim_core::{CompactSort, NodeId, Settings};
+use sim_core::outcome::Outcome;
+use sim_core::{NodeId, Settings};
+
+/// The most entries of a list of nodes in a sentence.
+const LISTED: usize = 12;
 
 pub struct Model {
     pub algorithm: Algorithm,
@@ -39,102 +42,42 @@ impl Model {
     }
 }
 
-fn numbers_in(text: &str) -> Vec<u64> {
-    text.split(|letter: char| !letter.is_ascii_digit()).flat_map(str::parse).collect()
+/// Lists nodes with this text between them. A long list keeps only its ends.
+pub(super) fn list_nodes(nodes: &[NodeId], separator: &str) -> String {
+    let mut names = Vec::from_iter(nodes.iter().map(NodeId::to_string));
+    if names.len() > LISTED {
+        names.splice(LISTED - 2..names.len() - 1, ["…".to_owned()]);
+    }
+    names.join(separator)
 }
 
 impl RunState {
-    /// The members from the lowest to the highest. All numbers that tell them apart must give the same order.
-    pub(super) fn ranking(&self, members: &[NodeId]) -> Vec<NodeId> {
-        let numbers = |node: &NodeId| match self.settings.ids.get(node.index()) {
-            Some(id) if numbers_in(id).is_empty() => vec![node.0.into()],
-            Some(id) => numbers_in(id),
-            None => numbers_in(&self.command_of(*node)),
-        };
-
-        let mut ranking = Vec::new();
-        for column in 0..members.iter().map(|node| numbers(node).len()).min().unwrap_or(0) {
-            let mut order = members.to_vec();
-            order.compact_sort_by_key(|node| numbers(node)[column]);
-            if order.windows(2).any(|pair| numbers(&pair[0])[column] == numbers(&pair[1])[column]) {
-                continue;
-            }
-            if !ranking.is_empty() && ranking != order {
-                return Vec::new();
-            }
-            ranking = order;
+    /// Records for each promise of the algorithm whether this run has a finding for it. Reports list the others as not
+    /// observable, so no promise can vanish.
+    pub(super) fn account_for_promises(&self, outcome: &mut Outcome) {
+        let terms = &self.run.facts.terms;
+        let Some(algorithm) = terms.algorithm else { return };
+        for &promise in &terms.promises {
+            let mut properties = self.properties_that_check(promise).into_iter();
+            let has_finding = properties.any(|property| outcome.finding(property).is_some());
+            outcome.notes.add_promise(algorithm.name(), promise, has_finding);
         }
-        ranking
     }
 
-    /// Notes which promises of the algorithm no run of this scenario checks. Only a verbose report names them.
-    pub(super) fn note_unchecked_promises(&self, facts: &Facts, notes: &mut Notes) {
-        let terms = &facts.terms;
-        let Some(name) = terms.algorithm.map(Algorithm::name) else {
-            if self.settings.has_terminals && self.set_up.has_terms {
-                let note = "only general promises were checked; to check those of an algorithm too, name it in \
-                            [server], such as algorithm = \"raft\"";
-                notes.add(note, None);
-            }
-            return;
-        };
-
-        let mut count = 0;
-        for promise in terms.promises.iter().filter(|promise| !self.can_show(promise, facts)) {
-            notes.add_unchecked_promise(promise);
-            count += 1;
-        }
-        if count == 0 {
-            return;
-        }
-
-        let lacks_ids = terms.promises.contains(&"highest-leads") && terms.ranking.is_empty();
-        let hint = if lacks_ids { ". To check `highest-leads`, set `ids` in [server]" } else { "" };
-        let promises = if count == 1 { "promise" } else { "promises" };
-        let note = format!(
-            "the log lines do not show enough to check {count} further {promises} of {name}; --verbose names them{hint}"
-        );
-        notes.add(&note, None);
-    }
-
-    /// Whether the check of this promise has anything to judge, given the patterns and the run without faults.
-    fn can_show(&self, promise: &str, facts: &Facts) -> bool {
-        let terms = &facts.terms;
-        let baseline = &terms.baseline;
-        let has_facts = facts.leaders.has_facts;
-        let has_roles = facts.leaders.is_promised() && self.has_any_pattern(&Statement::ROLES);
-        let elects = has_roles || has_facts;
-        let is_ranked = elects && !terms.ranking.is_empty();
-        let concludes = baseline.commits + baseline.aborts > 0;
-        let works = terms.work != Work::Nothing && !baseline.deciders.is_empty();
-        let keeps_working = works && !terms.has_one_transaction;
-
+    /// The properties of programs that check a promise of a built-in protocol. Most have the same name.
+    fn properties_that_check(&self, promise: &'static str) -> Vec<&'static str> {
+        let has_clients = self.run.facts.terms.has_clients;
         match promise {
-            // These promises are about elections.
-            "election-safety" => has_facts || self.captures(Statement::Leads, "epoch"),
-            "leader-again" | "leaders-agree" => elects,
-            "highest-leads" => is_ranked,
-            "no-lower-leader" | "one-leader" => {
-                is_ranked && (has_facts || self.captures(Statement::Follows, "leader"))
+            "election-safety" => vec!["single-leader"],
+            "leaders-agree" => vec!["leader-again"],
+            "state-machine-safety" | "integrity" => vec!["agreement"],
+            "prefix-execution" | "execution-order" if self.has_pattern(Statement::Applies) => {
+                vec!["agreement"]
             }
-
-            // These are about consensus and its log.
-            "agreement" | "state-machine-safety" | "integrity" => baseline.slots > 0,
-            "validity" => baseline.decides_typed_values,
-            "exactly-once" => baseline.decides_typed_values && self.has_pattern(Statement::Applies),
-            "prefix-execution" | "execution-order" => self.has_pattern(Statement::Applies),
-            "catch-up" => !baseline.learners.is_empty(),
-            "live-again" => terms.has_clients || keeps_working,
-            "linearizable" => terms.has_clients,
-
-            // These are about transactions and sagas.
-            "outcomes-agree" | "outcome-stands" => concludes,
-            "commit-needs-every-yes" | "all-end" => !baseline.voters.is_empty(),
-            "sagas-end" => self.has_any_pattern(&[Statement::Begins, Statement::Does]),
-            "saga-atomicity" | "steps-once" | "undo-what-was-done" | "reverse-order" => {
-                self.has_pattern(Statement::Does)
-            }
-            _ => false,
+            "exactly-once" => vec!["applied-once"],
+            "live-again" if has_clients => vec!["live-again", "writes-again"],
+            "live-again" => vec!["decides-again", "commits-again"],
+            same => vec![same],
         }
     }
 }

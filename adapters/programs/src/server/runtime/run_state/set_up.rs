@@ -3,6 +3,8 @@
 //! Its [`Baseline`] is the same for all seeds. So a seed has the same verdict alone, in a shard and in a failure file.
 
 use super::RunState;
+use super::model::{Model, list_nodes};
+use super::order::{Order, numbers_in};
 use crate::server::runtime::rehearsal::{Break, Question};
 use crate::server::spec::patterns::{Pattern, Statement};
 use crate::server::spec::steps::Stage;
@@ -10,7 +12,7 @@ use crate::server::spec::terminals::When;
 use crate::workload::facts::{Baseline, Endurance, Facts, Role, Source, Terms, Work, include};
 use crate::workload::run::Run;
 use checkers::properties::HIGHEST_LEADS;
-use sim_core::outcome::{Outcome, Verdict};
+use sim_core::outcome::{Notes, Outcome, Verdict};
 use sim_core::{NodeId, Span, Time};
 
 const NAME_SERVER: u16 = 53;
@@ -22,6 +24,8 @@ const SAMPLE: Span = Span::secs(10);
 pub struct SetUp {
     /// Whether the checks of facts have their terms.
     pub has_terms: bool,
+    /// For Bully and Ring.
+    pub(super) order: Option<Order>,
     /// In the run without faults.
     next_look: Time,
     proved_at: Option<Time>,
@@ -80,15 +84,19 @@ impl RunState {
         let has_algorithm = self.settings.model.is_some() && facts.leaders.has_facts;
         let needs_baseline = self.settings.needs_baseline || has_results || has_algorithm;
         if needs_baseline && !self.set_up.has_terms {
-            let baseline = self.rehearsal.baseline(deadlines.healed).unwrap_or_default();
+            let question = Question::baseline(deadlines.healed);
+            let baseline = self.rehearsal.baseline(question).unwrap_or_default();
             self.set_terms(baseline, facts);
             self.set_up.has_terms = true;
         }
 
         // A check of progress may need to know whether the work goes on without faults.
         if facts.progress.endurance == Endurance::Wanted {
-            let goes_on = self.rehearsal.ask(Question::goes_on(deadlines.half_time));
-            facts.progress.endurance = if goes_on { Endurance::GoesOn } else { Endurance::Stops };
+            let question = Question::goes_on(deadlines.half_time);
+            let progress = &mut facts.progress;
+            progress.fault_free = self.rehearsal.baseline(question).unwrap_or_default();
+            progress.endurance =
+                if progress.fault_free.goes_on { Endurance::GoesOn } else { Endurance::Stops };
         }
 
         if self.look_for_answer(run) {
@@ -134,15 +142,8 @@ impl RunState {
             return;
         }
 
-        if let Some(Question::Baseline(_)) = self.rehearsal.subject {
-            let matched = self
-                .evidence
-                .statements
-                .matched
-                .iter()
-                .map(|statement| statement.key().into())
-                .collect();
-            let baseline = Baseline { matched, have_nodes_met, ..self.run.facts.baseline(end) };
+        if let Some(Question::Baseline(_) | Question::GoesOn(_)) = self.rehearsal.subject {
+            let baseline = Baseline { have_nodes_met, ..self.take_baseline(end) };
             self.rehearsal.end = Some(Break::Shows(baseline.into()));
             return;
         }
@@ -151,12 +152,43 @@ impl RunState {
         let healed = self.settings.deadlines.healed;
         let has_passed = end >= healed && outcome.verdict() < Verdict::Unknown;
         if !have_nodes_met && !self.set_up.has_terms && self.has_faults && has_passed {
-            self.run.facts.terms.baseline = self.rehearsal.baseline(healed).unwrap_or_default();
+            let baseline = self.rehearsal.baseline(Question::baseline(healed));
+            self.run.facts.terms.baseline = baseline.unwrap_or_default();
+        }
+
+        if self.rehearsal.subject.is_none() {
+            self.ask_for_proofs(outcome);
         }
     }
 
+    /// What this run shows, if it is a run without faults that has ended at this time.
+    fn take_baseline(&self, end: Time) -> Baseline {
+        let mut baseline = self.run.facts.baseline(end);
+        let matched = self.evidence.statements.matched.iter();
+        baseline.matched = matched.map(|statement| statement.key().into()).collect();
+        baseline.goes_on = matches!(self.rehearsal.end, Some(Break::Answers(true)));
+        baseline.names = self.reliable_names();
+        baseline.has_foreign_names = self.evidence.names.contradict_arguments();
+
+        for node in self.all_nodes() {
+            let listens = self.nodes[node.index()].first_port.is_some();
+            if self.ports.senders.contains(&node) && !listens && !baseline.takes_part(&node) {
+                baseline.clients.push(node);
+            }
+
+            for number in numbers_in(&self.command_of(node)) {
+                let mut opened = self.ports.opened.iter();
+                let is_port = opened.any(|(_, port)| u64::from(port.address.port()) == number);
+                if is_port && !baseline.ports.contains(&number) {
+                    baseline.ports.push(number);
+                }
+            }
+        }
+        baseline
+    }
+
     /// Gives the checks of facts their terms: what the scenario, the baseline and the model of the algorithm demand.
-    fn set_terms(&self, mut baseline: Baseline, facts: &mut Facts) {
+    fn set_terms(&mut self, mut baseline: Baseline, facts: &mut Facts) {
         let settings = &self.settings;
         let terms = &mut facts.terms;
         terms.work = self.work();
@@ -177,14 +209,22 @@ impl RunState {
         let mut electors =
             Vec::from_iter(self.all_nodes().filter(|node| baseline.electors.contains(node)));
         if let Some(model) = &settings.model {
-            electors = self.with_twins(&electors);
+            electors = self.with_twins(&electors, &baseline);
             terms.algorithm = Some(model.algorithm);
             terms.promises = model.promises.clone();
-            let members = self.with_twins(&[&electors[..], &baseline.deciders].concat());
-            self.set_roles(members, model, terms);
+            terms.roles = self.find_roles(model, &baseline);
             facts.leaders.has_terms = model.algorithm.has_log();
         }
+        terms.outsiders = self.find_outsiders(&baseline);
+
+        // A run without faults finds out what the order depends on, so it has none itself.
+        if terms.model_promises(HIGHEST_LEADS) && self.rehearsal.subject.is_none() {
+            let members = if electors.len() > 1 { &electors } else { &terms.roles[0].nodes };
+            self.set_up.order = self.find_order(members, &baseline);
+            terms.ranking = self.set_up.order.as_ref().map(Order::nodes).unwrap_or_default();
+        }
         terms.baseline = baseline;
+        facts.terms.elects_in_other_seeds = self.elects_in_other_seeds(facts);
 
         // Register the electors, which must know the leader even if they say nothing in this run.
         let known = facts.leaders.unsharded_electors();
@@ -193,31 +233,64 @@ impl RunState {
         }
     }
 
-    /// Sorts the nodes into roles, each with how many of its nodes may be down. `members` run the algorithm.
-    fn set_roles(&self, mut members: Vec<NodeId>, model: &super::model::Model, terms: &mut Terms) {
-        if members.len() < 2 || model.tolerated.iter().all(|down| *down == 0) {
+    /// Sorts the nodes into roles, each with how many of its nodes may be down. The first role runs the algorithm.
+    fn find_roles(&self, model: &Model, baseline: &Baseline) -> Vec<Role> {
+        let speakers = [&baseline.electors[..], &baseline.deciders].concat();
+        let mut members = self.with_twins(&speakers, baseline);
+        let needs_all = model.tolerated.iter().all(|down| *down == 0);
+        if needs_all || members.len() < 2 {
             members = self.settings.roles.asked.clone();
+            members.retain(|node| needs_all || !baseline.clients.contains(node));
         }
-        if terms.model_promises(HIGHEST_LEADS) {
-            terms.ranking = self.ranking(&members);
-        }
-        terms.roles.push(Role { tolerated: model.tolerated[members.len()], nodes: members });
+        let mut roles = vec![Role { tolerated: model.tolerated[members.len()], nodes: members }];
 
-        // Give a role to each further set of nodes with the same command. One or two nodes may be clients.
+        // Give a role to each further set of nodes with the same command. One or two nodes may be clients that listen.
         for node in self.all_nodes() {
-            let nodes = self.with_twins(&[node]);
-            if nodes.len() > 2 && !terms.has_role(&node) {
-                terms.roles.push(Role { tolerated: model.tolerated[nodes.len()], nodes });
+            let nodes = self.with_twins(&[node], baseline);
+            if nodes.len() > 2 && roles.iter().all(|role| !role.nodes.contains(&node)) {
+                roles.push(Role { tolerated: model.tolerated[nodes.len()], nodes });
             }
         }
+        roles
     }
 
-    /// Whether a message of this machine is a request. A terminal is a client if it neither listens nor decides.
-    pub fn gives_work(&self, machine: NodeId, terms: &Terms) -> bool {
-        !self.settings.end(machine).is_under_test
-            || terms.work == Work::Nothing
-                && self.nodes[machine.index()].first_port.is_none()
-                && !terms.baseline.deciders.contains(&machine)
+    /// The nodes that state nothing, and whose commands are not those of nodes that do.
+    fn find_outsiders(&self, baseline: &Baseline) -> Vec<NodeId> {
+        let speakers = Vec::from_iter(self.all_nodes().filter(|node| baseline.takes_part(node)));
+        let members = self.with_twins(&speakers, baseline);
+        self.all_nodes().filter(|node| !members.contains(node)).collect()
+    }
+
+    /// Tells the reader what the checks assume about the nodes, and which patterns have matched.
+    pub(super) fn report_set_up(&self, notes: &mut Notes) {
+        let facts = &self.run.facts;
+        for pattern in self.patterns() {
+            if !self.lacks_lines(&[pattern.statement], facts) {
+                notes.add_matched_pattern(pattern.statement.key());
+            }
+        }
+
+        // Sort the nodes by what they do without faults.
+        let Terms { baseline, outsiders, .. } = &facts.terms;
+        let members = Vec::from_iter(self.all_nodes().filter(|node| !outsiders.contains(node)));
+        let (clients, silent): (Vec<_>, Vec<_>) =
+            outsiders.iter().partition(|node| baseline.clients.contains(node));
+        if !self.set_up.has_terms || members.is_empty() {
+            return;
+        }
+
+        let mut sentences = Vec::new();
+        for (nodes, label) in [
+            (members, "Nodes of the algorithm"),
+            (clients, "Clients, which open no port"),
+            (silent, "Nodes whose lines match no pattern"),
+        ] {
+            if !nodes.is_empty() {
+                sentences.push(format!("{label}: {}.", list_nodes(&nodes, ", ")));
+            }
+        }
+        sentences.extend(self.set_up.order.as_ref().map(|order| order.describe() + "."));
+        notes.add_set_up(&sentences.join(" "));
     }
 
     fn has_drivers(&self) -> bool {
@@ -249,13 +322,26 @@ impl RunState {
         format!("{image} {} {}", server.bin, server.args.join(" "))
     }
 
-    /// These nodes, and those whose commands differ from theirs only in numbers.
-    pub(super) fn with_twins(&self, nodes: &[NodeId]) -> Vec<NodeId> {
-        let shape =
+    /// These nodes, and their *twins*, which run the same program with other numbers. A client is no node's twin.
+    pub(super) fn with_twins(&self, nodes: &[NodeId], baseline: &Baseline) -> Vec<NodeId> {
+        let shapes = &self.settings.installed.shapes;
+        let letters =
             |node| self.command_of(node).replace(|letter: char| letter.is_ascii_digit(), "");
-        let shapes =
-            Vec::from_iter(self.all_nodes().filter(|node| nodes.contains(node)).map(shape));
-        self.all_nodes().filter(|node| shapes.contains(&shape(*node))).collect()
+        let are_twins = |one: NodeId, other: NodeId| {
+            if [one, other].iter().any(|node| baseline.clients.contains(node)) {
+                return one == other;
+            }
+            match (shapes.get(one.index()), shapes.get(other.index())) {
+                (Some(one), Some(other)) => one.is_twin_of(other),
+                _ => letters(one) == letters(other),
+            }
+        };
+
+        let given = Vec::from_iter(self.all_nodes().filter(|node| nodes.contains(node)));
+        let is_wanted = |node: &NodeId| {
+            given.contains(node) || given.iter().any(|other| are_twins(*node, *other))
+        };
+        self.all_nodes().filter(is_wanted).collect()
     }
 
     /// These nodes, and all that have exchanged data with them, also through other nodes.
@@ -324,7 +410,7 @@ impl RunState {
         working.retain(|node| node.index() < self.nodes.len());
 
         // Workers without a network may elect through a shared volume.
-        let mut expected = self.with_twins(&working);
+        let mut expected = self.with_twins(&working, &run.facts.terms.baseline);
         expected.retain(|node| {
             self.ports.of(*node).next().is_some() || self.ports.senders.contains(node)
         });

@@ -3,6 +3,7 @@
 use super::model::Model;
 use crate::server::runtime::deadlines::Deadlines;
 use crate::server::runtime::kernel_choices::Machines;
+use crate::server::runtime::rehearsal;
 use crate::server::runtime::requests::End;
 use crate::server::spec::installed::{self, Installed};
 use crate::server::spec::options::FirstStart;
@@ -31,6 +32,11 @@ pub struct Settings {
     pub log_ending: Option<String>,
     /// What log lines call the nodes, if the scenario says it.
     pub ids: Vec<String>,
+    /// The nodes from the lowest to the highest, if the scenario says it.
+    pub order: Vec<NodeId>,
+    pub proved_patterns: Vec<String>,
+    /// Whether the command has further seeds that can prove a pattern.
+    pub has_other_seeds: bool,
     pub installed: Arc<Installed>,
     pub roles: Roles,
     /// The wall clock at the time 0.
@@ -126,6 +132,9 @@ impl Settings {
             has_http_client: written.put.is_some(),
             log_ending: options.log.clone(),
             ids: options.ids.clone(),
+            order: patterns::order(options, nodes)?,
+            proved_patterns: options.proved_patterns.clone(),
+            has_other_seeds: !rehearsal::other_jobs(job).is_empty(),
             needs_port: http_requests.any(|request| request.contains("{port}")),
 
             // These describe the machines and their programs.

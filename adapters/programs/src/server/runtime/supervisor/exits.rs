@@ -215,6 +215,7 @@ impl Supervisor {
 
     fn complete(&mut self, ctx: &mut Ctx<'_>) {
         self.step_down(ctx);
+        ctx.run.facts.leaders.see_finish(self.id);
         self.past_mut(ctx.shared).was_ready = true;
         ctx.shared.rehearsal.answer(&Question::Completes(self.id), true);
         if !self.role.policy.is_job() && !self.role.policy.is_terminal {

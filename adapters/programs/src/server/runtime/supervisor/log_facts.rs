@@ -1,13 +1,13 @@
 //! Turns the log lines that match a pattern into facts.
 
 use super::Supervisor;
+use crate::server::runtime::computer::highlight;
 use crate::server::runtime::process::Ctx;
-use crate::server::runtime::run_state::RunState;
 use crate::server::spec::patterns::{Pattern, Statement, is_capture};
 use crate::server::spec::roles::Role;
 use crate::workload::facts::{Algorithm, Decided, Source};
 use regex_lite::{Captures, Match};
-use sim_core::{Fact, NodeId, Span, Time};
+use sim_core::{Fact, Span, Time};
 
 /// What programs print if they know no leader.
 const NO_LEADER: [&str; 6] = ["none", "null", "nil", "undefined", "unknown", "-1"];
@@ -33,8 +33,12 @@ fn leads_with(role: &Role, name: &str) -> bool {
 /// A node takes part in the elections of its shard, even if it never wins one. A terminal may only be a client.
 pub(super) fn see_start(role: &Role, ctx: &mut Ctx<'_>) {
     let node = ctx.id();
-    if !ctx.shared.nodes[node.index()].has_ended() || !role.policy.is_terminal {
+    let past = &ctx.shared.nodes[node.index()];
+    if !past.has_ended() || !role.policy.is_terminal {
         ctx.run.facts.forget(node);
+    } else if past.has_finished {
+        let text = format!("the command of {node} had finished, so it does not run again");
+        highlight("exits of servers", text, ctx);
     }
     if leads_with(role, "epoch") && !leads_with(role, "shard") && !role.policy.is_terminal {
         ctx.run.facts.leaders.campaigns(node, &role.shard, Source::Pattern);
@@ -49,35 +53,6 @@ pub(super) fn next_look(ctx: &Ctx<'_>) -> Time {
     let deadlines = ctx.shared.settings.deadlines;
     let pause = LOOK.min(Span(deadlines.settle.0 / 8)).max(super::POLL);
     ctx.now() + deadlines.healed.since(ctx.true_now()) + pause
-}
-
-/// The node that log lines call like this.
-fn node_called(name: &str, shared: &RunState) -> Option<NodeId> {
-    let roles = &shared.settings.roles.nodes;
-    let only = |fits: &dyn Fn(NodeId) -> bool| {
-        let mut found = (0..roles.len() as u32).map(NodeId).filter(|node| fits(*node));
-        found.next().filter(|_| found.next().is_none())
-    };
-    if !shared.settings.ids.is_empty() {
-        return only(&|node| shared.settings.ids[node.index()] == name);
-    }
-
-    let port = name.rsplit(':').next().and_then(|port| port.parse().ok());
-    // The arguments can also list the peers, so a name counts only if one node has it.
-    let by_argument = || {
-        only(&|node| {
-            roles[node.index()]
-                .server
-                .args
-                .iter()
-                .flat_map(|arg| arg.split([' ', '=']))
-                .any(|word| word == name)
-        })
-    };
-    only(&|node| shared.nodes[node.index()].name.as_deref() == Some(name))
-        .or_else(|| only(&|node| shared.ports.of(node).any(|own| Some(own.address.port()) == port)))
-        .or_else(by_argument)
-        .or_else(|| only(&|node| !shared.settings.has_terminals && node.to_string() == name))
 }
 
 /// Returns the first group of a match that captures the placeholder with this name.
@@ -124,6 +99,7 @@ impl Supervisor {
             match pattern.statement {
                 Statement::Leads => {
                     has_led = true;
+                    ctx.shared.evidence.names.see_leader(self.id);
                     if !pattern.captures("epoch") && names_epoch(line) {
                         ctx.run.notes.add(UNCAPTURED_EPOCH, None);
                     }
@@ -180,6 +156,7 @@ impl Supervisor {
     fn leads(&mut self, shard: &str, captured: Captured<'_>, ctx: &mut Ctx<'_>) {
         if let Some(name) = captured("leader") {
             self.past_mut(ctx.shared).name = Some(name.to_owned());
+            ctx.shared.evidence.names.see(self.id, name);
             ctx.run.facts.leaders.identify(name, self.id);
             ctx.shared.evidence.statements.unknown_leader.take_if(|unknown| unknown == name);
         }
@@ -203,8 +180,10 @@ impl Supervisor {
 
     fn follows(&mut self, shard: &str, captured: Captured<'_>, ctx: &mut Ctx<'_>) {
         let name = captured("leader").filter(|name| !NO_LEADER.contains(&&*name.to_lowercase()));
+        let baseline = &ctx.run.facts.terms.baseline;
+        let leader = name.and_then(|name| ctx.shared.resolve_leader(self.id, name, baseline));
         let leaders = &mut ctx.run.facts.leaders;
-        match (name, name.and_then(|name| node_called(name, ctx.shared))) {
+        match (name, leader) {
             (_, Some(leader)) if leader == self.id => return self.leads(shard, captured, ctx),
             _ if leads_with(&self.role, "shard") != captured("shard").is_some() => {}
             (Some(name), None) => {

@@ -53,6 +53,11 @@ impl Tenure {
         self.nodes.get(node.index()).copied().unwrap_or_default()
     }
 
+    /// Whether this node has named a leader since its start.
+    pub(super) fn has_role(&self, node: NodeId) -> bool {
+        self.of(node).first_role.is_some()
+    }
+
     pub(super) fn forget(&mut self, node: NodeId) {
         for (place, elector) in self.nodes.iter_mut().enumerate() {
             if place == node.index() {
@@ -111,13 +116,20 @@ impl Leaders {
         violation.or_else(|| self.check_lasting_rivals(now, terms))
     }
 
+    /// Whether this node leads, and would say so if it stepped down. A program that has finished cannot.
+    fn is_rival(&self, node: NodeId) -> bool {
+        let Some(shard) = self.shards.first() else { return false };
+        let leads = shard.beliefs.get(node.index()) == Some(&Some(Belief::Leads));
+        leads && shard.has_followers && !self.finished.nodes.contains(&node)
+    }
+
     /// Two nodes may both lead while they start, but not for longer than a start takes.
     fn check_lasting_rivals(&self, now: Time, terms: &Terms) -> Option<Violation> {
-        let shard = self.shards.first().filter(|shard| shard.has_followers)?;
         let has_long_led = |node: &&NodeId| {
             let elector = self.tenure.of(**node);
-            let leads = shard.beliefs.get(node.index()) == Some(&Some(Belief::Leads));
-            leads && elector.leader == Some(**node) && now > elector.named_at + START
+            self.is_rival(**node)
+                && elector.leader == Some(**node)
+                && now > elector.named_at + START
         };
 
         let mut leaders = terms.ranking.iter().filter(has_long_led);
@@ -173,10 +185,9 @@ impl Leaders {
     }
 
     fn check_rivals(&self, terms: &Terms) -> Option<Violation> {
-        let shard = self.shards.first().filter(|shard| shard.has_followers)?;
-        let leads = |node: NodeId| shard.beliefs.get(node.index()) == Some(&Some(Belief::Leads));
-        for &lower in terms.ranking.iter().filter(|node| leads(**node)) {
-            if let Some(higher) = self.tenure.of(lower).ignores.filter(|node| leads(*node)) {
+        for &lower in terms.ranking.iter().filter(|node| self.is_rival(**node)) {
+            if let Some(higher) = self.tenure.of(lower).ignores.filter(|node| self.is_rival(*node))
+            {
                 let why =
                     format!("{lower} and {higher} both lead, although both have long been up");
                 return Some(ONE_LEADER.violation(why));
