@@ -154,6 +154,8 @@ fn setups_groups_daemons_and_commands_run_in_their_order() {
 
 fn a_scenario_that_cannot_run_has_no_verdict() {
     let room = room();
+    let wrong_node = run(&room, "", &["server.groups.g = { nodes = 'n3' }"]);
+    has(&wrong_node.refused().err, &["there is no node n3"]);
     for (change, why) in [
         ("server.files.'conf/listen.txt' = 'nonsense'", "at its start. Its output: `Error:"),
         ("server.files.'conf/listen.txt' = '127.0.0.1:7000'", "n2 opened no port"),
@@ -163,7 +165,6 @@ fn a_scenario_that_cannot_run_has_no_verdict() {
             "server.commands = [{ at = '1s', run = 'false' }]\nsettle = '2s'",
             "the command `false` of n1 exited",
         ),
-        ("server.groups.g = { nodes = 'n3' }", "there is no node n3"),
         ("server.groups.g = { nodes = 'n2', after = 'g' }", "n2 waited for n2"),
         ("server.client-args = []", "the client c"),
     ] {

@@ -299,18 +299,26 @@ impl System {
     fn read(file: &mut File<'_>, catalogue: &Catalogue, found: &mut Diagnostics) -> System {
         let (protocols, names_at) = file.protocols(catalogue, found);
         sim_core::id::name_nodes_from(protocols.first().map_or(1, |entry| entry.first_node()));
+        let servers = protocols.iter().find(|entry| runs_servers(**entry));
+        let written_servers = servers.and_then(|entry| file.section_of(*entry));
         let mut subjects = file.options(&protocols, &names_at, found);
         for (entry, options) in &mut subjects {
             *options = crate::run::foreign::with_model(options.clone(), *entry, catalogue);
         }
 
         // The services of real servers can give the number of nodes, and they give the nodes their labels.
-        let services = match subjects.iter().find(|(entry, _)| runs_servers(*entry)) {
+        let servers = subjects.iter().find(|(entry, _)| runs_servers(*entry));
+        let services = match servers {
             Some((entry, options)) => Some(Services::of(*entry, options)),
             None if protocols.iter().any(|entry| runs_servers(*entry)) => None,
             None => Some(Services::default()),
         };
         let nodes = file.nodes(&subjects, services.as_ref(), found);
+        if let (Some(servers), Some(written), Some(nodes)) = (servers, written_servers, &nodes)
+            && found.is_empty()
+        {
+            super::node_names::check(servers, written, nodes.least, found);
+        }
         let has_names = services.is_some();
         let services = services.unwrap_or_default();
         services.label_nodes(nodes.as_ref().map_or(0, |nodes| nodes.most));

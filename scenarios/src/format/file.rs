@@ -235,6 +235,12 @@ impl<'t> File<'t> {
         (protocols, places)
     }
 
+    /// The section of a protocol as it is written. [`File::options`] consumes it.
+    pub(super) fn section_of(&self, entry: &dyn Entry) -> Option<Value<'t>> {
+        let (.., value) = self.sections.iter().find(|(name, ..)| name == entry.name())?;
+        Some(value.clone())
+    }
+
     /// Reads the options of each protocol. A protocol with errors in its section is left out.
     pub(super) fn options(
         &mut self,

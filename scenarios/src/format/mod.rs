@@ -40,6 +40,7 @@ mod like;
 mod line;
 #[doc(hidden)]
 pub mod matrix;
+mod node_names;
 mod problem;
 mod regression;
 mod renamed;

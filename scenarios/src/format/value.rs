@@ -131,10 +131,13 @@ fn inner_place<'t>(
 
 /// Removes the first key with this name, at any depth. Returns the place of its value.
 fn remove(value: &mut Value<'_>, key: &str) -> Option<Range<usize>> {
-    let DeValue::Table(table) = value.get_mut() else { return None };
-    match table.remove(key) {
-        Some(value) => Some(value.span()),
-        None => table.iter_mut().find_map(|(_, inner)| remove(inner, key)),
+    match value.get_mut() {
+        DeValue::Table(table) => match table.remove(key) {
+            Some(value) => Some(value.span()),
+            None => table.iter_mut().find_map(|(_, inner)| remove(inner, key)),
+        },
+        DeValue::Array(items) => items.iter_mut().find_map(|item| remove(item, key)),
+        _ => None,
     }
 }
 

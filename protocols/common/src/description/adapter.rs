@@ -58,6 +58,8 @@ pub struct Adapter {
     pub first_files: &'static [(&'static str, &'static str)],
     /// For real servers: what their options name. They take further faults, and can state rules of their own.
     pub services: Option<fn(&Options) -> Services>,
+    /// For real servers: what is wrong with their options in a cluster of this many nodes.
+    pub misfit: fn(&Options, u32) -> Option<String>,
 }
 
 /// What the options of real servers mean for the rest of a scenario.
@@ -278,6 +280,7 @@ impl Default for Adapter {
             takes_io_errors: false,
             first_files: &[],
             services: None,
+            misfit: |_, _| None,
         }
     }
 }

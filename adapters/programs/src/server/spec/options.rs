@@ -1,6 +1,6 @@
 //! The section `[server]` of a scenario.
 
-use super::roles::Roles;
+use super::roles::{Roles, in_key};
 use crate::workload::facts::Algorithm;
 use native::Choice;
 use schemars::JsonSchema;
@@ -426,8 +426,24 @@ impl Options {
         super::groups::check(self)?;
 
         // The remaining mistakes show when the roles are resolved, so try that for the largest cluster.
+        self.check_names(crate::workload::MOST_NODES)
+    }
+
+    /// Finds the mistakes that depend on the number of nodes, such as the name of a node that does not exist.
+    pub fn check_with_nodes(&self, count: u32) -> Result<(), String> {
+        if !self.ids.is_empty() && self.ids.len() != count as usize {
+            return Err(format!("in `ids`, each of the {count} nodes needs one name"));
+        }
+        super::compose::expand(self)?.check_names(count)
+    }
+
+    /// Resolves all names of nodes, as a run with this many does.
+    fn check_names(&self, count: u32) -> Result<(), String> {
+        if let Some(names) = &self.participants {
+            in_key("participants", super::groups::nodes_named(names, self, count))?;
+        }
         let bin = Some(self.bin.clone().unwrap_or_default());
-        Roles::new(&Options { bin, ..self.clone() }, crate::workload::MOST_NODES, 1).map(drop)
+        Roles::new(&Options { bin, ..self.clone() }, count, 1).map(drop)
     }
 
     /// The wall clock at the time 0, in nanoseconds. By default it is a full minute, so that logs show the seconds of
