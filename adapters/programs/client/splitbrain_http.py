@@ -6,16 +6,19 @@ clients. `src/workload/store_answers.rs` gets its reports. It runs on Python 3.7
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import http.client
 import json
+import os
 import random
 import re
+import string
 import sys
 import threading
 import time
 from collections import Counter
-from urllib.parse import urljoin, urlsplit
+from urllib.parse import quote, unquote_to_bytes, urljoin, urlsplit
 
 import splitbrain
 
@@ -143,14 +146,33 @@ class Response(http.client.HTTPResponse):
         return version, 100 if status < 200 else status, reason
 
 
-def exchange(method: str, url: str, body: str) -> tuple[http.client.HTTPResponse, str]:
-    form = "application/x-www-form-urlencoded" if "=" in body else "text/plain"
-    headers = {"Content-Type": "application/json" if body.startswith(("{", "[")) else form} if body else {}
+def escaped(text: bytes) -> str:
+    """Percent-encodes what a request line cannot have. Escapes that the text already has stay as they are."""
+    return quote(text, safe=string.punctuation)
+
+
+def take_credentials(url: str) -> tuple[str, dict[str, str]]:
+    """Returns the URL without its user and password, and the header of Basic authentication for them."""
+    credentials, at, _ = urlsplit(url).netloc.rpartition("@")
+    if not at:
+        return url, {}
+    user, _, password = credentials.partition(":")
+    token = base64.b64encode(unquote_to_bytes(f"{user}:{password}")).decode()
+    return url.replace(f"{credentials}@", "", 1), {"Authorization": f"Basic {token}"}
+
+
+def exchange(method: str, url: str, body: bytes, login: dict[str, str]) -> tuple[http.client.HTTPResponse, str]:
+    text = "text/plain" if body.isascii() else "text/plain; charset=utf-8"
+    form = "application/x-www-form-urlencoded" if b"=" in body else text
+    headers = {"Content-Type": "application/json" if body.startswith((b"{", b"[")) else form} if body else {}
+
+    # A request always has a path, and never a fragment (RFC 9112, 3.2.1).
     parts = urlsplit(url)
+    target = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
 
     with contextlib.closing(http.client.HTTPConnection(parts.netloc)) as connection:
         connection.response_class = Response
-        connection.request(method, parts._replace(scheme="", netloc="").geturl(), body or None, headers)
+        connection.request(method, target, body or None, {**headers, **login})
         response = connection.getresponse()
         return response, response.read().decode(errors="replace")
 
@@ -160,22 +182,26 @@ def send(request: str, node: str, key: int, value: int | None) -> tuple[http.cli
     names = {"key": f"k{key}", "value": value, "name": node, "number": number, "index": number - 1, "port": port}
     for name, text in names.items():
         request = request.replace(f"{{{name}}}", str(text))
-    method, url, body = [*request.split(" ", 2), ""][:3]
+    method, url, text = [*request.split(" ", 2), ""][:3]
+
+    # The arguments are in UTF-8, whatever the locale is. All nodes are one store, so redirects keep the login.
+    body = os.fsencode(text)
+    url, login = take_credentials(escaped(os.fsencode(url)))
 
     for _ in range(MOST_REDIRECTS):
-        response, content = exchange(method, url, body)
+        response, content = exchange(method, url, body, login)
         location = response.getheader("Location")
         if response.status not in (301, 302, 303, 307, 308) or not location:
             return response, Answer(response.status, content, key, value)
 
         # A follower points to another server, and a result is on the same one. After a POST, 302 can stand for 303.
-        target = urljoin(url, location)
+        target = urljoin(url, escaped(location.encode("latin-1")))
         is_see_other = response.status == 303 or (response.status == 302 and method == "POST")
         if is_see_other and value is not None and urlsplit(target).netloc == urlsplit(url).netloc:
             return response, Answer(303, target.partition(urlsplit(url).netloc)[2], key, value)
 
         if response.status == 303:
-            method, body = "GET", ""
+            method, body = "GET", b""
         url = target
     raise OSError("too many redirects")
 
@@ -365,6 +391,11 @@ class Store:
             return True
         except NoLesson:
             return False
+        except http.client.BadStatusLine as error:
+            # The port may be that of another protocol. A closed connection is an `OSError` too.
+            if not isinstance(error, OSError):
+                lesson.seen["a request"] = f"{error.line.strip()[:200]!r}, which is not HTTP"
+            raise
         finally:
             memory.learning.release()
             if lesson.seen and not forms.witness:

@@ -27,6 +27,15 @@ pub fn with_client(options: &Options) -> Result<Options, String> {
             ));
         }
 
+        let mut words = request.splitn(3, ' ').skip(1);
+        let fragment =
+            words.next().and_then(|url| url.split_once('#')).map_or("", |(_, rest)| rest);
+        if fragment.contains("{key}") || fragment.contains("{value}") {
+            return Err(format!(
+                "in `{key}`, a placeholder follows `#`, but HTTP does not send that part of a URL; write %23 for `#`"
+            ));
+        }
+
         // The client fills these in for each request.
         for name in ["{key}", "{value}", "{name}", "{number}", "{index}", "{port}"] {
             request = request.replace(name, &format!("{{{name}}}"));
