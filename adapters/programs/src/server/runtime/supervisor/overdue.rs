@@ -8,6 +8,8 @@ use crate::server::spec::policy::Readiness;
 use crate::workload::NODES_RECOVER;
 use crate::workload::run::Run;
 
+const LONGER: &str = "If it only needs more time, raise `duration`";
+
 impl Supervisor {
     /// Describes a node that was ready once, and is not now.
     pub fn unready(&self, shared: &RunState, run: &Run) -> Option<(String, Suspect)> {
@@ -62,7 +64,10 @@ impl Supervisor {
         }
         match self.role.policy.readiness {
             _ if !is_set_up && !self.service.has_run() => {
-                format!("the run ended before the time of {id}")
+                format!("the run ended before the time of {id}; raise `duration`")
+            }
+            _ if !is_set_up && self.service.failure.is_none() => {
+                format!("the setup of {id} has not ended. {LONGER}{output}")
             }
             _ if !is_set_up => format!("the setup of {id} {}", self.service.state()),
             _ if self.service.failure.is_some() => {
@@ -73,11 +78,19 @@ impl Supervisor {
                 self.last_check(shared).0
             ),
             Readiness::LogLine | Readiness::AtOnce => {
-                format!("{id} wrote no line that matches `ready`{output}")
+                format!(
+                    "{id} wrote no line that matches `ready` before `duration` ended. {LONGER}{output}"
+                )
             }
+            // A terminal needs no port, so only time can have been missing.
+            Readiness::Port if self.role.policy.is_terminal => format!(
+                "`duration` ended before all terminals had started, at {id}; raise `duration`. Each terminal waits \
+                 until the previous one has opened a port, or has run for some seconds{output}"
+            ),
             Readiness::Port => format!(
-                "{id} opened no port for other machines. It must listen on {{ip}} or 0.0.0.0. If your nodes use \
-                 localhost, start them with `terminals` instead. For a worker, write ready = \"at-once\"{output}"
+                "{id} opened no port for other machines before `duration` ended. {LONGER}. It must listen on {{ip}} or \
+                 0.0.0.0. If your nodes use localhost, start them with `terminals` instead. For a worker, write \
+                 ready = \"at-once\"{output}"
             ),
         }
     }
