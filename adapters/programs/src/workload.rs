@@ -10,7 +10,7 @@
 //! | `bank` `facts` | the final balances; what nodes state about leaders, decisions and transactions |
 //! | `wire` `recorded` | operations as requests and replies; as events of a history |
 //! | `check` `history` | what clients see; the verdict of the checkers of `splitbrain check` on it |
-//! | `replicas` | whether an element is lost, or only one node lacks it |
+//! | `replicas` `survival` | whether an element of a set is lost; whether a write of a transaction is |
 //! | `store_answers` | what the clients of `put` and `get` have learnt, and what they could not read |
 //! | `served` `commits` `hardness` | availability; committed offsets; how hard the run was |
 
@@ -35,6 +35,7 @@ mod replicas;
 pub mod run;
 mod served;
 mod store_answers;
+mod survival;
 mod wire;
 
 pub use cluster::Cluster;
@@ -224,7 +225,7 @@ impl Model for Requests {
                 "lost-writes",
                 Count,
                 "acknowledged writes that were lost; for your own programs, those missing from the final reads of a \
-                 set or log"
+                 set, a log or transactions"
             )
             .means(Stake::Loss)
             .worded("lose acknowledged writes")

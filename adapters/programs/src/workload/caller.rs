@@ -218,7 +218,8 @@ impl Caller {
             self.join_recovery(&asked, ctx);
         }
 
-        match ctx.run.recovery.next(ctx.id(), ctx.now(), &asked) {
+        let cluster = ctx.run.cluster();
+        match ctx.run.recovery.next(ctx.id(), ctx.now(), &asked, cluster) {
             Next::Ask(node, op) => {
                 self.tasks = Tasks::Started(Some(node));
                 return Some(op);
@@ -307,6 +308,7 @@ impl Caller {
         ctx.invoke(id, op.clone());
         let node = self.node(ctx);
         ctx.run.cluster().see_call(id, node);
+        ctx.run.recovery.survival.see_call(id, node, &op);
 
         // An operation that needs no request succeeds at once.
         let request = wire::request(&op, self.settings.load.workload, &self.offsets);
@@ -393,7 +395,10 @@ impl Caller {
             _ => None,
         };
 
-        // Report the end to the recovery, and to the choice of later operations.
+        // Report the end to the recovery, and to the choice of later operations. No final read follows the write of a
+        // task, or one of a client that has done its tasks.
+        let is_owed = self.tasks == Tasks::Ahead;
+        ctx.run.recovery.survival.see_end(id, &op, &ending, is_owed);
         if self.tasks != Tasks::Done {
             let node = self.node(ctx);
             let exchange = &ctx.run.clients.exchanges.remove(&ctx.id()).unwrap_or_default();

@@ -383,7 +383,8 @@ impl ClientCheck<Requests> for Check {
             (
                 "lost-writes",
                 figure("lost")
-                    .map(|all| all.saturating_sub(figure("lost-unacknowledged").unwrap_or(0))),
+                    .map(|all| all.saturating_sub(figure("lost-unacknowledged").unwrap_or(0)))
+                    .or_else(|| run::with(|run| run.recovery.survival.count_lost())),
             ),
             ("stable-median", figure("stable-latency.p50")),
             ("stable-max", figure("stable-latency.max").or(figure("stable-latency"))),

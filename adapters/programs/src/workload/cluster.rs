@@ -18,6 +18,10 @@ pub trait Cluster {
     fn is_open(&self) -> bool {
         true
     }
+    /// Whether a node has finished its start. Until then, it may refuse requests.
+    fn is_ready(&self, _node: NodeId) -> bool {
+        true
+    }
     /// Whether each client gives its requests to a library, which sends them over the network.
     fn has_libraries(&self) -> bool {
         false

@@ -5,8 +5,9 @@ use super::acknowledged::Acknowledged;
 use super::demands::{NODES_RECOVER, WRITES_AGAIN};
 use super::operations::Step;
 use super::refusal::Exchange;
+use super::survival::{Fate, Survival};
 use super::wire::FOUND_OTHER;
-use super::{Debt, FINAL_READS, Op, Workload};
+use super::{Cluster, Debt, FINAL_READS, Op, Workload};
 use crate::json::Json;
 use sim_core::sorted::{VecMap, VecSet};
 use sim_core::{Ending, NodeId, RequestId, Span, Time};
@@ -15,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 /// The pause before a task that has failed is tried again, and before a final read that lacked an update.
 pub const RETRY: Span = Span::millis(200);
 pub const REPEAT: Span = Span::secs(1);
-/// How often a node that has served is asked before its refusal is accepted.
+/// How often a node that has served is asked, once it is ready, before its refusal is accepted.
 const PATIENCE: u32 = 15;
 /// No random operation appends or sends a value from here on.
 const UNUSED: i64 = 1_000_000_000;
@@ -34,12 +35,15 @@ pub enum Scope {
 enum Goal {
     /// Any node takes a write.
     Write,
-    /// Any node reads this key. Keys are in use only for a short time, so a later loss would go unnoticed.
+    /// Any node reads this key, and shows the acknowledged writes of transactions. Keys are in use only for a short
+    /// time, so a later loss would go unnoticed.
     Key(i64),
     /// This node answers, if only with a refusal.
     Answer(NodeId),
     /// This node shows all updates of a set or a counter, or delivers the last jobs of a queue.
     FinalRead(NodeId),
+    /// One read at a node that serves. It follows the refusal of another node, which would otherwise start an outage.
+    Witness(NodeId),
 }
 
 struct Task {
@@ -47,6 +51,9 @@ struct Task {
     /// The only client that does it.
     owner: Option<NodeId>,
     failures: u32,
+    /// How many attempts have found their node ready, and whether the last one has.
+    ready_attempts: u32,
+    was_ready: bool,
     was_refused: bool,
     /// Whether its operation has ever succeeded.
     was_served: bool,
@@ -54,6 +61,19 @@ struct Task {
 }
 
 impl Task {
+    fn new(goal: Goal, owner: Option<NodeId>, due: Time) -> Task {
+        Task {
+            goal,
+            owner,
+            failures: 0,
+            ready_attempts: 0,
+            was_ready: false,
+            was_refused: false,
+            was_served: false,
+            due,
+        }
+    }
+
     /// Whether this client may do it.
     fn is_for(&self, client: NodeId) -> bool {
         self.owner.is_none_or(|owner| owner == client)
@@ -88,6 +108,10 @@ pub struct Recovery {
     open: VecDeque<Task>,
     taken: VecMap<NodeId, Task>,
     acknowledged: Acknowledged,
+    pub survival: Survival,
+    /// The middle of the recovery time, and the number of nodes that clients ask.
+    pub half_time: Time,
+    nodes: u32,
     /// The keys with an acknowledged write, and the highest key of any write.
     keys: BTreeSet<i64>,
     highest_key: i64,
@@ -137,14 +161,7 @@ impl Recovery {
     }
 
     fn add(&mut self, goal: Goal, owner: Option<NodeId>, due: Time) {
-        self.open.push_back(Task {
-            goal,
-            owner,
-            failures: 0,
-            was_refused: false,
-            was_served: false,
-            due,
-        });
+        self.open.push_back(Task::new(goal, owner, due));
     }
 
     /// The load has writes, so one must succeed.
@@ -210,7 +227,13 @@ impl Recovery {
 
     /// The followers of a program may ignore clients, so one failure means nothing there.
     fn is_tried(&self, task: &Task) -> bool {
-        task.failures > u32::from(self.scope == Scope::Keys)
+        match task.goal {
+            // A missing write may only be late, until each node was asked and the attempts have gone on for long.
+            Goal::Key(key) if task.was_served && self.survival.lacks(key) => {
+                task.failures > self.nodes && task.due >= self.half_time
+            }
+            _ => task.failures > u32::from(self.scope == Scope::Keys),
+        }
     }
 
     /// Whether this client reads a key as a task.
@@ -221,13 +244,21 @@ impl Recovery {
     fn is_wanted(&self, task: &Task, now: Time) -> bool {
         match task.goal {
             Goal::Write => now <= self.last_write,
-            Goal::Key(_) => true,
+            Goal::Key(_) | Goal::Witness(_) => true,
             Goal::Answer(node) | Goal::FinalRead(node) => !self.down.contains(&node),
         }
     }
 
     /// Gives a client the first task that is due and that it may take, or says how long it must wait.
-    pub fn next(&mut self, client: NodeId, now: Time, asked: &[NodeId]) -> Next {
+    pub fn next(
+        &mut self,
+        client: NodeId,
+        now: Time,
+        asked: &[NodeId],
+        cluster: &dyn Cluster,
+    ) -> Next {
+        self.nodes = asked.len() as u32;
+
         // If no task is due, let the client wait for the next one. Without any task left, it is done.
         let Some(place) = self.open.iter().position(|task| self.is_due(task, client, now)) else {
             let own = self.remaining_tasks(client, now).filter(|task| task.is_for(client));
@@ -236,7 +267,7 @@ impl Recovery {
                 None => Next::Nothing,
             };
         };
-        let task = self.open.remove(place).expect("it was found");
+        let mut task = self.open.remove(place).expect("it was found");
 
         // Ask the node that has served last, and after each failure another one. Only the leader, or only the owner of
         // a key, may serve.
@@ -245,18 +276,22 @@ impl Recovery {
             failures => failures as usize,
         };
         let any = asked[turn % asked.len()];
-        let next = match task.goal {
-            Goal::Write => Next::Ask(any, self.write()),
-            Goal::Key(key) => Next::Ask(any, self.read(key)),
-            Goal::Answer(node) => Next::Ask(node, self.read(self.highest_key)),
-            Goal::FinalRead(node) => Next::Ask(node, final_read(self.workload)),
+        let (node, op) = match task.goal {
+            Goal::Write => (any, self.write()),
+            Goal::Key(key) => (any, self.read(key)),
+            Goal::Answer(node) | Goal::Witness(node) => (node, self.read(self.highest_key)),
+            Goal::FinalRead(node) => (node, final_read(self.workload)),
         };
+
+        // A server in a new role may serve without the line of `ready`.
+        task.was_ready = cluster.is_ready(node) || self.recovered.contains(&node);
+        task.ready_attempts += u32::from(task.was_ready);
 
         // The task stays taken until its operation ends.
         self.reads += u64::from(matches!(task.goal, Goal::Key(_)));
         self.calls.insert((client, now));
         self.taken.insert(client, task);
-        next
+        Next::Ask(node, op)
     }
 
     /// Whether this client may take the task now. A final read waits for all writes, because none may follow it.
@@ -304,6 +339,7 @@ impl Recovery {
             Workload::UniqueIds => Op::Generate,
             Workload::Lock => Op::Acquire,
             Workload::Bank => Op::Read,
+            other if other.has_final_reads() => Op::Read,
             _ => Op::Txn(vec![Step::Read(key)]),
         }
     }
@@ -347,8 +383,21 @@ impl Recovery {
             }
         }
 
+        if is_refusal && task.owner.is_some() && (self.answered[&node] || !task.was_ready) {
+            self.call_witness(node);
+        }
+
         if !self.completes(&task, ended, is_refusal, is_complete) {
             self.retry(task, ended, is_refusal);
+        }
+    }
+
+    /// Lets a node that has served show that the cluster works, although this one has refused. A queue has no read.
+    fn call_witness(&mut self, refusing: NodeId) {
+        let Some(node) = self.working.filter(|node| *node != refusing) else { return };
+        let goal = Goal::Witness(node);
+        if self.workload != Workload::Queue && self.open.iter().all(|task| task.goal != goal) {
+            self.open.push_front(Task::new(goal, None, Time::ZERO));
         }
     }
 
@@ -362,7 +411,14 @@ impl Recovery {
         if is_declined {
             self.declined += 1;
         }
-        let again = if is_declined { Some(Span::millis(20)) } else { again };
+        let again = match task.goal {
+            _ if is_declined => Some(Span::millis(20)),
+            // A key that lacks a write is read at one node after the other.
+            Goal::Key(key) if is_ok && self.survival.lacks(key) => {
+                Some(Span(REPEAT.0 / 2 / u64::from(self.nodes)))
+            }
+            _ => again,
+        };
         let is_stuck = self.scope == Scope::Keys && task.failures >= PATIENCE;
         let due = at + again.unwrap_or(if is_ok || is_stuck { REPEAT } else { RETRY });
         let task = Task {
@@ -386,8 +442,12 @@ impl Recovery {
             self.reads_empty_keys |= result.0.contains("null") || result.0.contains("[]");
         }
 
-        for key in op.written_keys() {
-            if is_ok && self.keys.insert(key) {
+        // A write can end after the read of its key has started, and then needs another one. The books of a bank allow
+        // for such a transfer.
+        for key in op.written_keys().into_iter().filter(|_| is_ok) {
+            let is_new = self.keys.insert(key);
+            let is_planned = self.open.iter().rev().any(|task| task.goal == Goal::Key(key));
+            if is_new || !is_planned && self.workload != Workload::Bank {
                 self.add(Goal::Key(key), None, Time::ZERO);
             }
         }
@@ -409,13 +469,18 @@ impl Recovery {
         let is_ok = matches!(ending, Ending::Ok(_));
         match task.goal {
             Goal::Write => is_ok && !has_found_other(ending),
-            Goal::Key(_) => is_ok && again.is_none(),
-
-            // A refusal is an answer too. But a node that has served before gets some more attempts.
-            Goal::Answer(_) if self.refusing.contains(&node) => {
-                !self.must_all_serve && task.failures >= PATIENCE
+            Goal::Key(key) => {
+                let Ending::Ok(result) = ending else { return false };
+                self.survival.see_final_read(id.client, key, result);
+                again.is_none() && !self.survival.lacks(key)
             }
-            Goal::Answer(_) => is_ok || is_refusal,
+            Goal::Witness(_) => true,
+
+            // A refusal is an answer too, once the node is ready. But one that has served before gets more attempts.
+            Goal::Answer(_) if self.refusing.contains(&node) => {
+                !self.must_all_serve && task.ready_attempts > PATIENCE
+            }
+            Goal::Answer(_) => is_ok || is_refusal && task.was_ready,
 
             Goal::FinalRead(_) if is_ok => {
                 self.repeated.extend(self.final_reads.insert(node, id));
@@ -423,7 +488,10 @@ impl Recovery {
             }
             // A node that has served may only be late, and may then show a loss.
             Goal::FinalRead(_) => {
-                is_refusal && !self.answered[&node] && !self.final_reads.is_empty()
+                is_refusal
+                    && task.was_ready
+                    && !self.answered[&node]
+                    && !self.final_reads.is_empty()
             }
         }
     }
@@ -448,8 +516,16 @@ impl Recovery {
         match task.goal {
             Goal::Write => Debt::new(WRITES_AGAIN.name, "no node took a write".into()),
 
-            // Some node must be able to read each key.
-            Goal::Key(_) if task.was_served => Debt::default(),
+            Goal::Witness(_) => Debt::default(),
+
+            // Some node must be able to read each key, and must have each acknowledged write.
+            Goal::Key(key) if task.was_served => match self.survival.describe(key, Fate::Lost) {
+                Some(write) => Debt::new(
+                    FINAL_READS,
+                    format!("lost-writes: {write}, but no final read showed it"),
+                ),
+                None => Debt::default(),
+            },
             Goal::Key(_) if self.workload == Workload::Bank => {
                 Debt::new(FINAL_READS, "no node could read the balances".into())
             }
@@ -508,6 +584,7 @@ impl Recovery {
             Goal::Write => WRITES_AGAIN.name,
             Goal::Answer(_) => NODES_RECOVER.name,
             Goal::Key(_) | Goal::FinalRead(_) => FINAL_READS,
+            Goal::Witness(_) => "",
         };
         let mut all = self.open.iter().chain(self.taken.values());
         all.any(|task| {

@@ -7,6 +7,7 @@ use super::facts::Facts;
 use super::operations::{Clients, FINAL_READS, Load, Op, Topology, Workload};
 use super::recovery::{Recovery, Scope};
 use super::store_answers::StoreAnswers;
+use super::survival::{Fate, Survival};
 use checkers::model::TimedViolation;
 use checkers::properties::{ALL_END, LEADER_AGAIN};
 use common::catalogue::base_options;
@@ -42,6 +43,8 @@ pub struct Run {
     pub facts: Facts,
     /// Whether all nodes are up after the faults.
     pub is_whole: bool,
+    /// Whether the plan has a crash or another lasting fault that never heals. Wrong clocks do not count.
+    pub has_permanent_fault: bool,
     /// Whether most operations are reads.
     pub reads_mostly: bool,
     /// The history for exports, if the run shows it.
@@ -103,13 +106,11 @@ pub fn around(
     // Complete the outcome with what the clients and the checks of facts have seen.
     note_refusals(&mut run, cluster);
     // A fixed number or list of operations must not count the reads that the recovery has added.
-    let clients = job.clients.as_ref();
-    let is_fixed =
-        clients.is_some_and(|clients| clients.operations > 0 || clients.written.is_some());
-    if is_fixed && run.recovery.scope == Scope::Keys {
+    if is_fixed(job) && run.recovery.scope == Scope::Keys {
         run.recovery.uncount(&mut output.outcome.counts);
     }
     judge_forgotten_votes(&mut output, &run);
+    doubt_missing_writes(&mut output.outcome, &run);
     explain(&mut output.outcome, &run);
 
     // Drop the final reads and the other tasks from the written operations. Clients add them by themselves, wherever
@@ -130,9 +131,14 @@ pub fn around(
     output
 }
 
+/// Whether the scenario gives the number of the operations, or lists them.
+fn is_fixed(job: &Job<'_>) -> bool {
+    job.clients.as_ref().is_some_and(|clients| clients.operations > 0 || clients.written.is_some())
+}
+
 /// Builds the state with which the clients of this job start.
 fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
-    let Load { workload, topology, accounts, balance, .. } = load(job);
+    let Load { workload, topology, accounts, balance, consistency, .. } = load(job);
 
     // The last attempt of a task must have time to end before the recovery time does.
     let settle = job.settle.unwrap_or(RECOVERY);
@@ -149,7 +155,14 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
     // each form of the load must meet both.
     let flip = if cluster.has_libraries() { job.seed / 32 % 2 } else { 0 };
 
+    let has_permanent_fault = job.plan.strikes.iter().any(|planned| {
+        let kind = planned.fault.kind();
+        let stays = kind.lasts() && kind.disturbs() != Disturbs::Clock;
+        planned.lasts == Lasts::Forever && stays
+    });
+
     let mut run = Run {
+        has_permanent_fault,
         last_try,
         recovery: Recovery::new(scope(job, workload, cluster), workload, accounts, last_try),
         bank: Bank::new(balance),
@@ -164,6 +177,8 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
         ..Run::default()
     };
     run.recovery.must_all_serve = cluster.must_all_serve();
+    run.recovery.survival = Survival::new(workload, consistency);
+    run.recovery.half_time = job.plan.heal + Span(settle.0 / 2);
 
     // Give the checks of facts what they must know about the scenario.
     run.facts.leaders.election = cluster.election();
@@ -202,12 +217,45 @@ fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
         && network.corrupt.0 == 0
         && faults.iter().all(|planned| planned.lasts != Lasts::Forever);
     let has_faults = !faults.is_empty() || !job.plan.messages.is_empty();
-    let has_keys = workload == Workload::LinKv || workload.has_transactions();
+    let reads_keys = match workload {
+        // Without faults, a fixed list of operations has the reads that its author wants.
+        Workload::LinKv => has_faults || !is_fixed(job),
+        other => other == Workload::Bank || other.has_transactions(),
+    };
     match cluster.must_recover() {
         true => Scope::All,
-        false if heals && (workload == Workload::Bank || has_keys && has_faults) => Scope::Keys,
+        false if heals && reads_keys => Scope::Keys,
         false => Scope::Nothing,
     }
+}
+
+/// Leaves a claim open if the final reads lack a write of a transaction, but could not show that it is lost. It
+/// then does not count as lost. A fault that never heals excuses this.
+fn doubt_missing_writes(outcome: &mut Outcome, run: &Run) {
+    let survival = &run.recovery.survival;
+    let has_failed =
+        outcome.finding(FINAL_READS).is_some_and(|finding| finding.verdict == Verdict::Broken);
+    if !has_failed && survival.count_lost() > Some(0) {
+        outcome.counts.remove("lost-writes");
+    }
+    if outcome.verdict() == Verdict::Broken || run.facts.terms.has_endless_fault {
+        return;
+    }
+
+    let first = |fate| survival.keys().find_map(|key| survival.describe(key, fate));
+
+    let why = if let Some(write) = first(Fate::Doubtful) {
+        format!(
+            "{write}, but the key ended with an earlier value. The isolation level allows that order of the writes; \
+             the workload txn-list-append can show whether writes are lost"
+        )
+    } else if let Some(write) = first(Fate::Lost).filter(|_| run.recovery.is_untried(FINAL_READS)) {
+        format!("{write}, but the final reads had not shown it when the run ended; raise `settle`")
+    } else {
+        return;
+    };
+    let why = format!("in seed {}, {why}", run.seed);
+    outcome.open_claims.push(Claim::open(Source::Runs, "acknowledged writes survive", &why));
 }
 
 /// Corrects the outcome for votes that a restart has hidden. A program can crash after it has stored the outcome of a
