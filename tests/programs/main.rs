@@ -32,6 +32,8 @@
 //! | [`python`] | the rules of the module for Python |
 //! | [`starts`] | tapes, copies of machines, and shared starts |
 //! | [`stores`] | `put` and `get` with generated stores |
+//! | [`survival`] | lost and late writes of transactions; nodes that refuse while they start |
+//! | [`set_up`] | wrong addresses, names and durations; programs that spin |
 //! | [`verdicts`] | the laws of verdicts with a tiny server; skipped tests and weaker engines |
 //! | [`broken`] | programs that do not work |
 //! | [`safety`] | who may start a program, and that none outlives the command |
@@ -68,9 +70,11 @@ mod reports;
 mod room;
 mod safety;
 mod servers;
+mod set_up;
 mod stacks;
 mod starts;
 mod stores;
+mod survival;
 mod terminals;
 mod verdicts;
 mod workloads;
@@ -209,6 +213,8 @@ fn main() -> ExitCode {
         causes::all(),
         terminals::all(),
         stores::all(),
+        survival::all(),
+        set_up::all(),
         algorithms::all(),
         hosts::all(),
         jobs::all(),

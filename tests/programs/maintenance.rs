@@ -13,6 +13,7 @@ pub fn all() -> Vec<Test> {
         Native an_excused_exit_shows_its_last_line,
         Native a_departure_survives_a_kill_at_any_time,
         Native long_a_departure_excuses_no_other_failure,
+        Native a_departure_that_hangs_in_some_runs_names_its_seed,
         Native long_a_swarm_draws_actions_and_restarts_the_cluster,
         Native long_only_one_pattern_attacks_the_first_start,
     ]
@@ -124,6 +125,20 @@ fn long_a_departure_excuses_no_other_failure() {
         write(&room, &service, &[&faults, &leave]);
         assert_eq!(result(&room, "")["verdict"], verdict, "{service}; {leave}");
     }
+}
+
+/// The action succeeds only if it comes before the service has marked itself as stuck.
+fn a_departure_that_hangs_in_some_runs_names_its_seed() {
+    let room = Room::new();
+    let faults = "faults = [{ at = '1s..3s', command = { nodes = 'web-2', run = 'leave' } }]";
+    write(&room, "sleep 2; : > stuck", &[faults, &action("test ! -e stuck", "replace-disk")]);
+
+    let result = result(&room, "--seeds 6");
+    let mut claims = result["claims"].as_array().expect("a list").iter();
+    let claim = claims.find(|claim| claim["name"] == "changes of members end").expect("a claim");
+    assert_eq!(result["verdict"], "not-judged");
+    has(&claim["why"].to_string(), &[&format!("in seed {}", claim["seed"])]);
+    assert_ne!(room.run("--allow sh run s.toml --seeds 6 --strict").code, Some(0));
 }
 
 const CLUSTER: &str = r#"

@@ -3,6 +3,7 @@
 //! | module | its job |
 //! |---|---|
 //! | `scheduler` `slice` | which thread runs next; what happens while it runs |
+//! | `spins` | names a thread that keeps its machine from resting |
 //! | `instructions` | the instructions that read the real world without a call |
 //! | `thread` `process` `signals` | threads and what they wait for; processes; the way of a signal |
 //! | `jobs` `stops` | the start and the end of the programs of the machine; stopped processes |
@@ -61,6 +62,7 @@ pub mod signals;
 mod slice;
 mod snapshot;
 pub mod socket;
+mod spins;
 pub mod status;
 mod stops;
 pub mod thread;

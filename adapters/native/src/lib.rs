@@ -88,6 +88,17 @@ pub const MOST_CALL_LOG: usize = 8 << 20;
 #[doc(hidden)]
 pub const LONGEST_RULE: usize = 1 << 20;
 
+/// Gets the name of a machine, and its busiest thread.
+type SpinWatcher = Box<dyn Fn(&str, &ThreadReport) + Send + Sync>;
+
+static SPIN_WATCHER: std::sync::OnceLock<SpinWatcher> = std::sync::OnceLock::new();
+
+/// Sets what is called when a machine has used much real CPU time without a moment of rest, even during a turn.
+#[doc(hidden)]
+pub fn watch_spins(watcher: SpinWatcher) {
+    let _ = SPIN_WATCHER.set(watcher);
+}
+
 /// What a machine runs.
 #[derive(Clone, Debug, Hash)]
 pub struct Command {
@@ -188,6 +199,10 @@ pub struct Turn {
     /// With [`End::NeverWaits`]: the loop that may only have waited. See [`Machine::interrupt_loops`].
     #[doc(hidden)]
     pub endless_loop: Option<Loop>,
+    /// The busiest thread, each time that the machine has done much work without a moment of rest. This counts only
+    /// simulated work, so it does not depend on the host.
+    #[doc(hidden)]
+    pub spinning: Option<Box<ThreadReport>>,
     /// When it needs the next turn even without input, on its monotonic clock.
     pub wake: Option<u64>,
     /// Why it gets no further turn.

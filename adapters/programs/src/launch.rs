@@ -10,7 +10,7 @@
 //! | `output` `test_counts` | its lines; how many cases a test suite has executed |
 //! | `dump` | copies the simulated disks and the logs of calls into a folder |
 //! | `capture` | records the packets of servers as a pcap file |
-//! | `threads` | says where the threads of a machine wait |
+//! | `threads` `spins` | says where the threads of a machine wait; names one that never does |
 //! | `opened` `watch` | the user's files that a run depends on; how a debugger reaches its machines |
 
 pub mod capture;
@@ -21,6 +21,7 @@ pub mod opened;
 pub mod options;
 pub mod output;
 pub mod program;
+pub mod spins;
 pub mod stage;
 pub mod tape;
 pub mod test_counts;

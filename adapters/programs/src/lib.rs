@@ -34,11 +34,12 @@ pub use workload::operations::{Consistency, Topology, Workload};
 pub use workload::operations::{Delivery, Load};
 #[doc(hidden)]
 pub use {
+    launch::spins::watch_spins,
     launch::tape::free_copies,
     launch::watch::{Scene, Watcher, watch},
     server::{
-        scenario_for, scenario_for_algorithm, scenario_for_terminals, take_costs, violated_rule,
-        watch_first_exits, watch_unpacking,
+        scenario_for, scenario_for_algorithm, scenario_for_terminals, take_costs, take_seen_lines,
+        violated_rule, watch_first_exits, watch_unpacking,
     },
     session::set_replays_violation,
 };

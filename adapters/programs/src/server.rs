@@ -11,6 +11,7 @@ mod runtime;
 mod spec;
 
 pub use runtime::first_exits::watch_first_exits;
+pub use runtime::listing::take_seen_lines;
 pub use runtime::process::Server;
 pub use runtime::real_time_cost::take_costs;
 pub use runtime::repetition::Repetition;
@@ -45,6 +46,7 @@ pub struct Cache {
     answers: Mutex<VecMap<String, rehearsal::Answers>>,
     proofs: Mutex<Vec<(options::Options, Arc<Proofs>)>>,
     first_exits: runtime::first_exits::FirstExits,
+    seen_lines: Mutex<runtime::listing::Seen>,
     spent: Mutex<runtime::real_time_cost::Spent>,
 }
 
@@ -105,6 +107,9 @@ impl Protocol for Server {
                 };
                 adapter.with_proofs = runtime::with_proofs;
                 adapter.services = Some(|options| groups::services(base_options(options)));
+                adapter.misfit = |options, nodes| {
+                    base_options::<options::Options>(options).check_with_nodes(nodes).err()
+                };
                 adapter.has_roles =
                     |options| base_options::<options::Options>(options).has_leaders();
 

@@ -59,7 +59,7 @@ fn run_with(
 
     // Start the JUnit report early, so that it exists however the command ends.
     app.junit.expect(cli.command.operands());
-    handle_signals(&app, matches!(cli.command, Command::Replay(_)));
+    handle_signals(&app, &cli.command);
     app.junit.start();
 
     // Run the command. If it panics, report that and keep the exit code of the report.
@@ -108,10 +108,15 @@ fn prepare(app: &App, mut cli: Cli) -> Result<Command, String> {
 }
 
 /// The second Ctrl-C ends the process, in case the first one takes long. A replay or a build has nothing to keep.
-fn handle_signals(app: &App, is_replay: bool) {
+fn handle_signals(app: &App, command: &Command) {
+    let is_replay = matches!(command, Command::Replay(_));
+    let is_run = matches!(command, Command::Run(_));
     let stop = app.stop.clone();
     let junit = app.junit.clone();
     let exit = move || {
+        if is_run {
+            user_programs::show_seen_lines();
+        }
         let _ = junit.finish(Exit::Interrupted.code());
         std::process::exit(Exit::Interrupted.code().into());
     };

@@ -9,7 +9,7 @@ use crate::cli::output::measures_file::Measures;
 use crate::cli::output::progress::Progress;
 use crate::cli::output::{expect_between, invocation, single_run, summary, terminal, warnings};
 use crate::cli::runs::time_limit::Deadline;
-use crate::cli::runs::{campaign, determinism_check};
+use crate::cli::runs::{campaign, determinism_check, user_programs};
 use crate::cli::select::protocol_names;
 use crate::cli::select::scenario_files::{self, Source};
 use crate::cli::select::variants::{self, Member};
@@ -376,6 +376,12 @@ impl Batch<'_> {
         let how_far = format!("after {} of {count} runs", summary.seeds.run);
         if summary.seeds.run < count {
             app.junit.skip(&member.name(), &format!("stopped {how_far}"));
+        }
+
+        // Take the lines in any case, so that they cannot appear under the next scenario.
+        match summary.seeds.run {
+            0 => user_programs::show_seen_lines(),
+            _ => drop(user_programs::take_seen_lines()),
         }
 
         if app.is_stopped() {

@@ -39,16 +39,16 @@ pub fn allow(cli: &Cli) {
     crate::cli::output::invocation::repeat_allowed(&allowed);
 }
 
-/// Shows how far an image is unpacked, and the first exit of a service that fails at its start.
+/// Shows how far an image is unpacked, the first exit of a service that fails at its start, and a program that spins.
 #[cfg(feature = "programs")]
 pub fn show_progress(quiet: bool) {
     use crate::cli::output::terminal;
     if !quiet {
         // The line may have a progress bar.
         let clear = if terminal::redraws() { "\r\x1b[2K" } else { "" };
-        programs::watch_first_exits(Box::new(move |text| {
-            terminal::note(&format!("{clear}{text}"))
-        }));
+        let show = move |text: &str| terminal::note(&format!("{clear}{text}"));
+        programs::watch_first_exits(Box::new(show));
+        programs::watch_spins(Box::new(show));
     }
     let counter = std::sync::OnceLock::new();
     programs::watch_unpacking(Box::new(move |what, done, all| {
@@ -58,6 +58,13 @@ pub fn show_progress(quiet: bool) {
             false => counter.clear(),
         }
     }));
+}
+
+/// Shows the lines that the nodes of unfinished runs have printed, because no report will.
+pub fn show_seen_lines() {
+    for line in take_seen_lines() {
+        crate::cli::output::terminal::note(&line);
+    }
 }
 
 /// Whether a protocol cannot run with its default options.
@@ -94,7 +101,7 @@ pub fn has_packets(options: &protocols::Options) -> bool {
 #[cfg(feature = "programs")]
 pub use programs::{
     capture_packets, free_copies, is_building, is_stuck, scenario_for, scenario_for_algorithm,
-    seal, set_replays_violation, take_costs,
+    seal, set_replays_violation, take_costs, take_seen_lines,
 };
 
 #[cfg(not(feature = "programs"))]
@@ -113,6 +120,9 @@ mod without_programs {
         Err("this program was built without the feature `programs`".into())
     }
     pub fn free_copies() {}
+    pub fn take_seen_lines() -> Vec<String> {
+        Vec::new()
+    }
     pub fn take_costs() -> Option<String> {
         None
     }

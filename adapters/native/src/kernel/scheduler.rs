@@ -1,6 +1,7 @@
 //! Chooses the thread that runs next. It can change before and after each call, and at breakpoints.
 
 use super::clock::Deadline;
+use super::spins::Effort;
 use super::thread::{State, Thread, Wait};
 use super::{Id, Kernel, Result};
 use crate::abi::{EAGAIN, EINTR, ENOENT, Error};
@@ -67,6 +68,7 @@ pub struct Scheduler {
     pub(super) work: u64,
     /// A second of virtual time, and the ticks of real work in it.
     pub(super) ticks: (u64, u64),
+    pub(super) effort: Effort,
     runnable: Vec<Id>,
 }
 
@@ -83,6 +85,7 @@ impl Scheduler {
             slices: 0,
             work: 0,
             ticks: (0, 0),
+            effort: Effort::default(),
             runnable: Vec::new(),
         }
     }
@@ -125,6 +128,7 @@ impl Kernel {
                     continue;
                 }
                 self.note_pause();
+                self.note_rest();
                 if next_event > end_of_turn {
                     return Some(next_event);
                 }

@@ -98,8 +98,9 @@ impl Kernel {
                 self.scheduler.work += SPIN_WORK;
                 self.move_in_loop(length);
             }
-            SliceEnd::Machine => {}
+            SliceEnd::Machine => return,
         }
+        self.count_slice(work);
     }
 
     /// Takes fewer steps than this. If a loop always rested at the same place, it might always hold a lock there.
@@ -166,6 +167,7 @@ impl Kernel {
                         search_steps = Some(STEPS_PER_TICK * ticks as usize);
                         next_search = 2 * ticks;
                     }
+                    self.count_tick();
                     self.check_limits(ticks);
                 }
                 Stop::Signal(signal) if real.has_faulted(signal) => return SliceEnd::Fault(signal),

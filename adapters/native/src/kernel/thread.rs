@@ -4,6 +4,7 @@
 
 use super::clock::Deadline;
 use super::instructions::CounterReads;
+use super::spins::Effort;
 use super::{Id, Kernel, Result};
 use crate::ThreadReport;
 use crate::abi::*;
@@ -49,6 +50,7 @@ pub struct Thread {
     pub spin: Option<Spin>,
     /// Its share of the work that the scheduler has counted since all threads waited.
     pub busy_slices: u64,
+    pub effort: Effort,
     /// The arguments of the current call, if the log has shown that it waits.
     pub logged_arguments: Option<Vec<String>>,
 }
@@ -117,6 +119,7 @@ impl Thread {
             naps: 0,
             spin: None,
             busy_slices: 0,
+            effort: Effort::default(),
             logged_arguments: None,
         }
     }

@@ -11,6 +11,7 @@
 //! | `shared_start` `repetition` `real_time_cost` | the start that seeds share; which runs are repeated; where the time goes |
 //! | `executions` `rehearsal` | the runs behind one result; what only a run without faults can show |
 //! | `coverage` `first_exits` | how much a run has tested; early notice of a failed start |
+//! | `listing` | the limit of a run that only lists log lines; what an interrupted command shows of them |
 //! | `rules` | the rules that programs state |
 //! | `run_state` | what the machines of a run share, and what they add to its result |
 
@@ -24,6 +25,7 @@ pub mod executions;
 pub mod first_exits;
 pub mod kernel_choices;
 mod life_cycle;
+pub mod listing;
 mod log;
 mod operator;
 pub mod process;

@@ -2,6 +2,7 @@
 
 use super::connection_faults::{Fate, Released};
 use super::life_cycle::Status;
+use super::listing;
 use super::process::{Ctx, Stop, Wake};
 use super::real_time_cost::Cost;
 use super::rules::Line;
@@ -446,6 +447,7 @@ impl Computer {
             turn.wake = None;
         }
         self.collect_evidence(&mut turn, ctx);
+        self.obstacle = self.obstacle.take().or(listing::see_turn(&turn, ctx));
 
         // Send the packets, and wake up when a held message or a program is due.
         self.send(std::mem::take(&mut turn.packets), ctx);

@@ -78,6 +78,10 @@ impl Statements {
         self.other_lines.iter().any(|(index, at)| is_asked(index) && *at >= since)
     }
 
+    pub fn count_kinds(&self) -> usize {
+        self.kinds.len()
+    }
+
     /// An example of each kind, in the order of their first lines.
     pub fn list(&self) -> Vec<String> {
         let mut all = Vec::from_iter(self.kinds.values());

@@ -2,7 +2,7 @@
 
 use super::RunState;
 use crate::server::runtime::operator::Membership;
-use crate::server::runtime::requests;
+use crate::server::runtime::{listing, requests};
 use crate::server::spec::patterns::Statement;
 use crate::server::spec::policy::{Readiness, Then};
 use crate::server::spec::roles::Roles;
@@ -46,6 +46,16 @@ pub struct Suspect {
     pub details: Option<Reason>,
 }
 
+/// Ends a run that only lists the lines of its nodes. It has checked nothing, so its limit is no failure.
+fn cut_short(why: &str, outcome: &mut Outcome) {
+    for finding in &mut outcome.findings {
+        finding.verdict = Verdict::NotJudged;
+        finding.why = "the run ended early, because a program never waits".into();
+        (finding.at, finding.step) = (None, None);
+    }
+    outcome.notes.add(why, None);
+}
+
 impl RunState {
     /// Completes the outcome and the trace of a run that has ended.
     pub fn conclude(mut self, RunOutput { outcome, trace, .. }: &mut RunOutput) {
@@ -87,7 +97,9 @@ impl RunState {
         self.doubt_exits(outcome);
         self.add_open_claims(outcome);
         self.doubt_departures(outcome);
+        listing::publish(&self.evidence.statements);
         match self.complaint(outcome) {
+            Some(complaint) if self.listing.is_cut_short() => cut_short(&complaint.why, outcome),
             Some(complaint) => self.leave_undecided(complaint, outcome),
             None => {
                 for note in self.notes() {
@@ -178,7 +190,35 @@ impl RunState {
             outcome.finding("no-panic").is_some_and(|finding| finding.verdict == Verdict::Broken);
         let owed =
             self.evidence.owed.clone().filter(|_| !(has_crashed && self.settings.is_application));
-        self.evidence.given_up.clone().or(owed)
+        self.evidence.given_up.clone().or(owed).or_else(|| self.unreached_store(outcome))
+    }
+
+    /// Complains if no request has arrived at any node, although the servers were up. The clients then have a wrong
+    /// address, and their failures say nothing about the store.
+    fn unreached_store(&self, outcome: &Outcome) -> Option<Complaint> {
+        let has_failed =
+            |name| outcome.finding(name).is_some_and(|finding| finding.verdict == Verdict::Broken);
+        let are_up = self.nodes.iter().all(|past| past.is_ready() || past.has_ended())
+            && !self.run.has_permanent_fault
+            && !has_failed("no-panic")
+            && !has_failed(NODES_RECOVER.name);
+        let has_arrived = self.ports.links.iter().any(|[from, _]| from.is_client());
+        if self.first_call.is_none() || self.has_served || has_arrived || !are_up {
+            return None;
+        }
+
+        let place = if self.settings.has_http_client { "`put` and `get`" } else { "the client" };
+        let mut why = format!(
+            "no request of a client reached a node; check the host and the port in {place}"
+        );
+        if let Some((node, port)) = self.ports.opened.first() {
+            why += &format!(". {node} has opened {port}");
+        }
+        let mut reason = Reason::from(why);
+        reason
+            .remarks
+            .extend(self.run.clients.last_error.iter().map(|error| format!("Last error: {error}")));
+        Some(reason.to_string().into())
     }
 
     /// Makes a run undecided that did not follow its scenario.
@@ -224,10 +264,20 @@ impl RunState {
         (!self.has_faults).then(|| format!("This is undecided, because {node} {what}"))
     }
 
-    /// Nothing is demanded of a node that leaves. If it never has left, the run is no evidence.
+    /// Nothing is demanded of a node that leaves. If it never has left, the run is no evidence, and other runs do not
+    /// make up for that: a change that hangs in some runs is a likely bug.
     fn doubt_departures(&self, outcome: &mut Outcome) {
         for (node, past) in (0..).map(NodeId).zip(&self.nodes) {
             let Membership::Leaving(action) = &past.membership else { continue };
+            if outcome.verdict() < Verdict::Unknown && !self.run.has_permanent_fault {
+                let why = format!(
+                    "in seed {}, the action {action} of {node} had not succeeded by the middle of `settle`, although \
+                     all faults had healed. Replay that seed; if the action is only slow, raise `settle`",
+                    outcome.seed
+                );
+                outcome.open_claims.push(Claim::open(Source::Runs, "changes of members end", &why));
+            }
+
             for finding in
                 outcome.findings.iter_mut().filter(|finding| finding.verdict == Verdict::Holds)
             {
