@@ -70,6 +70,7 @@ pub struct RunState {
     /// From when random faults can occur.
     started_at: Option<Time>,
     pub(super) operator: Operator,
+    pub(super) listing: super::listing::Listing,
     pub(super) ports: ports::Ports,
     /// The number of lines that were typed.
     pub(super) typed: u64,
@@ -189,6 +190,9 @@ impl Cluster for Servers {
     }
     fn is_open(&self) -> bool {
         with(|shared| shared.is_open())
+    }
+    fn is_ready(&self, node: NodeId) -> bool {
+        with(|shared| shared.nodes[node.index()].is_ready())
     }
     fn has_libraries(&self) -> bool {
         true
