@@ -216,6 +216,10 @@ pub struct Outcome {
     #[serde(skip)]
     #[doc(hidden)]
     pub known_failures: Vec<(String, Finding)>,
+    /// The entries that have occurred together with a new failure of their property, which therefore counts.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub known_beside_new: Vec<String>,
     /// What the run has left untested, besides properties.
     #[serde(skip)]
     #[doc(hidden)]

@@ -1,6 +1,7 @@
 //! The facts of a violation. Each part of a run adds those that it knows, and they are put into words last.
 
 use crate::outcome::{Finding, LIKELY_CAUSE, Outcome};
+use crate::time::Time;
 use std::fmt;
 
 pub(crate) const OUTPUT: &str = ". Its output:";
@@ -17,6 +18,15 @@ pub struct Reason {
     pub output: Option<Output>,
     /// The number of failed cases, if the program is a test suite that counts them.
     pub failed_cases: u64,
+    /// The number of its failures that belong to no case, such as a failed build or a timeout of the whole suite.
+    #[doc(hidden)]
+    pub failures_outside_cases: u64,
+    /// The program kept running after this many of its lines, so they do not say why it has failed.
+    #[doc(hidden)]
+    pub outlived_lines: usize,
+    /// The later failures of the same test stage, each with its time. A report shows one only if the first is known.
+    #[doc(hidden)]
+    pub later: Vec<(Time, Reason)>,
     /// The signal and the stack of a process that has crashed.
     pub crash: Option<String>,
     /// Each is a part of a sentence.
@@ -56,8 +66,13 @@ impl Reason {
     /// Adds the words and the facts of another one.
     pub fn append(&mut self, mut other: Reason) {
         self.what += &other.what;
-        self.output = other.output.or(self.output.take());
+        if other.output.is_some() {
+            self.output = other.output;
+            self.outlived_lines = other.outlived_lines;
+        }
         self.failed_cases += other.failed_cases;
+        self.failures_outside_cases += other.failures_outside_cases;
+        self.later.append(&mut other.later);
         self.crash = other.crash.or(self.crash.take());
         self.likely_causes.append(&mut other.likely_causes);
         self.remarks.append(&mut other.remarks);

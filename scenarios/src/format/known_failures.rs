@@ -24,7 +24,7 @@ pub struct Accepted {
     /// The fingerprint of the failure: the six hexadecimal digits at the end of the name of its failure file.
     pub fingerprint: Option<String>,
     /// Text that the description of the violation must contain. If that includes a program's output, only the lines
-    /// from its last error on are searched.
+    /// from its last error on are searched, and none after which the program kept running.
     pub message: Option<String>,
     /// Text that some node must have logged before the violation.
     pub log: Option<String>,

@@ -14,44 +14,68 @@ use sim_core::reason::{Output, Reason};
 use sim_core::trace::{Trace, TraceEffect};
 use sim_core::{Time, stored_text};
 use std::cell::LazyCell;
+use std::collections::BTreeSet;
 
 impl Accepted {
     /// Whether this entry matches a violation, apart from its keys `log` and `cases`.
-    fn describes(&self, finding: &Finding, outcome: &Outcome) -> bool {
-        let Finding { property, why, .. } = finding;
-        let has_print = |print: &String| print.eq_ignore_ascii_case(&fingerprint(property, why));
+    fn describes(&self, property: &str, reason: &Reason) -> bool {
+        let has_print = |print: &String| {
+            print.eq_ignore_ascii_case(&fingerprint(property, &reason.to_string()))
+        };
         let has_message = |message: &String| {
-            stored_text::quotes(
-                &without_circumstances(outcome.reason(finding)).to_string(),
-                message,
-            )
+            stored_text::quotes(&without_circumstances(reason.clone()).to_string(), message)
         };
 
-        self.property == *property
+        self.property == property
             && self.fingerprint.as_ref().is_none_or(has_print)
             && self.message.as_ref().is_none_or(has_message)
     }
 }
 
-/// A program has survived what it wrote before its last error. But a suite prints each of its failed cases.
+/// A program has survived the lines after which it kept running, and what it wrote before its last error. But a suite
+/// prints each of its failures when it occurs.
 fn without_circumstances(mut reason: Reason) -> Reason {
     reason.threads.clear();
     reason.remarks.clear();
     reason.likely_causes.clear();
 
-    if let Some(Output(lines)) = reason.output.as_mut().filter(|_| reason.failed_cases == 0) {
+    let is_suite = reason.failed_cases > 0 || reason.failures_outside_cases > 1;
+    if let Some(Output(lines)) = reason.output.as_mut().filter(|_| !is_suite) {
+        lines.retain(|(number, _)| *number > reason.outlived_lines);
         let last_error = lines.iter().rposition(|(_, line)| logs::weight(line) == Weight::Error);
         lines.drain(..last_error.unwrap_or(lines.len().saturating_sub(1)));
     }
     reason
 }
 
+/// Whether these entries, which all match a violation, account for each failure in it. One outside of the cases of a
+/// suite needs an entry of its own, because `cases` only allows test cases to fail.
+fn cover(entries: &[(&String, &Accepted)], reason: &Reason) -> bool {
+    let mut cases = Vec::from_iter(entries.iter().map(|(_, entry)| u64::from(entry.cases)));
+    cases.sort_unstable();
+    let Some(left) = cases.get(reason.failures_outside_cases as usize..) else { return false };
+    !entries.is_empty() && left.iter().sum::<u64>() >= reason.failed_cases
+}
+
+/// The failures behind a finding, each with its time. A stage of tests has one for each command that failed.
+fn failures_of(outcome: &Outcome, finding: &Finding) -> Vec<(Option<Time>, Reason)> {
+    let mut first = outcome.reason(finding);
+    let later = std::mem::take(&mut first.later);
+
+    let mut all = vec![(finding.at, first)];
+    all.extend(later.into_iter().map(|(at, reason)| (Some(at), reason)));
+    all
+}
+
 /// Whether a violation of this run can turn out to be known. It starts no run.
 pub(crate) fn may_have(runner: &Runner<'_>, outcome: &Outcome) -> bool {
+    let is_described = |finding: &Finding, entry: &Accepted| {
+        let failures = failures_of(outcome, finding);
+        failures.iter().any(|(_, reason)| entry.describes(&finding.property, reason))
+    };
     let mut violations =
         outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
-    violations
-        .any(|finding| runner.known_failures().any(|(_, entry)| entry.describes(finding, outcome)))
+    violations.any(|finding| runner.known_failures().any(|(_, entry)| is_described(finding, entry)))
 }
 
 /// Moves the violations that the scenario accepts to the known failures of the outcome. Without a trace, the run is
@@ -72,28 +96,42 @@ pub(crate) fn set_aside(
         let job = case.job(Extras { trace: true, ..Extras::default() });
         runner.entry().run(&job).trace.unwrap_or_default()
     });
+    let is_logged = |part: &str, at| has_line(trace.unwrap_or_else(|| &repeated), part, at);
 
     let mut known = Vec::new();
-    for finding in &outcome.findings {
-        if finding.verdict != Verdict::Broken || !counts(finding, &runner.scenario.expect) {
+    for (place, finding) in outcome.findings.clone().into_iter().enumerate() {
+        if finding.verdict != Verdict::Broken || !counts(&finding, &runner.scenario.expect) {
             continue;
         }
 
-        // Find the entries that match this violation.
-        let is_logged = |part: &String| has_line(trace.unwrap_or_else(|| &repeated), part, finding);
-        let mut entries = Vec::from_iter(runner.known_failures());
-        entries.retain(|(_, entry)| {
-            entry.describes(finding, outcome) && entry.log.as_ref().is_none_or(is_logged)
-        });
+        // Find the entries that match its failures, and the first failure that they do not account for.
+        let mut names = BTreeSet::new();
+        let mut first_new = None;
+        for (at, reason) in failures_of(outcome, &finding) {
+            let mut entries = Vec::from_iter(runner.known_failures());
+            entries.retain(|(_, entry)| {
+                entry.describes(&finding.property, &reason)
+                    && entry.log.as_ref().is_none_or(|part| is_logged(part, at))
+            });
+            names.extend(entries.iter().map(|(name, _)| (*name).clone()));
 
-        // Accept it only if they together cover all failed cases of a test suite.
-        let cases: u64 = entries.iter().map(|(_, entry)| u64::from(entry.cases)).sum();
-        if cases >= outcome.reason(finding).failed_cases {
-            known.extend(entries.into_iter().map(|(name, _)| (name.clone(), finding.clone())));
-        } else if !entries.is_empty() {
-            let note = "more test cases failed than [known-failures] accepts; list the others, or \
-                 raise `cases`";
-            outcome.notes.add(note, None);
+            if first_new.is_none() && !cover(&entries, &reason) {
+                if !entries.is_empty() {
+                    outcome.notes.add(why_not_covered(&reason), None);
+                }
+                first_new = Some((at, reason));
+            }
+        }
+
+        // Accept the violation only if nothing in it is new. Otherwise let it describe the new failure.
+        match first_new {
+            None => known.extend(names.into_iter().map(|name| (name, finding.clone()))),
+            Some(_) if names.is_empty() => {}
+            Some((at, reason)) => {
+                outcome.known_beside_new.extend(names);
+                outcome.findings[place].at = at;
+                outcome.set_reason(place, reason);
+            }
         }
     }
 
@@ -103,8 +141,17 @@ pub(crate) fn set_aside(
     }
 }
 
-fn has_line(trace: &Trace, part: &str, violation: &Finding) -> bool {
-    let end = violation.at.unwrap_or(Time::NEVER);
+fn why_not_covered(reason: &Reason) -> &'static str {
+    if reason.failures_outside_cases > 0 {
+        "beside a known failure, a test suite failed outside of its cases, for example by a timeout or a failed build"
+    } else {
+        "more test cases failed than [known-failures] accepts; list the others, or raise `cases`"
+    }
+}
+
+/// Whether a line has this part before the time of a violation.
+fn has_line(trace: &Trace, part: &str, at: Option<Time>) -> bool {
+    let end = at.unwrap_or(Time::NEVER);
     let steps = trace.steps.iter().take_while(|step| step.at <= end);
 
     let mut effects = steps.flat_map(|step| &step.effects);

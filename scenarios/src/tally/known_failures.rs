@@ -5,12 +5,12 @@ use serde::{Deserialize, Serialize};
 use sim_core::judge::{Claim, Source};
 use sim_core::known_failure::KnownFailure;
 use sim_core::outcome::Outcome;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) struct Occurrences {
-    /// The number of runs with any of them.
+    /// The number of runs in which any of them was accepted.
     pub runs: u64,
     /// By name: the number of runs, and their lowest seed.
     by_name: BTreeMap<String, (u64, u64)>,
@@ -18,12 +18,14 @@ pub(super) struct Occurrences {
 
 impl Occurrences {
     pub fn is_empty(&self) -> bool {
-        self.runs == 0
+        self.by_name.is_empty()
     }
 
     pub fn add(&mut self, outcome: &Outcome) {
         self.runs += u64::from(!outcome.known_failures.is_empty());
-        for (name, _) in &outcome.known_failures {
+
+        let accepted = outcome.known_failures.iter().map(|(name, _)| name);
+        for name in BTreeSet::from_iter(accepted.chain(&outcome.known_beside_new)) {
             self.count(name.clone(), 1, outcome.seed);
         }
     }

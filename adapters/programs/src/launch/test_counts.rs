@@ -1,29 +1,19 @@
-//! Reads from the output of a test suite how many cases it has executed.
+//! Reads from the output of a test suite how many cases it has executed, and what has failed.
 //!
 //! The rule: a suite is empty if it prints counts, and no more tests have passed than there are groups. Go and Node.js
 //! count a test as passed even if all its subtests were skipped.
 
-/// Whether these lines have counts of tests, and no case was executed.
-pub fn is_empty_suite(lines: &mut dyn Iterator<Item = &str>) -> bool {
-    let mut counts = Counts::default();
-    lines.for_each(|line| counts.read(line));
+mod failures;
 
-    let groups = counts.groups.saturating_sub(counts.uncounted_groups);
-    counts.passed.is_some_and(|passed| passed <= groups)
-}
+use failures::FailureReader;
+pub use failures::Failures;
 
-/// The number of cases that these lines count as failed.
-pub fn failed_cases(lines: &mut dyn Iterator<Item = &str>) -> u64 {
-    let mut counts = Counts::default();
-    lines.for_each(|line| counts.read(line));
-    counts.failed
-}
-
+/// What the lines of a suite have said so far.
 #[derive(Default)]
-struct Counts {
+pub struct Counts {
     /// None until a line has a count.
     passed: Option<u64>,
-    failed: u64,
+    failures: FailureReader,
     /// The tests that have subtests, and those of them that are not in `passed`.
     groups: u64,
     uncounted_groups: u64,
@@ -31,18 +21,49 @@ struct Counts {
     total: Option<u64>,
     /// The indentation of Go's last result, if it was a pass.
     last_pass: Option<usize>,
+    /// Whether Go has listed the results of the current package, as it does with `-v`.
+    has_listed_package: bool,
 }
 
 impl Counts {
-    fn read(&mut self, line: &str) {
-        let words = line.split([' ', ',', ';', '|', '=', '(', ')']);
+    pub fn read(&mut self, line: &str) {
+        let words = line.split([' ', '\t', ',', ';', '|', '=', '(', ')']);
         let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
         let depth = line.len() - line.trim_start().len();
 
         self.read_groups(&words, depth);
-        self.failed += failed_in(&words).unwrap_or(0);
-        if let Some(count) = self.passed_in(&words) {
+        self.failures.read(line, &words);
+        if let Some(count) = self.passed_in_go(&words).or_else(|| self.passed_in(&words)) {
             *self.passed.get_or_insert(0) += count;
+        }
+    }
+
+    /// Whether the lines have counts of tests, and no case was executed.
+    pub fn is_empty_suite(&self) -> bool {
+        let groups = self.groups.saturating_sub(self.uncounted_groups);
+        self.passed.is_some_and(|passed| passed <= groups)
+    }
+
+    pub fn failures(&self) -> Failures {
+        self.failures.found()
+    }
+
+    /// The number of passed tests that a line of Go reports. Without `-v`, a package that passes counts as one.
+    fn passed_in_go(&mut self, words: &[&str]) -> Option<u64> {
+        match words {
+            ["---", result @ ("PASS:" | "SKIP:"), ..] => {
+                self.has_listed_package = true;
+                Some(u64::from(*result == "PASS:"))
+            }
+            ["testing:", "warning:", "no", "tests", ..] | ["?", _, "[no", "test", "files]"] => {
+                Some(0)
+            }
+            ["ok", _, time, rest @ ..] if is_duration(time) || *time == "cached" => {
+                let is_counted = std::mem::take(&mut self.has_listed_package);
+                let is_empty = rest.ends_with(&["[no", "tests", "to", "run]"]);
+                Some(u64::from(!is_counted && !is_empty))
+            }
+            _ => None,
         }
     }
 
@@ -63,15 +84,12 @@ impl Counts {
     /// The number of passed tests that a line with these words reports. None if it is no line of counts.
     fn passed_in(&mut self, words: &[&str]) -> Option<u64> {
         match words {
-            // Jest, Vitest and Rust; Node.js; Mocha; Go.
+            // Jest, Vitest and Rust; Node.js; Mocha.
             ["Tests:" | "Tests", list @ ..] | ["test", "result:", _, list @ ..] => {
                 passed_in_list(list)
             }
             ["#" | "ℹ", "pass", count] | [count, "passing", _] => number(count),
-            ["---", "PASS:", ..] => Some(1),
-            ["---", "SKIP:", ..]
-            | ["testing:", "warning:", "no", "tests", ..]
-            | ["no", "tests", "ran", "in", ..]
+            ["no", "tests", "ran", "in", ..]
             | ["No", "tests" | "test", .., "exiting", "with", "code", "0"] => Some(0),
 
             // unittest also counts the classes and subtests that it skips, so its marks for passes count too.
@@ -93,25 +111,6 @@ impl Counts {
             _ => None,
         }
     }
-}
-
-fn failed_in(words: &[&str]) -> Option<u64> {
-    let list = match words {
-        ["#" | "ℹ", "fail", count] | [count, "failing"] => return number(count),
-        ["---", "FAIL:", ..] => return Some(1),
-        ["Tests:" | "Tests" | "FAILED", list @ ..] | ["test", "result:", _, list @ ..] => list,
-        [list @ .., "in", time] | [list @ .., "in", time, _] if is_duration(time) => list,
-        _ => return None,
-    };
-
-    // unittest has the number after the word.
-    let mut failed = 0;
-    for pair in list.chunks(2) {
-        if let [count, "failed" | "error" | "errors"] | ["failures" | "errors", count] = pair {
-            failed += number(count)?;
-        }
-    }
-    Some(failed)
 }
 
 /// Reads counts in any order, such as "1 skipped, 2 passed, 1 warning".
@@ -140,8 +139,14 @@ fn is_duration(word: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
+    pub fn read(output: &str) -> super::Counts {
+        let mut counts = super::Counts::default();
+        output.lines().for_each(|line| counts.read(line));
+        counts
+    }
+
     fn is_empty(output: &str) -> bool {
-        super::is_empty_suite(&mut output.lines())
+        read(output).is_empty_suite()
     }
 
     /// Each real output follows a line that says whether the suite has executed `some` cases or `none`.
@@ -156,18 +161,14 @@ mod tests {
     }
 
     #[test]
-    fn each_framework_counts_its_failed_cases() {
-        for output in [
-            "FAILED a.py::test_a - assert 0\n=== 1 failed, 3 passed, 1 error in 0.1s ===",
-            "FAILED (failures=1, errors=1, skipped=4)",
-            "Test Suites: 1 failed, 1 total\nTests:       2 failed, 1 passed, 3 total",
-            " Test Files  1 failed (1)\n      Tests  2 failed | 1 passed (3)",
-            "test result: FAILED. 1 passed; 2 failed; 0 ignored",
-            "--- FAIL: TestA (0.00s)\n--- FAIL: TestB (0.00s)\nFAIL",
-            "# pass 1\n# fail 2",
-            "  1 passing (4ms)\n  2 failing",
-        ] {
-            assert_eq!(super::failed_cases(&mut output.lines()), 2, "{output}");
+    fn go_is_empty_unless_a_package_has_run_tests() {
+        let empty = "ok  \tshop\t0.007s [no tests to run]\n?   \tshop/cmd\t[no test files]\n";
+        let skipped = "--- SKIP: TestA (0.00s)\nPASS\nok  \tshop/db\t0.002s\n";
+        assert!(empty.lines().all(is_empty));
+        assert!(is_empty(&format!("{empty}{skipped}")));
+
+        for passed in ["ok  \tshop/api\t0.004s", "ok  \tshop/api\t(cached)"] {
+            assert!(!is_empty(&format!("{empty}{skipped}{passed}")), "{passed}");
         }
     }
 

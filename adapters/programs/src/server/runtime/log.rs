@@ -4,11 +4,13 @@ use super::process::Ctx;
 use super::rules::Values;
 use crate::json::printable;
 use crate::launch::output::{Lines, is_frame_of_go, is_reason};
-use crate::launch::test_counts::{failed_cases, is_empty_suite};
+use crate::launch::test_counts::{Counts, Failures};
 use crate::workload::facts;
+use native::End;
 use sim_core::logs::{self, Weight};
 use sim_core::reason::Output;
 use sim_core::sorted::VecMap;
+use sim_core::{Span, Time};
 use std::collections::VecDeque;
 
 /// The most characters of a log line, and of one in the last output.
@@ -20,6 +22,11 @@ const FIRST_LINES: usize = 3;
 /// The number of other lines that are kept to look for errors, and of the errors that are quoted from each end.
 const KEPT: usize = 1_000;
 const ERRORS: usize = 2;
+
+/// A program has outlived a line if it still runs this long afterwards. An exit can take a while, because Java waits
+/// about 300 ms for its threads. A signal follows its cause at once.
+const UNTIL_EXIT: Span = Span::millis(500);
+const UNTIL_SIGNAL: Span = Span::millis(50);
 
 /// How pytest, Node.js and Go start the lines about a failed case.
 const RESULTS: [&str; 9] = [
@@ -45,9 +52,22 @@ pub struct Log {
     /// The kept lines, with their numbers. A wrong option comes before the usage, and a panic before the stacks.
     first: Vec<(usize, String)>,
     last: VecDeque<(usize, String)>,
+    /// The times of its recent output, each with the number of the lines before it.
+    recent: VecDeque<(Time, usize)>,
+    /// Only for a test: what all its lines have said about its cases.
+    counts: Option<Box<Counts>>,
+}
+
+/// Whether a signal has ended a program. A shell reports that as a code above 128.
+pub fn is_killed(end: &End) -> bool {
+    !matches!(end, End::Exited(code) if !(129..160).contains(code))
 }
 
 impl Log {
+    pub fn of_test() -> Log {
+        Log { counts: Some(Box::default()), ..Log::default() }
+    }
+
     /// Adds the lines that these bytes finish to the trace, and returns them.
     pub fn add(&mut self, bytes: &[u8], ctx: &mut Ctx<'_>) -> Vec<String> {
         let lines = self.lines.add(bytes).unwrap_or_default();
@@ -55,9 +75,15 @@ impl Log {
         let lines =
             Vec::from_iter(lines.iter().map(|line| printable(&without_colours(line), LOGGED)));
 
+        if !lines.is_empty() {
+            self.see_output(ctx.true_now());
+        }
         for line in &lines {
             self.count += 1;
             ctx.log(line.clone());
+            if let Some(counts) = &mut self.counts {
+                counts.read(line);
+            }
 
             // A stack would push its cause out. Go's frames after a fatal error also look like errors.
             let is_fatal =
@@ -74,6 +100,21 @@ impl Log {
             self.last.drain(..self.last.len().saturating_sub(KEPT));
         }
         lines
+    }
+
+    fn see_output(&mut self, now: Time) {
+        while self.recent.front().is_some_and(|(at, _)| now.since(*at) > UNTIL_EXIT) {
+            self.recent.pop_front();
+        }
+        self.recent.push_back((now, self.count));
+    }
+
+    /// The number of lines after which the program kept running. It has ended now in this way, or not at all.
+    pub fn outlived_lines(&self, end: Option<&End>, now: Time) -> usize {
+        let Some(end) = end else { return self.count };
+        let longest = if is_killed(end) { UNTIL_SIGNAL } else { UNTIL_EXIT };
+        let last_output = self.recent.iter().find(|(at, _)| now.since(*at) <= longest);
+        last_output.map_or(self.count, |(_, earlier_lines)| *earlier_lines)
     }
 
     /// The lines that say the most about its end.
@@ -96,11 +137,11 @@ impl Log {
     }
 
     pub fn has_passed_no_test(&self) -> bool {
-        is_empty_suite(&mut self.last.iter().map(|(_, line)| line.as_str()))
+        self.counts.as_ref().is_some_and(|counts| counts.is_empty_suite())
     }
 
-    pub fn failed_cases(&self) -> u64 {
-        failed_cases(&mut self.last.iter().map(|(_, line)| line.as_str()))
+    pub fn failures(&self) -> Failures {
+        self.counts.as_ref().map(|counts| counts.failures()).unwrap_or_default()
     }
 
     /// The words with which it last said that it could not reach a service.

@@ -170,8 +170,16 @@ impl Rules {
     }
 
     pub fn fail(&mut self, name: &str, reason: Reason, at: Time) {
-        if let Some(state) = self.by_name.get_mut(name) {
-            state.violation.get_or_insert((at, reason));
+        let Some(state) = self.by_name.get_mut(name) else { return };
+        let Some((_, first)) = &mut state.violation else {
+            state.violation = Some((at, reason));
+            return;
+        };
+
+        // Keep the later failures too, because the first may be a known one.
+        let is_same = |kept: &Reason| kept.what == reason.what && kept.output == reason.output;
+        if !is_same(first) && !first.later.iter().any(|(_, later)| is_same(later)) {
+            first.later.push((at, reason));
         }
     }
 

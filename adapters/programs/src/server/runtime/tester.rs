@@ -247,7 +247,7 @@ impl Tester {
         let shell = self.steps.surroundings.shell(&self.steps.commands[command].text);
         let job = computer.spawn_test(&shell, ctx)?;
         self.running
-            .insert(job, Running { command, start, log: Log::default(), is_allowed: false });
+            .insert(job, Running { command, start, log: Log::of_test(), is_allowed: false });
         computer.wake_at(ctx.now(), ctx);
         Ok(())
     }

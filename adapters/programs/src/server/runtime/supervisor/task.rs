@@ -17,6 +17,8 @@ pub struct Task {
     pub log: Log,
     /// A line about the last of its processes that has crashed.
     pub crash: Option<String>,
+    /// The number of its lines that it had outlived when it ended.
+    pub outlived_lines: usize,
     /// How its last attempt failed.
     pub failure: Option<Failure>,
 }
@@ -30,11 +32,13 @@ impl Task {
     pub fn begin(&mut self, job: Job, start: Time) {
         (self.job, self.start, self.log) = (Some(job), start, Log::default());
         self.crash = None;
+        self.outlived_lines = 0;
     }
 
     /// Returns whether it has succeeded.
     pub fn finish(&mut self, end: &End, ctx: &mut Ctx<'_>) -> bool {
         self.log.add(b"\n", ctx);
+        self.outlived_lines = self.log.outlived_lines(Some(end), ctx.true_now());
         (self.job, self.start, self.failure) = (None, ctx.now(), None);
         if *end != End::Exited(0) {
             self.failure = Some(Failure::Ended(end.clone(), self.reason(describe(end))));
@@ -56,6 +60,7 @@ impl Task {
     pub fn reason(&self, what: String) -> Reason {
         let mut reason = Reason::with_output(what, self.log.last_output());
         reason.crash.clone_from(&self.crash);
+        reason.outlived_lines = self.outlived_lines;
         reason
     }
 

@@ -4,14 +4,15 @@ use super::transitions::{self, Ending, Tolerance};
 use super::{CALM, Running, Tester};
 use crate::server::runtime::computer::{Computer, describe, highlight};
 use crate::server::runtime::life_cycle::Status;
+use crate::server::runtime::log::{Log, is_killed};
 use crate::server::runtime::process::{Ctx, Step};
 use crate::server::runtime::rehearsal::{ATTEMPTS, Question};
 use crate::server::runtime::run_state::STARTED;
 use crate::server::spec::steps::Stage;
 use native::End;
-use sim_core::Span;
 use sim_core::reason::Reason;
 use sim_core::sorted::VecMap;
+use sim_core::{Span, Time};
 use std::fmt::Display;
 
 /// The shortest and the longest pause before a command is repeated.
@@ -25,11 +26,22 @@ fn suspect_hang(property: &'static str, ctx: &mut Ctx<'_>) {
 }
 
 /// Describes how a command has ended, with its output. The text continues a sentence that starts with its name.
-fn describe_failure(running: &Running, end: &End) -> Reason {
-    let mut reason =
-        Reason::with_output(format!(" {}", describe(end)), running.log.output_of_test());
+fn describe_failure(running: &Running, end: &End, now: Time) -> Reason {
+    let mut reason = with_failures(format!(" {}", describe(end)), &running.log, Some(end), now);
     reason.values = running.log.values();
-    reason.failed_cases = running.log.failed_cases();
+    reason
+}
+
+/// Adds a command's output to a sentence, and counts the failures in it. `end` is none if the command still runs.
+fn with_failures(what: String, log: &Log, end: Option<&End>, now: Time) -> Reason {
+    let mut reason = Reason::with_output(what, log.output_of_test());
+    reason.outlived_lines = log.outlived_lines(end, now);
+
+    // A failed case does not explain why a suite hangs, or why a signal or `timeout` has ended it.
+    let is_cut_off = end.is_none_or(|end| is_killed(end) || *end == End::Exited(124));
+    let failures = log.failures();
+    reason.failed_cases = failures.cases;
+    reason.failures_outside_cases = failures.outside_cases.max(u64::from(is_cut_off));
     reason
 }
 
@@ -51,7 +63,7 @@ impl Tester {
         let name = self.name(command);
         let tolerance = self.tolerance(running, end);
         let ending = transitions::ending(stage, end, tolerance, ctx.shared.has_faults);
-        let mut reason = describe_failure(running, end);
+        let mut reason = describe_failure(running, end, now);
 
         // Decide whether a hung service may be the cause. One that was never ready is not: it refuses at once, and has
         // let no driver pass.
@@ -228,7 +240,7 @@ impl Tester {
         let reason = match (hung, repeated) {
             (Some(Running { command, log, .. }), _) => {
                 let what = format!("{} did not end {within}", self.name(*command));
-                let mut reason = Reason::with_output(what, log.output_of_test());
+                let mut reason = with_failures(what, log, None, now);
                 reason.threads = computer.threads(ctx.shared);
                 reason
             }
