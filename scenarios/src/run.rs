@@ -318,7 +318,8 @@ impl<'a> Runner<'a> {
         if self.is_benchmark.load(Ordering::Relaxed)
             || expected.any(|name| benchmark::has_measure(name))
         {
-            benchmark::add(case, outcome);
+            let habits = benchmark::Habits::of(self.entry, &case.scenario.clients);
+            benchmark::add(case, habits, outcome);
         } else {
             outcome.requests.calls = Vec::new();
         }

@@ -80,6 +80,7 @@ impl Protocol for Node {
                 adapter.runs_twice = runs_twice;
                 adapter.takes_only_named_faults = true;
                 adapter.has_unknown_messages = true;
+                adapter.has_blocking_clients = true;
 
                 // Only some programs state who leads.
                 adapter.has_roles = |_| false;

@@ -95,6 +95,7 @@ impl Protocol for Server {
             .adapter(|adapter| {
                 adapter.usual_causes = USUAL_CAUSES;
                 adapter.starts_slowly = true;
+                adapter.has_blocking_clients = true;
 
                 // These hooks read or change the section `[server]`.
                 adapter.choices =

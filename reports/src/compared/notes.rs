@@ -140,11 +140,11 @@ fn timeouts(compared: &Compared) -> Option<String> {
     };
 
     match (shared("clients.timeout"), shared("clients.patience")) {
-        (Some(timeout), Some(patience)) => {
+        (Some(timeout), Some(patience)) if timeout != patience => {
             Some(format!("retry after {timeout}, and give up after {patience}"))
         }
         (Some(timeout), None) => Some(format!("retry after {timeout}")),
-        (None, Some(patience)) => Some(format!("give up after {patience}")),
+        (_, Some(patience)) => Some(format!("give up after {patience}")),
         (None, None) => None,
     }
 }

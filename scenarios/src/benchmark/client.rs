@@ -1,7 +1,7 @@
 //! The requests of one client, and what is usual for them.
 
 use super::clock::Clock;
-use super::{is_answered, median};
+use super::{Habits, is_answered, median};
 use crate::format::Scenario;
 use crate::run::Case;
 use sim_core::requests::{Call, Fate, Requests};
@@ -31,6 +31,10 @@ pub(super) struct Client {
     pub limits: [Span; 2],
     /// The mean time between two requests without a stall. None if it sends the same requests despite a stall.
     pub pace: Option<Span>,
+    /// Whether `clients.interval` says when its requests are due, instead of the end of the previous one.
+    pub has_schedule: bool,
+    /// Whether it sends a request again if it gets no response.
+    pub retries: bool,
 }
 
 /// The longest wait that is still usual, beside these latencies of successful requests.
@@ -58,7 +62,12 @@ pub(crate) fn fastest(calls: &[Call]) -> Span {
 
 impl Client {
     /// Returns the clients that have requests in the window, each with its limits for a stall and its usual pace.
-    pub fn all(case: &Case<'_>, requests: &Requests, window: &Range<Time>) -> Vec<Client> {
+    pub fn all(
+        case: &Case<'_>,
+        habits: Habits,
+        requests: &Requests,
+        window: &Range<Time>,
+    ) -> Vec<Client> {
         let Scenario { clients, network, operations, .. } = case.scenario.as_ref();
         let mut by_client: BTreeMap<NodeId, Vec<Call>> = BTreeMap::new();
         for call in requests.calls.iter().filter(|call| call.ended > window.start) {
@@ -71,8 +80,13 @@ impl Client {
         let mut all = Vec::new();
         for (id, calls) in by_client {
             let limits = [false, true]
-                .map(|is_read| limit(&calls, is_read, fastest, delay).min(clients.patience));
-            all.push(Client::new(id, calls, limits, &Clock::of(id, requests), window));
+                .map(|is_read| limit(&calls, is_read, fastest, delay).min(habits.patience));
+            let mut client = Client::new(id, calls, limits, &Clock::of(id, requests), window);
+            let load_end = if habits.ends_with_checks { client.window.end } else { Time::NEVER };
+            client.pace = clients.interval.or_else(|| client.mean_gap(load_end));
+            client.has_schedule = clients.interval.is_some();
+            client.retries = habits.retries;
+            all.push(client);
         }
 
         // Find the usual pace, which is the time between two requests. A client that was never served takes it.
@@ -81,11 +95,10 @@ impl Client {
         let least_pace = Span(window.end.0 / MOST_UNSENT * all.len() as u64 + 1);
 
         // Give a pace only to clients that wait for each answer, because a stall blocks no others.
-        let is_closed_loop = clients.interval.is_none() && clients.operations == 0;
         let with_load =
             BTreeSet::from_iter(clients.random(operations.as_deref()).map(NodeId::client));
         for client in &mut all {
-            let can_block = is_closed_loop && with_load.contains(&client.id);
+            let can_block = habits.blocks && with_load.contains(&client.id);
             let pace = client.pace.unwrap_or(common_pace).max(least_pace);
             client.pace = if can_block { Some(pace) } else { None };
         }
@@ -111,9 +124,7 @@ impl Client {
         });
 
         let window = clock.read(window.start)..clock.read(window.end);
-        let mut client = Client { id, calls, window, limits, pace: None };
-        client.pace = client.mean_gap();
-        client
+        Client { id, calls, window, limits, pace: None, has_schedule: false, retries: true }
     }
 
     pub fn has_stalled(&self, call: &Call) -> bool {
@@ -121,10 +132,11 @@ impl Client {
             || call.ended.0 - call.called.0 > self.limits[call.is_read as usize].0
     }
 
-    fn mean_gap(&self) -> Option<Span> {
+    /// The mean time between two requests that start before `end`, if the first one has not stalled.
+    fn mean_gap(&self, end: Time) -> Option<Span> {
         let mut total = 0;
         let mut gaps = 0;
-        for pair in self.calls.windows(2) {
+        for pair in self.calls.windows(2).take_while(|pair| pair[1].called < end) {
             if is_answered(&pair[0]) && !self.has_stalled(&pair[0]) {
                 total += pair[1].called.0 - pair[0].called.0;
                 gaps += 1;

@@ -4,6 +4,7 @@
 //! | module | content |
 //! |---|---|
 //! | `window` | the time that is measured |
+//! | `habits` | whether a stall blocks the clients, and when they give up |
 //! | `client` | the requests of one client, and what is usual for them |
 //! | `clock` | the time in which a client runs |
 //! | `waits` | how long each due request waited, also one that a blocked client never sent |
@@ -12,12 +13,14 @@
 
 mod client;
 mod clock;
+mod habits;
 mod outage;
 mod overload;
 mod waits;
 mod window;
 
 pub(crate) use client::{fastest, stall_limit};
+pub(crate) use habits::Habits;
 
 use crate::run::Case;
 use client::Client;
@@ -47,9 +50,9 @@ pub(crate) fn has_measure(name: &str) -> bool {
 }
 
 /// Adds the measures to the outcome of a run.
-pub(crate) fn add(case: &Case<'_>, outcome: &mut Outcome) {
+pub(crate) fn add(case: &Case<'_>, habits: Habits, outcome: &mut Outcome) {
     let mut window = window::of(case, outcome);
-    let mut clients = Client::all(case, &outcome.requests, &window);
+    let mut clients = Client::all(case, habits, &outcome.requests, &window);
     if window.is_empty() || clients.is_empty() {
         return;
     }
@@ -68,11 +71,11 @@ pub(crate) fn add(case: &Case<'_>, outcome: &mut Outcome) {
     // Measure the availability. Include the start-up if it was slow, because clients had no service during it.
     if window::has_slow_start(outcome, &window) {
         window.start = Time::ZERO;
-        clients = Client::all(case, &outcome.requests, &window);
+        clients = Client::all(case, habits, &outcome.requests, &window);
         waits_by_client = weighted_waits(&clients, sites.is_some());
     }
     let has_faults = outcome.fired.iter().any(|(kind, _)| kind.lasts());
-    add_shares(&waits_by_client.concat(), case.scenario.clients.patience, &mut measured);
+    add_shares(&waits_by_client.concat(), habits.patience, &mut measured);
     outage::add(&clients, sites.as_ref(), has_faults, &mut measured);
 
     move_measures(measured, outcome);
@@ -169,7 +172,8 @@ fn add_shares(waits: &[Wait], patience: Span, outcome: &mut Outcome) {
     let mut in_time = 0_u128;
     let mut answers = [0_u128; 3];
     for wait in waits {
-        in_time += u128::from(!wait.is_open && (wait.fate.is_some() || wait.length <= patience));
+        let is_in_time = wait.fate.is_some() || (!wait.is_lost && wait.length <= patience);
+        in_time += u128::from(!wait.is_open && is_in_time);
         match wait.fate {
             Some(Fate::Succeeded) => answers[0] += 1,
             Some(Fate::Aborted) => answers[1] += 1,

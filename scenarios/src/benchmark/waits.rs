@@ -18,6 +18,8 @@ pub(super) struct Wait {
     pub fate: Option<Fate>,
     /// Whether it got no answer, so that its length is only a lower bound.
     pub is_open: bool,
+    /// Whether it was never sent, but would have been lost, so that even a short wait is a failure.
+    pub is_lost: bool,
     /// Whether it took far longer than usual, or was due during such a request.
     pub has_stalled: bool,
 }
@@ -27,6 +29,7 @@ pub(super) fn of(client: &Client) -> Vec<Wait> {
     let window = &client.window;
     let kinds = [false, true].map(|is_read| Kind::of(client, is_read));
     let mut waits = Vec::new();
+    let mut next_due = None;
 
     for (place, call) in client.calls.iter().enumerate() {
         // Skip requests after the window, and those that had just started when the run ended.
@@ -49,26 +52,32 @@ pub(super) fn of(client: &Client) -> Vec<Wait> {
             length,
             fate: Some(call.fate),
             is_open,
+            is_lost: false,
             has_stalled,
         });
 
-        // Add the requests that the client could not send during the stall.
+        // Add the requests that the client could not send during the stall. A schedule goes on from one stall to the
+        // next, so that an outage has the same number of requests for any timeout.
+        let scheduled = next_due.take().filter(|_| client.has_schedule);
         if has_stalled {
-            add_unsent(client, place, &kinds, window, &mut waits);
+            let due = scheduled.unwrap_or(call.called.max(window.start));
+            next_due = add_unsent(client, place, due, &kinds, &mut waits);
         }
     }
     waits
 }
 
-/// Adds the requests that were due while the call at this place blocked its client.
+/// Adds the requests that were due while the call at this place blocked its client. That call was due at `start`.
+/// Returns when the next request is due.
 fn add_unsent(
     client: &Client,
     place: usize,
+    start: Time,
     kinds: &[Kind; 2],
-    window: &Range<Time>,
     waits: &mut Vec<Wait>,
-) {
-    let Some(pace) = client.pace else { return };
+) -> Option<Time> {
+    let pace = client.pace?;
+    let window = &client.window;
     let call = &client.calls[place];
     let same_kind = &kinds[usize::from(call.is_read)];
     let other_kind = &kinds[usize::from(!call.is_read)];
@@ -85,9 +94,16 @@ fn add_unsent(
     let fastest_later = later_calls.iter().take(3).map(|next| next.ended - next.called).min();
     let least = fastest_later.unwrap_or(Span::ZERO).min(call.ended - call.called);
 
+    // If this call got no response but the next one a quick response, the service came back at an unknown time between
+    // them. Assume the middle. A client that does not retry would have lost the requests before that.
+    let is_back = client.calls.get(place + 1).is_some_and(|next| !client.has_stalled(next));
+    let loses = !client.retries && !is_answered(call) && is_back;
+    let middle = call.called + Span((call.ended - call.called).0 / 2);
+    let lost_until = if loses { middle } else { Time::ZERO };
+
     // Add one request at each step of the client's pace, until it could ask again.
     let next_call = client.calls.get(place + 1).map_or(Time::NEVER, |next| next.called);
-    let mut due = call.called.max(window.start) + pace;
+    let mut due = start + pace;
     while due < call.ended.min(next_call).min(window.end) {
         // Take the kinds from the client's real calls in turn, so that reads and writes keep their shares.
         let is_read = client.calls[waits.len() % client.calls.len()].is_read;
@@ -96,9 +112,11 @@ fn add_unsent(
             _ if is_answered(call) => ((call.ended - due).max(least), false),
             _ => same_kind.wait(call, due, window),
         };
-        waits.push(Wait { is_read, due, length, fate: None, is_open, has_stalled: true });
+        let is_lost = due < lost_until && !(quick_other.is_some() && is_read != call.is_read);
+        waits.push(Wait { is_read, due, length, fate: None, is_open, is_lost, has_stalled: true });
         due = due + pace;
     }
+    Some(due)
 }
 
 /// The reads or the writes of a client.

@@ -32,7 +32,8 @@ pub(super) fn settings(runner: &Runner<'_>, times: &[(String, String)]) -> Vec<(
 
     let clients = &runner.scenario.clients;
     if clients.count > 0 {
-        all.push(("clients.patience".to_owned(), clients.patience.to_string()));
+        let patience = crate::benchmark::Habits::of(entry, clients).patience;
+        all.push(("clients.patience".to_owned(), patience.to_string()));
     }
     all
 }

@@ -18,7 +18,7 @@ const KEPT: [&str; 11] = [
     "nemesis",
     "operations",
 ];
-const OF_CLIENTS: [&str; 4] = ["count", "think", "interval", "timeout"];
+const OF_CLIENTS: [&str; 5] = ["count", "think", "interval", "rate", "timeout"];
 /// The faults of real servers that have an equal in a model.
 const EQUALS: [(&str, &str); 2] = [("freeze", "pause"), ("stop", "kill")];
 
@@ -36,6 +36,11 @@ pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<
         clients.retain(|key, _| OF_CLIENTS.contains(&key));
         if scenario.clients.count == 0 && !clients.contains_key("count") {
             clients.remove("interval");
+        }
+
+        // The clients of servers give up after `timeout`. More patient ones would let the model seem more available.
+        if scenario.clients.count > 0 {
+            clients.insert("patience".into(), scenario.clients.timeout.to_string().into());
         }
         table.retain(|key, _| KEPT.contains(&key));
     } else {

@@ -38,6 +38,9 @@ pub struct Adapter {
     pub has_roles: fn(&Options) -> bool,
     /// Whether nodes need seconds to start. The options of a job then have [`FirstRandom`].
     pub starts_slowly: bool,
+    /// Whether a client has only one open request, also with `clients.interval`, and gives it up after `timeout`.
+    #[doc(hidden)]
+    pub has_blocking_clients: bool,
     /// Whether a scenario must name each kind of random fault.
     pub takes_only_named_faults: bool,
     /// Whether only a run shows which kinds of message its nodes send.
@@ -270,6 +273,7 @@ impl Default for Adapter {
             versions: Vec::new,
             has_roles: |_| true,
             starts_slowly: false,
+            has_blocking_clients: false,
             takes_only_named_faults: false,
             has_unknown_messages: false,
             under_disk_faults: Options::clone,
