@@ -32,6 +32,10 @@ pub struct Summary {
     #[serde(skip)]
     #[doc(hidden)]
     pub upper_bounds: Vec<(String, &'static str, u64)>,
+    /// By measure and statistic: the smallest possible value of a percentile that is rounded up.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub lower_bounds: Vec<(String, &'static str, u64)>,
     /// What the runs have left untested, besides properties.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[doc(hidden)]

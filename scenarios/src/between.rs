@@ -2,7 +2,8 @@
 
 use crate::format::{Comparison, Scenario, Statistic};
 use crate::judge::limits::Reading;
-use crate::tally::{mark_open, show, too_few, unit};
+use crate::tally::{TOO_CLOSE, mark_open, show, too_few, unit};
+use sim_core::Span;
 use sim_core::measure::Unit;
 use sim_core::summary::{Expectation, Summary};
 
@@ -118,18 +119,26 @@ fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expect
 
     // Describe both values, and say why they may not decide the comparison.
     let unit = unit(measure, &left.own_measures);
+    let both = left_reading.zip(right_reading);
+    let look_equal = both.is_some_and(|(left, right)| {
+        let [one, other] = [left, right].map(|side| show(unit, *statistic, side.value));
+        left.value != right.value && one == other
+    });
     let describe = |side: &Summary, reading: Option<Reading>| {
         let Some(Reading { value, .. }) = reading else { return "nothing measured".into() };
         let open_waits = side.measure(measure).and_then(|values| values.never_ended);
-        mark_open(show(unit, *statistic, value), value, *statistic, open_waits)
+        let text = match unit {
+            Unit::Time if look_equal => Span(value).to_string(),
+            _ => show(unit, *statistic, value),
+        };
+        mark_open(text, value, *statistic, open_waits)
     };
     let left_text = describe(left, left_reading);
     let right_text = describe(right, right_reading);
-    let has_values = left_reading.is_some() && right_reading.is_some();
-    let doubt = if met.is_none() && has_values {
-        "; some waits had not ended when their run did"
-    } else {
-        ""
+    let doubt = match both {
+        Some((left, right)) if are_too_close(comparison, left, right) => TOO_CLOSE,
+        Some(_) if met.is_none() => "; some waits had not ended when their run did",
+        _ => "",
     };
 
     Expectation {
@@ -141,8 +150,20 @@ fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expect
     }
 }
 
-/// Returns whether two readings meet a comparison, or none if that depends on the lengths of waits without an end.
+/// Whether the rounding of percentiles can decide a comparison.
+fn are_too_close(comparison: &Comparison, left: Reading, right: Reading) -> bool {
+    let scaled = |value: u64| comparison.factor * value as f64;
+    let is_rounded = left.at_least < left.value || right.at_least < right.value;
+    is_rounded
+        && left.at_least as f64 <= scaled(right.value)
+        && scaled(right.at_least) <= left.value as f64
+}
+
+/// Returns whether two readings meet a comparison, or none if that depends on rounding or on waits without an end.
 fn is_met(comparison: &Comparison, left: Reading, right: Reading) -> Option<bool> {
+    if are_too_close(comparison, left, right) {
+        return None;
+    }
     let holds_against = |right: u64| {
         left.passes(|left| comparison.op.holds(left as f64, comparison.factor * right as f64))
     };
@@ -187,7 +208,10 @@ fn reading(summary: &Summary, comparison: &Comparison, runs: u64) -> Option<Read
         Some((_, _, at_most)) if !is_exact => *at_most,
         _ => value,
     };
-    Some(Reading { value, at_most })
+    let rounded =
+        summary.lower_bounds.iter().find(|(of, which, _)| of == measure && *which == name);
+    let at_least = rounded.map_or(value, |(_, _, at_least)| *at_least);
+    Some(Reading { value, at_least, at_most })
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@
 //! | `oracles` | naive checks of a trace |
 //! | `commands` | all commands and formats agree |
 //! | `known_failures` | a scenario accepts exactly the failures that it lists |
+//! | `percentiles` | a percentile that decides a verdict is exact |
 //! | `cases` | each excuse, and each way in which a claim stays open |
 
 mod cases;
@@ -15,6 +16,7 @@ mod generate;
 mod known_failures;
 mod laws;
 mod oracles;
+mod percentiles;
 
 use rayon::prelude::*;
 use serde_json::Value;

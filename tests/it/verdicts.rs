@@ -114,7 +114,7 @@ fn a_wait_that_never_ended_fails_its_limit() {
     let paused = "protocol = 'raft'\nfaults = [{ at = '1s', pause = 'all', for = 'forever' }]";
     for measure in ["latency", "unavailable", "recovery", "failover", "election-time"] {
         let scenario = format!("{paused}\nexpect.all.{measure}.max = '< 2s'");
-        says(&scenario, 1, &["< 2s measured at least", "s, never ended no"]);
+        says(&scenario, 1, &["< 2s measured at least", "s, never ended"]);
     }
     let scenario = "protocol = 'etcd'\nsettle = '1s'\nclients.expiry = '10s'\nexpect.all.takeover-time.max = '< 1s'
                     faults = [{ at = '1s', on = { event = 'enters' }, pause = 'doer' }]";

@@ -1,8 +1,8 @@
 //! Whether a measured value meets a limit. A wait that never ended, or that was given up, may have any length.
 
-use crate::format::{Expect, Quantity, Statistic, Wanted};
+use crate::format::{Bound, Expect, Op, Quantity, Statistic, Wanted};
 use crate::tally::values::{Unended, Values};
-use crate::tally::{show, unit};
+use crate::tally::{show_beside_limit, unit};
 use sim_core::Span;
 use sim_core::measure::Unit;
 use sim_core::outcome::{Finding, Outcome, Samples, Verdict};
@@ -16,14 +16,20 @@ const GROWING: [(&str, &str); 2] =
     [("leaderless", "election-time"), ("longest-idle", "unavailable")];
 
 /// A measured value, and the largest value that it may have if all waits are followed to their end.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Reading {
     pub value: u64,
+    /// The smallest value that it may have. Only a percentile that was rounded up is larger than this.
+    pub at_least: u64,
     pub at_most: u64,
 }
 
 impl Reading {
     pub const ENDLESS: u64 = u64::MAX;
+
+    pub fn exact(value: u64) -> Reading {
+        Reading { value, at_least: value, at_most: value }
+    }
 
     /// Whether it passes a test. None if that depends on waits without an end.
     pub fn passes(self, test: impl Fn(u64) -> bool) -> Option<bool> {
@@ -38,10 +44,8 @@ impl Reading {
         let unended = unended(outcome, &wanted.measure);
         let Some(Samples(samples)) = outcome.samples.get(&wanted.measure) else {
             let value = *outcome.counts.get(&wanted.measure)?;
-            return Some(Reading {
-                value,
-                at_most: if unended.is_some() { Reading::ENDLESS } else { value },
-            });
+            let at_most = if unended.is_some() { Reading::ENDLESS } else { value };
+            return Some(Reading { at_most, ..Reading::exact(value) });
         };
         Values::of(samples).reading(wanted.statistic.unwrap_or(Statistic::Max), unended.as_ref())
     }
@@ -87,7 +91,30 @@ pub(crate) fn is_met(wanted: &Wanted, unit: Unit, value: u64) -> bool {
 
 /// Whether a limit is met. Without a value, it is missed.
 pub(crate) fn meets(wanted: &Wanted, unit: Unit, reading: Option<Reading>) -> Option<bool> {
-    reading.map_or(Some(false), |reading| reading.passes(|value| is_met(wanted, unit, value)))
+    let Some(reading) = reading else { return Some(false) };
+    if is_too_close(wanted, unit, reading) {
+        return None;
+    }
+    reading.passes(|value| is_met(wanted, unit, value))
+}
+
+/// Whether the rounding of a percentile can decide a limit.
+pub(crate) fn is_too_close(wanted: &Wanted, unit: Unit, reading: Reading) -> bool {
+    if reading.at_least == reading.value {
+        return false;
+    }
+    let [least, most] =
+        [reading.at_least, reading.value].map(|value| quantity(unit, wanted.statistic, value));
+
+    // Both ends can also have the same result if the limit lies between them as a whole.
+    let bound = &wanted.bound;
+    let has_limit_inside = match bound {
+        Bound::Is(Op::NotEqual, limit) => {
+            (least.amount()..=most.amount()).contains(&limit.amount())
+        }
+        _ => bound.is_too_small(least) && bound.is_too_large(most),
+    };
+    has_limit_inside || bound.holds(least) != bound.holds(most)
 }
 
 /// Whether a limit on all runs is about a percentile or a mean, which a few runs already estimate.
@@ -130,10 +157,10 @@ pub(crate) fn finding(outcome: &Outcome, wanted: &Wanted) -> Finding {
         (Some(true), _) => (Verdict::Holds, String::new()),
         (None, _) => (Verdict::NotJudged, "a wait has no known end".to_owned()),
         (_, None) => (Verdict::Broken, "the run has no such value".to_owned()),
-        (_, Some(Reading { value, at_most })) => {
+        (_, Some(Reading { value, at_most, .. })) => {
             let least = if at_most == Reading::ENDLESS { "at least " } else { "" };
             let side = if is_exceeded(outcome, wanted) { "is above" } else { "misses" };
-            let value = show(unit, wanted.statistic, value);
+            let value = show_beside_limit(wanted, unit, value);
             (Verdict::Broken, format!("the run measured {least}`{value}`, which {side} the limit"))
         }
     };

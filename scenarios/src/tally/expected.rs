@@ -1,5 +1,6 @@
 //! What a scenario expects, and whether many runs met it.
 
+use super::values::position;
 use super::{Collector, ExpectationTally};
 use crate::format::{Expect, Quantity, Statistic, Wanted};
 use crate::judge::limits::{self, Reading, is_met, quantity};
@@ -10,6 +11,9 @@ use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::{Expectation, OpenWaits};
 use sim_core::words::count;
 use std::collections::BTreeSet;
+
+/// Follows a percentile whose rounding can decide its expectation.
+pub(crate) const TOO_CLOSE: &str = "; too close to decide, because a percentile of this many different values can be 0.1% too high";
 
 impl ExpectationTally {
     fn add(&mut self, seed: u64, met: Option<bool>, measured: Option<u64>) {
@@ -58,6 +62,20 @@ impl Collector {
                 self.unended.entry(measure.to_owned()).or_default().merge(&more);
             }
         }
+        self.keep_percentiles_exact(outcome, expect);
+    }
+
+    /// Asks for the exact values of the measures whose percentiles decide a verdict. Tables then show these too.
+    fn keep_percentiles_exact(&mut self, outcome: &Outcome, expect: &Expect) {
+        let limits = expect.each.iter().chain(&expect.all).map(|it| (&it.measure, it.statistic));
+        let comparisons = expect.between.iter().map(|it| (&it.measure, it.statistic));
+        for (measure, statistic) in limits.chain(comparisons) {
+            let is_measured =
+                outcome.samples.contains_key(measure) || outcome.counts.contains_key(measure);
+            if is_measured && statistic.and_then(position).is_some() {
+                self.measures.entry(measure.clone()).or_default().keep_exact();
+            }
+        }
     }
 
     /// The value of a limit on all runs: the statistic, the sum, or the mean of a ratio.
@@ -68,8 +86,8 @@ impl Collector {
             Some(statistic) => values.reading(statistic, unended),
             None if unit == Unit::Ratio => values.reading(Statistic::Mean, unended),
             None => Some(Reading {
-                value: values.total,
                 at_most: unended.map_or(values.total, |_| Reading::ENDLESS),
+                ..Reading::exact(values.total)
             }),
         }
     }
@@ -88,6 +106,37 @@ impl Collector {
             }
         }
         all
+    }
+
+    /// The smallest possible values of the rounded percentiles that `[expect.between]` compares.
+    pub(super) fn lower_bounds(&self, expect: &Expect) -> Vec<(String, &'static str, u64)> {
+        let mut all = Vec::new();
+        for comparison in &expect.between {
+            if let Some(statistic) = comparison.statistic
+                && let Some(values) = self.measures.get(&comparison.measure)
+                && let Some(reading) = values.reading(statistic, None)
+                && reading.at_least < reading.value
+            {
+                all.push((comparison.measure.clone(), statistic.name(), reading.at_least));
+            }
+        }
+        all
+    }
+
+    /// Explains a value that exceeds the maximum in the table of metrics, which leaves out the requests that failed.
+    fn beside_table(&self, wanted: &Wanted, unit: Unit, value: Option<u64>) -> String {
+        let values = self.measures.get(&wanted.measure);
+        let longest = values.and_then(|values| values.statistic(Statistic::Max));
+        let has_given_up =
+            self.unended.get(&wanted.measure).is_some_and(|waits| waits.given_up().is_some());
+        let is_length = !matches!(wanted.statistic, None | Some(Statistic::Count));
+        match longest {
+            Some(longest) if has_given_up && is_length && value > Some(longest) => {
+                let longest = show(unit, wanted.statistic, longest);
+                format!(" (max {longest} without the requests that were given up)")
+            }
+            _ => String::new(),
+        }
     }
 
     /// The waits that never ended, with the requests that were given up.
@@ -203,6 +252,7 @@ impl Collector {
     fn of_each_run(&self, place: usize, wanted: &Wanted, unit: Unit) -> Expectation {
         let tally = self.each.get(place).cloned().unwrap_or_default();
         let mut measured = span_of(wanted, unit, self.open_waits(wanted), tally.least, tally.most);
+        measured += &self.beside_table(wanted, unit, tally.most);
         if tally.not_judged > 0 && tally.most.is_some() {
             let runs = count(self.tally.run);
             measured +=
@@ -236,12 +286,15 @@ impl Collector {
         let reading = self.reading(wanted, unit);
         let value = reading.map(|reading| reading.value);
         let mut measured = span_of(wanted, unit, self.open_waits(wanted), value, value);
+        measured += &self.beside_table(wanted, unit, value);
 
         // With too few runs, leave the limit open, unless further runs cannot meet it.
         let mut met = limits::meets(wanted, unit, reading);
         let is_missed_for_good =
             || value.is_some_and(|value| limits::stays_missed(wanted, unit, value));
-        if met.is_none() {
+        if reading.is_some_and(|reading| limits::is_too_close(wanted, unit, reading)) {
+            measured += TOO_CLOSE;
+        } else if met.is_none() {
             measured += &self.doubt(wanted);
             needs = None;
         } else if is_missed_for_good() {
@@ -294,7 +347,7 @@ pub(crate) fn show(unit: Unit, statistic: Option<Statistic>, value: u64) -> Stri
 }
 
 /// A measured value as text, with all digits if the rounded value would be on the other side of the limit.
-fn show_beside_limit(wanted: &Wanted, unit: Unit, value: u64) -> String {
+pub(crate) fn show_beside_limit(wanted: &Wanted, unit: Unit, value: u64) -> String {
     let short = show(unit, wanted.statistic, value);
     match quantity(unit, wanted.statistic, value) {
         Quantity::Time(span) => {
@@ -302,7 +355,12 @@ fn show_beside_limit(wanted: &Wanted, unit: Unit, value: u64) -> String {
                 |shown: Span| is_met(wanted, unit, shown.0) != is_met(wanted, unit, value);
             if short.parse().is_ok_and(misleads) { span.to_string() } else { short }
         }
-        _ => short,
+        other => {
+            let misleads = |shown: f64| {
+                wanted.bound.holds(Quantity::Number(shown)) != wanted.bound.holds(other)
+            };
+            if short.parse().is_ok_and(misleads) { other.amount().to_string() } else { short }
+        }
     }
 }
 
