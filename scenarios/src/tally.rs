@@ -2,6 +2,7 @@
 
 mod causes;
 mod expected;
+mod files;
 mod known_failures;
 mod no_effect;
 mod slow_network;
@@ -10,7 +11,7 @@ pub(crate) mod values;
 mod violations;
 mod warnings;
 
-pub(crate) use expected::{mark_open, show, too_few, unit};
+pub(crate) use expected::{TOO_CLOSE, mark_open, show, show_beside_limit, too_few, unit};
 pub use violations::breach;
 
 use crate::format::Expect;
@@ -77,6 +78,8 @@ pub struct Collector {
     signs: causes::Signs,
     #[serde(default, skip_serializing_if = "known_failures::Occurrences::is_empty")]
     known_failures: known_failures::Occurrences,
+    #[serde(default, skip_serializing_if = "files::Files::is_empty")]
+    files: files::Files,
     each: Vec<ExpectationTally>,
     held: BTreeMap<String, ExpectationTally>,
     measures: BTreeMap<String, Values>,
@@ -173,6 +176,7 @@ impl Collector {
         self.small.add(&outcome, expect);
         self.signs.add(&outcome);
         self.known_failures.add(&outcome);
+        self.files.add(outcome.files.iter().cloned());
         if let Some(why) = outcome.why_unserved() {
             self.keep_reason(UNSERVED, seed, &why);
         }
@@ -427,6 +431,7 @@ impl Collector {
         self.small.merge(other.small);
         self.signs.merge(other.signs);
         self.known_failures.merge(other.known_failures);
+        self.files.merge(other.files);
         self.warnings.merge(&other.warnings);
         self.notes.merge(&other.notes);
         for (name, theirs) in other.never_ended {
@@ -566,6 +571,7 @@ impl Collector {
             measures: self.sum_up_measures(&measures),
             within_duration: self.totals_within_duration(&measures),
             upper_bounds: self.upper_bounds(),
+            lower_bounds: self.lower_bounds(expect),
             latencies: self.latencies(runner),
             operations: self.operations,
             keys: self.keys,
