@@ -24,6 +24,8 @@
 //! | [`life_cycle`] | readiness, restarts and rehearsals of services, and what their reports say |
 //! | [`operation`] | kills, stops, upgrades and other faults of daily operation |
 //! | [`maintenance`] | known failures, changes of members, and the first start |
+//! | [`known_failures`] | what a known failure must not hide; regressions and shards of programs |
+//! | [`figures`] | the metrics of servers, beside those of a model |
 //! | [`debugging`] | replays in other folders, `--exec`, stacks, core files, gdb and nearby runs |
 //! | [`disk`] | the rules and faults of the disk, and crash points |
 //! | [`loads`] | the loads `queue` and `bank` |
@@ -51,9 +53,11 @@ mod compose;
 mod debugging;
 mod disk;
 mod facts;
+mod figures;
 mod hardness;
 mod hosts;
 mod jobs;
+mod known_failures;
 mod life_cycle;
 mod loads;
 mod maintenance;
@@ -202,6 +206,7 @@ fn main() -> ExitCode {
         workloads::all(),
         mistakes::all(),
         facts::all(),
+        figures::all(),
         hardness::all(),
         reports::all(),
         commands::all(),
@@ -222,6 +227,7 @@ fn main() -> ExitCode {
         applications::all(),
         operation::all(),
         maintenance::all(),
+        known_failures::all(),
         compose::all(),
         life_cycle::all(),
         debugging::all(),

@@ -9,6 +9,9 @@ use serde::Serialize;
 
 pub use results::json::known::{Fate, Kind};
 
+/// Takes the place of the property if a regression was not judged.
+const JUDGED: &str = "expected strict every regression is judged";
+
 /// A known failure, and its result when it ran again.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[serde(into = "output::Known")]
@@ -52,6 +55,21 @@ impl Known {
         Known { file, kind, fate, protocol: None, property: None, why, replay }
     }
 
+    /// Records that the runs neither failed nor showed a fix. The result stays open until a command knows whether it is
+    /// strict, because `merge` decides that for its shards.
+    #[doc(hidden)]
+    pub fn leave_open(&mut self, why: String) {
+        self.fate = Fate::Unknown;
+        self.property = Some(JUDGED.to_owned());
+        self.why = why;
+    }
+
+    /// Whether the runs neither failed nor showed a fix.
+    #[doc(hidden)]
+    pub fn is_open(&self) -> bool {
+        self.property.as_deref() == Some(JUDGED)
+    }
+
     /// The result for people, in lines of at most 100 characters.
     pub fn text(&self) -> String {
         self.wrapped(Layout::default())
@@ -62,6 +80,7 @@ impl Known {
         const INDENT: usize = 17;
         let layout: Layout = layout.into();
         let word = match (self.fate, self.kind) {
+            _ if self.is_open() => "NOT JUDGED",
             (Fate::Broken, Kind::Failure) => "STILL FAILS",
             (Fate::Broken, Kind::Regression) => "FAILS AGAIN",
             (Fate::Holds, _) => "NO LONGER FAILS",

@@ -135,6 +135,13 @@ impl Hunted {
                 self.name
             ));
         }
+        if let Some(file) = self.collected.changed_file(&other.collected) {
+            return Err(format!(
+                "`{}`, which the programs of {} read, changed between the shards; run all shards again",
+                file.escape_debug(),
+                self.name
+            ));
+        }
         if let Some(twice) = other.shards.iter().find(|shard| self.shards.contains(shard)) {
             return Err(format!(
                 "shard {} of {} of {} appears twice",

@@ -39,7 +39,8 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
     // Run the known failures first: they show at once if an old bug is back.
     let known = known(app, args, &targets)?;
     let stores = failure_stores(app, args, &targets, &texts);
-    let exit = regressions::tell(app, &known).and(app.judge_ignored(args.strict.is_on));
+    let exit = regressions::tell_all(app, &known, args.strict.is_on)
+        .and(app.judge_ignored(args.strict.is_on));
 
     // Search all targets. The watcher stores each failure as soon as it is found.
     let progress = progress(app, args, &targets);
@@ -131,7 +132,9 @@ fn search(
 fn known(app: &App, args: &Fuzz, targets: &[Target<'_>]) -> Result<Vec<Known>, String> {
     let regressions = Regressions {
         folder: &args.regressions.folder,
-        protocols: targets.iter().map(|target| target.course.entry().name()).collect(),
+        members: Vec::from_iter(
+            targets.iter().map(|target| (target.course.entry().name(), target.course.scenario)),
+        ),
         bugs: &args.subjects.bug,
         but: &args.scenarios,
         nearby: Nearby {
@@ -185,7 +188,6 @@ fn hunted(
 ) -> Hunted {
     let Target { course: runner, portion, .. } = target;
     let failures = store.all().into_values().map(|find| (find.seed, find.failure));
-    let first_version = runner.external().and_then(|program| program.versions.first());
     Hunted {
         // Name the target, so that `merge` can read its scenario again.
         name: runner.name.to_owned(),
@@ -204,7 +206,7 @@ fn hunted(
 
         // `merge` compares what the shards have started with. The caller sets the digest of the corpus.
         corpus: String::new(),
-        program: first_version.map(|(_, version)| version.clone()),
+        program: runner.external().map(|program| identity(&program.versions)),
 
         // Add the results.
         might: possible_faults(runner, 0..u64::MAX),
@@ -260,4 +262,17 @@ impl Watch for Watcher<'_> {
         self.app.is_stopped()
             || self.time_limit.is_some_and(|limit| self.progress.elapsed() >= limit)
     }
+}
+
+/// The versions that identify the user's programs: the first one, and the hash of each further executable. The others
+/// describe the host, which may differ between shards.
+fn identity(versions: &[(String, String)]) -> String {
+    let mut own = Vec::new();
+    for (place, (name, version)) in versions.iter().enumerate() {
+        let is_program = name.starts_with("the hash of ") && !name.starts_with("the hash of its ");
+        if place == 0 || is_program {
+            own.push(version.as_str());
+        }
+    }
+    own.join(" ")
 }

@@ -37,7 +37,7 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, Error> {
     // Report the known failures first, as `fuzz` does.
     let known = Vec::from_iter(whole.known.iter().cloned().map(Known::from));
     app.junit.expect([]);
-    let mut exit = regressions::tell(app, &known);
+    let mut exit = regressions::tell_all(app, &known, args.strict.is_on);
 
     // Store the failures of each target on this machine, and print its report.
     let mut reported = Vec::new();

@@ -116,15 +116,19 @@ fn regressions(app: &App, args: &Runs, subjects: &Subjects, members: &[Member<'_
 
     let regressions = Regressions {
         folder: &args.regressions.folder,
-        protocols: members.iter().map(|member| member.subject.protocol.as_str()).collect(),
+        members: members
+            .iter()
+            .map(|member| (&*member.subject.protocol, member.scenario))
+            .collect(),
         bugs: &subjects.bug,
         but: &Vec::from_iter(members.iter().map(|member| member.source.name.clone())),
         nearby: nearby(args),
     };
 
-    regressions
-        .play(app)
-        .map_or_else(|why| app.complain(why), |known| regressions::tell(app, &known))
+    regressions.play(app).map_or_else(
+        |why| app.complain(why),
+        |known| regressions::tell_all(app, &known, args.strict.is_on),
+    )
 }
 
 /// The runs of one command line.

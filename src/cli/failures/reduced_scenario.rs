@@ -30,7 +30,25 @@ impl Reduced {
         shrunk: &Shrunk,
         notes: &[String],
     ) -> Result<Reduced, Error> {
+        // A regression takes the known failures from the scenario of each command, because a copy would outlive its
+        // entry. It keeps them only if one of them would otherwise be reported in the place of this failure.
         let mut scenario = shrunk.scenario.clone();
+        if !scenario.keys.known_failures.is_empty() {
+            scenario.keys.known_failures.clear();
+            if let Ok(reduced) = Reduced::write(app, origin, shrunk, notes, scenario) {
+                return Ok(reduced);
+            }
+        }
+        Reduced::write(app, origin, shrunk, notes, shrunk.scenario.clone())
+    }
+
+    fn write(
+        app: &App,
+        origin: (&str, u64),
+        shrunk: &Shrunk,
+        notes: &[String],
+        mut scenario: Scenario,
+    ) -> Result<Reduced, Error> {
         let property = &shrunk.breaks.property;
         let (origin_name, _) = origin;
         scenario.title = format!("{property} fails: shrunk from {origin_name}");

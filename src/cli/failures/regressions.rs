@@ -25,7 +25,6 @@ use sim_core::judge::Source as ClaimSource;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::stored_text;
 use sim_core::summary::Summary;
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
@@ -33,8 +32,8 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 pub struct Regressions<'a> {
     /// Their directory.
     pub folder: &'a Path,
-    /// Only those of these protocols.
-    pub protocols: BTreeSet<&'a str>,
+    /// The protocols of the command, each with its scenario. Only the regressions of these protocols run.
+    pub members: Vec<(&'a str, &'a Scenario)>,
     /// These bugs are planted in the protocols that have them.
     pub bugs: &'a [String],
     /// Scenarios that the command line names: they run anyway.
@@ -74,7 +73,7 @@ impl Regressions<'_> {
         let mut all = Vec::new();
         for (scenario, subject) in source.scenario.members() {
             // Leave out the members that this command cannot run.
-            if !self.protocols.contains(subject.protocol.as_str()) {
+            if self.members.iter().all(|(protocol, _)| *protocol != subject.protocol) {
                 continue;
             }
             if user_programs::is_other_program(&subject.options) {
@@ -88,6 +87,7 @@ impl Regressions<'_> {
             }
 
             // Run the seeds of the scenario. The nearby runs need the number of steps.
+            let scenario = &self.with_known_failures(scenario, &subject.protocol);
             let bugs = protocol_names::bugs_of(app.catalogue, subject, self.bugs);
             let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
             let seeds = scenario.own_seeds();
@@ -97,33 +97,73 @@ impl Regressions<'_> {
                 runner.run_all(seeds.clone(), &app.stop, &|_, outcome| note_steps(outcome))
             })?;
 
-            // Skip a run without a result: it was interrupted, or has ended in a known failure.
+            // Skip a run that was interrupted.
             if summary.seeds.run == 0 {
                 app.junit.skip(&source.name, "did not run");
                 break;
             }
-            let has_known = summary.known_failures.iter().any(|known| known.runs > 0);
-            if has_known && summary.verdict() == Verdict::NotJudged {
-                let why = "it ended in a failure that [known-failures] accepts";
-                terminal::note(&format!("Skipped {}: {why}", source.name));
-                app.junit.skip(&source.name, why);
-                continue;
-            }
 
-            // A pass of this one run may be an accident, so try the nearby runs too.
             let mut known = of_scenario(scenario, &summary);
             if plants_others(&runner, self.bugs) {
                 excuse(&mut known);
-            } else if let Some(property) = runner.regression()
+                all.push(known);
+                continue;
+            }
+
+            // A pass of this one run may be an accident, so try the nearby runs too. A known failure is no pass.
+            let has_known = summary.known_failures.iter().any(|known| known.runs > 0);
+            if let Some(property) = runner.regression()
                 && known.fate == Fate::Holds
+                && !(has_known && summary.verdict() == Verdict::NotJudged)
             {
                 let own_run = (property, steps.into_inner());
                 self.nearby.check(app, &runner, scenario, own_run, &mut known)?;
+            }
+
+            if known.fate == Fate::Holds && summary.verdict() == Verdict::NotJudged {
+                known.leave_open(why_not_judged(&summary));
             }
             all.push(known);
         }
         Ok(all)
     }
+
+    /// Adds the failures that the command's scenarios accept today. A copy in the regression would outlive its entry.
+    fn with_known_failures(&self, regression: &Scenario, protocol: &str) -> Scenario {
+        let mut scenario = regression.clone();
+        for (_, member) in self.members.iter().filter(|(own, _)| *own == protocol) {
+            scenario.keys.known_failures.extend(member.keys.known_failures.clone());
+        }
+        scenario
+    }
+}
+
+/// Says why the runs of a regression do not show that its bug is fixed.
+fn why_not_judged(summary: &Summary) -> String {
+    if let Some(known) = summary.known_failures.iter().find(|known| known.runs > 0) {
+        return format!("it ended in the known failure {}", known.name);
+    }
+    let claims = summary.judgement().claims;
+    match claims.iter().find(|claim| claim.withholds()) {
+        Some(claim) => format!("not judged: {} ({})", claim.name, claim.why),
+        None => "its runs tested no promise".to_owned(),
+    }
+}
+
+/// Decides what a regression that was not judged means. It fails with `--strict`, and is otherwise skipped.
+fn settle_open(app: &App, all: &[Known], is_strict: bool) -> Vec<Known> {
+    let mut settled = Vec::new();
+    for known in all {
+        if !known.is_open() {
+            settled.push(known.clone());
+        } else if is_strict {
+            settled.push(Known { fate: Fate::Broken, ..known.clone() });
+        } else {
+            terminal::note(&format!("Skipped {}: {}", known.file, known.why));
+            app.junit.skip(&known.file, &known.why);
+        }
+    }
+    settled
 }
 
 /// Tries the nearby runs of one scenario. Returns what there is to [`tell`].
@@ -315,6 +355,11 @@ fn indented(text: &str, width: usize) -> String {
     const INDENT: usize = 17;
     let lines = reports::words::fill(text, width - INDENT, 0);
     lines.lines().map(|line| format!("{:INDENT$}{line}\n", "")).collect()
+}
+
+/// Like [`tell`], for results that can include regressions which were not judged.
+pub fn tell_all(app: &App, all: &[Known], is_strict: bool) -> Exit {
+    tell(app, &settle_open(app, all, is_strict))
 }
 
 /// Prints the results of known failures, and returns the exit code that follows.
