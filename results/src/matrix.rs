@@ -62,7 +62,7 @@ pub struct Cell {
 /// The result of a seed or of a cell.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum State {
-    /// No result: the protocol does not run under these faults.
+    /// Not applicable: the faults had no effect, or the protocol does not run under them.
     #[default]
     None,
     /// Safe. Clients got answers for most of the time, and again at the end.

@@ -361,6 +361,32 @@ fn marks_show_only_differences_that_are_known() {
 }
 
 #[test]
+fn a_class_whose_faults_had_no_effect_is_not_survived() {
+    let room = Room::new();
+    let scenario = "
+        title = 'Faults without an effect'
+        protocols = ['bully', 'raft-election']
+        nodes = 3
+        duration = '2s'
+        seeds = 1
+        network.delay = '1ms'
+        variants.calm = {}
+        variants.disks.faults = [{ at = '1s', lying-sync = 'n1', for = '1s' }, { at = '1s', crash = 'n1', for = '1ms' }]
+        variants.lies.faults = [
+            { at = '1s', equivocate = 'n1', for = '1s' },
+            { at = '1s', forge = 'n1', for = '1s' },
+            { at = '1s', false-reply = 'n1', for = '1s' },
+        ]";
+    room.write("s.toml", scenario);
+
+    let matrix = room.run("compare --matrix s.toml --format json").json();
+    let state = |row: usize, column: usize| &matrix["rows"][row]["cells"][column]["state"];
+    assert_eq!([0, 1, 2].map(|column| state(0, column)), ["live", "none", "none"]);
+    assert_ne!(state(1, 2), "none", "one kind of lie is enough");
+    assert!(room.run("compare --matrix s.toml").out.contains("n/a"));
+}
+
+#[test]
 fn the_matrix_has_a_cell_for_each_class_of_faults() {
     let said = Room::new().run("compare --matrix --protocol raft --seeds 1 --format json").ended(0);
     let matrix = said.json_lines().remove(0);

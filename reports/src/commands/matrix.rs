@@ -19,7 +19,7 @@ const GAP: usize = 2;
 /// The sign for a state, and its meaning.
 fn sign(state: State) -> (&'static str, &'static str) {
     match state {
-        State::None => ("·", "not run: the protocol does not support these faults"),
+        State::None => ("n/a", "the faults do not apply: they had no effect on this protocol"),
         State::Live => ("✓", "safe, and clients were served"),
         State::Blocked => (
             "▮",
@@ -36,6 +36,11 @@ fn sign(state: State) -> (&'static str, &'static str) {
 fn is_promised(cell: &Cell) -> bool {
     let (safe, live) = cell.promises;
     safe && live
+}
+
+/// Whether a cell has a result that the protocol does not promise.
+fn has_brackets(cell: &Cell) -> bool {
+    cell.state != State::None && !is_promised(cell)
 }
 
 /// Returns the matrix for people: one row for each class of faults, one column for each protocol. With `all`, it shows
@@ -95,7 +100,7 @@ fn legend(matrix: &Matrix) -> String {
     }
 
     let cells = || matrix.rows.iter().flat_map(|row| &row.cells);
-    let has_unpromised = cells().any(|cell| !is_promised(cell));
+    let has_unpromised = cells().any(has_brackets);
     let has_broken = cells().any(|cell| !cell.kept && cell.state != State::None);
     let notes = [
         (
@@ -141,7 +146,7 @@ fn of_servers(matrix: &Matrix, row: &Row, layout: Layout) -> String {
     for (class, cell) in matrix.faults.iter().zip(&row.cells) {
         // Choose the word for the result under this class of faults.
         let (style, word) = match cell.state {
-            State::None => (DIM, "not run"),
+            State::None => (DIM, "n/a"),
             _ if !cell.kept => (BAD, "BROKEN"),
             State::Live => (GOOD, "survives"),
             State::Blocked => (WARN, "blocked"),
@@ -181,7 +186,10 @@ fn explain_cell(cell: &Cell, class: &str, details: &mut String, layout: Layout) 
         *details += &paragraph(why);
         return claim.clone();
     }
-    String::new()
+    match &cell.not_judged {
+        Some((_, why)) if cell.state == State::None => why.clone(),
+        _ => String::new(),
+    }
 }
 
 /// The cells below the names of their protocols. Columns that do not fit continue in another block.
@@ -208,7 +216,8 @@ fn grid(matrix: &Matrix, layout: Layout) -> String {
 /// The properties that no verdict covers, with the reasons.
 fn not_judged(matrix: &Matrix, layout: Layout) -> String {
     let cells = matrix.rows.iter().flat_map(|row| {
-        let each = matrix.faults.iter().zip(&row.cells);
+        let each =
+            matrix.faults.iter().zip(&row.cells).filter(|(_, cell)| cell.state != State::None);
         each.filter_map(move |(class, cell)| Some((row, class, cell.not_judged.as_ref()?)))
     });
     let notes = cells.map(|(row, class, (property, why))| {
@@ -231,7 +240,7 @@ fn drawn(cell: &Cell, wide: usize, colour: Colour) -> String {
     };
     let sign =
         if cell.kept || cell.state == State::None { sign.to_owned() } else { format!("{sign}!") };
-    let text = if is_promised(cell) { format!(" {sign}") } else { format!("({sign})") };
+    let text = if has_brackets(cell) { format!("({sign})") } else { format!(" {sign}") };
     colour.paint(style, &text) + &" ".repeat(wide - width(&text))
 }
 
@@ -249,13 +258,13 @@ pub fn markdown(matrix: &Matrix) -> String {
         let _ = write!(out, "| {} |", row.protocol);
         for cell in &row.cells {
             let word = match cell.state {
-                State::None => "·",
+                State::None => "n/a",
                 State::Live => "✓ live",
                 State::Blocked => "▮ blocked",
                 State::Undecided => "? undecided",
                 State::Unsafe => "✗ unsafe",
             };
-            let word = if is_promised(cell) { word.to_owned() } else { format!("({word})") };
+            let word = if has_brackets(cell) { format!("({word})") } else { word.to_owned() };
             let broke =
                 if cell.kept || cell.state == State::None { "" } else { " **broke a promise**" };
             let _ = write!(out, " {word}{broke} |");

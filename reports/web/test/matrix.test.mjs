@@ -47,6 +47,16 @@ describe("the matrix", () => {
     return look(data, async (page) => assert.match(await page.textContent("h1"), /No protocol survives pause\.$/));
   });
 
+  test("the answer leaves out the protocols on which the faults had no effect", () => {
+    const data = matrix({ kept: true });
+    for (const { cells } of data.rows) for (const cell of cells) cell.state = "live";
+    for (const { cells } of data.rows) cells[3].state = "none";
+    data.rows[0].cells[3].state = "live";
+    data.rows[1].cells[3].state = "unsafe";
+    const words = /The hardest is pause: 1 of 2 affected protocols survive it\.$/;
+    return look(data, async (page) => assert.match(await page.textContent("h1"), words));
+  });
+
   for (const width of [1280, 390]) {
     test(`all cells and their details are visible at ${width} pixels`, () =>
       look(

@@ -7,16 +7,19 @@
 //! the first fault to the last. Otherwise it is *live*.
 //!
 //! A cell is unsafe if any of its seeds is. It is blocked if a seed did not recover, or if most seeds were blocked.
+//! A cell that would be live has no result if its faults had no effect, because the protocol then survived nothing.
 
 use crate::format::Scenario;
 use crate::run::Runner;
 use crate::tally;
 use sim_core::Span;
+use sim_core::fault::FaultKind;
 use sim_core::judge::{Claim, Excuse, Source};
 use sim_core::matrix::{Cell, FaultClass, Matrix, Row, State};
 use sim_core::outcome::{Finding, Outcome, Rhythm, Samples, Verdict};
-use sim_core::summary::SeedViolation;
-use std::collections::BTreeMap;
+use sim_core::summary::{SeedViolation, Summary};
+use sim_core::words::join;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Mutex;
 use std::sync::atomic::AtomicBool;
@@ -58,14 +61,16 @@ pub fn matrix(
     // Each runner fills one cell. The first runner of a protocol adds its row.
     let mut rows: Vec<Row> = Vec::new();
     let mut doubts = Vec::new();
+    let mut idle = Vec::new();
     for runner in runners {
         let protocol = runner.entry().name();
         let variant = runner.scenario.variant.as_ref().map_or("", |variant| variant.name.as_str());
         let Some(column) = faults.iter().position(|class| class.name == variant) else { continue };
-        let (cell, nodes, claims) = cell(runner, seeds.clone(), stop, seen);
+        let (cell, summary, claims) = cell(runner, seeds.clone(), stop, seen);
         let row = match rows.iter().position(|row| row.protocol == protocol) {
             Some(row) => row,
             None => {
+                let nodes = summary.nodes.first().copied().unwrap_or_default();
                 let clients = runner.scenario.clients.count;
                 rows.push(Row {
                     protocol: protocol.to_owned(),
@@ -78,19 +83,65 @@ pub fn matrix(
         };
         doubts.push(Doubts { row, place: column, has_faults: cell.struck > 0, claims });
         rows[row].cells[column] = cell;
+        idle.extend(why_not_applicable(runner.scenario, &summary).map(|why| (row, column, why)));
     }
 
+    // Only a cell that would count as survived loses its result. A failure stays visible, whatever its cause.
     withhold(&mut rows, &doubts);
+    for (row, column, why) in idle {
+        let cell = &mut rows[row].cells[column];
+        if cell.state == State::Live && cell.kept {
+            cell.state = State::None;
+            cell.promises = (false, false);
+            cell.not_judged = Some(("faults".to_owned(), why));
+        }
+    }
     Matrix { reproduce: String::new(), seeds: (seeds.start, seeds.end), faults, rows }
 }
 
-/// Runs one cell. Also returns the number of nodes, and for real servers the claims that the runs have left open.
+/// Says why the faults of a class have not tested a protocol. None if they have, or if the class has no faults.
+///
+/// A class can need several sorts of fault, such as lost writes and the crashes that reveal them. Each sort must have an
+/// effect, but one kind of it is enough: a node that equivocates is Byzantine even if it has nothing to forge.
+fn why_not_applicable(scenario: &Scenario, summary: &Summary) -> Option<String> {
+    if scenario.nemesis.is_some() && summary.fired.is_empty() {
+        return Some("no fault had an effect".to_owned());
+    }
+
+    // A false reply to a client does not test whether the nodes tolerate a Byzantine node among them.
+    let sort = |kind: FaultKind| (kind.disturbs(), kind == FaultKind::FalseReply);
+    let written = BTreeSet::from_iter(scenario.faults.iter().map(|line| line.what.kind()));
+    let (effective, mut idle): (Vec<FaultKind>, Vec<FaultKind>) =
+        written.into_iter().partition(|kind| has_had_effect(*kind, summary));
+    idle.retain(|kind| {
+        let stands_in = |other: &FaultKind| {
+            sort(*other) == sort(*kind) || (*kind == FaultKind::FalseReply && other.makes_liars())
+        };
+        !effective.iter().any(stands_in)
+    });
+
+    let names = Vec::from_iter(idle.iter().map(ToString::to_string));
+    (!names.is_empty()).then(|| format!("{} had no effect", join(&names)))
+}
+
+/// Whether a kind of fault that the scenario names has had an effect in some run.
+fn has_had_effect(kind: FaultKind, summary: &Summary) -> bool {
+    // These count as injected when they start, even if their nodes then never use a disk.
+    if matches!(kind, FaultKind::FullDisk | FaultKind::LyingSync | FaultKind::SlowDisk) {
+        let injected = summary.fired.iter().find(|fired| fired.kind == kind);
+        let in_vain = summary.no_effect.iter().filter(|fault| fault.kind == kind);
+        return injected.is_some_and(|fired| fired.times > in_vain.map(|fault| fault.times).sum());
+    }
+    !summary.missing_faults.contains(&kind)
+}
+
+/// Runs one cell. Also returns the summary of its runs, and for real servers the claims that the runs have left open.
 fn cell(
     runner: &Runner<'_>,
     seeds: Range<u64>,
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
-) -> (Cell, u32, Vec<Claim>) {
+) -> (Cell, Summary, Vec<Claim>) {
     // Classify each seed as soon as it has run. The map puts the results back into the order of the seeds.
     let rules = Rules::of(runner);
     let by_seed: Mutex<BTreeMap<u64, Seed>> = Mutex::default();
@@ -108,7 +159,6 @@ fn cell(
     let results = Vec::from_iter(by_seed.into_inner().unwrap_or_default().into_values());
     let has_kept_promises = summary.seeds.broken == 0;
     let cell = together(&results, has_kept_promises);
-    let nodes = summary.nodes.first().copied().unwrap_or_default();
 
     // Collect what the runs of real servers have not tested, so that such a cell does not look live.
     let mut open_claims = Vec::new();
@@ -118,7 +168,7 @@ fn cell(
             open_claims.push(Claim::open(Source::Runs, "faults", "none occurred"));
         }
     }
-    (cell, nodes, open_claims)
+    (cell, summary, open_claims)
 }
 
 /// A cell of real servers, with the claims that its runs have left open.

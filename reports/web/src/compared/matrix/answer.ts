@@ -34,9 +34,14 @@ function promises({ rows, faults }: Matrix, grid: Grid): (Node | string)[] {
   return [broken.length === 1 ? "A promise is broken: " : "Promises are broken: ", inList(cells, NAMED), ". "];
 }
 
-/** The columns in which a fault occurred at all. */
+/** The columns whose faults had an effect on some protocol. */
 export function struck({ rows, faults }: Matrix): number[] {
-  return faults.flatMap((_, j) => (rows.some(({ cells }) => (cells[j]?.struck ?? 0) > 0) ? [j] : []));
+  const isStruck = (cell: Cell | undefined) => applies(cell) && (cell?.struck ?? 0) > 0;
+  return faults.flatMap((_, j) => (rows.some(({ cells }) => isStruck(cells[j])) ? [j] : []));
+}
+
+function applies(cell: Cell | undefined): boolean {
+  return cell !== undefined && cell.state !== "none";
 }
 
 /** The protocols that guarantee the most. Others may survive because they store nothing that they could lose. */
@@ -52,18 +57,25 @@ function survivors(data: Matrix, grid: Grid): (Node | string)[] {
   return [inList(best, NAMED), ` ${verb} service under the most faults: ${count(most)} of ${kinds}. `];
 }
 
-/** The classes that no protocol survives, or else the one that the fewest survive. */
+/** The classes that no protocol survives, or else the one that the fewest survive. Only affected protocols count. */
 function deadly(data: Matrix, grid: Grid): (Node | string)[] {
-  const lives = struck(data).map((j) => ({
+  const columns = struck(data).map((j) => ({
     j,
     live: data.rows.filter(({ cells }) => cells[j]?.state === "live").length,
+    affected: data.rows.filter(({ cells }) => applies(cells[j])).length,
   }));
-  const least = Math.min(...lives.map(({ live }) => live));
-  const worst = lives.filter(({ live }) => live === least);
-  if (worst.length === 0 || least === data.rows.length) return [];
+  const harmful = columns.filter(({ live, affected }) => live < affected);
+  if (harmful.length === 0) return [];
+
+  // Of the classes with equally few survivors, the hardest stops the most protocols.
+  const least = Math.min(...harmful.map(({ live }) => live));
+  const fewest = harmful.filter(({ live }) => live === least);
+  const most = Math.max(...fewest.map(({ affected }) => affected));
+  const worst = least === 0 ? fewest : fewest.filter(({ affected }) => affected === most);
   const names = worst.map(({ j }) => grid.link(0, j, identifier(data.faults[j]!.name)));
-  if (least === 0) return ["No protocol survives ", inList(names, NAMED), "."];
+  const which = worst.some(({ affected }) => affected < data.rows.length) ? "affected " : "";
+  if (least === 0) return [`No ${which}protocol survives `, inList(names, NAMED), "."];
   const [are, each] = names.length === 1 ? ["is", "it"] : ["are", "each"];
-  const some = `: ${count(least)} of ${count(data.rows.length)} survive ${each}.`;
+  const some = `: ${count(least)} of ${count(most)} ${which && "affected protocols "}survive ${each}.`;
   return [`The hardest ${are} `, inList(names, NAMED), some];
 }

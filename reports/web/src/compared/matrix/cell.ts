@@ -33,8 +33,8 @@ function told({ shown, data }: Grid): Node[] {
     found.push(
       make("p", { class: "alarm" }, make("b", {}, "✗ A promise is broken."), " This is a bug in the protocol."),
     );
-  line("Promises", PROMISES[promisedOf(cell)]);
   if (cell.state !== "none") {
+    line("Promises", PROMISES[promisedOf(cell)]);
     line("Seeds", seeds(cell, data.count));
     line("Faults occurred", cell.struck === 0 ? "never: there was nothing for them to affect" : counted(cell.struck, "time"));
     const unavailable =

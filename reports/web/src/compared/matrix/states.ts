@@ -39,7 +39,7 @@ export const STATES: Record<Cell["state"], State> = {
     sign: "–",
     word: "not applicable",
     short: "not applicable",
-    about: "the faults do not apply, for example because the protocol uses no disk",
+    about: "the faults had no effect, for example because the protocol uses no disk",
   },
 };
 
