@@ -1,6 +1,7 @@
 //! The times in the cells of a table of round trips, and the units in its headings.
 
 use sim_core::Span;
+use std::collections::BTreeSet;
 
 const MILLISECOND: Span = Span::millis(1);
 const UNITS: [(Span, &str); 4] = [
@@ -42,18 +43,30 @@ fn unit_named(word: &str) -> Option<Span> {
 /// The units that a heading states, as in `RTT (s)` or `latency_us`. `Region(s)` and `every 5 seconds` state none.
 pub(super) fn units_in(heading: &str) -> Vec<Span> {
     let words = words(heading);
+    let bracketed = bracketed_words(heading);
     let mut units = Vec::new();
     for (place, word) in words.iter().enumerate() {
+        let Some(unit) = unit_named(word) else { continue };
         let is_announced = place == 0 || is_among(words[place - 1], BEFORE_UNIT);
         let is_clear = word.len() > 2 || *word == "ms" || place + 1 == words.len();
-        let is_bracketed =
-            heading.contains(&format!(" ({word})")) || heading.contains(&format!("[{word}]"));
+        let is_bracketed = bracketed.contains(word);
         let is_ordinal = word.eq_ignore_ascii_case("second") && place + 1 < words.len();
         if is_announced && is_clear && !is_ordinal || is_bracketed {
-            units.extend(unit_named(word));
+            units.push(unit);
         }
     }
     units
+}
+
+/// The texts that stand alone in brackets. A round bracket counts only after a space.
+fn bracketed_words(heading: &str) -> BTreeSet<&str> {
+    let mut all = BTreeSet::new();
+    for (open, close) in [(" (", ')'), ("[", ']')] {
+        for rest in heading.split(open).skip(1) {
+            all.extend(rest.split_once(close).map(|(inside, _)| inside));
+        }
+    }
+    all
 }
 
 /// `Tokyo (ms)` as a name and a unit. In `Jackson (MS)`, the brackets belong to the name.
@@ -124,4 +137,16 @@ fn may_have_thousands(number: &str, separator: char, unit: Span) -> bool {
         && (1..=most_digits).contains(&whole.len())
         && whole != "0"
         && rest.len() == 3
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A search of the whole line for each of its words would not end.
+    #[test]
+    fn a_long_line_is_read_in_one_pass() {
+        let line = "word s ".repeat(100_000) + "Region(s) [us]";
+        assert_eq!(units_in(&line), [Span::micros(1)]);
+    }
 }
