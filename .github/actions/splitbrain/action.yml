@@ -63,9 +63,10 @@ runs:
         case "$code" in
           0)
             # The code says only that nothing failed. The verdict is in the report: as text, from `check`, or as JSON.
+            # The report goes to standard error if standard output has a file, as with `--junit -`.
             colour=$'(\e\\[[0-9;]*m)*'
             open="^${colour}NOT JUDGED|: ${colour}nothing to judge${colour} \(|\"verdict\":\"not-judged\""
-            if grep -Eq "$open" splitbrain.txt; then verdict=not-judged; else verdict=held; fi
+            if grep -Eq "$open" splitbrain.txt "$errors"; then verdict=not-judged; else verdict=held; fi
             ;;
           1) verdict=broken ;;
           2) verdict=misused ;;

@@ -132,7 +132,7 @@ pub fn the_action_says_held_only_with_evidence() {
         ("run", "s.toml --set protocol=unreplicated --set clients.count=0", "not-judged"),
         ("check", "open.edn", "not-judged"),
     ] {
-        for format in ["", "--quiet", "--color always", "--format json"] {
+        for format in ["", "--quiet", "--color always", "--format json", "--junit -"] {
             let mut build = Build::new(&server, 1, false);
             let mut shell = Shell::new();
             shell.write("s.toml", scenario);
