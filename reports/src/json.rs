@@ -132,7 +132,7 @@ fn whole(summary: &Summary) -> Run {
         undecided: broken(&summary.undecided),
         warnings: summary.warnings.clone(),
         notes: summary.notes.sentences(),
-        set_up: summary.notes.set_up(),
+        setup: summary.notes.set_up(),
         not_observable: summary.notes.unobservable_promises(),
         small_run: summary.small.clone(),
         product: summary.product.clone(),

@@ -339,6 +339,7 @@ fn harm_of_servers(summary: &Summary) -> String {
         ("ordered-logs", &*lost),
         ("at-least-once", &*lost),
         ("exactly-once", &*lost),
+        ("final-reads", &*lost),
         ("nodes-recover", "a node did not recover"),
         ("writes-again", "the cluster accepted no write again"),
         ("final-reads", "the data could not be read again"),

@@ -112,7 +112,7 @@ pub struct Run {
     pub notes: Vec<String>,
     /// For programs with log patterns: what the checks assume about the nodes, as text for people.
     #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub set_up: String,
+    pub setup: String,
     /// For programs with `algorithm`: the promises of that algorithm which their log lines do not show.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_observable: Vec<String>,

@@ -37,7 +37,7 @@ fn a_guessed_order_never_makes_an_election_fail() {
 
     let result = by_url.with("order = 'n1 n3 n2'").run("--strict");
     assert!(result["verdict"] == "holds" && has_claim(&result, "highest-leads", "met"), "{result}");
-    has(result["set-up"].as_str().unwrap(), &["n1 < n3 < n2, from `order`", "leads, follows"]);
+    has(result["setup"].as_str().unwrap(), &["n1 < n3 < n2, from `order`", "leads, follows"]);
 }
 
 fn long_only_a_stated_order_proves_that_the_wrong_node_leads() {
@@ -90,7 +90,7 @@ fn long_a_client_with_few_requests_hides_no_stall() {
         paxos("right", 30, listens).is("holds", "decides-again");
     }
     let result = paxos("right", 30, false).run("--strict");
-    has(result["set-up"].as_str().unwrap(), &["Clients, which open no port: n4."]);
+    has(result["setup"].as_str().unwrap(), &["Clients, which open no port: n4."]);
 }
 
 /// A follower waits for the end of a connection, so it notices a killed leader, but not a power loss. Only a node that

@@ -442,6 +442,7 @@ impl Options {
         if let Some(names) = &self.participants {
             in_key("participants", super::groups::nodes_named(names, self, count))?;
         }
+        super::patterns::order(self, count)?;
         let bin = Some(self.bin.clone().unwrap_or_default());
         Roles::new(&Options { bin, ..self.clone() }, count, 1).map(drop)
     }

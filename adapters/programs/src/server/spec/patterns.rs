@@ -4,7 +4,6 @@ use super::groups::nodes_named;
 use super::options::{Group, Options};
 use super::placeholders::Placeholders;
 use super::roles::{in_key, pattern};
-use crate::workload::MOST_NODES;
 use crate::workload::facts::Algorithm;
 use regex_lite::Regex;
 use sim_core::NodeId;
@@ -252,9 +251,7 @@ pub fn check(options: &Options) -> Result<(), String> {
     } else if options.proved_patterns.iter().any(|key| KEYS.iter().all(|known| known.1 != key)) {
         "`proved-patterns` must list the keys of log patterns; write a list such as [\"leads\"]"
     } else {
-        let count =
-            if options.terminals.is_empty() { MOST_NODES } else { options.terminals.len() as u32 };
-        return order(options, count).map(drop);
+        return Ok(());
     };
     Err(why.into())
 }
