@@ -37,7 +37,7 @@ fn a_guessed_order_never_makes_an_election_fail() {
 
     let result = by_url.with("order = 'n1 n3 n2'").run("--strict");
     assert!(result["verdict"] == "holds" && has_claim(&result, "highest-leads", "met"), "{result}");
-    has(result["setup"].as_str().unwrap(), &["n1 < n3 < n2, from `order`", "leads, follows"]);
+    has(result["setup"].as_str().unwrap(), &["n1 < n3 < n2, from `order`", "follows, leads"]);
 }
 
 fn long_only_a_stated_order_proves_that_the_wrong_node_leads() {
