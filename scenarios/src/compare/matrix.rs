@@ -101,8 +101,8 @@ pub fn matrix(
 
 /// Says why the faults of a class have not tested a protocol. None if they have, or if the class has no faults.
 ///
-/// A class can need several sorts of fault, such as lost writes and the crashes that reveal them. Each sort must have an
-/// effect, but one kind of it is enough: a node that equivocates is Byzantine even if it has nothing to forge.
+/// A class can need several sorts of fault, such as lost writes and the crashes that reveal them. Each sort must have
+/// an effect, but one kind of it is enough: a node that equivocates is Byzantine even if it has nothing to forge.
 fn why_not_applicable(scenario: &Scenario, summary: &Summary) -> Option<String> {
     if scenario.nemesis.is_some() && summary.fired.is_empty() {
         return Some("no fault had an effect".to_owned());
