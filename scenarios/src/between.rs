@@ -164,8 +164,9 @@ fn is_met(comparison: &Comparison, left: Reading, right: Reading) -> Option<bool
     if are_too_close(comparison, left, right) {
         return None;
     }
-    let holds_against = |right: u64| {
-        left.passes(|left| comparison.op.holds(left as f64, comparison.factor * right as f64))
+    let holds_against = |other: u64| {
+        let other = comparison.factor * (other as f64 + right.fraction);
+        left.passes(|own| comparison.op.holds(own as f64 + left.fraction, other))
     };
     match holds_against(right.value) {
         Some(true) if holds_against(right.at_most) != Some(true) => None,
@@ -211,7 +212,9 @@ fn reading(summary: &Summary, comparison: &Comparison, runs: u64) -> Option<Read
     let rounded =
         summary.lower_bounds.iter().find(|(of, which, _)| of == measure && *which == name);
     let at_least = rounded.map_or(value, |(_, _, at_least)| *at_least);
-    Some(Reading { value, at_least, at_most })
+    let is_mean = *statistic == Some(Statistic::Mean);
+    let fraction = if is_mean { Reading::mean(total, values.samples).fraction } else { 0.0 };
+    Some(Reading { value, fraction, at_least, at_most })
 }
 
 #[cfg(test)]

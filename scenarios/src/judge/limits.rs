@@ -16,9 +16,11 @@ const GROWING: [(&str, &str); 2] =
     [("leaderless", "election-time"), ("longest-idle", "unavailable")];
 
 /// A measured value, and the largest value that it may have if all waits are followed to their end.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Reading {
     pub value: u64,
+    /// What a mean has beyond its whole `value`. It matters for counts, such as 2.5 elections.
+    pub fraction: f64,
     /// The smallest value that it may have. Only a percentile that was rounded up is larger than this.
     pub at_least: u64,
     pub at_most: u64,
@@ -28,7 +30,11 @@ impl Reading {
     pub const ENDLESS: u64 = u64::MAX;
 
     pub fn exact(value: u64) -> Reading {
-        Reading { value, at_least: value, at_most: value }
+        Reading { value, fraction: 0.0, at_least: value, at_most: value }
+    }
+
+    pub fn mean(total: u64, count: u64) -> Reading {
+        Reading { fraction: (total % count) as f64 / count as f64, ..Reading::exact(total / count) }
     }
 
     /// Whether it passes a test. None if that depends on waits without an end.
@@ -95,7 +101,16 @@ pub(crate) fn meets(wanted: &Wanted, unit: Unit, reading: Option<Reading>) -> Op
     if is_too_close(wanted, unit, reading) {
         return None;
     }
+    if is_mean_of_counts(unit, wanted.statistic) {
+        let mean = |value| Quantity::Number(value as f64 + reading.fraction);
+        return reading.passes(|value| wanted.bound.holds(mean(value)).unwrap_or(false));
+    }
     reading.passes(|value| is_met(wanted, unit, value))
+}
+
+/// Times and ratios have units so small that the fraction of their mean is of no interest.
+pub(crate) fn is_mean_of_counts(unit: Unit, statistic: Option<Statistic>) -> bool {
+    statistic == Some(Statistic::Mean) && !matches!(unit, Unit::Time | Unit::Ratio)
 }
 
 /// Whether the rounding of a percentile can decide a limit.

@@ -342,6 +342,9 @@ pub(crate) fn unit(measure: &str, own: &[OwnMeasure]) -> Unit {
 pub(crate) fn show(unit: Unit, statistic: Option<Statistic>, value: u64) -> String {
     match quantity(unit, statistic, value) {
         Quantity::Time(span) => span.short(),
+        _ if limits::is_mean_of_counts(unit, statistic) => {
+            format!("{} (rounded down)", count(value))
+        }
         other if other.amount().fract() == 0.0 => count(other.amount() as u64),
         other => format!("{:.2}", other.amount()),
     }

@@ -200,7 +200,7 @@ impl Values {
         let of_all = all.reading_of_samples(statistic)?;
         let value = of_samples.value.max(of_all.value);
         let at_least = of_samples.at_least.max(of_all.at_least);
-        let endless = Reading { value, at_least, at_most: Reading::ENDLESS };
+        let endless = Reading { at_least, at_most: Reading::ENDLESS, ..Reading::exact(value) };
 
         // Only a percentile can have an upper bound. The mean and the maximum grow with any endless wait.
         let position = if statistic == Statistic::Min { Some(0) } else { position(statistic) };
@@ -222,6 +222,10 @@ impl Values {
     /// A percentile from the histogram is the upper end of a bucket. The true value is anywhere in that bucket.
     fn reading_of_samples(&self, statistic: Statistic) -> Option<Reading> {
         let value = self.statistic(statistic)?;
+        if statistic == Statistic::Mean {
+            return Some(Reading::mean(self.total, self.histogram.count()));
+        }
+
         let mut reading = Reading::exact(value);
         if position(statistic).is_some() && !self.is_exact() {
             let lost_bits = (u64::BITS - value.leading_zeros()).saturating_sub(LEADING_BITS);

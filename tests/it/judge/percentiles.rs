@@ -1,4 +1,4 @@
-//! A percentile that decides a verdict is exact, or its limit stays open.
+//! A percentile or a mean that decides a verdict is exact, or its limit stays open.
 
 use crate::room::Room;
 use serde_json::Value;
@@ -77,4 +77,23 @@ fn a_limit_on_requests_that_were_given_up_also_names_the_maximum_of_the_table() 
     let measured = result["expectations"][0]["measured"].as_str().expect("a text");
     assert!(measured.starts_with("at least 500ms"), "{measured}");
     assert!(measured.contains(&splitbrain::sim_core::Span(longest).short()), "{measured}");
+}
+
+/// Most of these elections take one round, and some take more.
+const SPLIT_VOTES: &str = r#"
+title    = "Split votes"
+protocol = "raft"
+nodes    = 5
+duration = "10s"
+seeds    = 4
+network  = { delay = "20ms..60ms" }
+faults   = [{ at = "2s", crash = "leader", for = "1s" }, { at = "5s", crash = "leader", for = "1s" }]
+"#;
+
+#[test]
+fn the_fraction_of_a_mean_decides_its_limit() {
+    for (limit, verdict) in [("<= 1", "broken"), ("> 1", "holds"), ("< 2", "holds")] {
+        let result = result(SPLIT_VOTES, &format!("expect.all.rounds.mean = '{limit}'"));
+        assert_eq!(result["verdict"], verdict, "{limit}: {}", result["measures"]["rounds"]);
+    }
 }
