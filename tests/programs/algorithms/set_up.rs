@@ -8,6 +8,9 @@ pub fn all() -> Vec<Test> {
         NativePython a_guessed_order_never_makes_an_election_fail,
         NativePython long_only_a_stated_order_proves_that_the_wrong_node_leads,
         NativePython long_a_name_is_not_taken_for_the_argument_of_another_node,
+        NativePython long_no_permutation_of_ids_and_arguments_makes_a_right_election_fail,
+        NativePython long_lines_without_a_name_never_make_a_right_program_fail,
+        NativePython long_results_that_are_printed_again_test_nothing,
         NativePython long_a_client_with_few_requests_hides_no_stall,
         NativePython long_any_seed_proves_a_pattern_for_all_commands,
         NativePython long_an_election_that_fails_in_some_seeds_is_broken,
@@ -64,6 +67,62 @@ fn long_a_name_is_not_taken_for_the_argument_of_another_node() {
             Cluster::new("elect", "right").under(LOST_LEADER).edited("elect.py", FOLLOWS, &name);
         cluster.is("not-judged", "one leader remains");
         cluster.with(&format!("ids = {ids}")).is("holds", "highest-leads");
+    }
+}
+
+/// A law over the ids that the nodes really have, while their arguments say 1, 2 and 3.
+fn long_no_permutation_of_ids_and_arguments_makes_a_right_election_fail() {
+    for ids in ["1, 3, 2", "2, 1, 3", "2, 3, 1", "3, 1, 2", "3, 2, 1"] {
+        let result = Cluster::new("elect", "right")
+            .under(LOST_LEADER)
+            .edited("elect.py", "max(alive)", &format!("max(alive, key=[0, {ids}].__getitem__)"))
+            .edited("elect.py", FOLLOWS, &format!("f'my leader is {{[0, {ids}][leader]}}'"))
+            .run("");
+        assert_ne!(result["verdict"], "broken", "{ids}: {}", result["claims"]);
+    }
+
+    // Without any leader, the highest node does not lead either.
+    let result = Cluster::new("elect", "never-suspects").under(LOST_LEADER).run("");
+    assert!(
+        has_claim(&result, "leader-again", "failed") && has_claim(&result, "highest-leads", "open")
+    );
+}
+
+/// A law over the patterns that lack the placeholder which tells transactions or slots apart.
+fn long_lines_without_a_name_never_make_a_right_program_fail() {
+    for (program, keys, claim) in [
+        (
+            "commit",
+            "votes = 'yes to'\nrefuses = 'no to'\ncommits = 'committed'\naborts = 'aborted'",
+            "the transactions",
+        ),
+        (
+            "saga",
+            "begins = ''\ndoes = '{step} done'\nundoes = '{step} undone'\ncommits = 'completed'\naborts = 'cancelled'",
+            "the transactions",
+        ),
+        ("raft", "decides = 'chosen: \\d+ {value}'", "the slots"),
+        // `begins` misses the transaction 5, so its votes seem to belong to the one before.
+        ("commit", "begins = 'got (?P<transaction>[^5]\\d*)'\nvotes = 'yes to'", "the votes"),
+    ] {
+        let mut cluster = Cluster::new(program, "right").under("[]").with(keys);
+        if program == "commit" {
+            let prepare = "if kind == \"prepare\":";
+            cluster =
+                cluster.edited("commit.py", prepare, &format!("{prepare}\n        say('got', tx)"));
+        }
+        cluster.is("not-judged", claim);
+    }
+}
+
+/// These programs print their stored results after each restart.
+fn long_results_that_are_printed_again_test_nothing() {
+    let early = "typing = [{ line = '1', at = '1s' }, { line = '4', at = '2s' }]";
+    for program in ["paxos", "commit"] {
+        let cluster = Cluster::new(program, "right").with(early);
+        cluster
+            .under("[{ at = '6s', crash = 'all', for = '1s' }]")
+            .is("not-judged", "decisions under faults");
     }
 }
 
@@ -194,8 +253,8 @@ fn long_a_program_that_has_finished_takes_no_part_in_a_later_election() {
 
     // If all nodes finish, their last lines are their results, whatever happens to their machines afterwards.
     let all_at_once = |mistake| {
-        finishing(mistake, "True", "[{ at = '2s', crash = 'n1', for = '100ms' }, { at = '9s', crash = 'n3', for = 'forever' }]")
-            .edited("elect.py", "< 4 or", "< 40 or")
+        let faults = "[{ at = '2s', crash = 'n1', for = '100ms' }, { at = '9s', crash = 'n3', for = 'forever' }]";
+        finishing(mistake, "True", faults).edited("elect.py", "< 4 or", "< 40 or")
     };
     all_at_once("right").is("holds", "leader-again");
     all_at_once("lowest-wins").is("broken", "highest-leads");

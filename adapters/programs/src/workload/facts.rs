@@ -61,7 +61,8 @@ pub struct Facts {
     pub lives: Lives,
     /// At the last look after the faults.
     pub survivors: Survivors,
-    /// The nodes that have stated a decision or an outcome, and when one last did.
+    /// The nodes that have stated a decision or an outcome, and when one last did so for the first time. A
+    /// node that prints its stored results again after a restart has decided nothing.
     pub deciders: Vec<NodeId>,
     pub last_result: Option<Time>,
     has_checked_participants: bool,
@@ -252,8 +253,10 @@ impl Facts {
         commits: bool,
         participants: &[NodeId],
     ) -> Option<Fact> {
-        self.see_result(node);
         let (claim, found) = self.transactions.concludes(node, transaction, commits, participants);
+        if claim.is_some() {
+            self.see_result(node);
+        }
         for violation in found {
             self.report(Some(violation));
         }

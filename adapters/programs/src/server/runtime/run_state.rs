@@ -3,6 +3,7 @@
 mod connection_log;
 mod crash_points;
 mod evidence;
+mod guesses;
 mod missing_evidence;
 mod model;
 mod names;

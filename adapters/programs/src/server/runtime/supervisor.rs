@@ -51,8 +51,9 @@ pub struct Supervisor {
     excused_until: Option<Time>,
     /// The epoch in which it leads.
     epoch: Option<u64>,
-    /// The last transaction that its lines have named.
+    /// The last transaction that its lines have named, and whether its last line about it had the outcome.
     transaction: Option<String>,
+    has_concluded: bool,
     /// The places of the lines that are about to be typed.
     to_type: Vec<usize>,
 }
@@ -93,6 +94,7 @@ impl Supervisor {
             excused_until: None,
             epoch: None,
             transaction: None,
+            has_concluded: false,
             to_type: Vec::new(),
         }
     }

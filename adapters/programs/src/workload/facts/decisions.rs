@@ -115,11 +115,13 @@ impl Facts {
 
     /// `name` identifies the slot, and `place` describes it.
     fn decides_at(&mut self, node: NodeId, name: &str, place: &str, decided: Decided<'_>) {
-        self.see_result(node);
         let Decided { value, rest } = decided;
         let number = self.decisions.numbers.of(name);
         if number as usize > self.decisions.slots.len() {
             self.see_new_slot(node, place, decided);
+        }
+        if !self.decisions.slots[number as usize - 1].nodes.contains(&node) {
+            self.see_result(node);
         }
 
         let Facts { decisions, lives, terms, .. } = self;

@@ -54,6 +54,8 @@ pub struct Progress {
     attempts: u64,
     /// If the work stops by itself: all that the nodes get done without faults.
     pub fault_free: Baseline,
+    /// Whether all that work was done before the last fault ended.
+    pub has_run_out: bool,
     /// When a fault last began or ended.
     pub(super) last_fault: Time,
     /// When a node last got work, or any message from a node that may be a client.
@@ -105,6 +107,7 @@ impl Facts {
     }
 
     pub fn look_at_progress(&mut self, nodes: &Survivors) {
+        self.progress.has_run_out = false;
         let all = [
             (DECIDES_AGAIN, self.decides_again(nodes)),
             (COMMITS_AGAIN, self.commits_again(nodes)),
@@ -231,7 +234,10 @@ impl Facts {
             _ if is_due => {}
             Endurance::GoesOn => {}
             Endurance::Stops if terms.work == Work::Nothing => {
-                return self.judge_finite_work(output, nodes);
+                let standing = self.judge_finite_work(output, nodes);
+                self.progress.has_run_out |=
+                    standing.is_none() && self.progress.last_fault > Time::ZERO;
+                return standing;
             }
             Endurance::Stops => {
                 let why = format!(

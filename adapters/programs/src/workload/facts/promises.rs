@@ -107,6 +107,10 @@ impl Facts {
         {
             return Some("some programs had finished before the election was repeated");
         }
+        let lacks_leader = || self.unfinished().iter().any(|(name, _)| *name == LEADER_AGAIN.name);
+        if property == HIGHEST_LEADS.name && lacks_leader() {
+            return Some("the nodes did not agree on any leader");
+        }
         match self.progress.standing(property)? {
             Standing::Met | Standing::Late(_) => None,
             Standing::Untested(why) => Some(why),

@@ -87,6 +87,8 @@ pub struct Baseline {
 
     pub commits: usize,
     pub aborts: usize,
+    /// Whether some node states more outcomes than there are names of transactions.
+    pub has_repeated_outcomes: bool,
     /// The nodes that vote, and whether all of them vote before each commit.
     pub voters: Vec<NodeId>,
     pub do_all_vote: bool,

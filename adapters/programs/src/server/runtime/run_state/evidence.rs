@@ -65,7 +65,10 @@ impl RunState {
         self.evidence.hits.extend(hit);
         if step.kind.is_crash() {
             self.evidence.connections.see_crash(step);
-            step.hit.iter().for_each(|node| self.ports.free(*node));
+            for node in step.hit {
+                self.ports.free(*node);
+                self.evidence.names.see_stop(*node);
+            }
         }
     }
 

@@ -30,7 +30,7 @@ pub fn is_first_look(outcome: &Outcome) -> bool {
 impl RunState {
     /// Adds the claims that this run leaves open, and notes on likely mistakes in the scenario.
     pub(super) fn add_open_claims(&self, outcome: &mut Outcome) {
-        self.doubt_order(outcome);
+        self.doubt_guesses(outcome);
         self.doubt_set_up(outcome);
         self.add_notes(outcome);
 
@@ -197,6 +197,12 @@ impl RunState {
         if terms.algorithm.is_none() && self.settings.has_terminals && self.set_up.has_terms {
             let note = "only general promises were checked; to check those of an algorithm too, name it in \
                         [server], such as algorithm = \"raft\"";
+            notes.add(note, None);
+        }
+
+        if self.run.facts.progress.has_run_out {
+            let note = "in at least one run, all requests were done before the last fault ended, so nothing showed \
+                        whether the cluster still works; keep sending requests until the run ends";
             notes.add(note, None);
         }
 

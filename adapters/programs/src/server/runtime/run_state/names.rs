@@ -1,6 +1,7 @@
 //! Finds the node that a log line names as its leader.
 
 use super::RunState;
+use crate::server::spec::patterns::Statement;
 use crate::workload::facts::{Baseline, include};
 use sim_core::NodeId;
 use sim_core::sorted::VecMap;
@@ -14,8 +15,13 @@ pub struct Names {
     pub known: Vec<(NodeId, String)>,
     /// The nodes whose lines have matched `leads`.
     leaders: Vec<NodeId>,
-    /// The last name that each node has followed, and the node that this name was taken for.
+    /// For each follower: the node that its last name was taken for.
     followed: VecMap<NodeId, Option<NodeId>>,
+    /// The leaders that have not stepped down or crashed since, and those that others have named while they led.
+    leading: Vec<NodeId>,
+    confirmed: Vec<NodeId>,
+    /// The names that only an argument of a command has assigned to their nodes.
+    guessed: VecMap<NodeId, String>,
 }
 
 impl Names {
@@ -28,11 +34,39 @@ impl Names {
 
     pub fn see_leader(&mut self, node: NodeId) {
         include(&mut self.leaders, node);
+        include(&mut self.leading, node);
         self.followed.remove(&node);
+        if self.followed.values().any(|leader| *leader == Some(node)) {
+            include(&mut self.confirmed, node);
+        }
+    }
+
+    fn see_follower(&mut self, follower: NodeId, leader: Option<NodeId>) {
+        self.followed.insert(follower, leader);
+        self.see_stop(follower);
+        if let Some(leader) = leader.filter(|leader| self.leading.contains(leader)) {
+            include(&mut self.confirmed, leader);
+        }
+    }
+
+    pub fn see_stop(&mut self, node: NodeId) {
+        self.leading.retain(|other| *other != node);
+    }
+
+    /// Returns a name that may mean another node than the one with that argument, and both these nodes. That is
+    /// possible if the first node did not lead when it was named, and the second has led without ever being named.
+    pub fn ambiguous(&self) -> Option<(&str, NodeId, NodeId)> {
+        for (node, name) in self.guessed.iter().filter(|(node, _)| !self.confirmed.contains(node)) {
+            let is_nameless = |other: &&NodeId| *other != node && !self.confirmed.contains(other);
+            if let Some(other) = self.leaders.iter().find(is_nameless) {
+                return Some((name, *node, *other));
+            }
+        }
+        None
     }
 
     /// Whether the followers of a run without faults show that the arguments of the commands are not the names of the
-    /// nodes. For example, the command `node 0` may print "node 1". Their leader is then no node, or one that never led.
+    /// nodes. For example, the command `node 0` may print "node 1". Their leader is then unknown, or has never led.
     pub fn contradict_arguments(&self) -> bool {
         let is_leader = |node: NodeId| self.leaders.is_empty() || self.leaders.contains(&node);
         let mut followed = self.followed.values();
@@ -53,10 +87,20 @@ impl RunState {
         name: &str,
         baseline: &Baseline,
     ) -> Option<NodeId> {
-        let leader = self.node_called(name, baseline);
-        self.evidence.names.followed.insert(follower, leader);
+        let certain = self.node_called(name);
+        let is_guess =
+            certain.is_none() && self.settings.ids.is_empty() && !baseline.has_foreign_names;
+        let leader = if is_guess { self.node_with_argument(name) } else { certain };
+
+        // If `leads` captures the names, a node that has led has stated its own.
+        let may_be_other = is_guess && !self.captures(Statement::Leads, "leader");
+        let names = &mut self.evidence.names;
+        names.see_follower(follower, leader);
         if let Some(leader) = leader {
-            self.evidence.names.see(leader, name);
+            names.see(leader, name);
+            if may_be_other {
+                names.guessed.insert(leader, name.to_owned());
+            }
         }
         leader
     }
@@ -69,30 +113,32 @@ impl RunState {
         known
     }
 
-    fn node_called(&self, name: &str, baseline: &Baseline) -> Option<NodeId> {
+    fn only_node(&self, fits: &dyn Fn(NodeId) -> bool) -> Option<NodeId> {
+        let mut found = self.all_nodes().filter(|node| fits(*node));
+        found.next().filter(|_| found.next().is_none())
+    }
+
+    /// The node that has this name in `ids`, in its own lines, or as its address.
+    fn node_called(&self, name: &str) -> Option<NodeId> {
         let settings = &self.settings;
-        let only = |fits: &dyn Fn(NodeId) -> bool| {
-            let mut found = self.all_nodes().filter(|node| fits(*node));
-            found.next().filter(|_| found.next().is_none())
-        };
         if !settings.ids.is_empty() {
-            return only(&|node| settings.ids[node.index()] == name);
+            return self.only_node(&|node| settings.ids[node.index()] == name);
         }
 
         let is_own_name = |node: NodeId| self.nodes[node.index()].name.as_deref() == Some(name);
         let is_port =
             |node| self.ports.of(node).any(|own| Some(own.address.port()) == port_in(name));
-        // The arguments can also list the peers, so a name counts only if one node has it.
-        let is_argument = |node: NodeId| {
-            let args = &settings.roles.nodes[node.index()].server.args;
-            let mut words = args.iter().flat_map(|arg| arg.split([' ', '=']));
-            !baseline.has_foreign_names && words.any(|word| word == name)
-        };
         let is_host_name = |node: NodeId| !settings.has_terminals && node.to_string() == name;
+        self.only_node(&is_own_name)
+            .or_else(|| self.only_node(&is_port))
+            .or_else(|| self.only_node(&is_host_name))
+    }
 
-        only(&is_own_name)
-            .or_else(|| only(&is_port))
-            .or_else(|| only(&is_argument))
-            .or_else(|| only(&is_host_name))
+    /// The arguments can also list the peers, so a name counts only if one node has it.
+    fn node_with_argument(&self, name: &str) -> Option<NodeId> {
+        self.only_node(&|node| {
+            let args = &self.settings.roles.nodes[node.index()].server.args;
+            args.iter().flat_map(|arg| arg.split([' ', '='])).any(|word| word == name)
+        })
     }
 }

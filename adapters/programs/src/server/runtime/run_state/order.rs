@@ -5,11 +5,11 @@
 //! run asks the user instead of blaming the program.
 
 use super::RunState;
+use super::guesses::Guess;
 use super::model::list_nodes;
 use crate::workload::facts::Baseline;
 use checkers::properties::{HIGHEST_LEADS, NO_LOWER_LEADER};
-use sim_core::judge::{Claim, Source};
-use sim_core::outcome::{Outcome, Verdict};
+use sim_core::outcome::Outcome;
 use sim_core::{CompactSort, NodeId};
 
 /// A number for each member, such as the first argument of its command. No two members have the same.
@@ -168,8 +168,7 @@ impl RunState {
     /// Names the order in each violation that depends on it, or takes the violation back if the order is uncertain.
     pub(super) fn doubt_order(&self, outcome: &mut Outcome) {
         let Some(order) = &self.set_up.order else { return };
-        let depends_on_order =
-            |property: &str| [HIGHEST_LEADS.name, NO_LOWER_LEADER.name].contains(&property);
+        let properties = &[HIGHEST_LEADS.name, NO_LOWER_LEADER.name];
 
         // The run without faults names few leaders, so its names can fit the commands by chance.
         let is_certain = match order.origin {
@@ -179,30 +178,19 @@ impl RunState {
         };
         if is_certain {
             return outcome.add_to_violations(&|property, reason| {
-                if depends_on_order(property) {
+                if properties.contains(&property) {
                     reason.remarks.push(order.describe());
                 }
             });
         }
 
-        for finding in &mut outcome.findings {
-            if finding.verdict != Verdict::Broken || !depends_on_order(&finding.property) {
-                continue;
-            }
-            if finding.promised {
-                let why = format!(
-                    "in seed {}, {}, but that order is only a guess. List the nodes from the lowest to the highest \
-                     in [server], such as order = \"{}\"",
-                    outcome.seed,
-                    finding.why,
-                    list_nodes(&order.nodes(), " ")
-                );
-                outcome.open_claims.push(Claim::open(Source::Runs, "the order of the nodes", &why));
-            }
-            finding.verdict = Verdict::NotJudged;
-            finding.why = "the nodes contradict the order that their commands suggest".into();
-            (finding.at, finding.step) = (None, None);
-        }
+        let doubt = &format!(
+            "the order {} is only a guess. List the nodes from the lowest to the highest in [server]; to confirm the \
+             guess, write order = \"{}\"",
+            list_nodes(&order.nodes(), " < "),
+            list_nodes(&order.nodes(), " ")
+        );
+        Guess { name: "the order of the nodes", properties, doubt }.withdraw_violations(outcome);
     }
 }
 

@@ -1,7 +1,7 @@
 //! A missing log line is a violation only if its pattern is right. This module decides whether that is proved.
 //!
-//! The run itself or the run without faults usually proves a pattern. Otherwise the other seeds of the command are asked
-//! ([`common::OtherSeeds`]), because some lines appear only under faults. Without a proof, the violation is undecided.
+//! The run itself or the run without faults usually proves a pattern. Otherwise the other seeds of the command are
+//! asked ([`common::OtherSeeds`]), because some lines appear only under faults. Without a proof, the run is undecided.
 
 use super::RunState;
 use crate::server::runtime::rehearsal::Question;

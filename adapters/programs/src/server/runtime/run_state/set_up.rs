@@ -199,7 +199,8 @@ impl RunState {
             && !self.patterns().any(|pattern| pattern.captures("transaction"));
 
         // Count the words of each command line as proposed values. Those of drivers and clients are unknown.
-        baseline.decides_typed_values &= !self.has_drivers() && !terms.has_clients;
+        let has_typing = settings.roles.nodes.iter().any(|role| !role.typed.is_empty());
+        baseline.decides_typed_values &= has_typing && !self.has_drivers() && !terms.has_clients;
         for node in self.all_nodes() {
             let command = self.command_of(node);
             facts.decisions.proposals.add(&command, &command);

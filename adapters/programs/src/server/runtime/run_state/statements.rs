@@ -27,6 +27,8 @@ pub struct Statements {
     pub unexpected_end: Option<NodeId>,
     /// A name in `{leader}` whose node is unknown.
     pub unknown_leader: Option<String>,
+    /// A node that has logged a vote without a name, after its last transaction had ended.
+    pub unplaced_voter: Option<NodeId>,
 }
 
 /// What `{slot}` has captured.

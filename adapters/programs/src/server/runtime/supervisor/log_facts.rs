@@ -200,7 +200,12 @@ impl Supervisor {
         // A line that names no transaction belongs to the last one that this node has named.
         if let Some(name) = captured("transaction") {
             self.transaction = Some(name.into());
+        } else if statement == Statement::Votes && self.has_concluded && self.transaction.is_some()
+        {
+            ctx.shared.evidence.statements.unplaced_voter = Some(self.id);
         }
+        self.has_concluded = Statement::OUTCOMES.contains(&statement);
+
         // If no pattern names transactions, there is only one.
         let only_one = ctx.run.facts.terms.has_one_transaction.then_some("1");
         let Some(name) = self.transaction.as_deref().or(only_one) else {

@@ -104,6 +104,9 @@ impl Transactions {
     pub fn describe(&self, settled: Time, baseline: &mut Baseline) {
         baseline.commits = self.commits;
         baseline.aborts = self.aborts;
+        let conclusions: usize =
+            self.all.iter().map(|transaction| transaction.concluded.len()).sum();
+        baseline.has_repeated_outcomes = self.outcomes > conclusions as u64;
         baseline.voters = self.voters.clone();
         baseline.do_all_vote = self.commits > 0;
 
