@@ -394,7 +394,7 @@ class Store:
         except http.client.BadStatusLine as error:
             # The port may be that of another protocol. A closed connection is an `OSError` too.
             if not isinstance(error, OSError):
-                lesson.seen["a request"] = f"{error.line.strip()[:200]!r}, which is not HTTP"
+                lesson.seen["a request"] = f"{error.args[0].strip()[:200]!r}, which is not HTTP"
             raise
         finally:
             memory.learning.release()

@@ -26,6 +26,8 @@ const ACK_EVERY: u32 = 32;
 const RESEND: Span = Span::millis(200);
 /// The time of the 15 repetitions after which Linux gives up, with these short pauses.
 const PATIENCE: Span = Span::millis(22_200);
+/// Linux gives up a connection that was never accepted after six repetitions, which take this long (`tcp_syn_retries`).
+const TO_CONNECT: Span = Span::secs(127);
 
 /// When a connection gives up a peer that is silent.
 #[derive(Clone, Copy)]
@@ -167,6 +169,9 @@ impl Connection {
     }
 
     fn patience(&self) -> Span {
+        if self.ends.peer_id == 0 {
+            return self.timeouts.patience.min(TO_CONNECT);
+        }
         let is_probing = self.outgoing.unacknowledged.iter().all(|body| *body == PROBE);
         self.timeouts
             .keepalive

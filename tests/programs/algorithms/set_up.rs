@@ -17,6 +17,7 @@ pub fn all() -> Vec<Test> {
         NativePython long_a_retired_node_need_not_know_the_leader,
         NativePython long_a_program_that_has_finished_takes_no_part_in_a_later_election,
         NativePython long_a_silent_twin_fails_in_any_folder_but_another_program_does_not,
+        NativePython a_connection_to_a_crashed_node_fails_as_soon_as_on_linux,
         NativePython wrong_keys_of_the_set_up_are_refused,
     ]
 }
@@ -275,6 +276,27 @@ fn long_a_silent_twin_fails_in_any_folder_but_another_program_does_not() {
             command.replace("elect.py", &format!("{}/elect.py", ["a", "b", "c"][number - 1]))
         };
         cluster.with_commands(in_folder).is(verdict, "leader-again");
+    }
+}
+
+/// A program without a timeout of its own recovers after that of Linux, so a longer one would blame it wrongly.
+fn a_connection_to_a_crashed_node_fails_as_soon_as_on_linux() {
+    let program = "import _socket, sys, time
+me = int(sys.argv[1])
+server = _socket.socket(); server.bind(('127.0.0.1', 6000 + me)); server.listen(9)
+if me == 3: print('I am the leader', flush=True); time.sleep(999)
+time.sleep(1)
+link = _socket.socket(); link.connect(('127.0.0.1', 6003)); link.send(b'hello')
+print('my leader is 3', flush=True)
+time.sleep(8)
+try: _socket.socket().connect(('127.0.0.1', 6003))
+except TimeoutError: print('I am the leader' if me == 2 else 'my leader is 2', flush=True)
+time.sleep(999)
+";
+    let cluster = Cluster::new("elect", "right").under(LOST_LEADER);
+    cluster.room.write("elect.py", program);
+    for (settle, verdict) in [("120s", "broken"), ("130s", "holds")] {
+        assert_eq!(cluster.run(&format!("--set settle={settle}"))["verdict"], verdict);
     }
 }
 

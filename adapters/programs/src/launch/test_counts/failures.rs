@@ -25,6 +25,7 @@ pub struct Failures {
 pub(super) struct FailureReader {
     counted: Failures,
     package: GoPackage,
+    node: NodeEntries,
     /// Of Jest and Vitest: the files that have failed, and those of them that have failed outside of their cases.
     failed_files: u64,
     broken_files: u64,
@@ -41,19 +42,49 @@ struct GoPackage {
     has_ended: bool,
 }
 
+/// The failures that Node.js describes one by one. Its summary leaves out those of suites, such as a failed hook.
+#[derive(Default)]
+struct NodeEntries {
+    all: u64,
+    of_suites: u64,
+    /// Whether the current entry is about a suite, and whether it is about a test that is allowed to fail.
+    is_suite: bool,
+    is_to_do: bool,
+    /// Whether the list of failed tests has begun, with which the reporter `spec` ends.
+    is_in_list: bool,
+}
+
+impl NodeEntries {
+    fn read(&mut self, line: &str, words: &[&str]) {
+        match words {
+            ["not", "ok", ..] => (self.is_suite, self.is_to_do) = (false, line.contains(" # ")),
+            ["type:", "'suite'"] => self.is_suite = true,
+            ["failureType:", kind] if *kind != "'subtestsFailed'" && !self.is_to_do => {
+                self.all += u64::from(!self.is_in_list);
+                self.of_suites += u64::from(self.is_suite);
+            }
+            ["✖", "failing", "tests:"] => self.is_in_list = true,
+            ["✖", ..] if self.is_in_list && !line.contains(" # ") => self.all += 1,
+            _ => {}
+        }
+    }
+}
+
 impl FailureReader {
     pub fn read(&mut self, line: &str, words: &[&str]) {
         self.counted.cases += failed_cases_in(words).unwrap_or(0);
         self.counted.outside_cases += u64::from(is_outside_cases(line));
         self.read_go(line, words);
         self.read_files(words);
+        self.node.read(line, words);
     }
 
     pub fn found(&self) -> Failures {
         // Each file that has failed has a failed case, or else another failure.
         let Failures { cases, outside_cases } = self.counted;
         let files = self.broken_files.max(self.failed_files.saturating_sub(cases));
-        Failures { cases, outside_cases: outside_cases + files }
+        let suites = self.node.of_suites.max(self.node.all.saturating_sub(cases));
+        Failures { cases, outside_cases: outside_cases + files + suites }
     }
 
     fn read_go(&mut self, line: &str, words: &[&str]) {
@@ -169,6 +200,7 @@ mod tests {
             "--- FAIL: A (0s)\n--- FAIL: B (0s)\npanic: x [recovered]\n\tpanic: x\nFAIL\tshop\t0.1s",
             "# pass 1\n# fail 2",
             "ℹ fail 1\nℹ cancelled 1",
+            "not ok 1 - s\ntype: 'suite'\nfailureType: 'subtestsFailed'\n# fail 2",
             "  1 passing (4ms)\n  2 failing",
         ] {
             assert_eq!(
@@ -191,6 +223,9 @@ mod tests {
             "  ● Test suite failed to run\nTest Suites: 2 failed, 2 total\nTests: 1 failed, 1 total",
             "⎯⎯ Failed Suites 1 ⎯⎯\n Test Files  1 failed (1)\n Tests  1 failed (1)",
             " Test Files  1 failed (1)\n Tests  1 failed (1)\n Errors  1 error",
+            "not ok 1 - a\nfailureType: 'testCodeFailure'\nnot ok 2 - s\n\
+             type: 'suite'\nfailureType: 'hookFailed'\n# fail 1",
+            "✖ a (1ms)\n✖ s (1ms)\nℹ fail 1\n✖ failing tests:\n✖ a (1ms)\n✖ s (1ms)",
             "!!!! KeyboardInterrupt !!!!\n1 failed in 0.1s",
             "test result: FAILED. 0 passed; 1 failed\n process didn't exit successfully: `b` (signal: 6)",
         ] {

@@ -117,3 +117,21 @@ fn a_stop_excuses_a_compensation_without_a_line_but_nothing_else_does() {
         !facts.found.is_empty() || matches!(facts.sagas_end(), Some(Standing::Late(_)))
     });
 }
+
+/// Two leaders of one term violate `single-leader`, but the cluster has a leader for as long as either is live.
+#[test]
+fn a_term_has_a_leader_while_any_of_its_leaders_is_live() {
+    for order in [[0, 1], [1, 0]] {
+        for survivor in order {
+            let mut facts = facts(Algorithm::Raft);
+            facts.leaders.has_terms = true;
+            facts.leaders.election = Election::OnlyLeaders;
+            facts.leaders.leads(NODES[2], "", "1", Source::Pattern);
+            for place in order {
+                facts.leaders.leads(NODES[place], "", "2", Source::Pattern);
+            }
+            assert_eq!(facts.leaders.disagreement(&[NODES[survivor], NODES[2]]), None);
+            assert!(facts.leaders.disagreement(&[NODES[2]]).is_some());
+        }
+    }
+}

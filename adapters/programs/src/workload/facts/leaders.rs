@@ -52,8 +52,9 @@ pub struct Leaders {
 struct Shard {
     checker: SingleLeader,
     epochs: Numbers,
-    /// The highest epoch that is a number, and its leader.
-    latest: Option<(u64, NodeId)>,
+    /// The highest epoch that is a number, and its leaders. Only a bug gives it more than one.
+    latest: Option<u64>,
+    latest_leaders: Vec<NodeId>,
     unknown_leaders: Numbers,
     /// For each node: what it has said last. None if it takes no part.
     beliefs: Vec<Option<Belief>>,
@@ -121,7 +122,13 @@ impl Leaders {
         }
 
         let state = self.set(node, shard, Belief::Leads, source);
-        state.latest = state.latest.max(term.map(|term| (term, node)));
+        if term > state.latest {
+            state.latest = term;
+            state.latest_leaders.clear();
+        }
+        if term.is_some() && term == state.latest {
+            super::terms::include(&mut state.latest_leaders, node);
+        }
         if epoch.is_empty() {
             return None;
         }
@@ -322,8 +329,10 @@ impl Shard {
 
         // Without followers, only the terms show which of the leaders is the current one.
         if !self.has_followers
-            && let Some((_, last)) = self.latest
-            && !beliefs().any(|belief| belief == (last, Belief::Leads))
+            && let Some(last) = self.latest_leaders.last()
+            && !beliefs().any(|(node, belief)| {
+                belief == Belief::Leads && self.latest_leaders.contains(&node)
+            })
         {
             return Some(format!("{last} led the last term, and has stopped"));
         }

@@ -24,7 +24,7 @@ pub struct Task {
 }
 
 pub enum Failure {
-    Ended(End, Reason),
+    Ended(End, Box<Reason>),
     Timeout(Span),
 }
 
@@ -41,7 +41,7 @@ impl Task {
         self.outlived_lines = self.log.outlived_lines(Some(end), ctx.true_now());
         (self.job, self.start, self.failure) = (None, ctx.now(), None);
         if *end != End::Exited(0) {
-            self.failure = Some(Failure::Ended(end.clone(), self.reason(describe(end))));
+            self.failure = Some(Failure::Ended(end.clone(), Box::new(self.reason(describe(end)))));
             self.start = ctx.now() + RETRY;
         }
         self.failure.is_none()
@@ -78,7 +78,7 @@ impl Task {
     /// The rest of a sentence about it.
     pub fn state(&self) -> Reason {
         let what = match &self.failure {
-            Some(Failure::Ended(_, reason)) => return reason.clone(),
+            Some(Failure::Ended(_, reason)) => return Reason::clone(reason),
             Some(Failure::Timeout(timeout)) => {
                 return format!("did not end within {timeout}").into();
             }
