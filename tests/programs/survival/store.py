@@ -61,7 +61,10 @@ def execute(steps, state):
 
 
 def serve():
-    state = json.load(open("state")) if IS_RESTART else {}
+    state = {}
+    if IS_RESTART:
+        with open("state") as file:
+            state = json.load(file)
     save(state)
     listener = socket.create_server(("", 7000))
     listener.settimeout(0.5)
