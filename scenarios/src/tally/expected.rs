@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 
 /// Follows a percentile whose rounding can decide its expectation.
 pub(crate) const TOO_CLOSE: &str =
-    "; too close to decide, because a percentile of so many values can be 0.1% too high";
+    "; too close to decide, because a percentile of over 20,000 values can be 0.1% too high";
 
 impl ExpectationTally {
     fn add(&mut self, seed: u64, met: Option<bool>, measured: Option<u64>) {

@@ -307,6 +307,7 @@ fn wrong_keys_of_the_set_up_are_refused() {
         ("order = 'n1 n2 n1'", "name each node once"),
         ("order = 'n1 n2 n3'\nalgorithm = 'raft'", "elections by rank"),
         ("proved-patterns = ['lead']", "keys of log patterns"),
+        ("proved-patterns = ['decides']", "that this scenario has"),
         (&many, "1000 placeholders"),
     ] {
         let cluster = Cluster::new("elect", "right").with(keys);

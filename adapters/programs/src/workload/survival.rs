@@ -1,5 +1,5 @@
 //! Whether the acknowledged writes of transactions survive. A weak isolation level allows a stale read at any time, so
-//! its checker cannot tell a lost write from a late one. The final reads of the [recovery](super::recovery) can.
+//! its checker accepts a lost write as a late one. The final reads of the [recovery](super::recovery) do not.
 
 use super::operations::{Consistency, Step};
 use super::{Op, Workload};
@@ -119,7 +119,7 @@ impl Survival {
         match content.as_i64() {
             None => Fate::Lost,
             Some(value) if value == write.value => Fate::Kept,
-            // Written operations can repeat a value. One that nobody has written is for the checker of the history.
+            // Written operations can repeat a value. The checker of the history reports an unwritten one.
             Some(value) => {
                 let writers = all.iter().filter(|other| other.value == value);
                 writers.map(|other| self.fate_under(write, other)).max().unwrap_or(Fate::Kept)

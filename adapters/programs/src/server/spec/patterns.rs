@@ -199,11 +199,21 @@ pub fn events(options: &Options) -> Vec<String> {
     all
 }
 
-/// Whether any node has one.
+/// The keys of the patterns that any node has.
+fn keys_in_use(options: &Options) -> Vec<&'static str> {
+    let mut keys = Vec::new();
+    for (statement, key) in KEYS {
+        let has = |group: &Group| statement.text(options, group).is_some();
+        if has(&Group::default()) || options.groups.values().any(has) {
+            keys.push(key);
+        }
+    }
+    keys
+}
+
+/// Whether any node has a pattern.
 pub fn has_any(options: &Options) -> bool {
-    let has =
-        |group: &Group| KEYS.iter().any(|(statement, _)| statement.text(options, group).is_some());
-    has(&Group::default()) || options.groups.values().any(has)
+    !keys_in_use(options).is_empty()
 }
 
 /// Whether the checks need a run without faults from the start. Clients judge an election by its effects.
@@ -248,8 +258,8 @@ pub fn check(options: &Options) -> Result<(), String> {
         "no log pattern matches what the `participants` do; add `votes` or `does`"
     } else if options.log.as_ref().is_some_and(is_no_ending) {
         "`log` must be the suffix of a path, without `*` or placeholders; write one such as \".log\""
-    } else if options.proved_patterns.iter().any(|key| KEYS.iter().all(|known| known.1 != key)) {
-        "`proved-patterns` must list the keys of log patterns; write a list such as [\"leads\"]"
+    } else if options.proved_patterns.iter().any(|key| !keys_in_use(options).contains(&&**key)) {
+        "`proved-patterns` must list only the keys of log patterns that this scenario has, such as [\"leads\"]"
     } else {
         return Ok(());
     };

@@ -1,7 +1,7 @@
 //! Recognises terminals that run the same program. If one of them logs its role, all of them must.
 //!
 //! Some projects copy their program into a folder for each node, and others keep different programs as `main.py` in
-//! several folders. The names of the folders cannot tell these apart, so the contents of the files do.
+//! several folders. The names of the folders look alike in both cases, so this compares the contents of the files.
 
 use sim_core::drive::replay::text_hash;
 use std::io::Read;

@@ -312,10 +312,10 @@ impl Facts {
             };
         }
 
-        let is_whole = nodes.crashed.is_empty() && nodes.ended.is_empty();
-        if is_whole && terms.work == Work::Nothing {
+        let are_all_up = nodes.crashed.is_empty() && nodes.ended.is_empty();
+        if are_all_up && terms.work == Work::Nothing {
             Standing::Late(what.into())
-        } else if is_whole {
+        } else if are_all_up {
             Standing::Unclear(format!(
                 "{what}, but the nodes got few requests; send them more often, or raise `settle`"
             ))

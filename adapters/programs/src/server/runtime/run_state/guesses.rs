@@ -77,7 +77,7 @@ impl RunState {
         let has_requests = terms.work != Work::Nothing || terms.has_clients;
         if terms.has_one_transaction && (has_requests || terms.baseline.has_repeated_outcomes) {
             let name = "the transactions";
-            let doubt = "the nodes seem to run several transactions, and no log pattern tells them apart. Add \
+            let doubt = "the nodes seem to run several transactions, and no log pattern names them. Add \
                          {transaction} or `begins`, or send only one request";
             Guess { name, properties: &OF_TRANSACTIONS, doubt }.withdraw_violations(outcome);
 

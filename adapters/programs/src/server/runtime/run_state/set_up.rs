@@ -262,7 +262,7 @@ impl RunState {
         self.all_nodes().filter(|node| !members.contains(node)).collect()
     }
 
-    /// Tells the reader what the checks assume about the nodes, and which patterns have matched.
+    /// Reports what the checks assume about the nodes, and which patterns have matched.
     pub(super) fn report_set_up(&self, notes: &mut Notes) {
         let facts = &self.run.facts;
         for pattern in self.patterns() {
