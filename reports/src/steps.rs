@@ -6,9 +6,11 @@ pub(crate) mod disks;
 pub(crate) mod fault_sentences;
 pub(crate) mod json_body;
 pub(crate) mod node_states;
+pub(crate) mod phrases;
 pub(crate) mod senders;
 pub(crate) mod sentences;
 pub(crate) mod state_fields;
+pub(crate) mod variables;
 
 use crate::collect_btree::tree;
 use crate::colour::{BAD, DIM, NAME};

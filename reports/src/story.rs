@@ -1,5 +1,6 @@
 //! How a violation happened: the property, the reason, the operations involved, and the steps that led to it.
 
+pub(crate) mod arrows;
 pub(crate) mod caption;
 pub(crate) mod causal_past;
 mod follow_value;
@@ -283,8 +284,10 @@ pub(crate) fn operations(violation: &SeedViolation, trace: &Trace, layout: Layou
         let end = ended.map_or("never ended".to_owned(), |(at, how): (Time, &str)| {
             format!("{}  result: {how}", instant(at))
         });
+        let text = format!("{request} {op}");
+        let op = crate::steps::phrases::wish(trace, &text).unwrap_or(op);
         let line =
-            format!("  {request:<8} {}  {:>9} to {end}", words::pad(&cut(op, 24), 26), instant(at));
+            format!("  {request:<8} {}  {:>9} to {end}", words::pad(&cut(op, 36), 26), instant(at));
         let _ = writeln!(out, "{}", cut(&line, layout.width));
     }
 

@@ -87,6 +87,12 @@ pub fn healed_fault(text: &str) -> Option<&str> {
     text.strip_prefix("healed: ")
 }
 
+/// What a fault makes its nodes do, from its description in a trace: `send no messages to n2`.
+pub fn byzantine_behaviour(text: &str) -> Option<&str> {
+    let behaviour = text.strip_prefix("make ")?;
+    behaviour.find("send ").map(|start| &behaviour[start..])
+}
+
 /// The paths in the description of a change that a crash has lost.
 pub fn paths_of_change(change: &str) -> impl Iterator<Item = &str> {
     change.rsplit_once(" (").map_or(change, |(what, _)| what).split('`').skip(1).step_by(2)

@@ -3,6 +3,7 @@
 mod causes;
 mod details;
 mod label;
+mod narration;
 mod shown;
 mod status;
 mod stores;
@@ -13,6 +14,8 @@ pub use self::causes::Purpose;
 pub use self::causes::{Arrow, Sequence};
 #[doc(hidden)]
 pub use self::label::{Label, Tone};
+#[doc(hidden)]
+pub use self::narration::{Deed, DeedKind, Narration, Topic, Variable};
 pub use self::status::{Row, Status, StatusChange};
 #[doc(hidden)]
 pub use self::stores::{DiskState, LogEntry};

@@ -14,6 +14,7 @@ use crate::random::Rng;
 use crate::seal::{Seal, Spoiled};
 use crate::service::{Answer, RequestId};
 use crate::time::{Span, Time};
+use crate::trace::Deed;
 use serde::Serialize;
 use std::hash::{Hash, Hasher};
 
@@ -292,6 +293,22 @@ pub struct Context<P: Process> {
     pub(crate) true_now: Time,
     pub(crate) epoch: Span,
     pub(crate) added: Added,
+    /// What the node has said about this step. None unless a trace records it.
+    pub(crate) deeds: Option<Vec<Deed>>,
+}
+
+/// Says what a node does, for the captions of counterexamples: `narrate!(ctx, Refusal, "ignores {from}, because …")`.
+/// The second argument is a [`DeedKind`](crate::trace::DeedKind). The words are formatted only if the run is traced, and
+/// they never change the run.
+#[macro_export]
+#[doc(hidden)]
+macro_rules! narrate {
+    ($ctx:expr, $kind:ident, $($words:tt)+) => {
+        if $ctx.is_narrating() {
+            let deed = $crate::trace::Deed::new($crate::trace::DeedKind::$kind, format_args!($($words)+));
+            $ctx.add_deed(deed);
+        }
+    };
 }
 
 impl<P: Process> Context<P> {
@@ -309,6 +326,7 @@ impl<P: Process> Context<P> {
             true_now: Time::ZERO,
             epoch: Span::ZERO,
             added: added.clone(),
+            deeds: None,
         })
     }
     /// The added options of the run.
@@ -414,6 +432,22 @@ impl<P: Process> Context<P> {
         self.effects.push(Effect::Propose { id, op });
     }
 
+    /// Whether [`narrate`] records anything.
+    #[inline(always)]
+    #[doc(hidden)]
+    pub fn is_narrating(&self) -> bool {
+        self.deeds.is_some()
+    }
+    /// Use [`narrate`] instead.
+    #[cold]
+    #[inline(never)]
+    #[doc(hidden)]
+    pub fn add_deed(&mut self, mut deed: Deed) {
+        deed.facts_before =
+            self.effects.iter().filter(|effect| matches!(effect, Effect::Claim(_))).count();
+        self.deeds.get_or_insert_default().push(deed);
+    }
+
     /// Lends this context to a process inside this one, and translates the effects that it requests.
     pub fn lend<Q: Process, R>(
         &mut self,
@@ -444,6 +478,8 @@ impl<P: Process> Context<P> {
             true_now: Time::ZERO,
             epoch: Span::ZERO,
             added: std::mem::take(&mut self.added),
+            // The inner process may have other names for the nodes, so its words could be wrong here.
+            deeds: None,
         };
 
         let result = inner(&mut lent);

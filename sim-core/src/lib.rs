@@ -65,6 +65,8 @@ pub use invariant::{Invariant, Safety, Violation};
 pub use node_set::NodeSet;
 pub use nodes::Nodes;
 pub use observe::{Cause, ClientCause, ClientStep, FaultStep, Machine, Observer, Step};
+#[doc(hidden)]
+pub use process::Phrases;
 pub use process::{
     Abilities, Byzantine, Config, Data, NoOptions, NodeId, Op, Process, Reply, Reporting,
 };

@@ -93,6 +93,17 @@ impl FromIterator<NodeId> for NodeSet {
 }
 
 /// As text for people: `n1 n2 n4`, or `no node`.
+impl NodeSet {
+    /// The nodes as in a sentence: `n1, n2 and n4`.
+    #[doc(hidden)]
+    pub fn in_words(&self) -> String {
+        if self.is_empty() {
+            return self.to_string();
+        }
+        crate::words::join(&Vec::from_iter(self.iter().map(|node| node.to_string())))
+    }
+}
+
 impl fmt::Display for NodeSet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_empty() {

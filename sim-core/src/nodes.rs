@@ -14,6 +14,7 @@ use crate::files::FileSystem;
 use crate::observe::Machine;
 use crate::process::{NodeId, Process};
 use crate::time::{Span, Time};
+use crate::trace::Deed;
 use crate::world::Event;
 use smallvec::SmallVec;
 use std::collections::VecDeque;
@@ -146,6 +147,8 @@ pub struct Nodes<P: Process> {
     /// What a correct wall clock shows at the start.
     pub(crate) epoch: Span,
     pub(crate) added: Added,
+    /// What the node of the current step has said about it. None unless a trace records it.
+    pub(crate) deeds: Option<Vec<Deed>>,
 }
 
 impl<P: Process> Nodes<P> {
@@ -154,7 +157,7 @@ impl<P: Process> Nodes<P> {
         for _ in 0..count {
             list.push(Node::new());
         }
-        Nodes { list, copies: Vec::new(), epoch, added: Added::default() }
+        Nodes { list, copies: Vec::new(), epoch, added: Added::default(), deeds: None }
     }
 
     /// The added options of the run.

@@ -94,6 +94,7 @@ mod products;
 mod released;
 mod retries;
 mod room;
+mod sequence_diagrams;
 mod shares;
 mod shells;
 mod shrinking;

@@ -98,6 +98,20 @@ impl Service for Decisions {
         }
     }
 
+    fn describe_op(op: &DecisionOp) -> Option<String> {
+        Some(match op {
+            DecisionOp::Propose { key, value } => {
+                format!("propose value {value} for decision {key}")
+            }
+            DecisionOp::Read { key } => format!("read decision {key}"),
+        })
+    }
+
+    fn describe_reply(reply: &DecisionReply) -> Option<String> {
+        let DecisionReply::Decided(value) = reply else { return None };
+        Some(format!("value {value}"))
+    }
+
     fn show_reply(reply: &DecisionReply) -> String {
         match reply {
             DecisionReply::Decided(value) => value.to_string(),

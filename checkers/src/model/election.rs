@@ -64,6 +64,17 @@ impl Service for Election {
         "leader".into()
     }
 
+    fn describe_op(_: &WhoLeads) -> Option<String> {
+        Some("name the leader".into())
+    }
+
+    fn describe_reply(reply: &Belief) -> Option<String> {
+        Some(match reply {
+            Belief::Leads { node, .. } => format!("{node} leads"),
+            Belief::Nobody => "no leader".into(),
+        })
+    }
+
     fn show_reply(reply: &Belief) -> String {
         match reply {
             Belief::Leads { node, epoch } => format!("{node} in {epoch}"),

@@ -7,17 +7,19 @@ use crate::layout::Layout;
 use crate::steps::acts::Acts;
 use crate::steps::disks::Disk;
 use crate::steps::node_states::Life;
-use crate::steps::state_fields::{self, Field};
-use crate::story::caption::Fate;
-use crate::story::nodes::States;
+use crate::steps::phrases;
+use crate::steps::state_fields::Field;
+use crate::steps::variables;
+use crate::story::arrows::{self, Fate};
+use crate::story::nodes::{State, States};
 use crate::story::outline::{self, Difference, Outline, Sign};
-use crate::story::space_time_diagram::Words;
+use crate::story::space_time_diagram::{BALLOTS, Words};
 use crate::story::{self, further};
 use results::fault::Role;
 use results::outcome::Outcome;
 use results::stored_text;
 use results::summary::SeedViolation;
-use results::trace::Trace;
+use results::trace::{Tone, Trace, TraceCause};
 use serde::Serialize;
 
 #[derive(Serialize)]
@@ -27,7 +29,9 @@ pub(super) struct Failure<'a> {
     size: &'a str,
     bugs: Vec<Bug<'a>>,
     lanes: Vec<usize>,
+    roles: Vec<String>,
     steps: Vec<Step>,
+    arrows: Vec<Arrow>,
     violation: Option<usize>,
     difference: Option<Difference>,
     operations: Vec<String>,
@@ -50,7 +54,6 @@ struct Step {
     sign: Sign,
     caption: String,
     detail: String,
-    arrows: Vec<Arrow>,
     down: Vec<usize>,
     leaders: Vec<usize>,
     node: Option<Node>,
@@ -62,7 +65,12 @@ struct Arrow {
     from: usize,
     to: usize,
     kind: &'static str,
+    content: String,
     fate: Fate,
+    start: usize,
+    end: usize,
+    sent: u64,
+    received: Option<u64>,
 }
 
 #[derive(Serialize)]
@@ -87,6 +95,8 @@ struct StateTable {
 #[derive(Serialize)]
 struct StateRow {
     lane: usize,
+    label: String,
+    tone: Tone,
     text: String,
 }
 
@@ -118,9 +128,17 @@ impl<'a> Failure<'a> {
         for event in story::highlights(violation, trace) {
             operations.push(format!("At {}, {}", event.at.short(), event.text));
         }
+        if trace.details.wording.has_ballots {
+            operations.push(BALLOTS.to_owned());
+        }
 
         let States { title, rows } = States::of(violation, &outline, Words::Captions);
-        let rows = rows.into_iter().map(|(node, text)| StateRow { lane: lanes.of(node), text });
+        let rows = rows.into_iter().map(|State { node, label, text }| StateRow {
+            lane: lanes.of(node),
+            label: label.words,
+            tone: label.tone,
+            text,
+        });
 
         // The page also names the planted bugs, and the other properties that failed.
         let bugs = trace
@@ -139,6 +157,8 @@ impl<'a> Failure<'a> {
             size: context.setup,
             bugs: bugs.collect(),
             lanes: outline.columns.iter().map(|node| lanes.of(*node)).collect(),
+            roles: outline.columns.iter().map(|node| outline.role(*node).to_owned()).collect(),
+            arrows: outline.arrows.iter().map(|arrow| Arrow::of(arrow, trace, lanes)).collect(),
             steps: outline.steps.iter().map(|step| Step::of(step, &outline, lanes)).collect(),
             violation: outline.violation,
             difference: outline.difference,
@@ -146,6 +166,31 @@ impl<'a> Failure<'a> {
             states: StateTable { title, rows: rows.collect() },
             others: others.collect(),
         })
+    }
+}
+
+impl Arrow {
+    fn of(arrow: &arrows::Arrow<'_>, trace: &Trace, lanes: &Lanes) -> Arrow {
+        let message = &arrow.message;
+
+        // Only the words of a protocol are short enough for an arrow. It shows what arrives, which may be forged.
+        let (kind, text) = match arrow.received.map(|place| &trace.steps[place].cause) {
+            Some(TraceCause::Message { kind, text, .. }) => (*kind, text.as_str()),
+            _ => (message.name(), message.text),
+        };
+        let has_words = phrases::is_narrated(trace, arrow.from) && !message.to.is_client();
+
+        Arrow {
+            from: lanes.of(arrow.from),
+            to: lanes.of(message.to),
+            kind,
+            content: if has_words { phrases::content(trace, kind, text) } else { String::new() },
+            fate: arrow.fate,
+            start: arrow.start.height(),
+            end: arrow.end.height(),
+            sent: trace.steps[message.place].number,
+            received: arrow.received.map(|place| trace.steps[place].number),
+        }
     }
 }
 
@@ -167,15 +212,6 @@ impl Step {
             }
         }
 
-        // An arrow needs a column at both ends.
-        let mut arrows = Vec::new();
-        for arrow in &step.arrows {
-            if columns.contains(&arrow.from) && columns.contains(&arrow.to) {
-                let [from, to] = [arrow.from, arrow.to].map(|node| lanes.of(node));
-                arrows.push(Arrow { from, to, kind: arrow.kind, fate: arrow.fate });
-            }
-        }
-
         let traced = &acts.trace.steps[step.row.step];
         Step {
             step: traced.number,
@@ -185,7 +221,6 @@ impl Step {
             sign: step.sign,
             caption: step.caption.clone(),
             detail: step.detail.clone(),
-            arrows,
             down,
             leaders,
             node: Node::of(step, acts, lanes),
@@ -201,9 +236,8 @@ impl Node {
         let crashed = step.hit().first().filter(|_| step.sign == Sign::Crash);
         let node = row.whole.node.or(crashed.copied())?;
 
-        let before = acts.state_before(node, row.origin);
-        let after = acts.state_before(node, row.places[0] + 1).filter(|_| crashed.is_none());
-        let fields = state_fields::compare(before.unwrap_or_default(), after.unwrap_or_default());
+        let after = crashed.is_none().then_some(row.places[0] + 1);
+        let fields = variables::compare(acts, node, row.origin, after);
 
         // An act ends when its last effect has left the node.
         let before = Disk::before(acts, node, row.origin).unwrap_or_default();

@@ -2,7 +2,7 @@
 
 use super::columns::Lanes;
 use crate::collect_btree::tree;
-use crate::steps::sentences::short_hash;
+use crate::steps::sentences::value_name;
 use crate::story::causal_past::facts;
 use crate::story::outline::Outline;
 use results::trace::{LogEntry, TraceCause};
@@ -79,7 +79,7 @@ impl Logs {
 
         // Explain the labels of the cells.
         let mut about = match details.log_label {
-            "" => "each cell shows the value that the node has decided".to_owned(),
+            "" => "equal cells in a column are equal decisions".to_owned(),
             label => format!("each cell shows its {label}"),
         };
         if rows.iter().flat_map(|row| &row.cells).flatten().any(|cell| cell.label == SNAPSHOT) {
@@ -114,8 +114,11 @@ fn decisions(outline: &Outline<'_>, node: NodeId, place: usize) -> Vec<LogEntry>
     let mut all = Vec::new();
     for step in outline.acts.senders.before(node, place + 1) {
         for fact in facts(&outline.acts.trace.steps[step]) {
-            if let Fact::Decides { slot, value, .. } = *fact {
-                all.push(LogEntry::new(slot, &format_args!("{}", short_hash(value)), true));
+            if let Fact::Decides { slot, value, .. } = *fact
+                && all.len() < LogEntry::KEPT
+            {
+                let name = value_name(outline.acts.trace, slot, value);
+                all.push(LogEntry::new(slot, &format_args!("{name}"), true));
             }
         }
     }

@@ -8,7 +8,7 @@ use crate::words::{counted, cut, join};
 use results::fault::Role;
 use results::outcome::{Outcome, Verdict};
 use results::stored_text;
-use results::trace::{Arrow, LogEntry, Trace, TraceCause, TraceEffect, TraceStep};
+use results::trace::{Arrow, DeedKind, LogEntry, Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
 
 /// A diagram has at most this many rows.
@@ -255,8 +255,7 @@ fn of_step(
 
     // The event reads "n1 times out (election) and …".
     if let TraceCause::Timer { text } = &step.cause {
-        let name = if text == "()" { String::new() } else { format!(" ({})", plain(text)) };
-        says.insert(0, format!("times out{name}"));
+        says.splice(..0, crate::steps::phrases::timeout(trace, text));
     }
     if !says.is_empty()
         && let Some(first) = rows.first_mut()
@@ -319,6 +318,8 @@ fn of_node(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec
     let restarts = step.cause == TraceCause::Boot && before.is_down;
     let mut says = Vec::from_iter(restarts.then(|| "restarts".to_owned()));
     says.extend(reason(trace, place).cloned());
+    let deeds = trace.details.narration.deeds_of(place);
+    says.extend(deeds.filter(|deed| deed.kind != DeedKind::Routine).map(|deed| deed.words.clone()));
 
     // Each fact gives at most one clause.
     for fact in facts(step) {

@@ -28,8 +28,9 @@ pub(crate) struct Acts<'a> {
 /// A message to one receiver.
 #[derive(Clone, Debug)]
 pub(crate) struct Delivery<'a> {
-    /// The act that sent it.
+    /// The act that sent it, and the place of the step in which it left its node.
     pub act: usize,
+    pub place: usize,
     pub to: NodeId,
     pub kind: &'static str,
     pub text: &'a str,
@@ -241,6 +242,7 @@ impl<'a> Acts<'a> {
             let act = self.senders.origins(place).get(number).copied().unwrap_or(place);
             all.extend(receivers.into_iter().map(|to| Delivery {
                 act,
+                place,
                 to,
                 kind,
                 text,
@@ -270,6 +272,11 @@ impl<'a> Acts<'a> {
 }
 
 impl Delivery<'_> {
+    /// The word for its kind. A trace calls a response to a client an answer.
+    pub fn name(&self) -> &'static str {
+        if self.kind == ANSWER && self.to.is_client() { "response" } else { self.kind }
+    }
+
     /// Whether it has neither arrived nor been lost.
     pub fn is_missing(&self) -> bool {
         self.receipts.is_empty() && self.loss.is_none()

@@ -1,14 +1,10 @@
 //! A node's disk at a step, as the engine has recorded it.
 
 use crate::steps::acts::Acts;
-use crate::steps::debug_text::plain;
-use crate::words::cut;
+use crate::steps::phrases::record;
 use results::NodeId;
 use results::trace::{DiskState, TraceEffect};
 use serde::Serialize;
-
-/// The maximum length of a record.
-const LONGEST: usize = 200;
 
 /// The content of a disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -41,13 +37,13 @@ impl Disk {
         let steps = acts.senders.before(node, state.place + 1);
         let effects = steps.flat_map(|place| acts.trace.steps[place].effects.iter().rev());
         let writes = effects.filter_map(|effect| match effect {
-            TraceEffect::Write { text } => Some(cut(&plain(text), LONGEST)),
+            TraceEffect::Write { text } => Some(record(acts.trace, text)),
             _ => None,
         });
         let mut unsynced = Vec::from_iter(writes.take(state.unsynced));
         unsynced.reverse();
 
-        let newest = state.newest.iter().map(|text| cut(&plain(text), LONGEST)).collect();
+        let newest = state.newest.iter().map(|text| record(acts.trace, text)).collect();
         Some(Disk { records: state.records, newest, unsynced })
     }
 }

@@ -3,7 +3,7 @@
 use crate::collect_btree::tree;
 use crate::steps::node_states::is_crash;
 use crate::words::{count, join};
-use results::fault::{About, Disturbs, Fault, FaultKind, Lie};
+use results::fault::{Disturbs, FaultKind};
 use results::sorted::VecSet;
 use results::trace::{Highlight, Trace, TraceCause};
 use results::{CompactSort, NodeId};
@@ -66,32 +66,15 @@ fn statement(kind: &str, hit: &[NodeId], text: &str) -> String {
         FaultKind::Reset => format!("a connection of {who} is reset"),
         FaultKind::HoldConnection => format!("a connection of {who} stalls"),
         FaultKind::FalseReply => format!("{who} start{s} to send wrong responses to clients"),
-        FaultKind::SlowNode
-        | FaultKind::SlowDisk
-        | FaultKind::ClockDrift
-        | FaultKind::Silence
-        | FaultKind::Equivocate
-        | FaultKind::Forge
-        | FaultKind::Replay
-        | FaultKind::Dawdle => match byzantine_behaviour(kind, hit, text) {
-            Some(does) => format!("{who} start{s} to {does}"),
+        _ if kind.makes_liars() => match results::stored_text::byzantine_behaviour(text) {
+            Some(does) => format!("{who} turn{s} Byzantine, and start{s} to {does}"),
             None => format!("the simulator starts to {text}"),
         },
+        FaultKind::SlowNode | FaultKind::SlowDisk | FaultKind::ClockDrift => {
+            format!("the simulator starts to {text}")
+        }
         _ => text.to_owned(),
     }
-}
-
-/// What Byzantine nodes do. None for other faults, and for one that names receivers, kinds of message or a behaviour.
-fn byzantine_behaviour(kind: FaultKind, hit: &[NodeId], text: &str) -> Option<&'static str> {
-    let (lie, does) = match kind {
-        FaultKind::Silence => (Lie::Silence, "withhold messages"),
-        FaultKind::Equivocate => (Lie::Equivocate, "send conflicting messages"),
-        FaultKind::Forge => (Lie::Forge(None), "send wrong messages"),
-        FaultKind::Replay => (Lie::Replay, "send old messages again"),
-        _ => return None,
-    };
-    let plain = Fault::Lie { nodes: Vec::new(), lie, about: About::default() };
-    (results::fault::words(&plain, &[hit.to_vec()]) == text).then_some(does)
 }
 
 /// Whether a fault stops a process, a link or a disk, and does not only change a speed, a clock or single messages.
@@ -224,11 +207,11 @@ mod tests {
         assert_eq!(statement("full-disk", &one, ""), "n1 runs out of disk space");
         assert_eq!(
             statement("equivocate", &one, "make n1 send conflicting messages"),
-            "n1 starts to send conflicting messages"
+            "n1 turns Byzantine, and starts to send conflicting messages"
         );
         assert_eq!(
             statement("silence", &one, "make n1 send no messages to n2"),
-            "the simulator starts to make n1 send no messages to n2"
+            "n1 turns Byzantine, and starts to send no messages to n2"
         );
     }
 

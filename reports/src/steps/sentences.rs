@@ -12,7 +12,7 @@ use crate::story::causal_past::{Row, facts};
 use crate::words::{cut, join};
 use results::fact::Number;
 use results::fault::Role;
-use results::trace::{Trace, TraceCause, TraceEffect, TraceStep, Wording};
+use results::trace::{DeedKind, Trace, TraceCause, TraceEffect, TraceStep, Wording};
 use results::{CompactSort, Fact, NodeId, ReadPath};
 
 /// The maximum length of a quoted message.
@@ -57,10 +57,14 @@ impl<'a> Explainer<'a> {
         }
         says.extend(lost_files(step));
         says.extend(crate::small::rows::reason(self.trace, row.origin).cloned());
+        let deeds = self.trace.details.narration.deeds_of(row.origin);
+        says.extend(
+            deeds.filter(|deed| deed.kind != DeedKind::Routine).map(|deed| deed.words.clone()),
+        );
         says.extend(writes(step, row.places.len() > 1));
 
         // Name only the first three claims, unless just one more would follow.
-        let mut claims = self.claims(row, Length::Full, &|_| true);
+        let mut claims = self.claims(row);
         let more = claims.len().saturating_sub(3);
         if more >= 2 {
             claims.truncate(3);
@@ -91,13 +95,8 @@ impl<'a> Explainer<'a> {
         format!("{node} {}{down}{}", join(&says), self.evidence(row))
     }
 
-    /// The wanted facts of a row, in words.
-    pub(crate) fn claims(
-        &self,
-        row: &Row,
-        length: Length,
-        is_wanted: &dyn Fn(&Fact) -> bool,
-    ) -> Vec<String> {
+    /// The facts of a row, in words.
+    fn claims(&self, row: &Row) -> Vec<String> {
         // A node that restarts claims its old work again. If that is much, keep only its role and its snapshot.
         let is_old = row.whole.cause == TraceCause::Boot && facts(&row.whole).count() > 4;
         let is_news = |fact: &Fact| match fact {
@@ -106,18 +105,24 @@ impl<'a> Explainer<'a> {
             _ => !is_old,
         };
 
+        let news = facts(&row.whole).filter(|fact| is_news(fact));
+        let mut claims =
+            Vec::from_iter(news.filter_map(|fact| self.claim(row, fact, Length::Full)));
+        claims.dedup();
+        claims
+    }
+
+    /// One fact of a row, in words.
+    pub(crate) fn claim(&self, row: &Row, fact: &Fact, length: Length) -> Option<String> {
         // A row can have several steps. The one that names the voters explains a new leader.
         let with_voters =
             row.places.iter().find(|place| self.trace.details.voters.contains_key(place));
         let place = *with_voters.unwrap_or(&row.step);
 
-        let wanted = facts(&row.whole).filter(|fact| is_news(fact) && is_wanted(fact));
-        let mut claims = Vec::from_iter(wanted.filter_map(|fact| match length {
+        match length {
             Length::Short => self.short_fact(fact, place),
             Length::Full => self.fact(fact, place),
-        }));
-        claims.dedup();
-        claims
+        }
     }
 
     /// In a reduced run, says which messages of a row are lost or forged, and what a restart has changed.
@@ -174,17 +179,25 @@ impl<'a> Explainer<'a> {
         Some(format!("\nbefore the crash: {before}\nnow: {now}"))
     }
 
+    /// The fault in the step at this place, with its number.
     pub(crate) fn fault(&self, place: usize, lives: &Lives) -> String {
-        let TraceCause::Fault { id, kind, phase, hit, text } = &self.trace.steps[place].cause
+        let words = self.fault_without_number(place, lives);
+        match &self.trace.steps[place].cause {
+            TraceCause::Fault { id, .. } if id != "0" => format!("fault {id}: {words}"),
+            _ => words,
+        }
+    }
+
+    pub(crate) fn fault_without_number(&self, place: usize, lives: &Lives) -> String {
+        let TraceCause::Fault { kind, phase, hit, text, .. } = &self.trace.steps[place].cause
         else {
             return String::new();
         };
-        let text = match *phase {
+        let mut words = match *phase {
             "strikes" => fault_sentences::occurs(self.trace, place),
             "heals" => fault_sentences::ends(kind, hit, text),
             _ => text.clone(),
         };
-        let mut words = if id == "0" { text } else { format!("fault {id}: {text}") };
         let leaders = hit.iter().filter(|node| lives.of(**node).role == Role::Leader);
         for leader in leaders.filter(|_| *phase == "strikes") {
             let was = if is_crash(kind) { "was" } else { "is" };
@@ -195,15 +208,12 @@ impl<'a> Explainer<'a> {
 
     /// A fact in fewer words.
     fn short_fact(&self, fact: &Fact, step: usize) -> Option<String> {
-        let Wording { slot: place, transaction: noun, votes, .. } = self.wording;
+        let Wording { transaction: noun, votes, .. } = self.wording;
         Some(match (*fact, self.trace.details.voters.get(&step)) {
             (Fact::Leads { epoch }, Some(voters)) if (1..=NAMED).contains(&voters.len()) => {
-                let voters = Vec::from_iter(voters.iter().map(NodeId::to_string));
-                format!("becomes {} ({votes}: {})", self.leader_of(epoch), voters.join(", "))
+                format!("becomes {} with {votes} from {}", self.leader_of(epoch), names(voters))
             }
-            (Fact::Decides { slot, value, .. }, _) => {
-                format!("decides {} for {place} {slot}", short_hash(value))
-            }
+            (Fact::Decides { slot, value, .. }, _) => self.decides(slot, value),
             (Fact::Votes { transaction, yes: true }, _) => {
                 format!("votes yes on {noun} {}", Number(transaction))
             }
@@ -226,11 +236,7 @@ impl<'a> Explainer<'a> {
 
             // These facts are about the log.
             Fact::Decides { slot, epoch, value, .. } => {
-                format!(
-                    "decides value {} for {place} {slot}{}",
-                    short_hash(*value),
-                    self.epoch("of", *epoch)
-                )
+                self.decides(*slot, *value) + &self.epoch("of", *epoch)
             }
             Fact::Installs { slot, .. } => format!("installs a snapshot up to {place} {slot}"),
             Fact::Recovers { slot, .. } => format!("loads its snapshot up to {place} {slot}"),
@@ -261,6 +267,15 @@ impl<'a> Explainer<'a> {
             }
             fact => return transaction(fact, &self.wording),
         })
+    }
+
+    /// That a node decides a slot. A hash is named only if it matters, because the slot also has another value.
+    fn decides(&self, slot: u64, value: u64) -> String {
+        let place = self.wording.slot;
+        if u32::try_from(value).is_err() && decided_values(self.trace, slot).len() == 1 {
+            return format!("commits {place} {slot}");
+        }
+        format!("decides value {} for {place} {slot}", value_name(self.trace, slot, value))
     }
 
     /// ` of term 4`; nothing if the protocol has no word for an epoch.
@@ -469,12 +484,26 @@ fn cause(cause: &TraceCause) -> String {
     }
 }
 
-/// The start of a hash: enough to distinguish two values. A small number is no hash, and is shown whole.
-pub(crate) fn short_hash(value: u64) -> String {
+/// The different values that nodes decide for a slot, in the order of their first decisions.
+fn decided_values(trace: &Trace, wanted: u64) -> Vec<u64> {
+    let mut values = Vec::new();
+    for fact in trace.steps.iter().flat_map(facts) {
+        if let Fact::Decides { slot, value, .. } = *fact
+            && slot == wanted
+            && !values.contains(&value)
+        {
+            values.push(value);
+        }
+    }
+    values
+}
+
+/// The name of a decided value. A small number stands for itself. A large one is a hash, which means nothing to a
+/// reader, so the first value of a slot is called A, the second B, and so on.
+pub(crate) fn value_name(trace: &Trace, slot: u64, value: u64) -> String {
     if let Ok(number) = u32::try_from(value) {
         return number.to_string();
     }
-    let mut text = format!("{value:016x}");
-    text.truncate(6);
-    text
+    let rank = decided_values(trace, slot).iter().position(|known| *known == value).unwrap_or(0);
+    ('A'..='Z').nth(rank).map_or(format!("number {}", rank + 1), String::from)
 }

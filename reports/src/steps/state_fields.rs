@@ -129,7 +129,7 @@ impl Likeness {
 }
 
 /// Whether two texts have a word in common. Only its first letters count, so that `voted` is like `vote`.
-pub(crate) fn share_a_word(text: &str, other: &str) -> bool {
+fn share_a_word(text: &str, other: &str) -> bool {
     fn stems(text: &str) -> impl Iterator<Item = &str> {
         text.split(|letter: char| !letter.is_alphabetic()).filter_map(|word| word.get(..4))
     }

@@ -1,136 +1,91 @@
-//! The caption of a step: who did what, and the values that it depended on, in about 15 words.
+//! The caption of a step: what made a node act, and what it did.
 //!
-//! A caption is a list of clauses. The cause and the main result are always there. Other clauses follow in the order
-//! of their importance, while there is room. All of them come from the trace, so a protocol needs no code for this.
+//! A built-in protocol says what its nodes do in the words of its paper. For any other protocol, the same sentence is
+//! made of its facts, writes, messages and changes of state, so a protocol needs no code for this. The full contents of
+//! messages and records are in the details of a step.
 
+mod deeds;
 mod messages;
-
-pub(crate) use messages::{Arrow, Fate};
 
 use super::causal_past::{Part, Row, facts};
 use crate::steps::acts::Acts;
 use crate::steps::debug_text::plain;
 use crate::steps::disks::Disk;
 use crate::steps::node_states::{Lives, is_crash};
-use crate::steps::sentences::{Explainer, Length, client_act, lost_files};
-use crate::steps::state_fields::{self, Field, share_a_word};
-use crate::words::{counted, cut, join, width};
+use crate::steps::phrases::{self, id_of, is_narrated};
+use crate::steps::sentences::{Explainer, client_act};
+use crate::steps::variables;
+use crate::words::{brief, counted, cut, join};
 use results::trace::{TraceCause, TraceEffect};
-use results::{CompactSort, Fact, NodeId, Span};
+use results::{Fact, NodeId, Span};
 
-/// A caption gets no further clause that would make it longer than this.
-const WORDS: usize = 16;
-/// The limit for the violation, and for a restart. Their details are the most likely to show the mistake.
-const WORDS_OF_KEY_STEP: usize = 22;
-/// The name of the node and the last "and" are words, too.
-const FRAME: usize = 2;
-/// No ordinary word or name of a message has this length.
-const LONG_WORD: usize = 18;
-/// The maximum length of a quoted record, timer or change.
-const QUOTED: usize = 60;
+/// The maximum length of a quoted timer or line of a log, and of a change of the state.
+const QUOTED: usize = 120;
+/// A caption shows at most this many changes of the state.
+const MOST_CHANGES: usize = 3;
 /// A wait for the disk is worth a clause from this length on.
 const SLOW_SYNC: Span = Span::millis(100);
 
-/// Writes the captions of one story, in the order of its rows.
+/// Writes the captions of one counterexample.
 pub(crate) struct Captions<'a> {
     acts: &'a Acts<'a>,
+    rows: &'a [Row],
     explainer: Explainer<'a>,
-    /// The property and the sentence of the violation. What shares a word with them is preferred.
-    why: &'a str,
-    /// The sender, the kind and the content of each message that a caption has quoted.
-    quoted: Vec<(NodeId, &'static str, String)>,
-}
-
-/// How much a caption needs a clause.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Need {
-    Always,
-    High,
-    Low,
-}
-
-struct Clause {
-    need: Need,
-    text: String,
-    /// A change of the state stands behind the sentence.
-    is_change: bool,
-}
-
-impl Clause {
-    /// A long value without blanks counts as several words.
-    fn words(&self) -> usize {
-        self.text.split(' ').map(|word| 1 + width(word) / LONG_WORD).sum()
-    }
-}
-
-impl Need {
-    fn clause(self, text: String) -> Clause {
-        Clause { need: self, text, is_change: false }
-    }
 }
 
 impl<'a> Captions<'a> {
-    pub fn new(acts: &'a Acts<'a>, why: &'a str) -> Self {
-        Captions { acts, explainer: Explainer::new(acts.trace), why, quoted: Vec::new() }
+    pub fn new(acts: &'a Acts<'a>, rows: &'a [Row]) -> Self {
+        Captions { acts, rows, explainer: Explainer::new(acts.trace) }
     }
 
-    /// Returns the caption of the next row, and its arrows. `lives` is the state of the nodes before it.
-    pub fn next(&mut self, row: &Row, lives: &Lives) -> (String, Vec<Arrow>) {
-        let Some(node) = row.whole.node else { return (self.fault(row, lives), Vec::new()) };
-
-        // A row that shows only a part of its act has a caption of its own.
+    /// Returns the caption of the row with this index. `lives` is the state of the nodes before it.
+    pub fn of(&self, index: usize, lives: &Lives) -> String {
+        let row = &self.rows[index];
+        let Some(node) = row.whole.node else { return self.fault(row, lives) };
         match row.part {
             Part::Whole => {}
-            Part::Restart => return (format!("{node} restarts"), Vec::new()),
-            Part::DisturbedMessages => return self.disturbed(node, row),
-            Part::EndOfSync => {
-                return (
-                    format!("{node} finishes an fsync, and its last steps take effect"),
-                    Vec::new(),
-                );
+            Part::Restart => return format!("{node} restarts"),
+            Part::DisturbedMessages => {
+                let sends = format!("{node} {}", join(&self.sends(node, row, true)));
+                return [vec![sends], self.troubles(node, row)].concat().join("; ");
             }
+            Part::EndOfSync => return self.end_of_sync(node, row),
         }
 
-        // The last step and a restart get more words.
-        let is_last = row.step == self.acts.end;
-        let is_key = is_last || row.whole.cause == TraceCause::Boot;
-        let most = if is_key { WORDS_OF_KEY_STEP } else { WORDS };
-
-        // Collect the clauses in the order of the sentence.
-        let cause = self.cause(node, row, lives).map(|text| Need::Always.clause(text));
-        let mut results = Vec::from_iter(self.write(row, is_last));
-        let first_claim = results.len();
-        results.extend(self.claims(row));
-        results.extend(self.slow_sync(row));
-
-        // Compute how many words are left for the messages. If they are the only result, they have no limit.
-        let has_result = results.iter().any(|clause| clause.need == Need::Always);
-        let needed = cause.iter().chain(&results).filter(|clause| clause.need == Need::Always);
-        let used = FRAME + needed.map(Clause::words).sum::<usize>();
-        let room = if has_result { most.saturating_sub(used) } else { usize::MAX };
-        let (sends, arrows) = self.sends(node, row, room);
-
-        // Add the messages after the claims. In the last step, an answer that leaves before its transaction is decided
-        // goes before them.
-        let place = if is_last && answers_first(row) { first_claim } else { results.len() };
-        results.splice(place..place, sends);
-
-        if is_last && !results.is_empty() {
-            results.extend(self.timers(row));
+        // A write is left to the details of the step, unless nothing else says what the node did, or a crash undoes it.
+        let deeds = self.deeds(row);
+        let mut clauses = Vec::new();
+        if deeds.is_empty() || row.is_undone {
+            clauses.extend(self.writes(row));
         }
-        results.extend(self.changes(node, row));
+        let has_result = !deeds.is_empty() || !clauses.is_empty();
+        clauses.splice(..0, deeds);
+        clauses.extend(self.slow_sync(row));
 
-        // Make sure that the caption keeps its most needed result, or says that there is none.
-        match results.iter_mut().min_by_key(|clause| clause.need) {
-            Some(main) => main.need = Need::Always,
-            None => results.extend(self.inaction(row).map(|text| Need::Always.clause(text))),
+        // The words of a protocol imply most messages, and the diagram draws them.
+        let implies_messages =
+            has_result && self.acts.trace.details.narration.deeds_of(row.origin).count() > 0;
+        let sends = self.sends(node, row, !implies_messages);
+        let place = if answers_first(row) { 0 } else { clauses.len() };
+        clauses.splice(place..place, sends);
+        clauses.extend(self.operations(row));
+
+        let changes = self.changes(node, row, has_result);
+        if clauses.is_empty() && changes.is_empty() {
+            clauses.extend(self.inaction(row));
         }
+        clauses.splice(..0, self.cause(node, index, lives, has_result));
 
-        let mut text = sentence(node, cause.into_iter().chain(results).collect(), most);
+        let mut text = format!("{node} {}", sentence(&clauses));
         if row.repeats > 1 {
             text += &format!(" ({} so far)", counted(row.repeats as u64 + 1, "time"));
         }
-        (text, arrows)
+        for note in
+            changes.into_iter().chain(self.troubles(node, row)).chain(self.unsynced(node, row))
+        {
+            text += &format!("; {note}");
+        }
+        text
     }
 
     /// A fault, and the writes that a crash has lost.
@@ -138,7 +93,15 @@ impl<'a> Captions<'a> {
         // The diagram shows who leads, unless the leader is down from here on.
         let ends_role = matches!(row.whole.cause, TraceCause::Fault { kind, .. } if is_crash(kind));
         let no_roles = Lives::default();
-        let mut text = self.explainer.fault(row.step, if ends_role { lives } else { &no_roles });
+        let lives = if ends_role { lives } else { &no_roles };
+
+        // The number of a fault only helps to match its end with its start.
+        let ends = |row: &&Row| matches!(row.whole.cause, TraceCause::Fault { phase: "heals", .. });
+        let mut text = if self.rows.iter().filter(ends).count() > 1 {
+            self.explainer.fault(row.step, lives)
+        } else {
+            self.explainer.fault_without_number(row.step, lives)
+        };
 
         let TraceCause::Fault { kind, phase: "strikes", hit, .. } = &row.whole.cause else {
             return text;
@@ -150,11 +113,11 @@ impl<'a> Captions<'a> {
             if let Some(before) = Disk::before(self.acts, *node, row.step)
                 && let Some(after) = Disk::after(self.acts, *node, row.step)
                 && (before.records, &before.newest) == (after.records, &after.newest)
-                && let Some(last) = before.unsynced.last()
+                && !before.unsynced.is_empty()
             {
                 text += &format!(
-                    "; {node} loses the unsynced {}",
-                    records(last, before.unsynced.len())
+                    "; {node} loses what it had not synced: {}",
+                    records(&before.unsynced)
                 );
                 break;
             }
@@ -162,172 +125,122 @@ impl<'a> Captions<'a> {
         text
     }
 
-    /// What has made the node act.
-    fn cause(&mut self, node: NodeId, row: &Row, lives: &Lives) -> Option<String> {
+    /// The violation, when a sync releases the effects of earlier rows.
+    fn end_of_sync(&self, node: NodeId, row: &Row) -> String {
+        let mut written = Vec::new();
+        for act in self.acts.senders.origins(row.step) {
+            for record in self.written(*act) {
+                if !written.contains(&record) {
+                    written.push(record);
+                }
+            }
+        }
+        let what = if written.is_empty() { "its disk".to_owned() } else { records(&written) };
+        format!("{node} finishes the fsync of {what}, so what it did since then takes effect")
+    }
+
+    /// What has made the node act. None if the rest of the caption says enough.
+    fn cause(&self, node: NodeId, index: usize, lives: &Lives, has_result: bool) -> Option<String> {
+        let row = &self.rows[index];
         let has_operation = row.whole.effects.iter().any(|effect| client_act(effect).is_some());
         Some(match &row.whole.cause {
             TraceCause::Boot if lives.knows(node) && row.whole.at.0 > 0 => "restarts".to_owned(),
-            TraceCause::Boot
-                if facts(&row.whole).any(|fact| matches!(fact, Fact::Campaigns { .. })) =>
-            {
-                return None;
-            }
+            TraceCause::Boot if has_result => return None,
             TraceCause::Boot => "starts".to_owned(),
             _ if node.is_client() && has_operation => return None,
             _ if self.acts.is_wake_up(row.origin) => "wakes up".to_owned(),
-            TraceCause::Timer { text } if text == "()" => "times out".to_owned(),
-            TraceCause::Timer { text } => format!("times out ({})", cut(&plain(text), QUOTED)),
+            TraceCause::Timer { text } => return phrases::timeout(self.acts.trace, text),
             TraceCause::Synced => "finishes an fsync".to_owned(),
             TraceCause::Killed => "is killed".to_owned(),
-            _ => return self.receipt(node, row),
+            _ => return self.receipt(node, index),
         })
     }
 
-    /// Returns the clauses for the protocol's own reason, the facts, and the operations of a client.
-    fn claims(&self, row: &Row) -> Vec<Clause> {
-        let mut clauses =
-            Vec::from_iter(lost_files(&row.whole).map(|text| Need::Always.clause(text)));
-        if let Some(reason) = crate::small::rows::reason(self.acts.trace, row.origin) {
-            clauses.push(Need::Always.clause(reason.clone()));
+    /// The requests that a client starts, and the results that it gets.
+    fn operations(&self, row: &Row) -> Vec<String> {
+        let trace = self.acts.trace;
+        let asked = row.whole.effects.iter().find_map(|effect| match effect {
+            TraceEffect::Ask { to, .. } => Some(to),
+            _ => None,
+        });
+
+        let mut clauses = Vec::new();
+        for effect in &row.whole.effects {
+            clauses.extend(match effect {
+                TraceEffect::Invoke { text } => match (phrases::wish(trace, text), asked) {
+                    (Some(wish), Some(to)) => {
+                        Some(format!("asks {to} to {wish} (request {})", id_of(text)))
+                    }
+                    (_, Some(to)) => client_act(effect).map(|starts| format!("{starts} at {to}")),
+                    (_, None) => client_act(effect),
+                },
+                TraceEffect::Return { text, .. } => Some(format!(
+                    "gets the result of {}: {}",
+                    id_of(text),
+                    phrases::result(trace, text)
+                )),
+                _ => None,
+            });
         }
-
-        // A routine fact is shown only if the step has nothing else to say.
-        let is_boot = row.whole.cause == TraceCause::Boot;
-        let executes = facts(&row.whole).any(|fact| matches!(fact, Fact::Executes { .. }));
-        let is_routine = |fact: &Fact| match fact {
-            Fact::Begins { .. }
-            | Fact::Ends { .. }
-            | Fact::Acquires { .. }
-            | Fact::Follows { .. } => true,
-            // The name of a request says more than its hash.
-            Fact::Decides { .. } => executes || is_boot,
-            Fact::Campaigns { .. } => {
-                facts(&row.whole).any(|fact| matches!(fact, Fact::Leads { .. }))
-            }
-            Fact::Leads { .. } => false,
-            _ => is_boot,
-        };
-
-        // Add the other facts. Always show the last one that the violation mentions, or else the first.
-        let main = self.explainer.claims(row, Length::Short, &|fact| !is_routine(fact));
-        let first = main.iter().rposition(|text| share_a_word(text, self.why)).unwrap_or(0);
-        for (place, text) in main.into_iter().enumerate() {
-            let need = if place == first { Need::Always } else { Need::High };
-            clauses.push(need.clause(text));
-        }
-
-        // Fall back on the routine facts, unless a change of the state says more.
-        if clauses.is_empty() && row.whole.state.is_none() {
-            let routine = self.explainer.claims(row, Length::Short, &is_routine);
-            clauses.extend(routine.into_iter().map(|text| Need::Low.clause(text)));
-        }
-
-        let operations = row.whole.effects.iter().filter_map(client_act);
-        clauses.extend(operations.map(|text| Need::Always.clause(text)));
         clauses
     }
 
-    /// The main write. It matters most if something leaves the node before the write is safe.
-    fn write(&self, row: &Row, is_last: bool) -> Option<Clause> {
-        let effects = &self.acts.trace.steps[row.origin].effects;
-        // Prefer the write that the violation mentions, or else take the last.
-        let all = Vec::from_iter(effects.iter().filter_map(|effect| match effect {
-            TraceEffect::Write { text } => Some(text),
-            _ => None,
-        }));
-        let main = all.iter().find(|text| share_a_word(text, self.why)).or(all.last())?;
-        let text = format!("writes {}", records(&plain(main), all.len()));
-
-        let sends_at_once = effects
-            .iter()
-            .any(|effect| matches!(effect, TraceEffect::Send { .. } | TraceEffect::Reply { .. }));
-        let is_about_disk = share_a_word("disk sync", self.why) || self.is_lost(row);
-        let need = if is_about_disk && sends_at_once { Need::Always } else { Need::High };
-
-        // Say whether the write is safe yet, where that can matter.
-        Some(match effects.contains(&TraceEffect::Sync) {
-            false => need.clause(text + " without an fsync"),
-            true if is_about_disk && sends_at_once && row.places.len() == 1 => {
-                need.clause(text + " (not yet synced)")
-            }
-            true if is_last || row.places.len() == 1 => Need::High.clause(text),
-            true => Need::Low.clause(text),
-        })
-    }
-
-    /// Whether the node crashes before a sync has ended after this row.
-    fn is_lost(&self, row: &Row) -> bool {
+    /// The records that the step at this place writes.
+    fn written(&self, place: usize) -> Vec<String> {
         let trace = self.acts.trace;
-        let later = trace
-            .details
-            .disks
-            .iter()
-            .filter(|disk| (row.origin..=self.acts.end).contains(&disk.place));
-        let mut own = later.filter(|disk| Some(disk.node) == row.whole.node);
-        own.find(|disk| disk.is_sync || disk.unsynced == 0).is_some_and(|disk| !disk.is_sync)
+        let mut all = Vec::new();
+        for effect in &trace.steps[place].effects {
+            if let TraceEffect::Write { text } = effect {
+                all.push(phrases::record(trace, text));
+            }
+        }
+        all
     }
 
-    /// The last timer that an act sets or cancels, if the violation is about waiting.
-    fn timers(&self, row: &Row) -> Option<Clause> {
-        let (_, name, length) = self.acts.trace.details.timers_of(row.origin).last()?;
-        let name = cut(&plain(name), QUOTED);
-        let text = match length {
-            Some(length) => format!("sets a timer ({name}, {})", crate::words::brief(*length)),
-            None => format!("cancels a timer ({name})"),
-        };
-        share_a_word("wait", self.why).then(|| Need::High.clause(text))
+    fn writes(&self, row: &Row) -> Option<String> {
+        let written = self.written(row.origin);
+        if written.is_empty() {
+            return row.is_undone.then(|| "writes nothing to its disk".to_owned());
+        }
+        let syncs = self.acts.trace.steps[row.origin].effects.contains(&TraceEffect::Sync);
+        Some(format!(
+            "writes {}{}",
+            records(&written),
+            if syncs { "" } else { " without an fsync" }
+        ))
+    }
+
+    /// The writes that a crash could still lose when something of this row leaves its node. What waits for a sync
+    /// leaves in a later step, after all earlier writes are safe.
+    fn unsynced(&self, node: NodeId, row: &Row) -> Option<String> {
+        let mut early = self.acts.sent_in_step(row.origin).into_iter();
+        let first = early.find(|message| message.to != node)?;
+        let disk =
+            Disk::after(self.acts, node, row.origin).filter(|disk| !disk.unsynced.is_empty())?;
+        Some(format!("its {} leaves before the fsync of {}", first.name(), records(&disk.unsynced)))
     }
 
     /// A long wait between the start of an act and its effects.
-    fn slow_sync(&self, row: &Row) -> Option<Clause> {
+    fn slow_sync(&self, row: &Row) -> Option<String> {
         let steps = &self.acts.trace.steps;
         let wait = steps[*row.places.last()?].at.since(steps[row.origin].at);
-        (wait >= SLOW_SYNC).then(|| {
-            Need::Always.clause(format!("waits {} for its disk", crate::words::brief(wait)))
-        })
+        (wait >= SLOW_SYNC).then(|| format!("waits {} for its disk", brief(wait)))
     }
 
-    /// Returns clauses for the parts of the state that have changed. Those that the violation mentions come first.
-    fn changes(&self, node: NodeId, row: &Row) -> Vec<Clause> {
-        let step = &row.whole;
-        let Some(before) = self.acts.state_before(node, row.origin) else { return Vec::new() };
-        let Some(after) = &step.state else { return Vec::new() };
+    /// Returns the changes of the state that the rest of the caption does not explain.
+    fn changes(&self, node: NodeId, row: &Row, has_result: bool) -> Vec<String> {
+        let is_restart = row.whole.cause == TraceCause::Boot;
+        let writes = !self.written(row.origin).is_empty();
 
-        // Describe each changed field. Sort the mentioned ones first, then the short ones.
-        let changed = state_fields::compare(before, after).into_iter().filter(Field::has_changed);
-        let mut changes = Vec::from_iter(changed.map(|field| field.change()));
-        changes.compact_sort_by_key(|text| (!share_a_word(text, self.why), width(text) > QUOTED));
-
-        // The changes are the news of the step after a restart, or if it neither claims nor writes anything notable.
-        let is_boot = step.cause == TraceCause::Boot;
-        let is_routine = |fact: &Fact| matches!(fact, Fact::Follows { .. } | Fact::Ends { .. });
-        let writes = step.effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
-        let has_other_result = writes || !facts(step).all(is_routine);
-        let are_news = is_boot || !has_other_result;
-        let has_facts = facts(step).next().is_some();
-
-        let mut clauses = Vec::new();
-        for text in changes {
-            // Only the first clause may be long.
-            let is_first = clauses.is_empty();
-            let is_long = width(&text) > QUOTED;
-            if is_long && !is_first {
-                continue;
-            }
-
-            // Skip a change that is no news, unless the violation mentions it and the step has no fact to show.
-            let is_violated =
-                row.step == self.acts.end && !is_long && share_a_word(&text, self.why);
-            let is_only_clue = is_violated && !has_facts;
-            if !are_news && !is_only_clue {
-                continue;
-            }
-
-            let is_main = is_first && are_news && (is_boot || is_violated);
-            let need = if is_main { Need::Always } else { Need::High };
-            clauses.push(Clause { need, text: cut(&text, 2 * QUOTED), is_change: true });
-        }
-        clauses
+        // A restart must not change persistent state, and no other step may do so without a write. Without the words of
+        // its protocol, it is not known which state is persistent, or what the deeds of a step are.
+        let is_news = |change: &variables::Change| match is_narrated(self.acts.trace, node) {
+            true if is_restart => change.is_persistent,
+            true => !has_result || change.is_persistent && !writes,
+            false => is_restart || !has_result,
+        };
+        let changes = variables::changes(self.acts, node, row.origin).into_iter().filter(is_news);
+        changes.take(MOST_CHANGES).map(|change| cut(&change.words, QUOTED)).collect()
     }
 
     /// Says what a node does in an act without a result.
@@ -335,7 +248,7 @@ impl<'a> Captions<'a> {
         // Quote the last log line, because foreign code may show its work only there.
         for effect in row.whole.effects.iter().rev() {
             if let TraceEffect::Log { text } = effect {
-                return Some(format!("logs `{}`", cut(text, 2 * QUOTED)));
+                return Some(format!("logs `{}`", cut(text, QUOTED)));
             }
         }
         match row.whole.cause {
@@ -349,9 +262,11 @@ impl<'a> Captions<'a> {
         let timers = details.timers_of(row.origin);
         for (_, name, length) in timers.iter().rev() {
             if let Some(length) = *length {
-                let name = cut(&plain(name), QUOTED);
-                let length = crate::words::brief(length);
-                return Some(format!("only sets a timer ({name}, {length})"));
+                return Some(format!(
+                    "only sets its {} timer to {}",
+                    cut(&plain(name), QUOTED),
+                    brief(length)
+                ));
             }
         }
 
@@ -359,54 +274,34 @@ impl<'a> Captions<'a> {
         let may_wait =
             details.causes.as_ref().is_some_and(|causes| causes.held.contains_key(&row.origin));
         let has_other_effects = row.whole.effects.len() > timers.len();
-        if may_wait || has_other_effects {
-            return None;
-        }
-        Some("sends nothing".to_owned())
+        (!may_wait && !has_other_effects).then(|| "sends nothing".to_owned())
     }
 }
 
-/// Whether a client gets its answer before the node decides a transaction. This order may be the violation.
+/// Whether a client gets its response before the node decides a transaction. This order may be the violation.
 fn answers_first(row: &Row) -> bool {
     let mut effects = row.whole.effects.iter();
     effects.any(|effect| matches!(effect, TraceEffect::Reply { .. }))
         && effects
             .any(|effect| matches!(effect, TraceEffect::Claim { fact: Fact::Concludes { .. } }))
+        && facts(&row.whole).all(|fact| !matches!(fact, Fact::Deduplicates { .. }))
 }
 
-/// One of this many records.
-fn records(record: &str, count: usize) -> String {
-    match count {
-        1 => format!("`{}`", cut(record, QUOTED)),
-        _ => format!("`{}` and {} more", cut(record, QUOTED), count - 1),
-    }
-}
-
-/// Joins the clauses that fit into this many words.
-fn sentence(node: NodeId, clauses: Vec<Clause>, most: usize) -> String {
-    let mut order = Vec::from_iter(0..clauses.len());
-    order.compact_sort_by_key(|place| clauses[*place].need);
-
-    // Take the clauses by their importance while they fit. The needed ones are taken in any case.
-    let mut words = FRAME;
-    order.retain(|place| {
-        let clause = &clauses[*place];
-        let fits = clause.need == Need::Always || words + clause.words() <= most;
-        words += if fits { clause.words() } else { 0 };
-        fits
-    });
-
-    // Write them in their original order: "n1 gets n2's vote and becomes leader: term 3 → 4".
-    let mut deeds = Vec::new();
-    let mut changes = Vec::new();
-    for (place, clause) in clauses.into_iter().enumerate() {
-        if order.contains(&place) {
-            if clause.is_change { &mut changes } else { &mut deeds }.push(clause.text);
+/// The last two of these records.
+pub(crate) fn records(all: &[String]) -> String {
+    match all {
+        [earlier @ .., _, last] if !earlier.is_empty() => {
+            format!("{last} and {}", counted(earlier.len() as u64 + 1, "earlier record"))
         }
+        few => join(few),
     }
+}
 
-    match changes.is_empty() {
-        true => format!("{node} {}", join(&deeds)),
-        false => format!("{node} {}: {}", join(&deeds), changes.join("; ")),
+/// Joins clauses. A comma precedes the last one, because a clause can have an "and" of its own.
+fn sentence(clauses: &[String]) -> String {
+    match clauses {
+        [] => "acts".to_owned(),
+        [only] => only.clone(),
+        [most @ .., last] => format!("{}, and {last}", most.join(", ")),
     }
 }

@@ -6,6 +6,7 @@
 
 mod changes;
 mod choice;
+mod deciding;
 mod faults;
 mod ordered;
 mod relate;
@@ -55,6 +56,8 @@ pub(crate) struct Row {
     /// How often its node has done the same before, without a change and without a row.
     pub(crate) repeats: usize,
     pub(crate) part: Part,
+    /// Whether a later restart shows that the node has forgotten what it did here.
+    pub(crate) is_undone: bool,
     /// Set in an exact order of events. The story then leaves nothing out.
     pub(crate) event: Option<ordered::Event>,
 }
@@ -82,6 +85,7 @@ impl Row {
             arrow: None,
             repeats: 0,
             part: Part::Whole,
+            is_undone: false,
             event: None,
         }
     }
@@ -127,7 +131,13 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     // Weigh what the violation is about.
     let is_own_step = is_own_step(violation, &trace.steps[end]);
     past.weigh_violation(end, is_own_step);
-    past.weigh_forgotten(end, &named, &violation.why);
+
+    // If a restart is the violation, only the steps that it undoes matter, and not what the node has done since.
+    if is_own_step && past.weigh_undone(end) {
+        past.add_needed_columns();
+        return past.pick(&named);
+    }
+
     past.weigh_operations(&involved(trace, violation));
     past.weigh_transactions(&violation.why);
     past.weigh_last_acts(&named, is_own_step);
@@ -138,6 +148,8 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     past.weigh_faults();
     past.add_needed_columns();
     past.weigh_losses();
+    past.weigh_restarts();
+    past.weigh_refusals();
     past.forget_early_roles();
 
     // In a reduced run, almost everything plays a part, so also weigh harmed messages and changes of state.
@@ -184,6 +196,8 @@ struct Past<'a> {
     arrows: BTreeMap<usize, (NodeId, String)>,
     /// The nodes that the story is about, in the order in which they were found.
     about: Vec<NodeId>,
+    /// The acts whose results a restart has lost.
+    undone: Vec<usize>,
 }
 
 impl<'a> Past<'a> {
@@ -196,6 +210,7 @@ impl<'a> Past<'a> {
             weights: BTreeMap::new(),
             arrows: BTreeMap::new(),
             about: Vec::new(),
+            undone: Vec::new(),
         }
     }
 
@@ -367,32 +382,6 @@ impl<'a> Past<'a> {
             found.extend(rival.filter(|rival| !found.contains(rival)));
         }
         found
-    }
-
-    /// Messages that a restarted node sent before its crash to the nodes that the violation names: the node may have
-    /// forgotten them. A message of a kind that the violation names, such as a vote, is preferred to the last one.
-    fn weigh_forgotten(&mut self, end: usize, named: &[NodeId], why: &str) {
-        let (TraceCause::Boot, Some(node)) = (&self.step(end).cause, self.step(end).node) else {
-            return;
-        };
-        for receiver in named.iter().filter(|receiver| **receiver != node) {
-            let sent = |place: usize| {
-                self.step(place).effects.iter().find_map(|effect| match effect {
-                    TraceEffect::Send { to: Some(to), kind, .. } if to == receiver => {
-                        Some((place, *kind))
-                    }
-                    _ => None,
-                })
-            };
-
-            let is_named = |(_, kind): &(usize, &str)| stored_text::quotes(why, kind);
-            let sent_named = self.before(node, end).filter_map(sent).find(is_named);
-            let sent = sent_named.or_else(|| self.before(node, end).find_map(sent));
-            if let Some((place, kind)) = sent {
-                self.point(place, *receiver, kind);
-                self.chain(place, Weight::Chain);
-            }
-        }
     }
 
     /// Weighs the steps in which the requests of the violation start and end, and those in which nodes answer them.

@@ -1,18 +1,24 @@
 //! The nodes at the time of a violation: their states, and in a stall what each of them waits for.
 
+use super::caption::records;
+use super::causal_past::facts;
 use super::outline::Outline;
 use super::space_time_diagram::Words;
 use crate::colour::NAME;
 use crate::layout::Layout;
 use crate::small::tables::STATE;
 use crate::steps::debug_text::{self, plain};
+use crate::steps::disks::Disk;
 use crate::steps::node_states::Lives;
+use crate::steps::phrases::is_narrated;
 use crate::steps::state_fields;
-use crate::words::{cut, wrap};
+use crate::words::{counted, cut, wrap};
+use results::fact::Number;
+use results::fault::Role;
 use results::stored_text;
 use results::summary::SeedViolation;
-use results::trace::{Trace, TraceBlame, TraceCause, TraceEffect, TraceStep};
-use results::{CompactSort, NodeId, Span, Time};
+use results::trace::{Label, Tone, Trace, TraceBlame, TraceCause, TraceEffect, TraceStep};
+use results::{CompactSort, Fact, NodeId, Span, Time};
 
 /// The maximum number of nodes beside captions, the same in a stall, and beside full sentences.
 const FEW_NODES: usize = 4;
@@ -27,7 +33,16 @@ const RECENT: Span = Span::secs(2);
 /// The nodes that matter, at the time of a violation.
 pub(crate) struct States {
     pub title: &'static str,
-    pub rows: Vec<(NodeId, String)>,
+    pub rows: Vec<State>,
+}
+
+/// One node.
+pub(crate) struct State {
+    pub node: NodeId,
+    /// What the playground shows beside the node. It can be empty.
+    pub label: Label,
+    /// Its variables or its disk.
+    pub text: String,
 }
 
 impl States {
@@ -48,7 +63,7 @@ impl States {
         };
 
         // List nothing for foreign code, whose states and timers explain nothing, or if there is nothing to show.
-        let mut rows: Vec<(NodeId, String)> = Vec::new();
+        let mut rows = Vec::new();
         let is_foreign = trace.details.causes.is_none();
         let has_content = stalled.is_some() || trace.is_showing();
         if is_foreign || !has_content {
@@ -72,25 +87,26 @@ impl States {
             (Words::Captions, Some(_)) => FEW_STALLED_NODES,
         };
         for node in shown(violation, outline, &lives, most) {
+            let disk = Disk::before(&outline.acts, node, until).unwrap_or_default();
             if lives.of(node).is_down {
-                rows.push((node, "is down".to_owned()));
+                let label = Label::new(Tone::Blocked, format_args!("down"));
+                rows.push(State { node, label, text: stored(&disk) });
                 continue;
             }
 
-            // Show the parts of the state that have changed. In a stall, add the timers and the last messages.
-            let own = steps.iter().filter(|step| step.node == Some(node));
-            let states = Vec::from_iter(own.filter_map(|step| step.state.as_ref()));
-            let mut parts = Vec::new();
-            if let (Some(start), Some(state)) = (states.first(), states.last()) {
-                parts.push(cut(&state_fields::without_constants(state, start), STATE));
+            // Show the state, and what a crash could still lose. In a stall, add the timers and the last messages.
+            let mut parts = variables(trace, steps, node, words);
+            if !disk.unsynced.is_empty() {
+                parts.push(format!("not yet synced: {}", records(&disk.unsynced)));
             }
             if let Some(at) = stalled {
                 parts.push(timers(trace, until, node));
                 parts.push(traffic(steps, node, at, words));
             }
 
-            if !parts.is_empty() {
-                rows.push((node, parts.join("; ")));
+            let label = label(trace, steps, node, &lives);
+            if !parts.is_empty() || !label.words.is_empty() {
+                rows.push(State { node, label, text: parts.join("; ") });
             }
         }
         States { title, rows }
@@ -102,20 +118,84 @@ impl States {
         }
 
         let mut out = format!("\n{}\n", layout.colour.paint(NAME, self.title));
-        for (place, (node, text)) in self.rows.iter().enumerate() {
+        let texts = Vec::from_iter(self.rows.iter().map(State::line));
+        for (place, text) in texts.iter().enumerate() {
             // A text leaves out much of a state, so equal texts do not prove equal states.
-            let same = self.rows[..place]
-                .iter()
-                .find(|(_, known)| known == text && !text.contains('…') && text.len() > QUOTED);
-            let text = &same.map_or(text.clone(), |(other, _)| format!("looks like {other}"));
+            let is_long = !text.contains('…') && text.len() > QUOTED;
+            let same = texts[..place].iter().position(|known| is_long && known == text);
+            let text =
+                &same.map_or(text.clone(), |other| format!("looks like {}", self.rows[other].node));
 
-            let mut name = node.to_string();
+            let mut name = self.rows[place].node.to_string();
             for line in wrap(text, layout.width - 8) {
                 out += &format!("  {:<4} {line}\n", std::mem::take(&mut name));
             }
         }
         out
     }
+}
+
+impl State {
+    fn line(&self) -> String {
+        let separator = if self.label.words.is_empty() || self.text.is_empty() { "" } else { "; " };
+        format!("{}{separator}{}", self.label.words, self.text)
+    }
+}
+
+/// The label of a node after these steps. As in the playground, a node without one shows its role.
+fn label(trace: &Trace, steps: &[TraceStep], node: NodeId, lives: &Lives) -> Label {
+    let changes = trace.details.labels.get(node.index()).map_or(&[][..], Vec::as_slice);
+    let Some((_, own)) = changes.iter().rfind(|(place, _)| *place < steps.len()) else {
+        return Label::default();
+    };
+    if !own.words.is_empty() {
+        return own.clone();
+    }
+
+    // A coordinator forgets a transaction soon after its decision, but the decision is what matters.
+    let wording = &trace.details.wording;
+    for step in steps.iter().rev().filter(|step| step.node == Some(node)) {
+        for fact in facts(step) {
+            if let Fact::Concludes { transaction, commits } = *fact {
+                let (tone, ended) =
+                    if commits { (Tone::Done, "committed") } else { (Tone::Refused, "aborted") };
+                return Label::new(tone, format_args!("has {ended} {}", Number(transaction)));
+            }
+        }
+    }
+    match lives.of(node).role {
+        Role::Leader => Label::plain(format_args!("{}", wording.leader)),
+        Role::Candidate => Label::plain(format_args!("{}", wording.candidate)),
+        _ => Label::default(),
+    }
+}
+
+/// The variables of a node after these steps. If its protocol names none, or all details are wanted, this is its
+/// summary without the parts that have never changed.
+fn variables(trace: &Trace, steps: &[TraceStep], node: NodeId, words: Words) -> Vec<String> {
+    if words == Words::Captions && is_narrated(trace, node) {
+        let all = trace.details.narration.variables_before(node, steps.len());
+        return all
+            .iter()
+            .map(|variable| format!("{}: {}", variable.name, variable.value))
+            .collect();
+    }
+
+    let own = steps.iter().filter(|step| step.node == Some(node));
+    let states = Vec::from_iter(own.filter_map(|step| step.state.as_ref()));
+    let (Some(start), Some(state)) = (states.first(), states.last()) else { return Vec::new() };
+    vec![cut(&state_fields::without_constants(state, start), STATE)]
+}
+
+/// What a restart would find on a disk. Empty if the node has never stored anything.
+fn stored(disk: &Disk) -> String {
+    if disk.records == 0 {
+        return String::new();
+    }
+    let older = disk.records.saturating_sub(disk.newest.len());
+    let mut records = Vec::from_iter((older > 0).then(|| counted(older as u64, "older record")));
+    records.extend(disk.newest.iter().cloned());
+    cut(&format!("on its disk: {}", records.join(", ")), STATE)
 }
 
 /// The nodes that the violation names, then those of the last steps, then any others.

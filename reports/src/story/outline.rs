@@ -1,10 +1,12 @@
 //! A story as data. The text and the page both show this, so they have the same steps and the same words.
 
-use super::caption::{Arrow, Captions};
+use super::arrows::{self, Arrow};
+use super::caption::Captions;
 use super::causal_past::{RelevantSteps, Row, end_of, facts, is_own_step, relevant_acts};
 use crate::steps::acts::Acts;
 use crate::steps::node_states::{Lives, is_crash};
 use crate::steps::sentences::Explainer;
+use results::fault::{FaultKind, Role};
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceStep};
 use results::{Fact, NodeId};
@@ -19,6 +21,7 @@ pub(crate) struct Outline<'a> {
     /// Nodes by number, then clients.
     pub columns: Vec<NodeId>,
     pub steps: Vec<Step>,
+    pub arrows: Vec<Arrow<'a>>,
     /// The index of the step that violates the property. None if a deadline has passed, or a history is wrong.
     pub violation: Option<usize>,
     pub difference: Option<Difference>,
@@ -31,7 +34,6 @@ pub(crate) struct Step {
     pub caption: String,
     /// The full sentence.
     pub detail: String,
-    pub arrows: Vec<Arrow>,
     /// The nodes after it.
     pub lives: Lives,
 }
@@ -67,16 +69,52 @@ impl<'a> Outline<'a> {
         let is_ordered = trace.details.ordered_until.is_some();
         let acts = Acts::until(trace, if is_ordered { trace.steps.len() - 1 } else { end });
         let RelevantSteps { rows, columns } = relevant_acts(&acts, violation);
-        let why = format!("{}: {}", violation.property, violation.why);
-        let steps = describe(&acts, rows, &why);
+        let steps = describe(&acts, &rows);
+        let arrows = arrows::between(&acts, &rows, &columns);
 
         // The steps are chosen by now, so the planted bug has no influence on them.
-        let difference = difference(&acts, &steps, &why);
+        let difference = difference(&acts, &steps);
 
         let is_own =
             is_own_step(violation, &trace.steps[end]) || is_ordered && violation.step.is_some();
         let violation = steps.iter().position(|step| is_own && step.row.step == end);
-        Some(Outline { acts, columns, steps, violation, difference })
+        Some(Outline { acts, columns, steps, arrows, violation, difference })
+    }
+
+    /// The role of a column: the name of its job, or else the highest role that it has in the counterexample. Empty for
+    /// a client, and in a protocol without roles.
+    pub fn role(&self, node: NodeId) -> &str {
+        let trace = self.acts.trace;
+        let wording = &trace.details.wording;
+        if let Some(name) = trace.details.names.get(&node) {
+            return name;
+        }
+
+        let is_byzantine = |step: &TraceStep| match &step.cause {
+            TraceCause::Fault { kind, hit, .. } => {
+                hit.contains(&node) && FaultKind::named(kind).is_some_and(FaultKind::makes_liars)
+            }
+            _ => false,
+        };
+        let past = &trace.steps[..=self.acts.end];
+        let has_role = |node, role| self.steps.iter().any(|step| step.lives.of(node).role == role);
+        let has_leader = self.columns.iter().any(|node| has_role(*node, Role::Leader));
+        let has_roles = past
+            .iter()
+            .flat_map(facts)
+            .any(|fact| matches!(fact, Fact::Leads { .. } | Fact::Campaigns { .. }));
+
+        if past.iter().any(is_byzantine) {
+            "Byzantine"
+        } else if node.is_client() || !has_roles {
+            ""
+        } else if has_role(node, Role::Leader) {
+            wording.leader
+        } else if has_role(node, Role::Candidate) && !has_leader {
+            wording.candidate
+        } else {
+            wording.follower
+        }
     }
 }
 
@@ -90,26 +128,26 @@ impl Step {
     }
 }
 
-fn describe(acts: &Acts<'_>, rows: Vec<Row>, why: &str) -> Vec<Step> {
+fn describe(acts: &Acts<'_>, rows: &[Row]) -> Vec<Step> {
     let explainer = Explainer::new(acts.trace);
-    let mut captions = Captions::new(acts, why);
+    let captions = Captions::new(acts, rows);
     let mut lives = Lives::default();
     let mut next = 0;
 
     let mut steps = Vec::new();
-    for row in rows {
+    for (index, row) in rows.iter().enumerate() {
         for step in &acts.trace.steps[next..row.step] {
             lives.advance(step);
         }
         next = row.step + 1;
 
-        let (caption, arrows) = captions.next(&row, &lives);
-        let detail = explainer.row(&row, &lives);
+        let caption = captions.of(index, &lives);
+        let detail = explainer.row(row, &lives);
 
         // A row shows its new role at once, also if the claim waits for a sync.
         lives.advance(&row.whole);
         let lives = lives.clone();
-        steps.push(Step { sign: sign(&row.whole), row, caption, detail, arrows, lives });
+        steps.push(Step { sign: sign(&row.whole), row: row.clone(), caption, detail, lives });
     }
     steps
 }
@@ -127,14 +165,14 @@ fn sign(step: &TraceStep) -> Sign {
     }
 }
 
-fn difference(acts: &Acts<'_>, steps: &[Step], why: &str) -> Option<Difference> {
+fn difference(acts: &Acts<'_>, steps: &[Step]) -> Option<Difference> {
     let place = acts.trace.details.first_difference.filter(|place| *place <= acts.end)?;
     let index = steps.iter().position(|step| step.row.places.contains(&place));
     if index.is_some() {
         return Some(Difference { index, text: format!("{DIFFERS} here") });
     }
 
-    let step = describe(acts, vec![Row::of(acts, acts.of_step(place))], why).pop()?;
+    let step = describe(acts, &[Row::of(acts, acts.of_step(place))]).pop()?;
     let text = format!("At {}, {DIFFERS}: {}", step.row.whole.at.short(), step.caption);
     Some(Difference { index, text })
 }

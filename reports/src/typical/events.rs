@@ -545,7 +545,11 @@ impl Collector<'_> {
             let words = if is_small && values.len() == 1 && is_hash {
                 format!("{node} commits its first {slot}")
             } else {
-                format!("{node} decides value {}", crate::steps::sentences::short_hash(value))
+                let only_slot = slots.iter().next().copied().unwrap_or_default();
+                format!(
+                    "{node} decides value {}",
+                    crate::steps::sentences::value_name(self.trace, only_slot, value)
+                )
             };
             self.add(at, CONSEQUENCE, words);
         }

@@ -11,10 +11,11 @@ export function failed({ steps = 5, lanes = 3, ...changes } = {}) {
   const last = data.findings[0].step;
   const story = Array.from({ length: steps }, (_, i) => vote(data, columns, i, last - 10 * (steps - 1 - i)));
 
-  const requests = [0, 2].map((to) => ({ from: 1, to, kind: "request-vote", fate: to === 0 ? "lost" : "arrives" }));
-  Object.assign(story[0], { lane: null, hit: [2], sign: "crash", caption: "n3 crashes and restarts", arrows: [], node: null });
-  Object.assign(story[1], { sign: "candidate", caption: "n2 asks for votes", arrows: requests });
-  Object.assign(story.at(-1), { lane: 1, sign: "leader", caption: "n2 leads term 6", arrows: [], leaders: [1] });
+  const arrow = (from, to, kind, fate, start, end) => ({ from, to, kind, content: "term 6", fate, start, end, sent: start, received: fate === "lost" ? null : end });
+  const arrows = [arrow(1, 0, "request-vote", "lost", 3, 4), arrow(1, 2, "request-vote", "arrives", 3, 5), arrow(2, 1, "vote", "late", 5, 9)];
+  Object.assign(story[0], { lane: null, hit: [2], sign: "crash", caption: "n3 crashes and restarts", node: null });
+  Object.assign(story[1], { sign: "candidate", caption: "n2 asks for votes" });
+  Object.assign(story.at(-1), { lane: 1, sign: "leader", caption: "n2 leads term 6", leaders: [1] });
 
   data.moments.causes = [];
   data.small = { tables: [{ title: "Elections", heads: ["election", "messages"], rows: [["1", "8"]], notes: [] }], steps: story.map(({ step }) => step - 1) };
@@ -23,11 +24,13 @@ export function failed({ steps = 5, lanes = 3, ...changes } = {}) {
     size: "3 nodes, 1 fault, 2 operations",
     bugs: [{ id: "lease-without-drift", about: "a voter does not compare the candidate's log with its own" }],
     lanes: columns,
+    roles: columns.map((lane) => (lane === 1 ? "leader" : "follower")),
     steps: story,
+    arrows,
     violation: steps - 1,
     difference: { index: 2, text: "The run without the bug first differs here" },
     operations: [],
-    states: { title: "At the violation", rows: columns.map((lane) => ({ lane, text: `follows in term 6, vote n2, log ends at ${lane}, commit 8, applied 8, x = 1` })) },
+    states: { title: "At the violation", rows: columns.map((lane) => ({ lane, label: "follows n2", tone: "plain", text: `follows in term 6, vote n2, log ends at ${lane}, commit 8, applied 8, x = 1` })) },
     others: [{ property: "log-matching", why: "n1 and n2 differ at entry 6, ".repeat(12) }],
     ...changes,
   };
@@ -55,7 +58,6 @@ function vote(data, columns, index, step) {
     sign: "step",
     caption: `n${lane + 1} ${CAPTION}`,
     detail: `The full sentence ${index + 1}\nand its second line`,
-    arrows: [{ from: lane, to: 1, kind: "vote", fate: ["late", "twice", "arrives", "changed"][index % 4] }],
     down: [],
     leaders: [],
     node: { lane, fields, disk: { before: disk, after: { ...disk, unsynced: ["term 6 vote n2"] } } },

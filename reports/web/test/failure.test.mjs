@@ -32,7 +32,7 @@ async function assertTopDown(page, ...parts) {
 test("the violation and its story come first, and the rest is folded", () =>
   look(failed(), async (page) => {
     await assertTopDown(page, ".verdictline", "h1", "header .planted", "#failure", ".others", ".reproduce", ".folds", "#whole");
-    await assertTopDown(page, ".loggrid", ".change", ".endstates");
+    await assertTopDown(page, ".endstates", ".loggrid", ".change");
     assert.ok((await box(page, ".others li")).height < 25);
 
     for (const part of ["#small", "#diagram", "#charts", "#story", "#moments"]) assert.ok(await page.isHidden(part), part);
@@ -58,7 +58,8 @@ test("16 steps of 7 lanes fit the first screen, with the panel beside them", () 
   look(failed({ steps: 16, lanes: 7 }), async (page) => {
     const story = await box(page, ".storyline");
     const states = await box(page, ".endstates");
-    assert.ok(story.bottom <= 768 && states.bottom <= 768, `${story.bottom} ${states.bottom}`);
+    const side = await box(page, ".change");
+    assert.ok(story.bottom <= 768 && side.bottom <= 768, `${story.bottom} ${side.bottom}`);
     assert.ok(story.right <= states.left);
     assert.ok((await box(page, ".loggrid table")).right <= states.right);
   }));
@@ -87,14 +88,21 @@ for (const width of [1366, 390]) {
       assertNear(middle(await box(page, `${row(1)} .life.down`)), lanes[2]);
       assertNear(middle(await box(page, `${row(5)} .life.leads`)), lanes[1]);
 
-      const way = await box(page, `${row(3)} .way`);
-      assertNear(way.right, lanes[2]);
-      assertNear(way.left, lanes[1]);
-      assertNear((await box(page, `${row(3)} .end`)).left, lanes[1] + 3);
+      // The late vote leaves n3 in row 3, crosses row 4, and reaches n2 in row 5.
+      const [first, crossing, last] = await boxes(page, ".late .way");
+      assertNear(first.right, lanes[2]);
+      assertNear(first.left, crossing.right);
+      assertNear(crossing.left, last.right);
+      assertNear(last.left, lanes[1]);
+      const level = ({ top, bottom }) => (top + bottom) / 2;
+      assertNear(first.top, level(await box(page, `${row(3)} .symbol`)));
+      assertNear(last.bottom, level(await box(page, `${row(5)} .symbol`)));
+      assert.equal(await page.locator(".late .end").count(), 1);
 
-      assert.equal(await page.textContent(`${row(2)} .kind`), "request-vote (1 lost)");
-      assert.ok((await box(page, `${row(2)} .kind`)).left >= (await box(page, row(2))).left - 1);
-      await assertTopDown(page, row(1), `${row(2)} .kind`, `${row(2)} .way`, row(3));
+      // A broadcast has one name, and a lost message stops before its receiver.
+      assert.deepEqual(await page.$$eval(".kind", (all) => all.map((one) => one.dataset.short)), ["request-vote", "vote (late)"]);
+      assert.ok(middle(await box(page, ".lost .end")) > lanes[0] + 5);
+      assert.deepEqual((await texts(page, ".heads bdi")).slice(0, 2), ["follower", "leader"]);
       assert.ok((await pageWidth(page)) <= width);
     }, { width }));
 }
@@ -168,7 +176,7 @@ test("a deadline has a closing row, and a difference outside the story has a lin
 
 test("a story without steps still shows the violation", () => {
   const data = failed({ violation: null, difference: null });
-  Object.assign(data.failure, { steps: [], lanes: [] });
+  Object.assign(data.failure, { steps: [], lanes: [], arrows: [] });
 
   return look(data, async (page) => {
     await press(page, "ArrowLeft", "s");
@@ -215,6 +223,6 @@ test("paper is light, and cuts no diagram and no row", () =>
     assert.equal(await style("body", "backgroundColor"), "rgb(255, 255, 255)");
     assert.equal(await style(row(1), "breakInside"), "avoid");
 
-    await assertTopDown(page, row(30), ".loggrid", ".endstates", ".others");
+    await assertTopDown(page, row(30), ".endstates", ".loggrid", ".others");
     for (const part of [".storyline", ".sequence svg"]) assert.ok((await box(page, part)).right <= 701, part);
   }, { colorScheme: "dark", width: 700 }));

@@ -3,6 +3,7 @@
 use super::Wording;
 use super::causes::{Causes, Sequence};
 use super::label::Label;
+use super::narration::Narration;
 use super::stores::{DiskState, LogEntry};
 use crate::fault::Trouble;
 use crate::id::{NodeId, RequestId};
@@ -74,6 +75,9 @@ pub struct Details {
     /// By the index of a node: its label after each step that has changed it. Only a trace with states has them.
     #[doc(hidden)]
     pub labels: Vec<Vec<(usize, Label)>>,
+    /// The run in the words of its protocol.
+    #[doc(hidden)]
+    pub narration: Narration,
     /// What the network did to single messages, by the event of the arrival. A copy has the event before it.
     pub troubles: BTreeMap<u64, Vec<Trouble>>,
     /// The events and the receivers of the messages that the scenario disturbs one by one.

@@ -4,7 +4,7 @@ use super::{NodeId, Process};
 use crate::Status;
 use crate::seal::Liar;
 use crate::time::Span;
-use crate::trace::{Label, LogEntry};
+use crate::trace::{Label, LogEntry, Variable};
 use crate::{NodeSet, Purpose, Wording};
 
 /// The messages that a Byzantine node sends to a node instead of a message: none, the message itself, or others in the
@@ -86,6 +86,20 @@ type Sent<'a, M> = dyn Fn(&dyn Fn(&M) -> bool) -> bool + 'a;
 /// The end of a node's log.
 type LogEnd<P> = fn(&P) -> Vec<LogEntry>;
 
+/// The words in which counterexamples describe a protocol. What its nodes do, it says with
+/// [`narrate`](crate::narrate).
+#[doc(hidden)]
+pub struct Phrases<P: Process> {
+    /// What a message says beside its kind, in a few words: `yes`.
+    pub message: fn(&P::Message) -> String,
+    /// What it means that a timer expires: `hears from no leader`. Empty if the node's deeds say enough.
+    pub timer: fn(P::Timer) -> &'static str,
+    /// The name of a record: `the vote for n2 in term 3`.
+    pub record: fn(&P::Record) -> String,
+    /// The part of the state that a textbook would show.
+    pub variables: fn(&P) -> Vec<Variable>,
+}
+
 /// What reports and the live page show of a process, for [`Process::REPORTING`].
 pub struct Reporting<P: Process> {
     pub(super) status: fn(&P) -> Option<Status>,
@@ -102,6 +116,7 @@ pub struct Reporting<P: Process> {
     pub(crate) successor: fn(&P) -> Option<NodeId>,
     pub(crate) log: Option<(&'static str, LogEnd<P>)>,
     pub(crate) label: Option<fn(&P) -> Label>,
+    pub(crate) phrases: Option<Phrases<P>>,
 }
 
 impl<P: Process> Reporting<P> {
@@ -120,6 +135,7 @@ impl<P: Process> Reporting<P> {
         answers: None,
         log: None,
         label: None,
+        phrases: None,
     };
 
     /// The protocol's words for its roles and rounds.
@@ -189,6 +205,12 @@ impl<P: Process> Reporting<P> {
     #[doc(hidden)]
     pub const fn label(self, label: fn(&P) -> Label) -> Self {
         Reporting { label: Some(label), ..self }
+    }
+
+    /// The words for its messages, timers, records and state. Without them, counterexamples quote their `Debug` text.
+    #[doc(hidden)]
+    pub const fn phrases(self, phrases: Phrases<P>) -> Self {
+        Reporting { phrases: Some(phrases), ..self }
     }
 
     /// The next node on a ring. Pages then draw the ring.

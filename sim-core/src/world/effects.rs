@@ -33,8 +33,17 @@ impl<P: Process> World<P> {
         if const { is_foreign::<P>() } {
             self.take_files(machine, &mut ctx);
         }
+        if ctx.is_narrating() {
+            self.take_deeds(&mut ctx);
+        }
         self.release(machine, event, cause, leaves, &mut ctx.effects, observer);
         self.context = Some(ctx);
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn take_deeds(&mut self, ctx: &mut Context<P>) {
+        self.nodes.deeds = ctx.deeds.replace(Vec::new());
     }
 
     /// Shows a step to the observers and carries out those of its effects that need not wait for a sync.

@@ -43,7 +43,7 @@ impl<P: Process> World<P> {
     pub fn only_nodes(&self, healthy: &[NodeId]) -> Nodes<P> {
         let copies = self.nodes.copies.clone();
         let added = self.nodes.added.clone();
-        let mut nodes = Nodes { list: Vec::new(), copies, added, ..self.nodes };
+        let mut nodes = Nodes { list: Vec::new(), copies, added, deeds: None, ..self.nodes };
         for node in &self.nodes.list {
             let identity = self.nodes.identity(nodes.list.len() as Machine);
             nodes.list.push(node.copy(healthy.binary_search(&identity).is_ok()));

@@ -105,6 +105,27 @@ impl Step {
     pub fn writes(&self) -> bool {
         !matches!(self, Step::Balance { .. } | Step::Read { .. })
     }
+
+    /// These steps as an infinitive: `append 7 to list 1, read list 2`. Reads of several items share their verb.
+    #[doc(hidden)]
+    pub fn describe_all(steps: &[Step]) -> String {
+        let mut parts = Vec::new();
+        for group in steps.chunk_by(|step, next| !step.writes() && !next.writes()) {
+            let item = group[0].item();
+            parts.push(match group[0] {
+                Step::Debit { amount, .. } => format!("take {amount} from {item}"),
+                Step::Credit { amount, .. } => format!("add {amount} to {item}"),
+                Step::Append { value, .. } => format!("append {value} to {item}"),
+                Step::Balance { .. } | Step::Read { .. } => {
+                    let mut items =
+                        Vec::from_iter(group.iter().map(|step| step.item().to_string()));
+                    items.dedup();
+                    format!("read {}", sim_core::words::join(&items))
+                }
+            });
+        }
+        parts.join(", ")
+    }
 }
 
 impl fmt::Display for Step {
@@ -345,6 +366,22 @@ impl Service for Bank {
             BankOp::Audit { accounts } => format!("audit {accounts}"),
             BankOp::Lists(steps) => join(steps),
         }
+    }
+
+    fn describe_op(op: &BankOp) -> Option<String> {
+        Some(match op {
+            BankOp::Transfer { from, to, amount } => {
+                format!("move {amount} from account {from} to account {to}")
+            }
+            BankOp::Audit { accounts } => format!("read all {accounts} accounts"),
+            BankOp::Lists(steps) => Step::describe_all(steps),
+        })
+    }
+
+    fn describe_reply(reply: &BankReply) -> Option<String> {
+        let BankReply::Balances(balances) = reply else { return None };
+        let total = balances.iter().fold(0_u64, |sum, balance| sum.saturating_add(*balance));
+        Some(format!("they hold {total} in total"))
     }
 
     fn show_reply(reply: &BankReply) -> String {

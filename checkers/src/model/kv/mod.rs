@@ -189,6 +189,22 @@ impl Service for Kv {
         }
     }
 
+    fn describe_op(op: &KvOp) -> Option<String> {
+        Some(match *op {
+            KvOp::Get { key } => format!("read {}", key_name(key)),
+            KvOp::Put { key: LEADER, value } => format!("make n{value} the leader"),
+            KvOp::Put { key, value } => format!("set {} to {value}", key_name(key)),
+            KvOp::Append { key, value } => format!("append {value} to {}", key_name(key)),
+            KvOp::Cas { key, expect: Some(expect), new } => {
+                format!("change {} from {expect} to {new}", key_name(key))
+            }
+            KvOp::Cas { key, expect: None, new } => {
+                format!("set {} to {new} if it is empty", key_name(key))
+            }
+            KvOp::Members { nodes } => format!("make {} the members", nodes.in_words()),
+        })
+    }
+
     fn show_contents(&self) -> String {
         if sim_core::drive::scripted::is_running() {
             return format!("{self:?}");

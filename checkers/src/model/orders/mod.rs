@@ -354,6 +354,29 @@ impl Service for Orders {
         }
     }
 
+    fn describe_op(op: &OrderOp) -> Option<String> {
+        Some(match op {
+            OrderOp::Place(Order { order, article, pieces, .. }) => {
+                format!("place order {order} for {pieces} of article {article}")
+            }
+            OrderOp::Status { order } => format!("report the status of order {order}"),
+            OrderOp::Stock { article } => format!("report the stock of article {article}"),
+        })
+    }
+
+    fn describe_reply(reply: &OrderReply) -> Option<String> {
+        let OrderReply::Rejected { why, .. } = reply else { return None };
+        let why = match why {
+            Rejection::Empty => "the order is empty",
+            Rejection::NoMoney => "the customer cannot pay",
+            Rejection::SoldOut => "the article is sold out",
+            Rejection::NoWay => "there is no delivery to this place",
+            Rejection::Busy => "another order holds a lock",
+            Rejection::Late => "a step took too long",
+        };
+        Some(format!("rejected, because {why}"))
+    }
+
     fn is_declined(reply: &OrderReply) -> bool {
         matches!(reply, OrderReply::Rejected { .. })
     }

@@ -7,7 +7,7 @@ use super::message::{Message, Record, Seq, StateDigest, Vote};
 use common::session::{Known, Sessions};
 use serde::Serialize;
 use sim_core::drive::replay::stable_hash;
-use sim_core::{Context, Fact, NodeId, Service, VecMap};
+use sim_core::{Context, Fact, NodeId, Service, VecMap, narrate};
 use std::sync::Arc;
 
 /// The state after a sequence number.
@@ -89,6 +89,12 @@ impl<S: Service> Pbft<S> {
         let digest = if forgets { snapshot.digest() } else { digest };
 
         // The state is on disk before the others learn its digest.
+        narrate!(
+            ctx,
+            Routine,
+            "takes checkpoint {seq} (stored replies: {})",
+            snapshot.sessions.answers().count()
+        );
         ctx.append(Record::Checkpoint(snapshot.clone()));
         ctx.sync();
         self.checkpoints.keep(snapshot);
@@ -132,6 +138,12 @@ impl<S: Service> Pbft<S> {
         };
 
         if seq > self.low() && support >= needed {
+            narrate!(
+                ctx,
+                Routine,
+                "counts {support} of {} replicas for checkpoint {seq}",
+                self.quorums.replicas
+            );
             self.make_stable(seq, ctx);
             self.propose_waiting(ctx);
         }
@@ -235,6 +247,7 @@ impl<S: Service> Pbft<S> {
         let peers: Vec<NodeId> = ctx.peers().collect();
         if !peers.is_empty() {
             let peer = peers[ctx.rng().below(peers.len() as u64) as usize];
+            narrate!(ctx, Routine, "asks {peer} for the state after number {seq}");
             ctx.send(peer, Message::FetchState(seq));
         }
     }
@@ -259,6 +272,11 @@ impl<S: Service> Pbft<S> {
         let is_wanted = snapshot.seq == seq
             && (snapshot.digest() == digest || self.bugs.on(Bug::StateTransferUnverified));
         if !is_wanted || seq <= self.executed {
+            narrate!(
+                ctx,
+                Refusal,
+                "discards it, because it is not the state that this replica needs"
+            );
             return;
         }
 

@@ -6,7 +6,7 @@ use super::message::{Batch, Digest, Record, Seq, Timer};
 use common::session::{Known, Sessions};
 use serde::Serialize;
 use sim_core::fact::ReadPath;
-use sim_core::{Context, Fact, Request, RequestId, Service};
+use sim_core::{Context, Fact, Request, RequestId, Service, narrate};
 
 /// The state before a tentative execution.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -141,6 +141,7 @@ impl<S: Service> Pbft<S> {
         // Keep a copy of the state, because a view change may replace the batch.
         let service = self.service.clone();
         let sessions = self.sessions.clone();
+        narrate!(ctx, Routine, "executes it tentatively");
         self.undo = Some(Undo { seq, digest, service, sessions });
         for sealed in batch.iter() {
             self.apply(&sealed.request, seq, ctx);
@@ -157,6 +158,12 @@ impl<S: Service> Pbft<S> {
             self.reading_from = self.reading_from.max(undo.seq);
         }
         if !self.bugs.on(Bug::NoTentativeRollback) {
+            narrate!(
+                ctx,
+                Refusal,
+                "undoes number {}, because it has executed it only tentatively",
+                undo.seq
+            );
             (self.service, self.sessions) = (undo.service, undo.sessions);
         }
         self.serve_reads(ctx);

@@ -81,6 +81,7 @@ pub mod quorums;
 mod retransmission;
 mod show;
 mod view_change;
+mod words;
 
 use bugs::Bugs;
 use checkpoint::{Checkpoints, Snapshot};
@@ -165,7 +166,7 @@ impl<S: Service> Process for Pbft<S> {
 
     const KINDS: &'static [&'static str] = Message::<S>::KINDS;
     const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
-        .reason(|replica, _, message, sends| show::prepared(replica, message, sends))
+        .phrases(words::phrases())
         .wording(
             Wording::DEFAULT
                 .roles("primary", "backup")

@@ -2,10 +2,10 @@
 
 use super::bugs::Bug;
 use super::message::{Batch, Digest, Message, PrePrepare, Record, SealedRequest, Seq, View, Vote};
-use super::{Pbft, Timer};
+use super::{Pbft, Timer, words};
 use common::session::Known;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Request, RequestId, Service, VecMap};
+use sim_core::{Context, Fact, NodeId, Request, RequestId, Service, VecMap, narrate};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -85,6 +85,11 @@ impl<S: Service> Pbft<S> {
     /// forwards any other request to the primary, and then expects its execution in time (section 4.1).
     pub(super) fn on_client(&mut self, sealed: SealedRequest<S>, ctx: &mut Context<Self>) {
         if !self.is_authentic(&sealed) {
+            narrate!(
+                ctx,
+                Refusal,
+                "discards the request, because it cannot verify that the client sent it"
+            );
             return;
         }
 
@@ -105,6 +110,7 @@ impl<S: Service> Pbft<S> {
             if self.bugs.on(Bug::BackupDoesNotForward) {
                 return;
             }
+            narrate!(ctx, Routine, "forwards it to the primary {primary}");
             ctx.send(primary, Message::Request(sealed.clone()));
         }
 
@@ -184,6 +190,7 @@ impl<S: Service> Pbft<S> {
             self.next += 1;
 
             // The proposal is on disk before it is sent, so that a restarted primary cannot contradict it.
+            narrate!(ctx, Routine, "proposes {}", Vote { view, seq, digest });
             self.save_pre_prepared(Vote { view, seq, digest }, batch.clone(), ctx);
             ctx.broadcast(Message::PrePrepare(PrePrepare { view, seq, digest, batch }));
 
@@ -221,6 +228,12 @@ impl<S: Service> Pbft<S> {
         let has_right_digest =
             Digest::of(batch) == *digest || self.bugs.on(Bug::PrePrepareDigestUnchecked);
         if !in_view || !self.is_in_window(*seq) || !has_right_digest {
+            let why = match (in_view, has_right_digest) {
+                (false, _) => "its sender is not the primary of a view in which this replica works",
+                (true, false) => "its digest does not match the request",
+                (true, true) => "its number is outside the water marks",
+            };
+            narrate!(ctx, Refusal, "discards it, because {why}");
             return;
         }
 
@@ -229,12 +242,24 @@ impl<S: Service> Pbft<S> {
         let is_choice = choice == Some(*digest);
         let is_fixed = choice.is_some() || *seq < self.lowest_of_view();
         if is_fixed && !is_choice {
+            narrate!(
+                ctx,
+                Refusal,
+                "discards it, because the new view has fixed number {seq} otherwise"
+            );
             return;
         }
 
         // A backup accepts one batch for each sequence number in a view.
         let slot = self.log.entry(*seq).or_default();
-        if slot.accepted.is_some() {
+        if let Some(accepted) = slot.accepted {
+            if accepted != *digest {
+                narrate!(
+                    ctx,
+                    Refusal,
+                    "discards it, because it has accepted {accepted} as number {seq}"
+                );
+            }
             return;
         }
 
@@ -246,6 +271,11 @@ impl<S: Service> Pbft<S> {
             self.execute_committed(ctx);
         } else {
             // Keep the proposal, because other backups may be able to authenticate its requests.
+            narrate!(
+                ctx,
+                Refusal,
+                "does not accept it yet, because it cannot verify the client's MAC"
+            );
             let slot = self.log.entry(*seq).or_default();
             slot.unproven.get_or_insert_with(|| proposal.clone());
             self.accept_if_vouched_for(*seq, ctx);
@@ -298,6 +328,7 @@ impl<S: Service> Pbft<S> {
         ctx: &mut Context<Self>,
     ) {
         let vote = Vote { view: self.view, seq, digest };
+        narrate!(ctx, Routine, "accepts {vote}");
         self.save_pre_prepared(vote, batch.clone(), ctx);
 
         // A backup agrees, and from here on expects the execution of the requests in time.
@@ -427,10 +458,17 @@ impl<S: Service> Pbft<S> {
 
         // The primary sends no PREPARE, so one message fewer than a quorum is enough.
         let vote = Vote { view, seq, digest };
-        let agree = slot.prepares.values().filter(|cast| self.bugs.agrees(**cast, vote)).count();
+        let agrees = |cast| self.bugs.agrees(cast, vote);
+        let agree = slot.prepares.values().filter(|cast| agrees(**cast)).count();
         if agree < self.bugs.prepares(self.quorums.quorum - 1) {
             return;
         }
+        narrate!(
+            ctx,
+            Choice,
+            "is prepared for {vote}, with prepares from {}",
+            words::voters(&slot.prepares, vote, &agrees)
+        );
 
         // The batch enters the set P on disk before the others learn of it.
         ctx.append(Record::Prepared(vote));
@@ -451,10 +489,16 @@ impl<S: Service> Pbft<S> {
     fn commit_if_agreed(&mut self, vote: Vote, ctx: &mut Context<Self>) {
         let Some(slot) = self.log.get_mut(&vote.seq) else { return };
         let cast = (vote.view, vote.digest);
-        let agree =
-            slot.commits.values().filter(|other| self.bugs.commits_to(**other, vote)).count();
+        let agrees = |other| self.bugs.commits_to(other, vote);
+        let agree = slot.commits.values().filter(|other| agrees(**other)).count();
         let needed = self.bugs.commits(self.quorums.quorum, self.quorums.weak);
         if slot.committed.is_none() && agree >= needed {
+            narrate!(
+                ctx,
+                Routine,
+                "commits {vote}, with commits from {}",
+                words::voters(&slot.commits, vote, &agrees)
+            );
             slot.committed = Some(cast);
         }
 
@@ -463,6 +507,7 @@ impl<S: Service> Pbft<S> {
 
     /// Asks for a batch of which only the digest is known.
     pub(super) fn fetch_batch(&self, digest: Digest, ctx: &mut Context<Self>) {
+        narrate!(ctx, Routine, "asks for {digest}, which it lacks");
         ctx.broadcast(Message::FetchBatch(digest));
     }
 
@@ -478,6 +523,7 @@ impl<S: Service> Pbft<S> {
             *missing == Digest::of(batch) || self.bugs.on(Bug::FetchedBatchUnverified)
         };
         let Some(digest) = self.missing_batches().find(is_this_batch) else { return };
+        narrate!(ctx, Routine, "takes it as the missing {digest}");
         self.batches.insert(digest, batch.clone());
 
         // A view that has started, a view that is about to start, or the execution may have waited for the batch.

@@ -151,44 +151,13 @@ impl<S: Service> Debug for Record<S> {
     }
 }
 
-type Sends<'a, S> = &'a dyn Fn(&dyn Fn(&Message<S>) -> bool) -> bool;
-
-/// The prepares that a replica has, if this message makes it send its commit.
-pub(super) fn prepared<S: Service>(
-    replica: &Pbft<S>,
-    message: &Message<S>,
-    sends: Sends<'_, S>,
-) -> Option<String> {
-    let seq = match message {
-        Message::Prepare(vote) => vote.seq,
-        Message::PrePrepare(pre_prepare) => pre_prepare.seq,
-        _ => return None,
-    };
-    let slot = replica.log.get(&seq)?;
-    let vote = Vote { view: replica.view, seq, digest: slot.accepted? };
-    if !sends(&|sent| *sent == Message::Commit(vote)) {
-        return None;
-    }
-
-    let mut voters = Vec::new();
-    for (node, (view, digest)) in &slot.prepares {
-        voters.push(match (*view == vote.view, *digest == vote.digest) {
-            (true, true) => node.to_string(),
-            (true, false) => format!("{node} (another digest)"),
-            (false, _) => format!("{node} (v{view})"),
-        });
-    }
-    let voters = sim_core::words::join(&voters);
-    Some(format!("is prepared for number {seq} (it has the prepare of {voters})"))
-}
-
 /// The last batches that a replica has accepted or committed.
 pub(super) fn log_end<S: Service>(replica: &Pbft<S>) -> Vec<LogEntry> {
     let mut entries = Vec::new();
     for (seq, slot) in replica.log.iter().skip(replica.log.len().saturating_sub(LogEntry::KEPT)) {
         let committed = slot.committed.map(|(_, digest)| digest);
         if let Some(digest) = committed.or(slot.accepted) {
-            entries.push(LogEntry::new(*seq, &digest, committed.is_some()));
+            entries.push(LogEntry::new(*seq, &format_args!("{digest}"), committed.is_some()));
         }
     }
     entries
@@ -212,7 +181,7 @@ fn batch_label(digest: Digest, is_prepared: bool, is_committed: bool) -> Label {
         (true, false) => (Tone::Plain, "prepared"),
         (false, false) => (Tone::Plain, "accepted"),
     };
-    Label::new(tone, format_args!("{stage} {digest:?}"))
+    Label::new(tone, format_args!("{stage} {digest}"))
 }
 
 /// A replica's state on one line.

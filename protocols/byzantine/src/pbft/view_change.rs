@@ -11,9 +11,9 @@ use super::decision::Rules;
 use super::message::{
     Ack, Digest, Message, NewView, Record, SealedViewChange, View, ViewChange, Vote,
 };
-use super::{Pbft, Timer};
+use super::{Pbft, Timer, words};
 use sim_core::drive::replay::stable_hash;
-use sim_core::{Authentication, Context, Fact, NodeId, Service, Span, VecMap, VecSet};
+use sim_core::{Authentication, Context, Fact, NodeId, Service, Span, VecMap, VecSet, narrate};
 use std::sync::Arc;
 
 /// The last acknowledged VIEW-CHANGE message, by its author and the replica that acknowledged it.
@@ -48,6 +48,7 @@ impl<S: Service> Pbft<S> {
         ctx.cancel_timer(Timer::Request);
         ctx.cancel_timer(Timer::ViewChange);
         ctx.claim(Fact::Campaigns { epoch: view });
+        narrate!(ctx, Routine, "reports that it has {}", words::reported(&change.content));
         ctx.broadcast(Message::ViewChange(change));
         if self.bugs.on(Bug::TimerStartsOnVcSent) {
             ctx.set_timer(Timer::ViewChange, self.patience());
@@ -146,7 +147,14 @@ impl<S: Service> Pbft<S> {
         let views = self.changes.values().map(|change| change.content.view);
         let later: Vec<View> = views.filter(|view| *view > self.view).collect();
         let joins = later.len() >= self.bugs.joins(self.quorums.weak);
-        if let Some(view) = later.into_iter().min().filter(|_| joins) {
+        if let Some(&view) = later.iter().min().filter(|_| joins) {
+            narrate!(
+                ctx,
+                Routine,
+                "sees that {} of {} replicas want a later view",
+                later.len(),
+                self.quorums.replicas
+            );
             self.start_view_change(view, ctx);
         }
         joins
@@ -333,6 +341,7 @@ impl<S: Service> Pbft<S> {
 
         ctx.cancel_timer(Timer::ViewChange);
         self.claim_role(ctx);
+        narrate!(ctx, Routine, "enters view {} ({})", new.view, words::choice(&new));
         if self.leads() {
             ctx.broadcast(Message::NewView(new.clone()));
         }
@@ -388,6 +397,12 @@ impl<S: Service> Pbft<S> {
         for awaited in self.waiting.queue.values_mut() {
             awaited.views += 1;
             if awaited.views > most {
+                narrate!(
+                    ctx,
+                    Refusal,
+                    "gives up {}, because {most} primaries have not ordered it",
+                    awaited.sealed.request.id
+                );
                 given_up.push(awaited.sealed.request.id);
             }
         }

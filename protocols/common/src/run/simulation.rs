@@ -143,6 +143,7 @@ impl<'a, P: Protocol> Typed<'a, P> {
         limits: Vec<SettingWarning>,
     ) -> Self {
         let config = additions::base::<P::Config>(job.options);
+        let is_narrated = trace.as_ref().is_some_and(|trace| !trace.is_outline());
         let mut observers = Observers::<P>::new(job, trace, &description);
         observers.checks = description.checks(&own, added);
 
@@ -169,6 +170,9 @@ impl<'a, P: Protocol> Typed<'a, P> {
 
         if job.write_out {
             world.write_out();
+        }
+        if is_narrated {
+            world.narrate();
         }
         Typed { follow: None, config, description, clients, limits, world, observers }
     }

@@ -7,9 +7,9 @@ use super::bugs::Bug;
 use super::config::Reads;
 use super::log::{Slot, Value, Vote};
 use super::message::{Message, Record};
-use super::{MultiPaxos, Role};
+use super::{MultiPaxos, Role, words};
 use common::ballot::Ballot;
-use sim_core::{Context, NodeId, Service};
+use sim_core::{Context, NodeId, Service, narrate};
 
 impl<S: Service> MultiPaxos<S> {
     /// Phase 1b: unless it has promised a higher ballot, the acceptor promises this one, and so rules out votes in
@@ -26,6 +26,11 @@ impl<S: Service> MultiPaxos<S> {
             return self.refuse(from, ballot, ctx);
         }
         if self.stands_by_another(from, ctx) {
+            narrate!(
+                ctx,
+                Refusal,
+                "ignores ballot {ballot}, because another leader may still hold a lease"
+            );
             return;
         }
 
@@ -33,6 +38,7 @@ impl<S: Service> MultiPaxos<S> {
         if ballot > self.promised {
             self.promise(ballot, ctx);
             if from != self.id {
+                narrate!(ctx, Routine, "promises ballot {ballot}");
                 self.yield_to(None, ctx);
                 self.await_leader(ctx);
             }
@@ -84,6 +90,12 @@ impl<S: Service> MultiPaxos<S> {
             self.follow_ballot(ballot, ctx);
         }
         if from != self.id {
+            narrate!(
+                ctx,
+                Routine,
+                "accepts {} for slot {slot} in ballot {ballot}",
+                words::value(value)
+            );
             self.hear(from, ctx);
         }
 
@@ -114,6 +126,11 @@ impl<S: Service> MultiPaxos<S> {
     /// Refuses a ballot, and names the one that this acceptor has promised.
     pub(super) fn refuse(&self, from: NodeId, ballot: Ballot, ctx: &mut Context<Self>) {
         let promised = self.promised;
+        narrate!(
+            ctx,
+            Refusal,
+            "refuses ballot {ballot}, because it has promised ballot {promised}"
+        );
         ctx.send(from, Message::Nack { ballot, promised });
     }
 

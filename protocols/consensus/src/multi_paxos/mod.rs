@@ -66,6 +66,7 @@ mod replica;
 mod show;
 #[doc(hidden)]
 pub mod snapshot;
+mod words;
 
 use bugs::Bugs;
 use common::ballot::Ballot;
@@ -165,6 +166,8 @@ impl<S: Service> Process for MultiPaxos<S> {
         .wording(common::ballot::WORDING)
         .voters(Self::electors)
         .label(|server| show::label(server.role, server.ballot, server.promised))
+        .log("command", words::log_end)
+        .phrases(words::phrases())
         .purpose(Message::purpose);
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|server| {
         // A lease relies on followers that do not time out early.

@@ -6,10 +6,10 @@
 use super::bugs::{Bug, Bugs, Noted};
 use super::log::{Command, Slot, Value, Vote};
 use super::message::{Message, Timer};
-use super::{MultiPaxos, Role};
+use super::{MultiPaxos, Role, words};
 use common::ballot::Ballot;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, NodeSet, Service, Span, SpanRange, VecMap};
+use sim_core::{Context, Fact, NodeId, NodeSet, Service, Span, SpanRange, VecMap, narrate};
 use std::sync::Arc;
 
 /// The promises for a ballot, and the votes that they report.
@@ -248,6 +248,7 @@ impl<S: Service> MultiPaxos<S> {
 
     /// Proposes a value for one slot, and votes for it if this server is an acceptor there.
     fn propose_at(&mut self, slot: Slot, value: Value<S>, ctx: &mut Context<Self>) {
+        narrate!(ctx, Routine, "proposes {} for slot {slot}", words::value(&value));
         let accepted = self.promises.noted.voters(slot, &value);
         self.open.insert(slot, Open { value: value.clone(), accepted, idle: 0 });
         self.send_accept(slot, &value, ctx);
@@ -291,9 +292,9 @@ impl<S: Service> MultiPaxos<S> {
         open.accepted.insert(self.bugs.voter(from, &open.accepted));
         let acceptors = self.acceptors_of(slot);
         let quorum = self.bugs.quorum(acceptors.len());
-        let is_chosen =
-            self.open.get(&slot).is_some_and(|open| acceptors.and(open.accepted).len() >= quorum);
-        if !is_chosen {
+        let votes = self.open.get(&slot).map_or(0, |open| acceptors.and(open.accepted).len());
+        narrate!(ctx, Routine, "counts {votes} of {} acceptors for slot {slot}", acceptors.len());
+        if votes < quorum {
             return;
         }
 
@@ -327,6 +328,7 @@ impl<S: Service> MultiPaxos<S> {
             return;
         }
 
+        narrate!(ctx, Refusal, "gives up ballot {ballot}, because ballot {promised} is higher");
         self.yield_to(None, ctx);
         let widest = self.config.back_off * (1 << self.duels.min(16));
         let widest = widest.min(self.config.election_timeout.to);
@@ -395,9 +397,11 @@ impl<S: Service> MultiPaxos<S> {
         let acceptors = self.acceptors_of(self.executed + 1);
         let answering: NodeSet = acceptors.iter().filter(heard).collect();
         if !acceptors.has_majority_in(answering) {
+            narrate!(ctx, Refusal, "steps down, because no majority has responded in time");
             return self.yield_to(None, ctx);
         }
 
+        narrate!(ctx, Routine, "sends heartbeats");
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
         self.begin_round(ctx);
 

@@ -20,7 +20,7 @@ use common::ballot::Ballot;
 use common::lease::Lessee;
 use common::quorum::{agreed, majority};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, NodeSet, ReadPath, Request, Service, Time};
+use sim_core::{Context, Fact, NodeId, NodeSet, ReadPath, Request, Service, Time, narrate};
 use std::collections::VecDeque;
 
 /// Waiting reads, and the rounds of heartbeats.
@@ -94,6 +94,7 @@ impl<S: Service> MultiPaxos<S> {
         let patience = self.config.election_timeout.to;
         self.reads.asked.retain(|read| now - read.at <= patience && read.request.id != request.id);
 
+        narrate!(ctx, Routine, "asks the acceptors for the last slot in which they have voted");
         let ticket = self.reads.ticket;
         self.reads.ticket = ticket.wrapping_add(1);
         let acceptors = *self.memberships.of(self.executed + 1);
@@ -231,6 +232,12 @@ impl<S: Service> MultiPaxos<S> {
         };
         if self.lease_until().is_none_or(|held| held < until) {
             self.reads.lease = Some((until, acceptors));
+            narrate!(
+                ctx,
+                Routine,
+                "extends its lease to {} from now",
+                until.since(ctx.now()).short()
+            );
             ctx.claim(Fact::Leases { until: until.0 });
         }
     }

@@ -11,7 +11,7 @@ use super::{MultiPaxos, Role};
 use common::ballot::Ballot;
 use common::session;
 use sim_core::drive::replay::stable_hash;
-use sim_core::{Context, Fact, NodeId, Service};
+use sim_core::{Context, Fact, NodeId, Service, narrate};
 use std::sync::Arc;
 
 impl<S: Service> MultiPaxos<S> {
@@ -29,6 +29,12 @@ impl<S: Service> MultiPaxos<S> {
             let is_of_ballot =
                 vote.ballot == ballot || self.bugs.on(Bug::CommitIndexImpliesOwnValue);
             if is_of_ballot && self.log.chosen(slot).is_none() {
+                narrate!(
+                    ctx,
+                    Routine,
+                    "takes what it accepted in ballot {} as chosen for slot {slot}",
+                    vote.ballot
+                );
                 let value = vote.value.clone();
                 self.log.choose(slot, value);
             }
@@ -78,6 +84,7 @@ impl<S: Service> MultiPaxos<S> {
             is_overtaken |= own_proposal.is_some_and(|open| open.value != *value);
         }
         if is_overtaken && !self.bugs.on(Bug::OvertakenLeaderGoesOn) {
+            narrate!(ctx, Refusal, "steps down, because another value than its own was chosen");
             self.yield_to(None, ctx);
         }
 

@@ -9,7 +9,7 @@ use super::message::{Message, Vote};
 use super::{Key, Paxos, Value};
 use crate::single_decree::synod::Synod;
 use common::ballot::Ballot;
-use sim_core::{Context, NodeId};
+use sim_core::{Context, NodeId, narrate};
 
 impl Paxos {
     /// Phase 2b: the acceptor votes for a proposal if its ballot is at least the promised one.
@@ -25,10 +25,18 @@ impl Paxos {
         let acceptor = *self.node.acceptor(key);
         let promised = acceptor.promised;
         if ballot < self.bugs.bound(acceptor) || self.bugs.demands_more(ballot, promised) {
+            narrate!(
+                ctx,
+                Refusal,
+                "refuses ballot {ballot}, because it has promised ballot {promised}"
+            );
             return ctx.send(from, Message::Nack { key, ballot, promised });
         }
 
         // Vote. The vote is a promise as well, and must be on disk before the answer leaves.
+        if from != self.node.id {
+            narrate!(ctx, Routine, "accepts value {value} in ballot {ballot}");
+        }
         let vote = Vote { ballot, value };
         self.node.vote(key, vote, ctx);
         if self.bugs.on(Bug::VoteKeepsOldPromise) {

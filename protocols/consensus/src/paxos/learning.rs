@@ -5,7 +5,7 @@ use super::message::Message;
 use super::{Key, Paxos, Value};
 use crate::single_decree::synod::Synod;
 use common::ballot::Ballot;
-use sim_core::{Context, NodeId};
+use sim_core::{Context, NodeId, narrate};
 
 impl Paxos {
     /// Handles a vote. The votes of a majority in one ballot make a decision.
@@ -27,6 +27,7 @@ impl Paxos {
         let (counted, value, voter) =
             bugs.counts(self.node.learner.tallies(key), (ballot, value, from));
         let votes = self.node.learner.count(key, counted, value, voter).len();
+        narrate!(ctx, Routine, "counts {votes} of {} acceptors for value {value}", self.node.nodes);
 
         // The value is chosen. A distinguished learner alone gets the votes, so it informs the others.
         if votes >= quorum {

@@ -54,6 +54,7 @@ mod proposer;
 mod protocol;
 mod show;
 pub(crate) mod start;
+mod words;
 
 use crate::single_decree::node::Node;
 use crate::single_decree::synod::Synod;
@@ -87,15 +88,9 @@ impl Process for Paxos {
 
     const KINDS: &'static [&'static str] = Message::KINDS;
     const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
-        .wording(
-            common::ballot::WORDING.roles("leader", "node without a proposal").slot("decision"),
-        )
+        .wording(common::ballot::WORDING.roles("leader", "acceptor").slot("decision"))
         .label(|paxos| show::label(&paxos.node))
-        .reason(|paxos, _, message, sends| {
-            let Message::Promise { key, .. } = message else { return None };
-            let proposes = sends(&|sent| matches!(sent, Message::Accept { .. }));
-            show::proposal(paxos.node.proposals.get(key).filter(|_| proposes)?)
-        });
+        .phrases(words::PHRASES);
 
     fn boot(config: &Config, disk: &[Record], ctx: &mut Context<Self>) -> Self {
         Paxos {

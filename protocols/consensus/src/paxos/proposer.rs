@@ -3,13 +3,13 @@
 use super::bugs::Bug;
 use super::config::BackOff;
 use super::message::{Message, Timer, Vote};
-use super::{Key, Paxos, Value};
+use super::{Key, Paxos, Value, words};
 use crate::single_decree::duel::Duel;
 use crate::single_decree::node::{Node, Phase};
 use crate::single_decree::synod::{Deviations, Synod};
 use common::ballot::Ballot;
 use common::planted::majority_or_half;
-use sim_core::{Context, NodeId};
+use sim_core::{Context, NodeId, narrate};
 use std::sync::Arc;
 
 impl Synod<Ballot> for Paxos {
@@ -51,6 +51,7 @@ impl Synod<Ballot> for Paxos {
     /// Otherwise it is free to choose.
     fn begin_phase_two(&mut self, key: Key, ctx: &mut Context<Self>) {
         let Some(proposal) = self.node.proposals.get_mut(&key) else { return };
+        narrate!(ctx, Choice, "{}", words::promises(proposal));
         let reported = proposal.highest.map(|vote| vote.value);
         let value = match self.bugs.on(Bug::OwnValueDespitePromises) {
             true => proposal.own.or(reported),
@@ -63,6 +64,7 @@ impl Synod<Ballot> for Paxos {
             Some(value) => {
                 proposal.phase = Phase::Proposing(value);
                 let ballot = proposal.duel.ballot;
+                narrate!(ctx, Choice, "proposes value {value} in ballot {ballot}");
                 self.propose(key, ballot, value, ctx);
             }
         }

@@ -2,7 +2,7 @@
 //! value 7 in round 2 of n1. `3: 7` is the decision of value 7 for key 3.
 
 use super::message::Message;
-use crate::single_decree::node::{Node, Phase, Proposal};
+use crate::single_decree::node::{Node, Phase};
 use crate::single_decree::show_vote;
 use common::ballot::Ballot;
 use sim_core::trace::{Label, Tone};
@@ -26,16 +26,6 @@ impl Debug for Message {
             Message::Lacks { beyond, missing } => write!(f, "{missing:?} and beyond {beyond}"),
         }
     }
-}
-
-/// The promises on which a proposal rests.
-pub(super) fn proposal(proposal: &Proposal<Ballot>) -> Option<String> {
-    let Phase::Proposing(value) = proposal.phase else { return None };
-    let mut promises = Vec::new();
-    for (node, vote) in &proposal.promises {
-        promises.push(format!("{node} ({})", show_vote(*vote)));
-    }
-    Some(format!("proposes value {value} after promises from {}", sim_core::words::join(&promises)))
 }
 
 /// What a node does for its newest decision, in a few words.

@@ -13,7 +13,7 @@ use super::members::Membership;
 use super::replication::Progress;
 use super::{Raft, Role};
 use serde::Serialize;
-use sim_core::{Context, NodeId, NodeSet, Request, RequestId, Service, Time};
+use sim_core::{Context, NodeId, NodeSet, Request, RequestId, Service, Time, narrate};
 use std::sync::Arc;
 
 /// A change in progress, as its leader knows it. What the log already contains is not repeated here, because another
@@ -120,6 +120,7 @@ impl<S: Service> Raft<S> {
         // committed (section 6).
         self.renew_peers(ctx);
         if !newest.voters.contains(self.id) {
+            narrate!(ctx, Refusal, "steps down, because it is no longer a voter");
             return self.follow(None, ctx);
         }
 
@@ -195,6 +196,7 @@ impl<S: Service> Raft<S> {
         change.round += 1;
         change.is_ready = was_short;
         if !was_short && change.round > ROUNDS {
+            narrate!(ctx, Refusal, "gives up the change, because the new servers do not catch up");
             self.give_up_change(ctx);
         }
         was_short
@@ -208,6 +210,7 @@ impl<S: Service> Raft<S> {
             waits && ctx.now() - change.began > patience
         };
         if self.change.as_ref().is_some_and(is_late) {
+            narrate!(ctx, Refusal, "gives up the change, because the new servers do not catch up");
             self.give_up_change(ctx);
         }
     }

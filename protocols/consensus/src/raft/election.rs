@@ -4,8 +4,8 @@
 use super::bugs::Bug;
 use super::log::{Index, Term};
 use super::message::{Candidacy, Message, Timer};
-use super::{Raft, Role};
-use sim_core::{Context, Fact, NodeId, NodeSet, Service, Span};
+use super::{Raft, Role, words};
+use sim_core::{Context, Fact, NodeId, NodeSet, Service, Span, narrate};
 
 impl<S: Service> Raft<S> {
     /// The timer that starts an election, and how long to wait for its result. There is none with leases, which rely on
@@ -27,6 +27,7 @@ impl<S: Service> Raft<S> {
     pub(super) fn on_election_timeout(&mut self, ctx: &mut Context<Self>) {
         // A server that the cluster no longer needs as a voter keeps waiting.
         if !self.may_campaign() {
+            narrate!(ctx, Refusal, "starts no election, because it is no voter");
             self.follow(None, ctx);
             return self.await_leader(ctx);
         }
@@ -50,6 +51,7 @@ impl<S: Service> Raft<S> {
             return self.campaign(false, ctx);
         }
 
+        narrate!(ctx, Routine, "asks whether it could win term {}", self.term + 1);
         let candidacy = self.candidacy(self.term + 1, false);
         self.ask_voters(Message::PreVote(candidacy), ctx);
     }
@@ -136,7 +138,16 @@ impl<S: Service> Raft<S> {
             || ask.term == self.term && self.voted_for.is_none_or(|voted| voted == from);
         let granted = is_free && self.is_up_to_date(ask) && !self.stands_by_a_leader(ask, ctx);
         let term = if granted { ask.term } else { self.term };
+        if granted {
+            narrate!(ctx, Routine, "would vote for {from} in term {term}");
+        } else {
+            narrate!(ctx, Refusal, "refuses {from}, because {}", self.why_refused(from, ask));
+        }
         ctx.send(from, Message::PreVoteReply { term, granted });
+    }
+
+    fn why_refused(&self, from: NodeId, ask: &Candidacy) -> String {
+        words::why_refused((from, ask), (self.term, self.voted_for), self.position())
     }
 
     /// Counts a pre-vote for the next term. A majority of them starts the election.
@@ -166,6 +177,7 @@ impl<S: Service> Raft<S> {
         ctx: &mut Context<Self>,
     ) {
         if self.stands_by_a_leader(ask, ctx) {
+            narrate!(ctx, Refusal, "ignores {from}, because it still expects a leader to be alive");
             return;
         }
 
@@ -191,8 +203,17 @@ impl<S: Service> Raft<S> {
 
         // A voter gives its candidate a whole election timeout to win.
         if granted {
+            narrate!(
+                ctx,
+                Choice,
+                "votes for {from} in term {} (its own {})",
+                self.term,
+                words::log_end(self.position())
+            );
             self.voted_for = Some(from);
             self.await_leader(ctx);
+        } else {
+            narrate!(ctx, Refusal, "refuses {from}, because {}", self.why_refused(from, ask));
         }
         ctx.send(from, Message::Vote { term: self.term, granted });
     }
@@ -210,6 +231,13 @@ impl<S: Service> Raft<S> {
         }
 
         self.votes.insert(from);
+        narrate!(
+            ctx,
+            Routine,
+            "counts {} of {} votes",
+            self.votes.len(),
+            self.membership().everybody().len()
+        );
         if self.is_quorum(self.votes) {
             self.lead(ctx);
         }
@@ -217,6 +245,7 @@ impl<S: Service> Raft<S> {
 
     /// Enters a higher term as a follower, clears the vote and writes both to disk.
     pub(super) fn step_down(&mut self, term: Term, ctx: &mut Context<Self>) {
+        narrate!(ctx, Routine, "enters term {term}");
         self.enter_term(term, ctx);
         self.save_term(ctx);
     }

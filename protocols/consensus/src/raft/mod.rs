@@ -74,6 +74,7 @@ mod show;
 pub mod snapshot;
 pub(crate) mod start;
 mod transfer;
+mod words;
 
 use bugs::{Bug, Bugs};
 use change::Change;
@@ -89,6 +90,7 @@ use serde::Serialize;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{
     Abilities, Context, Fact, NodeId, NodeSet, Process, Reporting, Request, Service, Time, Wording,
+    narrate,
 };
 use snapshot::{Incoming, Snapshot};
 use std::sync::Arc;
@@ -164,7 +166,7 @@ impl<S: Service> Process for Raft<S> {
         .voters(Self::electors)
         .status(show::status)
         .label(show::label)
-        .reason(show::reason)
+        .phrases(words::phrases())
         .log("term", show::log_end)
         .revision(|raft| Some(show::revision(raft)))
         .election_messages(elects)
@@ -205,7 +207,7 @@ impl<S: Service> Process for Raft<S> {
             Timer::Election => self.on_election_timeout(ctx),
             Timer::Heartbeat => self.on_heartbeat_due(ctx),
             Timer::Rebalance => self.on_rebalance_due(ctx),
-            Timer::TransferLate => self.transfer = None,
+            Timer::TransferLate => self.on_transfer_late(ctx),
         }
     }
 
@@ -351,6 +353,12 @@ impl<S: Service> Raft<S> {
 
         // The log must not grow during a transfer, or the next leader might never catch up (thesis, section 3.10).
         if let Some(transfer) = &self.transfer {
+            narrate!(
+                ctx,
+                Refusal,
+                "takes no write, because it is handing over to {}",
+                transfer.target
+            );
             return ctx.refuse(request.id, Some(transfer.target));
         }
         if let Some(target) = S::successor(&request.op) {

@@ -14,7 +14,7 @@ use super::log::{Index, Term};
 use super::message::Message;
 use super::{Raft, Role};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, ReadPath, Request, Service, Time};
+use sim_core::{Context, Fact, NodeId, ReadPath, Request, Service, Time, narrate};
 use std::collections::VecDeque;
 
 /// Waiting reads, and the heartbeat rounds that confirm them.
@@ -138,6 +138,11 @@ impl<S: Service> Raft<S> {
     /// Starts a read at the leader: it notes the commit index, and waits for a round of heartbeats.
     fn begin_read(&mut self, reader: Reader<S>, ctx: &mut Context<Self>) {
         if !self.knows_what_is_committed() {
+            narrate!(
+                ctx,
+                Routine,
+                "lets the read wait until it has committed an entry of its term"
+            );
             return self.reads.early.push(reader);
         }
 
@@ -145,7 +150,9 @@ impl<S: Service> Raft<S> {
         let is_new = !self.bugs.on(Bug::ReadindexReusesOldAcks);
         let round = self.reads.round + u64::from(is_new);
         self.reads.waiting.push_back(Waiting { round, index: self.commit_index, reader });
+        narrate!(ctx, Routine, "takes its commit index {} as the read index", self.commit_index);
         if is_new {
+            narrate!(ctx, Routine, "sends new heartbeats to confirm that it leads");
             self.begin_round(ctx);
         }
         self.serve_confirmed(ctx);
@@ -231,6 +238,12 @@ impl<S: Service> Raft<S> {
         let until = from + self.bugs.lease(&self.config);
         if self.reads.lease_until.is_none_or(|held| held < until) {
             self.reads.lease_until = Some(until);
+            narrate!(
+                ctx,
+                Routine,
+                "extends its lease to {} from now",
+                until.since(self.bugs.lease_clock(ctx)).short()
+            );
             ctx.claim(Fact::Leases { until: until.0 });
         }
     }
@@ -275,6 +288,7 @@ impl<S: Service> Raft<S> {
         let ticket = self.reads.ticket;
         self.reads.ticket = ticket.wrapping_add(1);
         self.reads.asked.push(Asked { ticket, at: now, request: request.clone(), index: None });
+        narrate!(ctx, Routine, "asks {leader} for the read index");
         ctx.send(leader, Message::ReadIndex { term: self.term, ticket });
     }
 

@@ -4,9 +4,9 @@ use super::bugs::Bug;
 use super::log::{Entry, Index, Payload, Term};
 use super::message::{AppendEntries, AppendResult, Message, Timer};
 use super::snapshot::Shipment;
-use super::{Raft, Role};
+use super::{Raft, Role, words};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, NodeSet, Service, Time};
+use sim_core::{Context, Fact, NodeId, NodeSet, Service, Time, narrate};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -144,6 +144,13 @@ impl<S: Service> Raft<S> {
         }
 
         // Append the entry. A configuration takes effect at once, so new servers get this entry too.
+        narrate!(
+            ctx,
+            Routine,
+            "appends {} as entry {}",
+            words::payload(&payload),
+            self.log.last_index() + 1
+        );
         let is_change = matches!(payload, Payload::Members(_));
         self.append(Entry::new(self.term, payload), ctx);
         if is_change {
@@ -165,6 +172,7 @@ impl<S: Service> Raft<S> {
         if self.role != Role::Leader || term != self.term {
             return;
         }
+        narrate!(ctx, Routine, "counts its own copy of entry {index}");
         self.progress[self.id.index()].matched(index, self.reads.round);
         self.advance_commit(ctx);
     }
@@ -244,7 +252,14 @@ impl<S: Service> Raft<S> {
     /// Sends heartbeats, repeats messages that seem lost, and steps down if no majority answers.
     pub(super) fn on_heartbeat_due(&mut self, ctx: &mut Context<Self>) {
         // A leader that is cut off steps down, so that its clients try another server (thesis, section 6.2).
-        if self.fails_quorum_check(ctx) {
+        let heard = self.recently_heard(ctx);
+        if self.fails_quorum_check(heard) {
+            narrate!(
+                ctx,
+                Refusal,
+                "steps down, because it has heard from {} in time",
+                heard.without(NodeSet::of(self.id)).in_words()
+            );
             return self.follow(None, ctx);
         }
 
@@ -255,6 +270,7 @@ impl<S: Service> Raft<S> {
         }
 
         // Heartbeats keep the followers from starting elections.
+        narrate!(ctx, Routine, "sends heartbeats");
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
         self.begin_round(ctx);
 
@@ -262,16 +278,20 @@ impl<S: Service> Raft<S> {
         self.replicate(ctx);
     }
 
-    /// Whether `check-quorum` is on, and no quorum has answered within the longest election timeout.
+    /// This server, and those that have answered it within an election timeout.
     #[inline]
-    fn fails_quorum_check(&self, ctx: &Context<Self>) -> bool {
+    fn recently_heard(&self, ctx: &Context<Self>) -> NodeSet {
         let patience = self.config.election_timeout.to;
         let servers = (0..).map(NodeId).zip(&self.progress);
         let is_heard = |(server, progress): &(NodeId, &Progress<S>)| {
             *server == self.id || ctx.now() - progress.heard <= patience
         };
-        let heard: NodeSet = servers.filter(is_heard).map(|(server, _)| server).collect();
+        servers.filter(is_heard).map(|(server, _)| server).collect()
+    }
 
+    /// Whether `check-quorum` is on, and no quorum has answered within the longest election timeout.
+    #[inline]
+    fn fails_quorum_check(&self, heard: NodeSet) -> bool {
         let needs_all = self.bugs.on(Bug::CheckQuorumNeedsAll);
         let misses_a_voter = !self.membership().everybody().without(heard).is_empty();
         self.config.check_quorum && (!self.is_quorum(heard) || needs_all && misses_a_voter)
@@ -307,6 +327,7 @@ impl<S: Service> Raft<S> {
 
         // 1. Reply false if term < currentTerm.
         if append.term < self.term {
+            narrate!(ctx, Refusal, "refuses {from}, because its own term {} is higher", self.term);
             let outcome = AppendResult::OldTerm;
             return ctx.send(from, Message::Appended { term: self.term, round, outcome });
         }
@@ -317,6 +338,12 @@ impl<S: Service> Raft<S> {
         let outcome = if self.has_entry(prev, append.prev_term) {
             AppendResult::Matched(self.take_entries(append, ctx))
         } else {
+            narrate!(
+                ctx,
+                Refusal,
+                "refuses, because it lacks entry {prev} of term {}",
+                append.prev_term
+            );
             self.conflict(prev)
         };
         ctx.send(from, Message::Appended { term: self.term, round, outcome });
@@ -332,7 +359,7 @@ impl<S: Service> Raft<S> {
 
     /// Steps 3 to 5 of AppendEntries. Returns the index up to which the log now equals the leader's.
     fn take_entries(&mut self, append: &AppendEntries<S>, ctx: &mut Context<Self>) -> Index {
-        let mut wrote = false;
+        let mut first_new = None;
         for (index, entry) in (append.prev_index + 1..).zip(append.entries.iter()) {
             // Skip entries that the server already has. A late or repeated message must not shorten the log.
             if index <= self.log.base() || self.log.term_at(index) == Some(entry.term) {
@@ -353,16 +380,19 @@ impl<S: Service> Raft<S> {
             for stale in stale_tail {
                 self.append(stale, ctx);
             }
-            wrote = true;
+            first_new.get_or_insert(index);
+        }
+        let last_new = append.prev_index + append.entries.len() as u64;
+        if let Some(first) = first_new {
+            narrate!(ctx, Routine, "appends {}", words::entries(first, last_new));
         }
 
         // The leader counts the answer as a durable copy, so the entries must reach the disk first.
-        if wrote && !self.bugs.on(Bug::ReplyBeforeFsync) {
+        if first_new.is_some() && !self.bugs.on(Bug::ReplyBeforeFsync) {
             ctx.sync();
         }
 
         // 5. If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry).
-        let last_new = append.prev_index + append.entries.len() as u64;
         let commit_limit =
             if self.bugs.on(Bug::CommitMinOwnLast) { self.log.last_index() } else { last_new };
         let commit = append.commit.min(commit_limit);
@@ -469,6 +499,13 @@ impl<S: Service> Raft<S> {
     pub(super) fn advance_commit(&mut self, ctx: &mut Context<Self>) {
         let matched = self.agreed_beyond(self.commit_index, |progress| progress.match_index);
         let Some(n) = matched else { return };
+        narrate!(
+            ctx,
+            Routine,
+            "finds entry {n} of term {} on {}",
+            self.log.term_at(n).unwrap_or(0),
+            self.holders(n).in_words()
+        );
 
         // A later leader can still replace an entry of an older term, even if a majority has it (section 5.4.2).
         let is_of_this_term =
@@ -479,5 +516,11 @@ impl<S: Service> Raft<S> {
             self.begin_early_reads(ctx);
             self.continue_change(ctx);
         }
+    }
+
+    /// The servers that have this entry, as far as the leader knows.
+    fn holders(&self, index: Index) -> NodeSet {
+        let servers = (0..self.progress.len() as u32).map(NodeId);
+        servers.filter(|server| self.match_index(*server) >= index).collect()
     }
 }

@@ -172,48 +172,6 @@ pub(super) fn term_and_vote(term: Term, vote: Option<NodeId>) -> String {
     format!("term {term}, {}", vote.map_or("no vote".into(), |vote| format!("vote {vote}")))
 }
 
-type Sends<'a, S> = &'a dyn Fn(&dyn Fn(&Message<S>) -> bool) -> bool;
-
-/// Why a server has refused its vote, or with which log it has granted it.
-pub(super) fn reason<S: Service>(
-    raft: &Raft<S>,
-    from: NodeId,
-    message: &Message<S>,
-    sends: Sends<'_, S>,
-) -> Option<String> {
-    let (Message::PreVote(ask) | Message::RequestVote(ask)) = message else { return None };
-    let (last_term, last_index) = raft.position();
-    if last_index > 0 && sends(&|sent| matches!(sent, Message::Vote { granted: true, .. })) {
-        return Some(format!("votes for {from} (its own last entry is {last_index}@{last_term})"));
-    }
-
-    let refuses = |sent: &_| {
-        matches!(
-            sent,
-            Message::Vote { granted: false, .. } | Message::PreVoteReply { granted: false, .. }
-        )
-    };
-    sends(&refuses).then(|| refusal((from, ask), (raft.term, raft.voted_for), raft.position()))?
-}
-
-fn refusal(
-    (from, ask): (NodeId, &Candidacy),
-    (term, vote): (Term, Option<NodeId>),
-    last: (Term, Index),
-) -> Option<String> {
-    let why = match vote {
-        _ if term > ask.term => format!("its own term {term} is higher"),
-        _ if last > (ask.last_term, ask.last_index) => {
-            format!("its own log is more up to date (last {}@{})", last.1, last.0)
-        }
-        Some(other) if other != from && term == ask.term => {
-            format!("it has voted for {other} in term {term}")
-        }
-        _ => return None,
-    };
-    Some(format!("refuses {from}, because {why}"))
-}
-
 /// The last entries of a server's log, with their terms.
 pub(super) fn log_end<S: Service>(raft: &Raft<S>) -> Vec<LogEntry> {
     let log = &raft.log;

@@ -11,7 +11,7 @@ use super::session::Sessions;
 use super::{Raft, Role};
 use common::piece::Piece;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Service};
+use sim_core::{Context, Fact, NodeId, Service, narrate};
 use std::sync::Arc;
 
 /// The state after an entry. It replaces the log up to this entry.
@@ -211,6 +211,7 @@ impl<S: Service> Raft<S> {
     ) {
         // 1. Reply immediately if term < currentTerm.
         if term < self.term {
+            narrate!(ctx, Refusal, "refuses {from}, because its own term {} is higher", self.term);
             let term = self.term;
             let outcome = AppendResult::OldTerm;
             return ctx.send(from, Message::Appended { term, round, outcome });
@@ -219,6 +220,14 @@ impl<S: Service> Raft<S> {
 
         // A snapshot of entries that are committed here brings nothing new, so it counts as installed.
         let is_old = id.index <= self.commit_index && !self.bugs.on(Bug::InstallOlderRegresses);
+        if is_old {
+            narrate!(
+                ctx,
+                Refusal,
+                "discards the snapshot, because it has committed entry {}",
+                self.commit_index
+            );
+        }
         let wanted = if is_old { None } else { self.collect(from, id, offset, data, is_last, ctx) };
         let last_index = id.index;
         ctx.send(from, Message::Installed { term: self.term, round, last_index, wanted });

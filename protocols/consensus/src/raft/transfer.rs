@@ -5,7 +5,7 @@ use super::log::Term;
 use super::message::{Message, Timer};
 use super::{Raft, Role};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Request, Service};
+use sim_core::{Context, Fact, NodeId, Request, Service, narrate};
 
 /// A transfer in progress. Meanwhile the leader accepts no writes; otherwise the target might never catch up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -56,6 +56,7 @@ impl<S: Service> Raft<S> {
     }
 
     fn begin_transfer(&mut self, target: NodeId, ctx: &mut Context<Self>) {
+        narrate!(ctx, Routine, "starts to hand over to {target}");
         self.transfer = Some(Transfer { target, told: false });
         if !self.bugs.on(Bug::TransferNeverAborts) {
             ctx.set_timer(Timer::TransferLate, self.config.election_timeout.to);
@@ -91,6 +92,13 @@ impl<S: Service> Raft<S> {
     pub(super) fn end_transfer(&mut self, ctx: &mut Context<Self>) {
         if self.transfer.take().is_some() {
             ctx.cancel_timer(Timer::TransferLate);
+        }
+    }
+
+    /// Gives up a transfer that has taken too long, so that the leader takes writes again.
+    pub(super) fn on_transfer_late(&mut self, ctx: &mut Context<Self>) {
+        if let Some(Transfer { target, .. }) = self.transfer.take() {
+            narrate!(ctx, Refusal, "gives up the handover, because {target} has not taken over");
         }
     }
 }

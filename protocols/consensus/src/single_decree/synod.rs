@@ -6,7 +6,7 @@ use super::node::{Acceptor, Node, Phase};
 use super::{Key, Record, Timer, Value, Vote};
 use checkers::model::decisions::Decisions;
 use common::ballot::Ballot;
-use sim_core::{Context, Fact, NodeId, Process};
+use sim_core::{Context, Fact, NodeId, Process, narrate};
 use std::fmt::Debug;
 use std::sync::Arc;
 
@@ -80,6 +80,11 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
         let round = Self::first_round(ballot);
         let Acceptor { promised, vote } = *self.node().acceptor(key);
         if round < promised {
+            narrate!(
+                ctx,
+                Refusal,
+                "refuses ballot {ballot}, because it has promised ballot {promised:?}"
+            );
             return ctx.send(from, Self::NACK(key, ballot, promised));
         }
 
@@ -95,6 +100,7 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
 
         // If this node runs a lower ballot itself, that ballot is overtaken.
         if from != ctx.id() {
+            narrate!(ctx, Routine, "promises ballot {ballot}");
             self.overtaken(key, ballot, ctx);
         }
     }
@@ -143,6 +149,12 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
         if !proposal.duel.sees_higher(by) || proposal.phase == Phase::Waiting {
             return;
         }
+        narrate!(
+            ctx,
+            Refusal,
+            "gives up ballot {}, because ballot {by} is higher",
+            proposal.duel.ballot
+        );
 
         // If no client waits here, the other proposer can finish the work.
         if !node.learner.is_awaited(key) {

@@ -47,6 +47,7 @@ mod message;
 mod original;
 mod protocol;
 mod textbook;
+mod words;
 
 pub use bugs::{Bug, Bugs};
 pub use config::{Config, Variant};
@@ -109,7 +110,7 @@ impl Process for Bully {
     type Config = Config;
     const KINDS: &'static [&'static str] = Message::KINDS;
     const REPORTING: Reporting<Self> =
-        Reporting::<Self>::DEFAULT.election_messages(elects).label(label);
+        Reporting::<Self>::DEFAULT.election_messages(elects).label(label).phrases(words::PHRASES);
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|node| {
         node.leads_or_follows()
             .map(|_| (Timer::Silence, node.config.answer + node.config.patience()))

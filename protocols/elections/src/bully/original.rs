@@ -3,7 +3,7 @@
 
 use super::{Ask, Bug, Bully, Message, Standing, Timer};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, VecSet};
+use sim_core::{Context, Fact, NodeId, NodeSet, VecSet, narrate};
 use std::fmt;
 
 /// The paper's status of a node. Its value "Down" is not needed, because a node that is down has no state.
@@ -68,6 +68,15 @@ impl Bully {
     fn ask_all(&mut self, what: Ask, nodes: Vec<NodeId>, ctx: &mut Context<Self>) {
         let number = self.reorganisation.number;
         self.reorganisation.asks = Some(what);
+        if !nodes.is_empty() {
+            let kind = Message::KINDS[Message::Ask { what, number }.kind()];
+            narrate!(
+                ctx,
+                Routine,
+                "sends {kind} to {}",
+                NodeSet::from_iter(nodes.iter().copied()).in_words()
+            );
+        }
         for node in &nodes {
             ctx.send(*node, Message::Ask { what, number });
         }
@@ -163,9 +172,16 @@ impl Bully {
             return true;
         }
         if from < self.id || known > Some((number, from)) {
+            let why = if from < self.id {
+                "that node is lower"
+            } else {
+                "a later election has halted it"
+            };
+            narrate!(ctx, Refusal, "does not halt, because {why}");
             return false;
         }
 
+        narrate!(ctx, Routine, "halts");
         self.wait_for_a_coordinator(ctx);
         self.reorganisation = Reorganisation {
             number: self.reorganisation.number.max(number),
@@ -198,9 +214,15 @@ impl Bully {
 
         let may_be = is_halted && state.status == Status::Election;
         if !may_be && !self.bugs.on(Bug::BullyHaltSkipped) {
+            narrate!(
+                ctx,
+                Refusal,
+                "refuses {from} as coordinator, because {from} has not halted it"
+            );
             return false;
         }
 
+        narrate!(ctx, Routine, "accepts {from} as coordinator");
         state.status = Status::Reorganisation;
         state.coordinator = Some(from);
         ctx.set_timer(Timer::Coordinator, self.config.patience());
@@ -218,6 +240,7 @@ impl Bully {
         }
 
         // The election is over for this node, and it follows the coordinator.
+        narrate!(ctx, Routine, "follows {from}");
         state.status = Status::Normal;
         state.task = Some(number);
         self.epoch = number;
@@ -251,6 +274,11 @@ impl Bully {
 
             // A higher node is up, so this node leaves the election to it.
             (Ask::AreYouThere, _) if self.reorganisation.asks == Some(what) => {
+                narrate!(
+                    ctx,
+                    Refusal,
+                    "gives up its election, because the higher node {from} is up"
+                );
                 self.reorganisation.asks = None;
                 self.wait_for_a_coordinator(ctx);
             }

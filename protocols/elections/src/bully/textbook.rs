@@ -1,7 +1,7 @@
 //! The textbook variant with ELECTION, OK and COORDINATOR messages.
 
 use super::{Bug, Bully, Message, Standing, Timer};
-use sim_core::{Context, Fact, NodeId};
+use sim_core::{Context, Fact, NodeId, NodeSet, narrate};
 
 impl Bully {
     /// Starts an election by asking every higher node whether it is alive (ELECTION). The highest node has none to
@@ -19,6 +19,7 @@ impl Bully {
             return self.win(ctx);
         }
 
+        narrate!(ctx, Routine, "asks {}", NodeSet::from_iter(asked.iter().copied()).in_words());
         for node in asked {
             ctx.send(node, Message::Election);
         }
@@ -46,6 +47,7 @@ impl Bully {
     pub(super) fn on_election(&mut self, from: NodeId, ctx: &mut Context<Self>) {
         let holds_one = matches!(self.standing, Standing::Asks | Standing::Waits);
         if !(holds_one && self.bugs.on(Bug::BullyOkSuppressed)) {
+            narrate!(ctx, Routine, "replies OK");
             ctx.send(from, Message::Ok);
         }
 
@@ -54,6 +56,7 @@ impl Bully {
         if self.bugs.on(Bug::BullyRestartStorm) || !holds_one && !leads_undisputed {
             self.hold_election(ctx);
         } else if leads_undisputed {
+            narrate!(ctx, Routine, "announces again that it leads");
             ctx.send(from, Message::Coordinator { epoch: self.epoch });
         }
     }
@@ -70,6 +73,7 @@ impl Bully {
             return;
         }
 
+        narrate!(ctx, Refusal, "gives up its election, because a higher node is up");
         self.standing = Standing::Waits;
         ctx.cancel_timer(Timer::Answer);
         // The higher node may crash before it wins, so the wait has a limit.
@@ -90,6 +94,7 @@ impl Bully {
         // Otherwise start an election, unless one is running.
         if from < self.id && !self.bugs.on(Bug::BullyAcceptLower) {
             let is_in_election = matches!(self.standing, Standing::Asks | Standing::Waits);
+            narrate!(ctx, Refusal, "refuses {from} as leader, because {from} is lower");
             if self.leads_undisputed(ctx) && epoch <= self.epoch {
                 ctx.send(from, Message::Coordinator { epoch: self.epoch });
             } else if !is_in_election {
@@ -103,10 +108,14 @@ impl Bully {
             Standing::Follows(leader) if leader == from => {}
 
             // Ignore the sender if its announcement has crossed that of a higher node.
-            Standing::Follows(leader) if leader > from && epoch <= self.epoch => return,
+            Standing::Follows(leader) if leader > from && epoch <= self.epoch => {
+                narrate!(ctx, Refusal, "ignores it, because it follows the higher node {leader}");
+                return;
+            }
 
             // Follow the sender. This ends an election or a leadership of this node.
             _ => {
+                narrate!(ctx, Routine, "follows {from}");
                 self.standing = Standing::Follows(from);
                 ctx.claim(Fact::Follows { epoch });
                 for timer in [Timer::Answer, Timer::Coordinator, Timer::Heartbeat] {
@@ -122,6 +131,7 @@ impl Bully {
 
     /// The leader sends a heartbeat.
     pub(super) fn send_heartbeat(&mut self, ctx: &mut Context<Self>) {
+        narrate!(ctx, Routine, "sends heartbeats");
         ctx.broadcast(Message::Heartbeat { epoch: self.epoch });
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
     }

@@ -58,8 +58,11 @@ impl Invariant<Ring> for BoundedHops {
         let bound = 2 * nodes.len() as u32;
         match passed(step).find(|token| token.hops > bound) {
             Some(token) => {
-                let why =
-                    format!("{} forwarded a message after {bound} hops: {token:?}", step.node);
+                let why = format!(
+                    "{} forwarded {} after {bound} hops",
+                    step.node,
+                    super::words::passed(&token.says)
+                );
                 Err(BOUNDED_HOPS.violation(why))
             }
             None => Ok(()),
@@ -111,8 +114,11 @@ impl Invariant<Ring> for SmallerSwallowed {
         let is_lower = |token: &&Token| matches!(token.says, Says::Name(name) if name < step.node);
         match passed(step).find(is_lower) {
             Some(token) => {
-                let why =
-                    format!("{} forwarded a name that is lower than its own: {token:?}", step.node);
+                let why = format!(
+                    "{} forwarded {}, which is lower than itself",
+                    step.node,
+                    super::words::passed(&token.says)
+                );
                 Err(SMALLER_SWALLOWED.violation(why))
             }
             None => Ok(()),

@@ -1,7 +1,7 @@
 //! The ring election with a list (Tanenbaum and van Steen).
 
 use super::{Bug, Ring, Says, Token};
-use sim_core::{Context, NodeId};
+use sim_core::{Context, NodeId, narrate};
 use std::sync::Arc;
 
 impl Ring {
@@ -42,6 +42,7 @@ impl Ring {
     /// Starts the second round (COORDINATOR), which announces the highest node on the list as the leader.
     fn announce(&mut self, epoch: u64, list: Arc<[NodeId]>, ctx: &mut Context<Self>) {
         let Some(leader) = list.iter().max().copied() else { return };
+        narrate!(ctx, Routine, "ends the round with the list {list:?}");
         self.accept_leader(leader, epoch, ctx);
         self.pass(Token { epoch, hops: 0, says: Says::Leads { leader, list } }, ctx);
     }

@@ -52,6 +52,7 @@ pub mod names;
 #[doc(hidden)]
 pub mod passing;
 mod protocol;
+mod words;
 
 pub use bugs::{Bug, Bugs};
 pub use config::{Algorithm, Config};
@@ -63,7 +64,7 @@ use passing::Outbox;
 use serde::Serialize;
 use sim_core::trace::Label;
 use sim_core::{
-    Abilities, Context, Fact, NodeId, Process, Reporting, Request, Service, VecMap, VecSet,
+    Abilities, Context, Fact, NodeId, Process, Reporting, Request, Service, VecMap, VecSet, narrate,
 };
 
 /// The timers of a node.
@@ -124,6 +125,7 @@ impl Process for Ring {
     const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
         .election_messages(|message| matches!(message, Message::Pass { .. }))
         .label(label)
+        .phrases(words::PHRASES)
         .successor(|ring| ring.successors.first().copied());
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|ring| {
         ring.leads_or_follows().map(|_| (Timer::Silence, ring.config.circulation(ring.nodes)))
@@ -157,9 +159,11 @@ impl Process for Ring {
         match message {
             Message::Pass { token, number } => {
                 ctx.send(from, Message::Ack { number: *number });
-                if !self.is_known(from, *number) {
-                    self.on_token(token, ctx);
+                if self.is_known(from, *number) {
+                    narrate!(ctx, Refusal, "discards it, because it is a duplicate");
+                    return;
                 }
+                self.on_token(token, ctx);
             }
             Message::Ack { number } => self.on_ack(*number, ctx),
             Message::Heartbeat { epoch } => self.on_heartbeat(from, *epoch, ctx),
@@ -170,6 +174,7 @@ impl Process for Ring {
         match timer {
             Timer::Silence | Timer::Election => self.begin(ctx),
             Timer::Heartbeat => {
+                narrate!(ctx, Routine, "sends heartbeats");
                 ctx.broadcast(Message::Heartbeat { epoch: self.epoch });
                 ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
             }
@@ -281,6 +286,7 @@ impl Ring {
     fn accept_leader(&mut self, leader: NodeId, epoch: u64, ctx: &mut Context<Self>) {
         // Start a new election if this node is higher than the leader, because it was left out.
         if leader < self.id {
+            narrate!(ctx, Refusal, "refuses {leader} as leader, because {leader} is lower");
             if self.standing != Standing::TakesPart {
                 self.begin(ctx);
             }
@@ -290,6 +296,7 @@ impl Ring {
         // Ignore an outdated result. The later election wins, and within one election the higher leader.
         let known = (self.epoch, self.leads_or_follows().unwrap_or_default());
         if (epoch, leader) < known && !self.bugs.on(Bug::RingConcurrentNotDiscarded) {
+            narrate!(ctx, Refusal, "ignores that {leader} leads, because it knows a later result");
             return;
         }
 
@@ -313,6 +320,7 @@ impl Ring {
         // A follower expects them. The leader may have died during the election, so even the first wait has a limit.
         ctx.cancel_timer(Timer::Heartbeat);
         if is_news {
+            narrate!(ctx, Routine, "follows {leader}");
             ctx.claim(Fact::Follows { epoch });
         }
         if !self.bugs.on(Bug::RingCoordinatorFromStaleList) {

@@ -1,7 +1,7 @@
 //! The ring election with names (Chang and Roberts, section 3).
 
 use super::{Bug, Ring, Says, Standing, Token};
-use sim_core::{Context, NodeId};
+use sim_core::{Context, NodeId, narrate};
 
 impl Ring {
     /// Forwards a higher name and drops a lower one.
@@ -22,6 +22,12 @@ impl Ring {
             // A name that has gone all the way around without reaching its owner belongs to a dead node.
             if token.hops < self.nodes || self.bugs.on(Bug::CrDeadMax) {
                 self.pass(token.clone(), ctx);
+            } else {
+                narrate!(
+                    ctx,
+                    Refusal,
+                    "drops the candidate {name}, because it has gone around without reaching {name}"
+                );
             }
             return;
         }
@@ -33,6 +39,8 @@ impl Ring {
         }
         if self.bugs.on(Bug::CrForwardSmaller) {
             self.pass(token.clone(), ctx);
+        } else {
+            narrate!(ctx, Refusal, "drops the candidate {name}, because {name} is lower");
         }
     }
 

@@ -4,9 +4,9 @@
 //! message goes to the next one. Nodes do not remember dead neighbours. A node that restarts is therefore
 //! found at once, but each round waits once for each dead node.
 
-use super::{Bug, Message, Ring, Timer, Token};
+use super::{Bug, Message, Ring, Timer, Token, words};
 use serde::Serialize;
-use sim_core::{Context, NodeId};
+use sim_core::{Context, NodeId, narrate};
 
 /// A sent message that is not acknowledged yet.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -80,6 +80,10 @@ impl Ring {
 
         passed.tried += 1;
         if to != self.id {
+            match passed.tried {
+                1 => narrate!(ctx, Routine, "passes {} to {to}", words::passed(&token.says)),
+                _ => narrate!(ctx, Routine, "skips to {to} with {}", words::passed(&token.says)),
+            }
             ctx.send(to, Message::Pass { token, number });
         }
         ctx.set_timer(Timer::Ack(place), self.config.answer);

@@ -18,9 +18,9 @@ use super::host::Row;
 use super::message::{Event, Message, Order, SagaId, Verdict};
 use super::record::{Act, Record, SagaEnding, What};
 use super::steps::{Sagas, Why, point_of_no_return};
-use super::{Saga, Timer, number};
+use super::{Saga, Timer, number, words};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Request, Time, VecSet};
+use sim_core::{Context, Fact, NodeId, Request, Time, VecSet, narrate};
 use std::collections::BTreeMap;
 
 /// A saga whose first step was handled at this node.
@@ -214,6 +214,12 @@ impl<S: Sagas> Saga<S> {
             // A step after the pivot may not be declined, so it waits for its event.
             None if order.step > point_of_no_return(&steps) => {}
             None => {
+                narrate!(
+                    ctx,
+                    Refusal,
+                    "gives up {}, because its event has not arrived in time",
+                    words::step(order.saga, order.step)
+                );
                 self.commit(order, Act::Decline(Why::Late), ctx);
                 self.publish(ctx);
             }

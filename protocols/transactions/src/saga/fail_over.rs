@@ -13,9 +13,9 @@ use super::bugs::Bug;
 use super::message::{Message, SagaId};
 use super::record::{Entry, Record};
 use super::steps::Sagas;
-use super::{Saga, Timer, number};
+use super::{Saga, Timer, number, words};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId};
+use sim_core::{Context, Fact, NodeId, narrate};
 use std::collections::BTreeMap;
 
 /// The data of the store.
@@ -45,6 +45,7 @@ impl<S: Sagas> Saga<S> {
         let Some(progress) = orchestrator.sagas.get_mut(&saga) else { return };
         progress.pending = Some(entry.clone());
         progress.asked = ctx.now();
+        narrate!(ctx, Routine, "asks {store} to log that {}", words::entry(saga, &entry));
         ctx.send(store, Message::Append { epoch, saga, at: progress.entries, entry });
     }
 
@@ -158,6 +159,7 @@ impl<S: Sagas> Saga<S> {
 
         // An orchestrator that was active has been replaced, and drops its sagas.
         if std::mem::take(&mut orchestrator.is_active) {
+            narrate!(ctx, Refusal, "gives up its sagas, because epoch {epoch} has replaced it");
             for saga in &orchestrator.open {
                 ctx.claim(Fact::Ends { transaction: number(*saga) });
             }
@@ -184,6 +186,7 @@ impl<S: Sagas> Saga<S> {
 
         // A new epoch is on disk before it is granted. The holder of the current one may ask again.
         if epoch > store.epoch {
+            narrate!(ctx, Routine, "grants epoch {epoch} to {from}");
             (store.epoch, store.holder) = (epoch, Some((from, life)));
             ctx.append(Record::Epoch { epoch, holder: from, life });
             ctx.sync();
@@ -206,6 +209,12 @@ impl<S: Sagas> Saga<S> {
         let unfenced = self.bugs.on(Bug::StandbyNotFenced);
         let Some(store) = &mut self.store else { return };
         if epoch != store.epoch && !unfenced {
+            narrate!(
+                ctx,
+                Refusal,
+                "refuses the entry, because it has granted epoch {}",
+                store.epoch
+            );
             return ctx.send(from, store.fences());
         }
 
@@ -229,6 +238,7 @@ fn add<S: Sagas>(
     entry: &Entry<S>,
     ctx: &mut Context<Saga<S>>,
 ) {
+    narrate!(ctx, Routine, "logs that {}", words::entry(saga, entry));
     entries.push(entry.clone());
     ctx.append(Record::Logged { saga, entry: entry.clone() });
     ctx.sync();

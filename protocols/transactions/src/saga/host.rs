@@ -14,9 +14,9 @@ use super::design::Compensation;
 use super::message::{Order, SagaId, Verdict};
 use super::record::{Act, Cause, Lacks, Local, Record};
 use super::steps::{Kind, Sagas, Why, point_of_no_return};
-use super::{Saga, number};
+use super::{Saga, number, words};
 use serde::Serialize;
-use sim_core::{Context, Fact, VecMap, VecSet};
+use sim_core::{Context, Fact, VecMap, VecSet, narrate};
 use std::collections::BTreeMap;
 use std::collections::VecDeque;
 
@@ -72,7 +72,10 @@ impl<S: Sagas> Saga<S> {
                 if self.bugs.on(Bug::DanglingTry)
                     || design.is_some_and(|step| step.accepts_late) => {}
             Some(Row::Declined(why)) => return Verdict::Declined(*why),
-            Some(Row::Cancelled) => return Verdict::Declined(Why::Late),
+            Some(Row::Cancelled) => {
+                narrate!(ctx, Refusal, "refuses it, because it has already compensated this step");
+                return Verdict::Declined(Why::Late);
+            }
             None => {}
         }
         self.run_step(order, ctx)
@@ -82,6 +85,7 @@ impl<S: Sagas> Saga<S> {
     fn run_step(&mut self, order: &Order<S>, ctx: &mut Context<Self>) -> Verdict {
         // Simulate a temporary failure. It writes nothing, and the request will be repeated.
         if ctx.rng().chance(self.config.hiccups) {
+            narrate!(ctx, Refusal, "cannot do it now, because of a temporary error");
             return Verdict::NotNow;
         }
 
@@ -95,6 +99,7 @@ impl<S: Sagas> Saga<S> {
                 }
                 return Verdict::NotNow;
             }
+            narrate!(ctx, Refusal, "finds that another saga holds the semantic lock");
             self.commit(order, Act::Decline(Why::Busy), ctx);
             return Verdict::Declined(Why::Busy);
         }
@@ -134,19 +139,35 @@ impl<S: Sagas> Saga<S> {
             Some(Row::Cancelled) if compensation == Some(Compensation::NotIdempotent) => {}
             Some(Row::Cancelled) => return Verdict::Undone,
             Some(Row::Declined(_)) if !undoes_anyway => return Verdict::Undone,
-            Some(Row::Tried) if self.kind(order) >= Kind::Pivot => return Verdict::TooLate,
+            Some(Row::Tried) if self.kind(order) >= Kind::Pivot => {
+                narrate!(
+                    ctx,
+                    Refusal,
+                    "refuses, because {} is done and cannot be undone",
+                    words::step(order.saga, order.step)
+                );
+                return Verdict::TooLate;
+            }
             _ => {}
         }
 
         // Simulate a temporary failure. It writes nothing, and the request will be repeated.
         if ctx.rng().chance(self.config.hiccups) {
+            narrate!(ctx, Refusal, "cannot do it now, because of a temporary error");
             return Verdict::NotNow;
         }
 
         // Decline a step that has not arrived, so that it does nothing if it arrives late. Otherwise compensate it.
         let act = if row.is_none() && !undoes_anyway {
+            narrate!(ctx, Refusal, "has nothing to undo, because the step has not run");
             Act::Decline(Why::Late)
         } else if matches!(compensation, Some(Compensation::Missing | Compensation::NotNeeded)) {
+            narrate!(
+                ctx,
+                Refusal,
+                "leaves {} as it is, because it has no compensation",
+                words::step(order.saga, order.step)
+            );
             Act::Skip(cause)
         } else {
             Act::Undo(cause)

@@ -61,6 +61,7 @@ mod show;
 #[doc(hidden)]
 pub mod steps;
 mod transfer;
+mod words;
 mod work;
 
 pub use bugs::{Bug, Bugs};
@@ -150,6 +151,7 @@ impl<S: Sagas> Process for Saga<S> {
         )
         .purpose(Message::purpose)
         .label(Self::label)
+        .phrases(words::phrases())
         .steps(|saga| saga.design.0.as_ref().map_or(S::STEP_NAMES, |plan| plan.names()))
         .name(|saga| match &saga.design.0 {
             Some(plan) => {

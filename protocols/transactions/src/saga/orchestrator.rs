@@ -15,9 +15,9 @@ use super::choreography::reply_of;
 use super::message::{Message, Order, SagaId, Verdict};
 use super::record::{Cause, Entry, Record, SagaEnding};
 use super::steps::{Sagas, Steps, Why, point_of_no_return};
-use super::{Saga, Timer, number};
+use super::{Saga, Timer, number, words};
 use serde::Serialize;
-use sim_core::{Context, Fact, Request, Time, VecSet};
+use sim_core::{Context, Fact, Request, Time, VecSet, narrate};
 use std::collections::BTreeMap;
 
 /// The stage of a saga.
@@ -276,6 +276,7 @@ impl<S: Sagas> Saga<S> {
                 self.log(saga, Entry::Ended { outcome: SagaEnding::Completed }, ctx);
             }
             Stage::Doing(step) => {
+                narrate!(ctx, Routine, "requests {}", words::step(saga, step));
                 ctx.send(self.layout.owner(&steps, step), Message::Command(order(step)));
             }
 
@@ -285,6 +286,7 @@ impl<S: Sagas> Saga<S> {
                 self.log(saga, Entry::Ended { outcome: SagaEnding::Rejected(cause) }, ctx);
             }
             Stage::Undoing(step) => {
+                narrate!(ctx, Routine, "requests the compensation of {}", words::step(saga, step));
                 ctx.send(self.layout.owner(&steps, step), Message::Compensate(order(step)));
             }
 
@@ -384,13 +386,29 @@ impl<S: Sagas> Saga<S> {
         let is_exhausted = |step| self.design.is_exhausted(step, progress.attempts);
         match progress.stage {
             Stage::Doing(step) if step <= pivot && (is_overdue || is_exhausted(step)) => {
+                let why = if is_overdue { "it has taken too long" } else { "no attempt is left" };
+                narrate!(ctx, Refusal, "gives up {}, because {why}", words::step(saga, step));
                 self.log(saga, Entry::Aborting { step }, ctx);
             }
 
             // Go on without the answer if a later step or a compensation has used up its retries.
-            Stage::Doing(step) if is_exhausted(step) => self.log(saga, Entry::Done { step }, ctx),
+            Stage::Doing(step) if is_exhausted(step) => {
+                narrate!(
+                    ctx,
+                    Refusal,
+                    "skips {}, because no attempt is left",
+                    words::step(saga, step)
+                );
+                self.log(saga, Entry::Done { step }, ctx);
+            }
             Stage::Undoing(step) if is_exhausted(step) => {
-                self.log(saga, Entry::Undone { step }, ctx)
+                narrate!(
+                    ctx,
+                    Refusal,
+                    "gives up compensating {}, because no attempt is left",
+                    words::step(saga, step)
+                );
+                self.log(saga, Entry::Undone { step }, ctx);
             }
 
             _ => self.continue_saga(saga, ctx),

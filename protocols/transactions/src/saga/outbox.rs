@@ -13,9 +13,9 @@ use super::bugs::Bug;
 use super::message::{Event, Message};
 use super::record::{Act, Cause, Lacks, Local, Record, What};
 use super::steps::Sagas;
-use super::{Saga, SagaId, Timer};
+use super::{Saga, SagaId, Timer, words};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Time, VecMap, VecSet};
+use sim_core::{Context, Fact, NodeId, Time, VecMap, VecSet, narrate};
 
 /// An event that is not acknowledged.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -107,6 +107,12 @@ impl<S: Sagas> Saga<S> {
             let next_step =
                 if row.event.what == What::Done { row.event.step + 1 } else { row.event.step - 1 };
             if self.design.is_exhausted(next_step, row.sent.into()) {
+                narrate!(
+                    ctx,
+                    Refusal,
+                    "discards the event of {}, because no attempt is left",
+                    words::step(row.event.saga, row.event.step)
+                );
                 self.forget_event(number);
                 ctx.append(Record::Published { number });
                 continue;
@@ -118,6 +124,12 @@ impl<S: Sagas> Saga<S> {
                 continue;
             }
 
+            narrate!(
+                ctx,
+                Routine,
+                "sends the event of {} again",
+                words::step(row.event.saga, row.event.step)
+            );
             row.sent += 1;
             row.last = now;
             ctx.send(row.to, Message::Event(row.event.clone()));

@@ -86,6 +86,11 @@ impl Service for Effects {
         op.refused.as_ref().map_or("start".into(), |name| format!("refuse {name}"))
     }
 
+    fn describe_op(op: &Start) -> Option<String> {
+        let refused = op.refused.as_ref().map(|name| format!(" in which \"{name}\" is refused"));
+        Some(format!("run a saga{}", refused.unwrap_or_default()))
+    }
+
     fn show_reply(reply: &Reply) -> String {
         match reply {
             Reply::Completed => "completed".into(),

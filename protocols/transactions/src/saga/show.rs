@@ -102,7 +102,7 @@ fn step_label(saga: SagaId, row: Row, step: u32, design: &Design) -> Label {
 }
 
 #[inline(never)]
-fn step_state(row: Row, step: u32, design: &Design) -> (Tone, &'static str) {
+pub(super) fn step_state(row: Row, step: u32, design: &Design) -> (Tone, &'static str) {
     let lacks_compensation =
         design.step(step).is_some_and(|own| own.compensation == Compensation::Missing);
 

@@ -5,11 +5,11 @@ use super::bugs::Bug;
 use super::config::Variant;
 use super::message::{Answered, Message, Record, Tx, Vote};
 use super::show::outcome;
-use super::{Alarm, Ctx, Options, Timer};
+use super::{Alarm, Ctx, Options, Timer, words};
 use checkers::model::bank::{Bank, BankReply, Found, Step};
 use common::session::{Known, Sessions};
 use serde::Serialize;
-use sim_core::{Fact, NodeId, Request, Time, VecMap};
+use sim_core::{Fact, NodeId, NodeSet, Request, Time, VecMap, narrate};
 
 /// The stage of a transaction at a participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -171,6 +171,12 @@ impl Coordinator {
             yes_messages: 0,
         };
 
+        narrate!(
+            ctx,
+            Routine,
+            "starts transaction {tx:?} at {}",
+            NodeSet::from_iter(open.sites.keys().copied()).in_words()
+        );
         self.open.insert(tx, open);
         ctx.claim(Fact::Begins { transaction: tx.0 });
         self.ask(tx, ctx);
@@ -199,6 +205,9 @@ impl Coordinator {
             let Some(open) = self.open.get_mut(&tx) else { continue };
             open.due = ctx.now() + self.options.config.retry;
             let is_late = open.give_up <= now;
+            if is_late && !matches!(open.phase, Phase::Decided { .. }) {
+                narrate!(ctx, Refusal, "gives up, because a participant has not responded in time");
+            }
 
             // A late transaction may abort only while it is undecided. A decision is repeated until all know it.
             match open.phase {
@@ -224,6 +233,15 @@ impl Coordinator {
         let Some(request) = open.request.as_ref().map(|request| request.id) else { return };
         let floor = self.floor();
         let peers = self.voters(open);
+        if open.phase == Phase::Preparing {
+            let is_asked = |site: &Site| matches!(site.stage, Stage::Worked { .. });
+            narrate!(
+                ctx,
+                Routine,
+                "asks {} to vote on {tx:?}",
+                NodeSet::from_iter(open.nodes(is_asked)).in_words()
+            );
+        }
 
         for (node, site) in &open.sites {
             match (open.phase, site.stage) {
@@ -261,6 +279,7 @@ impl Coordinator {
             // The participant has crashed and repeated its work. The data that it read first is no longer
             // locked.
             Stage::Worked { life: known } if known != life && open.phase == Phase::Working => {
+                narrate!(ctx, Refusal, "gives up, because {from} has restarted and lost its locks");
                 return self.roll_back(tx, BankReply::Aborted, ctx);
             }
             _ => return,
@@ -292,6 +311,7 @@ impl Coordinator {
         if self.initiates() && !sites.is_empty() {
             self.log(Record::Initiation { tx, sites }, ctx);
             ctx.sync();
+            narrate!(ctx, Routine, "logs the participants");
         }
 
         self.ask(tx, ctx);
@@ -361,6 +381,7 @@ impl Coordinator {
             Stage::Voted(Vote::ReadOnly) => !ignores_readers,
             stage => matches!(stage, Stage::Voted(_)),
         };
+        narrate!(ctx, Routine, "counts the votes ({})", words::votes(open));
         if open.all(consents) || miscounts {
             self.commit(tx, ctx);
         }

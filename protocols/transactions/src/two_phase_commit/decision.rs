@@ -5,8 +5,9 @@ use super::bugs::Bug;
 use super::config::Variant;
 use super::coordinator::{Coordinator, Phase, Site, Stage};
 use super::message::{Message, Record, Tx, Vote};
+use super::show::outcome;
 use checkers::model::bank::{BankReply, Found};
-use sim_core::{Fact, NodeId};
+use sim_core::{Fact, NodeId, narrate};
 use std::collections::BTreeMap;
 
 impl Coordinator {
@@ -155,6 +156,7 @@ impl Coordinator {
 
     /// Ends a transaction, and writes an END record if it `is_logged`.
     pub(super) fn end(&mut self, tx: Tx, is_logged: bool, ctx: &mut Ctx) {
+        narrate!(ctx, Routine, "forgets {tx:?}");
         self.open.remove(&tx);
         if is_logged {
             self.log(Record::End { tx }, ctx);
@@ -170,8 +172,12 @@ impl Coordinator {
             Some(Phase::Decided { commits }) => commits,
             Some(_) if self.options.on(Bug::PresumeAbortWhilePreparing) => false,
             Some(_) => return,
-            None => presumed,
+            None => {
+                narrate!(ctx, Routine, "has no record of {tx:?}");
+                presumed
+            }
         };
+        narrate!(ctx, Routine, "replies: {} {tx:?}", outcome(commits));
         ctx.send(from, Message::Decision { tx, commits });
     }
 }

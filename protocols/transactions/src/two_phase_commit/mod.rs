@@ -69,6 +69,7 @@ mod protocol;
 mod recovery;
 mod show;
 mod termination;
+mod words;
 
 pub use bugs::{Bug, Bugs};
 pub use config::{Config, Deadlock, Variant};
@@ -165,6 +166,7 @@ impl Process for TwoPhaseCommit {
         .wording(Wording::DEFAULT.roles("coordinator", "participant"))
         .purpose(Message::purpose)
         .label(show::label)
+        .phrases(words::PHRASES)
         .status(show::status)
         .name(|node| matches!(node, Self::Coordinator(_)).then(|| "coordinator".into()));
 

@@ -8,7 +8,7 @@ use super::show;
 use super::{Alarm, COORDINATOR, Ctx, Options, Timer};
 use checkers::model::bank::{Bank, Declined, Found, Item, Step};
 use serde::Serialize;
-use sim_core::{CompactSort, Fact, NodeId, Time, VecMap};
+use sim_core::{CompactSort, Fact, NodeId, Time, VecMap, narrate};
 use std::collections::BTreeMap;
 
 /// The stage of a transaction at this participant.
@@ -124,7 +124,10 @@ impl Participant {
             match timer {
                 // A participant in doubt may only ask. Before its yes vote, it may abort.
                 Timer::Doubt => self.inquire(tx, ctx),
-                _ => self.give_up(tx, ctx),
+                _ => {
+                    narrate!(ctx, Refusal, "gives up, which it may do because it has not voted");
+                    self.give_up(tx, ctx);
+                }
             }
         }
 
@@ -207,8 +210,20 @@ impl Participant {
                 match verdict {
                     Verdict::Waits => {}
                     Verdict::Granted => self.work(tx, ctx),
-                    Verdict::Dies => self.fail(tx, ctx),
+                    Verdict::Dies => {
+                        narrate!(
+                            ctx,
+                            Refusal,
+                            "refuses {tx:?}, because an older transaction holds its lock"
+                        );
+                        self.fail(tx, ctx);
+                    }
                     Verdict::Wounds(younger) => {
+                        narrate!(
+                            ctx,
+                            Refusal,
+                            "takes locks back, because the older {tx:?} needs them"
+                        );
                         younger.into_iter().for_each(|tx| self.fail(tx, ctx));
                     }
                 }
@@ -225,6 +240,7 @@ impl Participant {
     fn work(&mut self, tx: Tx, ctx: &mut Ctx) {
         ctx.claim(Fact::Acquires { transaction: tx.0 });
         let Some(branch) = self.branches.get(&tx) else { return };
+        narrate!(ctx, Routine, "does its part of {tx:?} ({})", Step::describe_all(&branch.steps));
 
         // Run the steps on a copy of the items that they touch.
         let before = self.view(branch.steps.iter().map(Step::item), ctx);
@@ -325,7 +341,13 @@ impl Participant {
         };
 
         // After a no, the transaction cannot commit, so the participant aborts without waiting for the decision.
-        if let Vote::No { .. } = vote {
+        if let Vote::No { declined } = vote {
+            let why = if declined {
+                "an account has too little money"
+            } else {
+                "it no longer has the work"
+            };
+            narrate!(ctx, Refusal, "votes no on {tx:?}, because {why}");
             self.refuse(tx, ctx);
             self.grant(ctx);
         }
@@ -375,6 +397,7 @@ impl Participant {
     /// Votes read-only. The transaction now holds all its locks at all participants, so this one may release
     /// its own.
     fn vote_read_only(&mut self, tx: Tx, ctx: &mut Ctx) {
+        narrate!(ctx, Routine, "votes read-only on {tx:?}, and releases its locks");
         self.branches.remove(&tx);
         self.locks.release(tx);
         self.over.insert(tx, Over::ReadOnly);

@@ -6,7 +6,7 @@ use super::coordinator::{Coordinator, Open, Phase, Site};
 use super::message::{Answered, CoordinatorCheckpoint, ParticipantCheckpoint, Record, Tx, Write};
 use super::participant::{Branch, Over, Participant, Stage, apply, locked_by};
 use super::{Ctx, Options};
-use sim_core::{Fact, NodeId, Time, VecMap};
+use sim_core::{Fact, NodeId, Time, VecMap, narrate};
 
 /// The coordinator's transactions that have not ended, each with its decision, if it has one, and its participants.
 type Unended = VecMap<Tx, (Option<bool>, Vec<NodeId>)>;
@@ -248,6 +248,8 @@ impl Participant {
             checkpoint.in_doubt.clear();
         }
 
-        ctx.rewrite(vec![Record::Participant(Box::new(checkpoint))]);
+        let record = Record::Participant(Box::new(checkpoint));
+        narrate!(ctx, Routine, "replaces its log with {}", super::words::record(&record));
+        ctx.rewrite(vec![record]);
     }
 }

@@ -5,8 +5,9 @@
 use super::bugs::Bug;
 use super::message::{Message, Tx};
 use super::participant::{Over, Participant, Stage};
+use super::show::outcome;
 use super::{COORDINATOR, Ctx};
-use sim_core::{NodeId, Time};
+use sim_core::{NodeId, Time, narrate};
 
 impl Participant {
     /// Asks for the outcome of a transaction in doubt, and plans the next inquiry.
@@ -17,6 +18,7 @@ impl Participant {
 
         let Some(branch) = self.branches.get_mut(&tx) else { return };
         branch.due = ctx.now() + self.options.config.inquire;
+        narrate!(ctx, Routine, "asks for the outcome of {tx:?}");
         ctx.send(COORDINATOR, Message::Inquiry { tx });
 
         if let Stage::Prepared { peers, .. } = &branch.stage
@@ -51,6 +53,12 @@ impl Participant {
                 Some(false)
             }
         };
+        narrate!(
+            ctx,
+            Routine,
+            "replies: {} {tx:?}",
+            commits.map_or("no outcome is known for", outcome)
+        );
         ctx.send(from, Message::PeerAnswer { tx, commits });
     }
 

@@ -46,16 +46,27 @@ impl Past<'_> {
                 }
             }
         }
-        receipts.retain(|receipt| *receipt <= self.end);
+
+        // A message that only stops a timer, such as an acknowledgement, was not ignored.
+        let stops_timer = |receipt: usize| {
+            let timers = self.trace.details.timers_of(receipt);
+            let only_timers =
+                !timers.is_empty() && timers.len() == self.step(receipt).effects.len();
+            only_timers
+                && !self.is_change(receipt)
+                && timers.iter().all(|(.., length)| length.is_none())
+        };
+        receipts.retain(|receipt| *receipt <= self.end && !stops_timer(*receipt));
         receipts
     }
 
-    /// The changes of the nodes that the story is about. They fill the room that more important steps have left.
+    /// The changes that could influence the violation, at the nodes that the story is about. They fill the room that
+    /// more important steps have left.
     pub(super) fn weigh_changes(&mut self) {
         for place in 0..=self.end {
             let is_about = self.step(place).node.is_some_and(|node| self.about.contains(&node));
             let is_own = self.acts.peer(place) == self.step(place).node;
-            if is_about && !is_own && self.is_change(place) {
+            if is_about && !is_own && self.knows(place) && self.is_change(place) {
                 self.weigh(place, Weight::Change);
             }
         }

@@ -111,7 +111,7 @@ impl Past<'_> {
 
     fn row(&self, act: usize, columns: &[NodeId]) -> Row {
         let arrow = self.arrows.get(&act).filter(|(to, _)| columns.contains(to)).cloned();
-        Row { arrow, ..Row::of(self.acts, act) }
+        Row { arrow, is_undone: self.undone.contains(&act), ..Row::of(self.acts, act) }
     }
 
     /// A silent first start, or a redirection of a client. The latter matters only where progress is missing.

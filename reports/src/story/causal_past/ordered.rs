@@ -86,6 +86,7 @@ fn row(place: usize, step: &TraceStep, label: String) -> Row {
         whole: step.clone(),
         repeats: 0,
         part: Part::Whole,
+        is_undone: false,
         event: Some(Event { label, received }),
     }
 }

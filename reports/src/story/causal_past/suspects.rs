@@ -163,7 +163,7 @@ impl Past<'_> {
         }
     }
 
-    fn weigh_next_crash(&mut self, node: NodeId, after: usize) {
+    pub(super) fn weigh_next_crash(&mut self, node: NodeId, after: usize) {
         let crashes = |place: &usize| {
             matches!(&self.step(*place).cause, TraceCause::Fault { kind, phase: "strikes", hit, .. }
                 if crate::steps::node_states::is_crash(kind) && hit.contains(&node))

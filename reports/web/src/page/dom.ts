@@ -25,6 +25,12 @@ export function foreign(text: string, most = 80): HTMLElement {
   return make("bdi", {}, shown(text, most));
 }
 
+/** Like `foreign`, for a sentence that may quote a text in backticks, as the terminal does. */
+export function quoted(text: string, most = 80): HTMLElement {
+  const parts = shown(text, most).split(/`([^`]*)`/);
+  return make("bdi", {}, ...parts.map((part, i) => (i % 2 === 0 ? part : make("q", {}, part))));
+}
+
 export function button(text: string, title: string, press: () => void, key = ""): HTMLButtonElement {
   const made = make("button", { type: "button", title }, text);
   if (key !== "") made.append(make("kbd", {}, key));

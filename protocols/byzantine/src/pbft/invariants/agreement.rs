@@ -48,8 +48,8 @@ impl<S: Service> Invariant<Pbft<S>> for PreparedUniqueness {
             let (first, other) = self.0.first((seq, view), (step.node, digest));
             if other != digest {
                 let why = format!(
-                    "{} prepared {digest:?} at {seq} in view {view}, but {first} had prepared \
-                     {other:?} there",
+                    "{} prepared {digest} as number {seq} in view {view}, but {first} had prepared \
+                     {other} there",
                     step.node
                 );
                 return Err(PREPARED_UNIQUENESS.violation(why));

@@ -174,9 +174,7 @@ impl Certificates {
                 let primary = NodeId((vote.view % u64::from(quorums.replicas)) as u32);
                 let backups = self.prepares.senders(batch(vote))?;
                 let voters = below_quorum(backups.or(NodeSet::of(primary)))?;
-                Some(format!(
-                    "considers {vote:?} prepared, but only {voters} can have agreed to it"
-                ))
+                Some(format!("considers {vote} prepared, but only {voters} can have agreed to it"))
             }
 
             // It executes a batch only after a quorum has sent COMMIT.
@@ -314,8 +312,8 @@ fn check_new_view(new: &NewView, quorums: Quorums, log_size: u64) -> Option<Stri
         let fills_gap = || digest == Digest::null() && is_unprepared(new, seq, quorums);
         if !has_proof && !fills_gap() {
             return Some(format!(
-                "which has {digest:?} at {seq}, although this does not follow from its {leavers} \
-                 VIEW-CHANGE messages"
+                "which has {digest} as number {seq}, although this does not follow from its \
+                 {leavers} VIEW-CHANGE messages"
             ));
         }
     }

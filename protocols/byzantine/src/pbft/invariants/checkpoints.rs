@@ -5,12 +5,7 @@ use super::super::message::{Digest, Record, Seq, StateDigest, View};
 use super::{Ghost, PerMachine};
 use crate::pbft::promises::{EXECUTION_ORDER, STABLE_CHECKPOINTS, WATER_MARKS};
 use sim_core::context::Kinds;
-use sim_core::outcome::EXPECTED;
 use sim_core::{Cause, Effect, Fact, Invariant, NodeId, Nodes, Service, Step, VecMap, Violation};
-
-fn both(expected: StateDigest, actual: StateDigest) -> String {
-    format!("{EXPECTED}a state with the digest {expected:016x}\nActual: the digest {actual:016x}")
-}
 
 /// S4: a replica executes batches in order and without gaps, and honest replicas reach the same states.
 #[derive(Clone, Debug, Default)]
@@ -23,9 +18,7 @@ impl ExecutionOrder {
     /// Records a replica's state after a sequence number. Explains that it differs from the first one, if it does.
     fn compare_state(&mut self, node: NodeId, seq: Seq, state: StateDigest) -> Option<String> {
         let (first, other) = self.states.first(seq, (node, state));
-        (other != state).then(|| {
-            format!("{node} has a different state after {seq} than {first}{}", both(other, state))
-        })
+        (other != state).then(|| format!("{node} has a different state after {seq} than {first}"))
     }
 }
 
@@ -95,9 +88,8 @@ impl<S: Service> Invariant<Pbft<S>> for StableCheckpoints {
             if other != state {
                 let why = format!(
                     "{} made a checkpoint after {seq} stable, but {first} had reached a different \
-                     state there{}",
-                    step.node,
-                    both(other, state)
+                     state there",
+                    step.node
                 );
                 return Err(STABLE_CHECKPOINTS.violation(why));
             }

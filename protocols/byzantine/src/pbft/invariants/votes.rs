@@ -32,7 +32,7 @@ impl CastVotes {
         let first = self.votes.first((seq, view), digest);
         (first != digest).then(|| {
             format!(
-                "voted for {digest:?} at {seq} in view {view}, but had already voted for {first:?}"
+                "voted for {digest} as number {seq} in view {view}, but had already voted for {first}"
             )
         })
     }
@@ -106,7 +106,7 @@ fn unwritten<S: Service>(
     if nodes.durable(step.machine).rev().any(covers_vote) {
         return None;
     }
-    Some(format!("{verb} {vote:?} before this was on its disk"))
+    Some(format!("{verb} {vote} before this was on its disk"))
 }
 
 /// A reader for which every client's code is valid. Codes can be invalid only for the nodes 0 to 63.
@@ -138,7 +138,7 @@ impl<S: Service> Invariant<Pbft<S>> for Validity {
             // The batch must have the digest for which the replica votes.
             if is_doubtful && Digest::of(batch) != vote.digest {
                 let why = format!(
-                    "{} accepted a batch at {} under the digest of another batch, {:?}",
+                    "{} accepted a batch at {} under the digest of another batch, {}",
                     step.node, vote.seq, vote.digest
                 );
                 return Err(VALIDITY.violation(why));

@@ -9,7 +9,10 @@ export interface Failure {
   bugs: { id: string; about: string }[];
   /** The columns of the diagram. */
   lanes: number[];
+  /** The role of each column, such as `participant`. It can be empty. */
+  roles: string[];
   steps: StoryStep[];
+  arrows: Arrow[];
   /** The index of the step that violates the property; null if it fails after the last step, as at a deadline. */
   violation: number | null;
   /** Where the run first differs from the run without the planted bug. The index is null outside the story. */
@@ -17,7 +20,7 @@ export interface Failure {
   /** Lines about the operations that the violation is about. */
   operations: string[];
   /** The states at the violation. */
-  states: { title: string; rows: { lane: number; text: string }[] };
+  states: { title: string; rows: State[] };
   /** The other properties that failed, in the order to show. */
   others: { property: string; why: string }[];
 }
@@ -31,12 +34,9 @@ export interface StoryStep {
   /** The lanes that a fault hits. */
   hit: number[];
   sign: "step" | "crash" | "restart" | "pause" | "fault" | "heal" | "candidate" | "leader";
-  /** About 15 words. */
   caption: string;
   /** The full sentence. It can have several lines. */
   detail: string;
-  /** What the step sent, or else what it received. All are of one kind and from one lane. */
-  arrows: Arrow[];
   /** The lanes that are down after the step, and those that lead. */
   down: number[];
   leaders: number[];
@@ -46,11 +46,28 @@ export interface StoryStep {
   logs: Logs | null;
 }
 
+/** A message between two columns. */
 export interface Arrow {
   from: number;
   to: number;
   kind: string;
+  /** What it says in a few words. It can be empty. */
+  content: string;
   fate: "arrives" | "lost" | "late" | "twice" | "changed";
+  /** Its ends, in half rows from the top. Row `i` is at `2i + 1`, and an even number is a step between two rows. */
+  start: number;
+  end: number;
+  /** The numbers of the steps in which it leaves and arrives. The latter is null if it has not arrived by the violation. */
+  sent: number;
+  received: number | null;
+}
+
+export interface State {
+  lane: number;
+  /** The words that the playground shows beside the node. They can be empty. */
+  label: string;
+  tone: "plain" | "done" | "blocked" | "refused" | "undone";
+  text: string;
 }
 
 /** A node before and after a step. */

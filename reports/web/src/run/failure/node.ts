@@ -1,6 +1,6 @@
 // A node before and after a step: a table of what changed, and a line with the rest.
 
-import { foreign, make } from "../../page/dom";
+import { foreign, make, quoted } from "../../page/dom";
 import { counted } from "../../page/words";
 import type { Run } from "../model/run";
 import { laneTitle } from "../panes/names";
@@ -21,7 +21,7 @@ export function nodeChange(run: Run, { lane, fields, disk }: NodeChange, number:
     { class: "change" },
     make("h2", {}, laneTitle(run, lane), ` in step ${number}`),
     changed.length === 0 ? null : table(changed),
-    kept.length === 0 ? null : line("unchanged", kept.join(", ")),
+    kept.length === 0 ? null : line("unchanged", kept.join("; ")),
     ...onDisk.filter(isKept).map(({ name, after }) => line(name, after)),
   );
 }
@@ -42,7 +42,7 @@ function stored({ records, newest }: Disk): string {
 
 function table(fields: Field[]): HTMLElement {
   const heads = ["before", "after"].map((name) => make("th", { scope: "col" }, name));
-  const value = (text: string) => make("td", {}, foreign(text || "–", MOST_LETTERS));
+  const value = (text: string) => make("td", {}, quoted(text || "–", MOST_LETTERS));
 
   const rows = fields.map(({ name, before, after }) => {
     const head = name === "" ? make("td") : make("th", { scope: "row" }, foreign(name));
@@ -53,5 +53,5 @@ function table(fields: Field[]): HTMLElement {
 }
 
 function line(name: string, text: string): HTMLElement {
-  return make("p", {}, make("span", { class: "quiet" }, `${name}: `), foreign(text, MOST_LETTERS));
+  return make("p", {}, make("span", { class: "quiet" }, `${name}: `), quoted(text, MOST_LETTERS));
 }

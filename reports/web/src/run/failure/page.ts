@@ -22,7 +22,7 @@ import { failureHeader, otherProperties, replayCommand } from "./summary";
 
 const HOW = [
   "The counterexample shows the steps that led to the violation, from top to bottom. Click a step, or use the arrow keys, to see the state of its node before and after the step.",
-  "Each node or client has a line. It is thick while the node leads, and dotted while it is down. An arrow is a message that the step sent or received. An arrow that ends in a cross is a lost message.",
+  "Each node or client has a line. It is thick while the node leads, and dotted while it is down. An arrow runs from the step that sends a message to the step that receives it, and is grey if that step is left out. An arrow that stops short is still on its way, or lost if it ends in a cross.",
   "A dot marks the node that acts, a diamond a candidate, and a star a new leader. A cross is a crash, a ring a restart, and two bars are a pause. A bolt is another fault, and a hollow bolt is its end. A dashed line across all nodes is a fault of the network.",
 ];
 

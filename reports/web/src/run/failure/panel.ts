@@ -1,10 +1,10 @@
-// The panel beside the story: the logs and the node at the selected step, and the states at the violation.
+// The panel beside the story: the states at the violation, and the logs and the node at the selected step.
 
-import { foreign, make } from "../../page/dom";
+import { foreign, make, quoted } from "../../page/dom";
 import { count, exactly, moment } from "../../page/words";
 import { laneName, sentence } from "../describe";
 import type { Run } from "../model/run";
-import type { Failure } from "./format";
+import type { Failure, State } from "./format";
 import { logGrid } from "./logs";
 import { nodeChange } from "./node";
 import type { Selection } from "./selection";
@@ -32,18 +32,21 @@ export function sidePanel(run: Run, { steps, states }: Failure, selection: Selec
   });
 
   const attributes = { class: "side", tabindex: "0", role: "region", "aria-label": "The selected step and the states" };
-  return make("div", attributes, selected, stateList(run, states));
+  return make("div", attributes, stateList(run, states), selected);
 }
 
 function stateList(run: Run, { title, rows }: Failure["states"]): HTMLElement | null {
   if (rows.length === 0) return null;
 
   // Nodes in the same state share a line, so that the one that differs stands out.
-  const texts = new Set(rows.map(({ text }) => text));
-  const lines = [...texts].map((text) => {
-    const names = rows.filter((row) => row.text === text).map(({ lane }) => laneName(run, lane));
-    return make("li", {}, make("b", {}, names.join(", ")), " ", foreign(text, MOST_LETTERS));
-  });
+  const isSame = (a: State, b: State) => a.label === b.label && a.text === b.text;
+  const lines = rows
+    .filter((state, index) => rows.findIndex((other) => isSame(other, state)) === index)
+    .map((state) => {
+      const names = rows.filter((other) => isSame(other, state)).map(({ lane }) => laneName(run, lane));
+      const label = state.label === "" ? null : make("span", { class: "status", "data-tone": state.tone }, foreign(state.label));
+      return make("li", {}, make("b", {}, names.join(", ")), " ", label, " ", quoted(state.text, MOST_LETTERS));
+    });
 
   // Unlike the rest of the panel, these states do not follow the selection.
   const when = make("span", { class: "quiet" }, ` (${moment(run.violation?.at ?? run.end)})`);

@@ -1,17 +1,19 @@
 // The diagram of the story: the names of the lanes, and a numbered row for each step.
 
-import { foreign, make } from "../../page/dom";
+import { foreign, make, quoted } from "../../page/dom";
 import { label, moment, shown } from "../../page/words";
 import { givenName, laneName, sentence } from "../describe";
 import { type Run, violated } from "../model/run";
-import type { Failure, StoryStep } from "./format";
+import { type Course, courses } from "./arrows";
+import type { Failure } from "./format";
 import { closingDrawing, stepDrawing } from "./lanes";
 import type { Selection } from "./selection";
 
 const MOST_LETTERS = 400;
 
 export function storyRows(run: Run, failure: Failure, selection: Selection): HTMLElement {
-  const buttons = failure.steps.map((step, index) => stepRow(run, failure, step, index));
+  const arrows = courses(failure.lanes, failure.arrows);
+  const buttons = failure.steps.map((_, index) => stepRow(run, failure, arrows, index));
   const rows = failure.violation === null ? [...buttons, closingRow(run, failure)] : buttons;
   const list = make("ol", {}, ...rows.map((row) => make("li", {}, row)));
   connect(list, buttons, selection);
@@ -22,21 +24,23 @@ export function storyRows(run: Run, failure: Failure, selection: Selection): HTM
 
   // Only the head of a table is repeated on each sheet of paper.
   const part = (tag: "thead" | "tbody", content: HTMLElement) => make(tag, {}, make("tr", {}, make("td", {}, content)));
-  const sheet = make("table", { role: "presentation" }, part("thead", laneHeads(run, failure.lanes)), part("tbody", list));
+  const sheet = make("table", { role: "presentation" }, part("thead", laneHeads(run, failure)), part("tbody", list));
 
   return make("div", { class: "storyline" }, sheet, ...notes, unplaced);
 }
 
-function laneHeads(run: Run, lanes: number[]): HTMLElement {
-  const heads = lanes.map((lane) => {
-    const given = givenName(run, lane, 40);
+function laneHeads(run: Run, { lanes, roles }: Failure): HTMLElement {
+  const heads = lanes.map((lane, column) => {
+    const given = givenName(run, lane, 40) || label(roles[column] ?? "", 40);
     return make("span", { title: given }, make("b", {}, laneName(run, lane)), make("bdi", { class: "quiet" }, given));
   });
 
   return make("div", { class: "heads" }, ...heads);
 }
 
-function stepRow(run: Run, { lanes, steps, violation, difference }: Failure, step: StoryStep, index: number): HTMLElement {
+function stepRow(run: Run, failure: Failure, arrows: Course[], index: number): HTMLElement {
+  const { steps, violation, difference } = failure;
+  const step = steps[index]!;
   const words = make("span", { class: "caption" }, prose(run, step.caption));
   if (index === difference?.index) words.append(" ", make("b", { class: "planted" }, prose(run, difference.text)));
   if (index === violation) words.append(" ", fails(run));
@@ -44,7 +48,7 @@ function stepRow(run: Run, { lanes, steps, violation, difference }: Failure, ste
   return make(
     "button",
     { type: "button", class: "storyrow" },
-    stepDrawing(lanes, step, steps[index - 1]),
+    stepDrawing(failure, arrows, index),
     make("span", { class: "number" }, String(index + 1)),
     words,
     make("span", { class: "time" }, moment(step.at)),
@@ -68,7 +72,7 @@ function fails(run: Run): HTMLElement {
 }
 
 function prose(run: Run, text: string): HTMLElement {
-  return make("bdi", {}, sentence(run, shown(text, MOST_LETTERS)));
+  return quoted(sentence(run, shown(text, MOST_LETTERS)), MOST_LETTERS);
 }
 
 /** Lets clicks and keys select a row. Only the selected row is a stop for the Tab key. */

@@ -1,0 +1,114 @@
+//! Steps that decide a run although no message leads from them to the violation: those whose result a crash undoes,
+//! and those in which a node gives up, discards or refuses something.
+
+use super::{Past, Weight};
+use crate::steps::phrases::is_narrated;
+use crate::steps::variables;
+use results::NodeId;
+use results::trace::{DeedKind, TraceCause};
+
+/// How many of the variables that a restart changes are followed back, and through how many steps.
+const MAX_LOST: usize = 2;
+const MAX_STEPS_BACK: usize = 2_000;
+/// How many restarts are searched for lost state.
+const MAX_RESTARTS: usize = 2;
+/// How many different refusals are shown.
+const MAX_REFUSALS: usize = 3;
+
+impl Past<'_> {
+    /// If the step at this place is a restart that has lost state, weighs the crash and the acts that had set this
+    /// state. Returns whether the protocol says that the state must survive, so that its loss explains a violation.
+    pub(super) fn weigh_undone(&mut self, restart: usize) -> bool {
+        let step = self.step(restart);
+        let (TraceCause::Boot, Some(node)) = (&step.cause, step.node) else { return false };
+
+        // Without the words of the protocol, any part of the state may be one that it should have kept.
+        let is_narrated = is_narrated(self.trace, node);
+        let mut lost = variables::changes(self.acts, node, restart);
+        lost.retain(|change| change.is_persistent || !is_narrated);
+
+        let mut is_explained = false;
+        for change in lost.iter().take(MAX_LOST) {
+            let Some(act) = self.last_change_to(node, restart, change) else { continue };
+            self.weigh(act, if is_narrated { Weight::Subject } else { Weight::Struck });
+            self.undone.extend(is_narrated.then_some(act));
+            is_explained |= is_narrated;
+
+            // The sender of its message shows what the node had agreed to.
+            if let Some((sender, kind)) = self.sender(act) {
+                self.point(sender, node, kind);
+                self.weigh(sender, Weight::Role);
+            }
+            self.weigh_next_crash(node, act);
+        }
+        is_explained
+    }
+
+    /// The last step of a node before a restart that gave a variable the value which the restart has lost.
+    fn last_change_to(
+        &self,
+        node: NodeId,
+        restart: usize,
+        lost: &variables::Change,
+    ) -> Option<usize> {
+        self.before(node, restart).take(MAX_STEPS_BACK).find(|place| {
+            let changes = variables::changes(self.acts, node, *place);
+            changes.iter().any(|change| change.name == lost.name && change.after == lost.before)
+        })
+    }
+
+    /// Weighs what the nodes of the counterexample have lost in their last restarts.
+    pub(super) fn weigh_restarts(&mut self) {
+        let is_restart = |place: &usize| {
+            let step = self.step(*place);
+            let is_about = |node| self.about.contains(&node) && is_narrated(self.trace, node);
+            step.cause == TraceCause::Boot && step.at.0 > 0 && step.node.is_some_and(is_about)
+        };
+        for restart in Vec::from_iter((0..self.end).rev().filter(is_restart).take(MAX_RESTARTS)) {
+            if self.weigh_undone(restart) {
+                self.weigh(restart, Weight::Subject);
+            }
+        }
+    }
+
+    /// Weighs the last different refusals that could influence the violation.
+    pub(super) fn weigh_refusals(&mut self) {
+        let trace = self.trace;
+        let mut known = Vec::new();
+        for (place, deed) in trace.details.narration.deeds.iter().rev() {
+            let step = self.step(*place);
+            let Some(node) = step.node else { continue };
+            let is_relevant =
+                deed.kind == DeedKind::Refusal && self.knows(*place) && *place <= self.end;
+            if !is_relevant || known.contains(&(node, &deed.words)) {
+                continue;
+            }
+
+            // A node that gives up at a timeout has waited in vain, so show the last message that it has lost.
+            if matches!(step.cause, TraceCause::Timer { .. }) {
+                self.weigh(*place, Weight::Subject);
+                self.weigh_last_loss(node, *place);
+            } else {
+                self.weigh(*place, Weight::Role);
+            }
+
+            known.push((node, &deed.words));
+            if known.len() == MAX_REFUSALS {
+                return;
+            }
+        }
+    }
+
+    /// Weighs the last act of a node before this place whose message has not arrived, unless one of its later messages
+    /// has.
+    fn weigh_last_loss(&mut self, node: NodeId, place: usize) {
+        let mut acts = self.before(node, place).take(MAX_STEPS_BACK).map(|act| self.acts.sent(act));
+        let last = acts.find(|sent| sent.iter().any(|message| !message.to.is_client()));
+        drop(acts);
+
+        if let Some(lost) = last.iter().flatten().find(|message| message.loss.is_some()) {
+            self.point(lost.act, lost.to, lost.kind);
+            self.weigh(lost.act, Weight::Chain);
+        }
+    }
+}
