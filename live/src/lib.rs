@@ -67,6 +67,8 @@ struct Beside<'a> {
     requests: Vec<String>,
     captions: Vec<Caption<'a>>,
     requirements: Vec<Requirement>,
+    /// What is not promised in this run and why, in the words of `run`.
+    not_promised: Option<String>,
 }
 
 /// What the scenario requires of each run, and whether this run meets it. None if that is not known.
@@ -148,6 +150,7 @@ pub fn answer(
             captions::of(lesson.captions(), &scenario, &trace, &outcome)
         }),
         requirements: if is_whole { requirements(&runner, &case, &outcome) } else { Vec::new() },
+        not_promised: if is_whole { not_promised(&runner, &case, &outcome) } else { None },
     };
     Ok(live::run(&about, &outcome, &trace, &beside))
 }
@@ -183,6 +186,14 @@ fn requirements(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> Vec<
         .collect()
 }
 
+fn not_promised(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> Option<String> {
+    // A summary can cost another run, which finds out whether the planted bugs have acted.
+    if outcome.findings.iter().all(|finding| finding.promised) {
+        return None;
+    }
+    reports::verdict::not_promised(&runner.sum_up_one(case, outcome))
+}
+
 /// A scenario without faults, for users who name none.
 pub fn example(entry: &dyn Entry) -> String {
     let least = *entry.sizes().start();
@@ -191,9 +202,15 @@ pub fn example(entry: &dyn Entry) -> String {
         true => "",
         false => "\n[clients]\ncount = 3\nthink = \"50ms..150ms\"\n",
     };
+
+    // Messages are slow, so that users can follow them. But they stay well within the delay that the protocol assumes.
+    let bound = entry.delay_bound(&entry.default_options()).map_or(u64::MAX, |(bound, _)| bound.0);
+    let longest = (bound / 4 * 3 / Span::millis(1).0).clamp(1, 18);
+    let shortest = longest * 4 / 9;
+
     format!(
         "title    = \"A cluster for your own faults\"\nprotocol = {:?}\nnodes    = {}\nduration = \"10s\"\n\
-         seed     = 1\n\n[network]\ndelay = \"8ms..18ms\"\n{clients}",
+         seed     = 1\n\n[network]\ndelay = \"{shortest}ms..{longest}ms\"\n{clients}",
         entry.name(),
         5.clamp(least, most)
     )

@@ -100,3 +100,48 @@ fn a_click_makes_a_node_lie() {
     assert_eq!(fault["hit"], json!([0]));
     assert_eq!(run["run"]["head"]["verdict"], "holds");
 }
+
+#[test]
+fn each_free_cluster_keeps_its_promises_without_faults() {
+    let catalogue = protocols::all();
+    let lessons = serde_json::to_value(live::lessons::listed(catalogue)).expect("JSON");
+    let lessons = lessons.as_array().expect("a list");
+    let mut names = Vec::from_iter(lessons.iter().filter_map(|lesson| lesson["protocol"].as_str()));
+    names.extend(live::editor::ALGORITHMS.map(|(name, _)| name));
+    names.sort_unstable();
+    names.dedup();
+
+    for name in names {
+        let scenario = live::example(catalogue.get(name).expect("a protocol"));
+        for seed in 1..=5 {
+            let run = answer(&json!({ "scenario": scenario, "seed": seed }));
+            assert_eq!(run["run"]["head"]["verdict"], "holds", "{name}, seed {seed}");
+            assert_eq!(run["beside"]["not_promised"], Value::Null, "{name}, seed {seed}");
+        }
+    }
+}
+
+#[test]
+fn a_failure_without_a_promise_gets_the_reason_of_the_terminal() {
+    let ring = live::example(protocols::all().get("ring").expect("Ring"));
+    let run = answer(&json!({ "scenario": ring.replace("4ms..9ms", "8ms..18ms") }));
+
+    let why = run["beside"]["not_promised"].as_str().expect("a reason");
+    assert!(why.contains("one-leader") && why.contains("messages take up to 18ms"), "{why}");
+}
+
+#[test]
+fn a_restarted_service_does_not_seem_to_repeat_its_work() {
+    let scenario = r#"
+protocol   = "saga"
+nodes      = 5
+duration   = "1s"
+network    = { delay = "5ms" }
+operations = [{ at = "100ms", do = "place 1 by 3 for 1 of 1 to 5" }]
+faults     = [{ at = "500ms", crash = "n2", for = "100ms" }]
+"#;
+    let run = answer(&json!({ "scenario": scenario }));
+
+    let sentences = run["sentences"].as_array().expect("a list");
+    assert!(sentences.iter().any(|sentence| sentence["words"] == "n2 restarts"), "{sentences:?}");
+}

@@ -31,6 +31,7 @@ use self::replicas::Replicas;
 use crate::small::tables::{self, Table};
 use crate::steps::senders::Senders;
 use crate::story::lead;
+use crate::story::properties::first_invariant;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use results::judge::{Judgement, Source, State};
@@ -102,13 +103,21 @@ pub fn judged(
 #[non_exhaustive]
 pub struct Context<'a> {
     setup: &'a str,
+    algorithm: &'a str,
+    search: &'a str,
     properties: &'a [PropertyTally],
 }
 
 impl<'a> Context<'a> {
     /// `setup` has the size and the options of the run. The `properties` say what clients can see.
     pub fn new(setup: &'a str, properties: &'a [PropertyTally]) -> Self {
-        Context { setup, properties }
+        Context { setup, algorithm: "", search: "", properties }
+    }
+
+    /// Adds the title of the algorithm, and the result of the search that the run belongs to, if any.
+    #[must_use]
+    pub fn with_origin(self, algorithm: &'a str, search: &'a str) -> Self {
+        Context { algorithm, search, ..self }
     }
 }
 
@@ -154,12 +163,20 @@ pub fn in_context(
     };
     let requests = request_coverage::grid(&outcome.notes);
 
+    let origin = Origin {
+        algorithm: context.algorithm,
+        search: context.search,
+        first_invariant: first_invariant(outcome, trace, context.properties)
+            .map(|finding| &*finding.property),
+    };
+
     // Packs the report with this many steps around the violation, of which `words` keep their texts.
     let pack = |steps: usize, words: usize| {
         let part = Part::around(around, trace.steps.len(), steps, words);
         let run = Run::of(about, (outcome, judgement), &senders, &part);
         let json = serde_json::to_vec(&Report {
             run,
+            origin: &origin,
             moments: &moments,
             failure: failure.as_ref(),
             small: small.as_ref(),
@@ -261,6 +278,7 @@ impl Part {
 struct Report<'a> {
     #[serde(flatten)]
     run: Run<'a>,
+    origin: &'a Origin<'a>,
     moments: &'a Moments,
     #[serde(skip_serializing_if = "Option::is_none")]
     failure: Option<&'a Failure<'a>>,
@@ -268,6 +286,15 @@ struct Report<'a> {
     small: Option<&'a Small<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     requests: Option<&'a request_coverage::Grid<'a>>,
+}
+
+/// What was tested, in which search, and where a failure has started.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Origin<'a> {
+    algorithm: &'a str,
+    search: &'a str,
+    first_invariant: Option<&'a str>,
 }
 
 /// What only a small run has.

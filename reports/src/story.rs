@@ -12,7 +12,7 @@ mod services;
 pub(crate) mod space_time_diagram;
 
 #[doc(hidden)]
-pub use properties::{further, further_text, lead};
+pub use properties::{choose_lead, further, further_text, lead, lead_of_seed};
 
 use self::causal_past::involved;
 use self::nodes::States;
@@ -200,9 +200,8 @@ fn first_line(property: &str, violation: &SeedViolation, trace: &Trace, layout: 
     // An exact order of events has no seed, and its times mean nothing.
     let mut place = " failed".to_owned();
     if trace.details.ordered_until.is_none() {
-        if trace.details.is_reduced {
-            place += " in the shrunk run";
-        } else {
+        // The file of a shrunk run has its own seed, which means nothing in the original scenario.
+        if !trace.details.is_reduced {
             let _ = write!(place, " in seed {}", violation.seed);
         }
         if let Some(at) = violation.at {
@@ -246,7 +245,7 @@ fn head(violation: &SeedViolation, about: &str, trace: &Trace, layout: Layout) -
             let _ = writeln!(out, "  {}", layout.colour.paint(WARN, &line));
         }
     }
-    if trace.details.needs_no_fault.contains(&violation.property) {
+    if !trace.details.is_reduced && trace.details.needs_no_fault.contains(&violation.property) {
         let _ = writeln!(
             out,
             "  {}",

@@ -13,7 +13,7 @@ mod well_known;
 
 pub(crate) use checked_properties::{guarantor, measured as what_was_measured};
 pub(crate) use run_counts::{Runs, in_runs, of_runs};
-pub(crate) use well_known::{is_general, is_seen, prominence};
+pub(crate) use well_known::{fame, is_general, is_internal, is_seen, prominence};
 
 use crate::colour::{DIM, NAME, WARN};
 use crate::columns::{Columns, Row};

@@ -2,6 +2,8 @@
 
 mod unpromised;
 
+pub(crate) use unpromised::properties as unpromised_properties;
+
 use crate::collect_btree::tree;
 use crate::text::violations::is_meant;
 use crate::text::{Runs, in_runs, is_general, of_runs, prominence};
@@ -11,7 +13,7 @@ use results::json::compared::{Standing, State};
 use results::judge::{self, Claim, Excuse, Judgement, Source};
 use results::outcome::{Finding, Outcome, RuleKind, Verdict};
 use results::sorted::VecSet;
-use results::summary::{Expectation, PropertyTally, Summary};
+use results::summary::{Expectation, PropertyTally, SeedViolation, Summary};
 use std::cmp::Reverse;
 
 /// The most names in a list of a headline. Only the caveat on failures without a promise lists all of its properties.
@@ -212,6 +214,14 @@ pub fn unpromised_failures(summary: &Summary) -> Option<String> {
     unpromised::sentence(summary).filter(|_| names_unpromised(summary))
 }
 
+/// What has failed without a promise, or else what is not promised, with the reason. None if there is nothing to say.
+#[doc(hidden)]
+pub fn not_promised(summary: &Summary) -> Option<String> {
+    let Some(failures) = unpromised::sentence(summary) else { return summary.nothing_promised() };
+    let why = unpromised::explanation(summary).into_iter().next()?;
+    Some(format!("{failures}; {why}"))
+}
+
 /// Names the properties of the known failures that have occurred.
 fn known_properties(summary: &Summary) -> String {
     let mut names = Vec::new();
@@ -317,8 +327,12 @@ fn failed_properties(summary: &Summary) -> String {
         let misses_expectation = tally.unpromised > 0 && is_required(summary, tally);
         (tally.broken > 0 || misses_expectation) && !is_meant(summary, &tally.property)
     }));
-    let shown = summary.failures().next().map(|violation| &violation.property);
-    failed.compact_sort_by_key(|tally| (Some(&tally.property) != shown, prominence(tally)));
+    failed.compact_sort_by_key(|tally| {
+        let is_other = |shown: Option<&SeedViolation>| {
+            shown.is_none_or(|shown| shown.property != tally.property)
+        };
+        (is_other(summary.reduced.as_ref()), is_other(summary.failures().next()), prominence(tally))
+    });
 
     if failed.is_empty() {
         String::new()

@@ -5,6 +5,7 @@ pub mod expect_between;
 pub mod invocation;
 pub mod junit;
 pub mod measures_file;
+pub mod origin;
 pub mod overwrite_guard;
 pub mod page_events;
 pub mod progress;

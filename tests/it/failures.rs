@@ -273,5 +273,5 @@ fn the_first_violation_of_a_run_is_the_one_that_is_explained() {
     let first = said.find(" failed in seed 1").map(|end| &said[..end]);
     assert!(first.is_some_and(|text| text.ends_with("leader-completeness")), "{said}");
     let later = said.find("Other violations").expect("what followed");
-    assert!(said[later..].contains("state-machine-safety failed in seed 1:"), "{said}");
+    assert!(said[later..].contains("state-machine-safety failed in this run:"), "{said}");
 }

@@ -56,7 +56,7 @@ fn as_on_unix(line: &str) -> String {
 
 /// The line with the violation, which must be one of the first six.
 fn violation(out: &str) -> &str {
-    out.lines().take(6).find(|line| line.contains(" failed in the shrunk run")).expect(out)
+    out.lines().take(6).find(|line| line.contains(" failed at ")).expect(out)
 }
 
 fn journey(name: &str, bug: &str, rival: &str) {

@@ -15,6 +15,7 @@
 //! | [`explore`] | the search of all orders of events: its reductions, its failures and its limits |
 //! | [`journeys`] | the whole output of the four uses, for each main algorithm |
 //! | [`stories`] | what every story has; the order of properties; the states and disks of a page |
+//! | [`headlines`] | the first lines of a failure: the algorithm, the search, the leading property, one seed |
 //! | [`first_steps`] | the further commands of a newcomer, for each main algorithm; `--set` |
 //! | [`exports`] | exported histories, judged by checkers that are not ours |
 //! | [`fuzz`] | searches: uniform, guided, with a time limit, in parts, killed |
@@ -71,6 +72,7 @@ mod findings;
 mod first_steps;
 mod fuzz;
 mod guarantees;
+mod headlines;
 mod in_tests;
 mod interrupts;
 mod journeys;

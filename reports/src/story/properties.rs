@@ -2,11 +2,11 @@
 
 use crate::colour::NAME;
 use crate::layout::Layout;
-use crate::text::{is_general, is_seen};
-use crate::verdict::named;
+use crate::text::{fame, is_general, is_internal, is_seen};
+use crate::verdict::{named, unpromised_properties};
 use crate::words::cut;
 use results::outcome::{Finding, Outcome, Verdict};
-use results::summary::PropertyTally;
+use results::summary::{PropertyTally, SeedViolation, Summary};
 use results::trace::Trace;
 use results::{CompactSort, Time, stored_text};
 
@@ -30,27 +30,103 @@ pub fn lead<'a>(outcome: &'a Outcome, trace: &Trace) -> Option<&'a Finding> {
     })
 }
 
-/// The other violations of a run. Those that clients can see come first.
+/// Names the violation in the trace with which the outputs start, so that they agree with the verdict of the `summary`.
+///
+/// An internal invariant usually fails first, and so it is the one that a search saves and shrinks. But a reader wants
+/// to know the harm, so a well-known promise that fails in the same run takes its place.
+pub fn choose_lead(outcome: &Outcome, trace: &mut Trace, summary: &Summary) {
+    let Some(first) = lead(outcome, trace) else { return };
+    let details = &mut trace.details;
+
+    // A lesson knows best what it shows, and an exact order of events is made for one property.
+    if details.breaks.contains(&first.property) || details.ordered_until.is_some() {
+        return;
+    }
+    let failed = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
+
+    let better = if !first.promised && details.lead.as_ref() != Some(&first.property) {
+        // No violation counts, so take the one that the verdict names.
+        let named = unpromised_properties(summary);
+        let place = |name: &str| named.iter().position(|tally| tally.property == name);
+        let placed = failed.filter_map(|finding| Some((place(&finding.property)?, finding)));
+        placed.min_by_key(|(place, _)| *place).map(|(_, finding)| finding)
+    } else if is_internal(&first.property, &summary.properties) {
+        failed
+            .filter(|finding| finding.promised && fame(&finding.property).is_some())
+            .filter(|finding| !details.breaks.contains(&finding.property))
+            .min_by_key(|finding| (when(finding), fame(&finding.property)))
+    } else {
+        None
+    };
+
+    if let Some(better) = better {
+        details.lead = Some(better.property.clone());
+    }
+}
+
+/// The violation that [`choose_lead`] prefers in the run of the first failure of a summary. None if that failure leads.
+pub fn lead_of_seed(summary: &Summary) -> Option<&SeedViolation> {
+    let first = summary.failures().next()?;
+    if !is_internal(&first.property, &summary.properties) {
+        return None;
+    }
+
+    summary
+        .failures()
+        .filter(|other| other.seed == first.seed && other.promised)
+        .filter(|other| fame(&other.property).is_some())
+        .min_by_key(|other| (moment(other.at, other.step), fame(&other.property)))
+}
+
+/// The internal invariant with which a run has started to fail, if a well-known property leads in its place.
+pub(crate) fn first_invariant<'a>(
+    outcome: &'a Outcome,
+    trace: &Trace,
+    tallies: &[PropertyTally],
+) -> Option<&'a Finding> {
+    fame(&lead(outcome, trace)?.property)?;
+
+    let failed = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
+    let first = failed.min_by_key(|finding| {
+        (when(finding), !is_internal(&finding.property, tallies), &finding.property)
+    })?;
+    is_internal(&first.property, tallies).then_some(first)
+}
+
+/// The other violations of a run: the invariant that failed first, and then those that clients can see.
 pub fn further<'a>(
     outcome: &'a Outcome,
     trace: &Trace,
     tallies: &[PropertyTally],
 ) -> Vec<&'a Finding> {
     let lead = lead(outcome, trace);
+    let first = first_invariant(outcome, trace, tallies);
 
     let mut all = Vec::from_iter(&outcome.findings);
     all.retain(|finding| finding.verdict == Verdict::Broken && Some(*finding) != lead);
     all.compact_sort_by_key(|finding| {
-        (!finding.promised, depth(&finding.property, tallies), when(finding))
+        let is_first = Some(*finding) == first;
+        (!is_first, !finding.promised, depth(&finding.property, tallies), when(finding))
     });
     all
 }
 
-/// A line for each of these violations.
-pub fn further_text(findings: &[&Finding], layout: Layout) -> String {
+/// A line for each of the [`further`] violations.
+pub fn further_text(
+    outcome: &Outcome,
+    trace: &Trace,
+    tallies: &[PropertyTally],
+    layout: Layout,
+) -> String {
+    let first = first_invariant(outcome, trace, tallies);
+
     let mut lines = Vec::new();
-    for finding in findings {
-        let mut place = finding.at.map_or(String::new(), |at| format!(" at {}", at.short()));
+    for finding in further(outcome, trace, tallies) {
+        let mut place = match finding.at {
+            _ if Some(finding) == first => " first".to_owned(),
+            Some(at) => format!(" at {}", at.short()),
+            None => String::new(),
+        };
         if !finding.promised {
             place += " (not promised)";
         }
@@ -96,5 +172,9 @@ pub(crate) fn depth(property: &str, tallies: &[PropertyTally]) -> Depth {
 }
 
 fn when(finding: &Finding) -> (Time, u64) {
-    (finding.at.unwrap_or(Time::NEVER), finding.step.unwrap_or(u64::MAX))
+    moment(finding.at, finding.step)
+}
+
+pub(crate) fn moment(at: Option<Time>, step: Option<u64>) -> (Time, u64) {
+    (at.unwrap_or(Time::NEVER), step.unwrap_or(u64::MAX))
 }

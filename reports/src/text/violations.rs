@@ -6,10 +6,10 @@ use crate::story::properties::{self, depth};
 use crate::text::{Runs, in_runs, is_general, is_seen, of_runs};
 use crate::verdict::named;
 use crate::words::{self, count, join};
-use results::CompactSort;
 use results::sorted::VecMap;
 use results::stored_text;
 use results::summary::{PropertyTally, SeedViolation, Summary};
+use results::{CompactSort, Time};
 use std::collections::BTreeSet;
 
 /// Whether a scenario is meant to show a violation of this property.
@@ -33,7 +33,8 @@ pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&SeedViolation>> {
     groups
 }
 
-/// One line for each property that has failed in another way than the story shows. What clients can see comes first.
+/// Lists the properties that have failed in another way than the story shows. What clients can see comes first. It names
+/// no seeds, so that the only seed of the report is the one to replay.
 pub(crate) fn in_lines(summary: &Summary, layout: Layout) -> String {
     let groups = fingerprints(summary);
     let mut firsts: Vec<&SeedViolation> = Vec::new();
@@ -44,13 +45,43 @@ pub(crate) fn in_lines(summary: &Summary, layout: Layout) -> String {
         }
     }
     firsts.compact_sort_by_key(|violation| depth(&violation.property, &summary.properties));
+    let Some(shown) = groups.first().map(|group| group[0]) else { return String::new() };
+
+    // The story of a shrunk run lists its own violations. The reasons from other runs would only distract from them.
+    if let Some(reduced) = &summary.reduced {
+        let names = Vec::from_iter(firsts.iter().map(|other| match &other.property {
+            name if *name == shown.property || *name == reduced.property => {
+                format!("{} in another way", named(name))
+            }
+            name => named(name),
+        }));
+        if names.is_empty() {
+            return String::new();
+        }
+        let text = format!("Other violations in the search (see --verbose): {}.", join(&names));
+        return format!("\n{}\n", words::fill(&text, layout.width, 2).trim_end());
+    }
 
     let mut lines = Vec::new();
-    for SeedViolation { property, seed, why, .. } in firsts {
-        let how = if *property == groups[0][0].property { " differently" } else { "" };
-        lines.push(properties::line(property, &format!("{how} in seed {seed}"), why));
+    for other in firsts {
+        let place = if other.seed != shown.seed {
+            if other.property == shown.property {
+                " differently in another run"
+            } else {
+                " in another run"
+            }
+        } else if when(other) < when(shown) {
+            " earlier in this run"
+        } else {
+            " in this run"
+        };
+        lines.push(properties::line(&other.property, place, &other.why));
     }
     properties::list("Other violations (--verbose shows how they happened)", &lines, layout)
+}
+
+fn when(violation: &SeedViolation) -> (Time, u64) {
+    properties::moment(violation.at, violation.step)
 }
 
 /// A sentence for each group of violations. When the first violation `has_story` already, only its other seeds are
@@ -148,7 +179,8 @@ fn followed(groups: &[Vec<&SeedViolation>], run: &str) -> Vec<String> {
     let later = later.map(|violation| {
         let at = violation.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
         let why = stored_text::headline(&violation.why);
-        format!("Later in {run}, {} failed{at}: {}", named(&violation.property), why)
+        let order = if when(violation) < when(groups[0][0]) { "Earlier" } else { "Later" };
+        format!("{order} in {run}, {} failed{at}: {}", named(&violation.property), why)
     });
     later.collect()
 }

@@ -41,13 +41,25 @@ pub(crate) enum Prominence {
     Detail,
 }
 
+/// The prominence of a property that textbooks know. None for any other.
+pub(crate) fn fame(property: &str) -> Option<Prominence> {
+    if ["linearizable", "serializable", "mutual-exclusion", "fenced"].contains(&property) {
+        return Some(Prominence::Consistency);
+    }
+    OF_ALGORITHMS.concat().iter().position(|known| *known == property).map(Prominence::Algorithm)
+}
+
+/// Whether a property is an invariant of the implementation, which gives way to a well-known one in a headline.
+pub(crate) fn is_internal(property: &str, tallies: &[PropertyTally]) -> bool {
+    fame(property).is_none()
+        && !is_general(property)
+        && tallies.iter().any(|tally| tally.property == property && tally.is_internal)
+}
+
 pub(crate) fn prominence(tally: &PropertyTally) -> Prominence {
     let name = tally.property.as_str();
-    if ["linearizable", "serializable", "mutual-exclusion", "fenced"].contains(&name) {
-        return Prominence::Consistency;
-    }
-    if let Some(place) = OF_ALGORITHMS.concat().iter().position(|known| *known == name) {
-        return Prominence::Algorithm(place);
+    if let Some(prominence) = fame(name) {
+        return prominence;
     }
 
     let is_observable = is_seen(tally) && !ROUTINE.contains(&name);

@@ -12,6 +12,7 @@ use results::sorted::{VecMap, VecSet};
 use results::stored_text;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
+use std::collections::BTreeSet;
 
 /// Something that a reader wants to know of.
 #[derive(Clone, Debug)]
@@ -82,6 +83,7 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         faults_of_nodes: Vec::new(),
         heard: VecMap::new(),
         holders: VecMap::new(),
+        told: BTreeSet::new(),
     };
 
     for place in 0..trace.steps.len() {
@@ -130,6 +132,8 @@ struct Collector<'a> {
     heard: VecMap<NodeId, Time>,
     /// The clients that believe that they hold a lock: since when, and with which token.
     holders: VecMap<NodeId, (Time, u64)>,
+    /// What each node has reported about transactions so far.
+    told: BTreeSet<(NodeId, Fact)>,
 }
 
 impl Collector<'_> {
@@ -233,7 +237,7 @@ impl Collector<'_> {
                 Fact::Rejects { token, .. } => {
                     ("refused writes", format!("refuses a write with the old token {token}"))
                 }
-                Fact::Undoes { .. } => (
+                Fact::Undoes { .. } if self.is_news(who, fact, step) => (
                     "undone steps",
                     transaction(fact, &self.trace.details.wording).unwrap_or_default(),
                 ),
@@ -312,7 +316,8 @@ impl Collector<'_> {
             | Fact::Ends { .. }
                 if self.details =>
             {
-                transaction(fact, &wording).map(|words| (DETAIL, words))
+                let is_news = self.is_news(node, fact, &self.trace.steps[place]);
+                transaction(fact, &wording).filter(|_| is_news).map(|words| (DETAIL, words))
             }
 
             Fact::Truncates { slot } => {
@@ -337,6 +342,12 @@ impl Collector<'_> {
             }
             _ => None,
         }
+    }
+
+    /// Whether a fact about a transaction is new. A node that restarts reports again what it finds on its disk, because
+    /// it may have crashed before its first report. That does not mean that it repeats the work.
+    fn is_news(&mut self, node: NodeId, fact: &Fact, step: &TraceStep) -> bool {
+        self.told.insert((node, *fact)) || step.cause != TraceCause::Boot
     }
 
     /// Follows for how long a node campaigns while another one leads.

@@ -12,7 +12,7 @@ use results::judge::Excuse;
 use results::summary::{PropertyTally, Summary};
 
 /// The properties that failed only where they are not promised. The best-known one is first.
-pub(super) fn properties(summary: &Summary) -> Vec<&PropertyTally> {
+pub(crate) fn properties(summary: &Summary) -> Vec<&PropertyTally> {
     let mut all = Vec::from_iter(summary.properties.iter().filter(|tally| {
         let is_expected = is_meant(summary, &tally.property) || is_required(summary, tally);
         tally.unpromised > 0 && tally.broken == 0 && !is_expected

@@ -33,7 +33,7 @@ test("the violation and its story come first, and the rest is folded", () =>
   look(failed(), async (page) => {
     await assertTopDown(page, ".verdictline", "h1", "header .planted", "#failure", ".others", ".reproduce", ".folds", "#whole");
     await assertTopDown(page, ".endstates", ".loggrid", ".change");
-    assert.ok((await box(page, ".others li")).height < 25);
+    assert.ok((await box(page, ".others li:not(.meaning)")).height < 25);
 
     for (const part of ["#small", "#diagram", "#charts", "#story", "#moments"]) assert.ok(await page.isHidden(part), part);
   }));

@@ -185,15 +185,34 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     const page = await open(LAPTOP, "#lesson=pbft-liar");
     await choose(page, '[data-node="1"]', "Make it Byzantine");
 
-    await page.getByText("No check has failed, but the protocol promises nothing under these faults.").waitFor();
+    await page.getByText(/^No check has failed, but .* promised, because .*Byzantine/).waitFor();
   });
 
   test("a failure that is not promised gets no tick, and a way to its moment", async () => {
     const page = await browser.visit(await play("expired-lock"), LAPTOP);
 
     await page.waitForSelector(".promises.broken");
-    assert.match(await page.textContent(".promises"), /^Broken: mutual-exclusion\. The protocol does not promise this/);
+    assert.match(await page.textContent(".promises"), /^✗ mutual-exclusion failed, but it is not promised here; .* because /);
     assert.ok(await page.isVisible(".promises button"));
+  });
+
+  test("the keys that the menu of a node shows work while it is open", async () => {
+    const page = await open(LAPTOP);
+    const was = await runs(page);
+    await page.click('[data-node="1"]');
+    await press(page, "c");
+    await changed(page, was);
+
+    assert.match(await page.evaluate(() => window.splitbrain.scenario()), /crash = .*n2/);
+    assert.ok(await page.isHidden(".menu"));
+  });
+
+  test("the time axis keeps the size of its letters when it gets less room", async () => {
+    const page = await open(LAPTOP);
+    await page.$eval(".axis", (axis) => (axis.style.width = "400px"));
+
+    await page.waitForFunction(() => document.querySelector(".axis").viewBox.baseVal.width === 400);
+    isFine(page);
   });
 
   test("the services of a saga have names", async () => {

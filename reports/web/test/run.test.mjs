@@ -37,7 +37,9 @@ describe("a broken run without a story, as of real servers", () => {
   test("opens with the reason, what the property means, and how to repeat the run", () =>
     look(content, async (page) => {
       assert.equal(await page.textContent("h1"), broken.why);
-      assert.ok((await page.textContent(".verdictline")).includes(broken.about));
+      assert.equal(await page.textContent(".verdictline .quiet"), "Raft · 19 of 20 runs failed");
+      assert.ok((await page.title()).startsWith("Raft: "));
+      assert.ok((await page.textContent(".meaning")).includes(broken.about));
       assert.equal(await page.textContent("header .reproduce code"), data.head.reproduce);
       assert.ok(await page.getByText("About this run").isVisible());
       assert.ok(!(await page.getByText(data.head.digest).isVisible()), "details are folded");
@@ -382,13 +384,37 @@ test("labels use the words of the protocol, and charts without data are left out
   });
 });
 
+test("the words of nodes that take no part in a step have a contrast of at least 4.5", async () => {
+  for (const colorScheme of ["light", "dark"]) {
+    await browser.look(html(sample({ steps: 2000 })), async (page) => {
+      const ratios = await page.$$eval(".still .aside .name, .still text.aside", (texts) => {
+        const canvas = new OffscreenCanvas(1, 1).getContext("2d");
+        /** The relative luminance of colours that are painted over each other. */
+        const luminance = (...layers) => {
+          for (const [colour, alpha] of layers) Object.assign(canvas, { fillStyle: colour, globalAlpha: alpha }).fillRect(0, 0, 1, 1);
+          const [r, g, b] = [...canvas.getImageData(0, 0, 1, 1).data].map((value) => ((value / 255 + 0.055) / 1.055) ** 2.4);
+          return 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05;
+        };
+        return texts.map((text) => {
+          const disc = text.matches(".name") ? text.parentNode.querySelector(".disc") : null;
+          const ground = [disc === null ? getComputedStyle(text).stroke : getComputedStyle(disc).fill, 1];
+          const ink = [getComputedStyle(text).fill, Number(getComputedStyle(text.closest(".aside")).opacity)];
+          const ratio = luminance(ground) / luminance(ground, ink);
+          return Math.max(ratio, 1 / ratio);
+        });
+      });
+      assert.ok(ratios.length > 0 && Math.min(...ratios) >= 4.5, `${ratios}`);
+    }, { colorScheme });
+  }
+});
+
 test("a run that holds begins at its beginning", () => {
   const data = sample({ broken: false });
   return look(html(data), async (page) => {
     assert.equal(await cursor(page), 0);
     assert.ok((await page.textContent("header")).includes("✓ Holds"));
     assert.equal(await page.textContent("h1"), data.head.title);
-    assert.match(await page.textContent("header .lead"), /^4 faults occurred .* All 3 checked properties held\./);
+    assert.match(await page.textContent("header .lead"), /^In this run, 4 faults occurred .* All 3 checked properties held\./);
     const words = await page.locator("#moments li button").allTextContents();
     assert.ok(words.some((one) => one.includes("crash n1")) && words.some((one) => one.includes("becomes the leader")));
     const { y, height } = await page.locator("#moments").boundingBox();

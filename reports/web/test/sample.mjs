@@ -356,6 +356,7 @@ class Cluster {
         reproduce: "splitbrain run raft/lease --seed 4 --bug lease-without-drift",
         settings: ["nodes 5", "duration 20s", "[raft]", "election-timeout 150ms..300ms", "heartbeat 50ms"],
       },
+      origin: { algorithm: "Raft", search: "19 of 20 runs failed", firstInvariant: null },
       moments: this.moments(blame),
       story: this.broken ? STORY : "",
       findings: [
@@ -495,6 +496,7 @@ export function hostile() {
   for (const name of ["scenario", "title", "protocol", "engine", "digest", "reproduce"]) head[name] = evil;
   head.settings = [evil, "x".repeat(1_000_000)];
   head.planted = [evil];
+  data.origin = { algorithm: evil, search: evil, firstInvariant: evil };
   data.story = `${evil}\n${"long ".repeat(300_000)}`;
   data.lanes.forEach((lane, i) => (lane.name = i === 0 ? "n".repeat(1_000_000) : evil + i));
   data.kinds = data.kinds.map((kind) => evil + kind);

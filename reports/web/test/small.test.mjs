@@ -128,5 +128,5 @@ test("the grid of requests counts only possible faults, and shows names as text"
 
 test("a fault whose event never came does not count", () =>
   look({ ...small(4), faults: [{ id: "1", kind: "reset", words: "reset has no effect", hit: [], from: 0, until: null, idle: true }] }, async (page) => {
-    assert.match(await page.textContent("header"), /No fault occurred/);
+    assert.match(await page.textContent("header"), /no fault occurred/);
   }));

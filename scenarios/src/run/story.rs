@@ -1,9 +1,14 @@
 //! What a story needs to know about the scenario of its run.
 
 use super::{Case, Extras, Runner};
+use crate::shrink::Size;
 use sim_core::Time;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::Trace;
+use sim_core::words::join;
+
+/// A file with more faults is shown as an ordinary run, because shrinking has run out of time early.
+const MOST_FAULTS: usize = 20;
 
 /// Adds to a trace whether its run is a reduced one, which violation leads the story, and which ones need no fault.
 pub(super) fn add_details(
@@ -13,7 +18,9 @@ pub(super) fn add_details(
     trace: &mut Trace,
 ) {
     let details = &mut trace.details;
-    details.is_reduced = runner.regression().is_some() && runner.scenario.seed == Some(case.seed);
+    details.is_reduced = runner.regression().is_some()
+        && runner.scenario.seed == Some(case.seed)
+        && case.plan.strikes.len() <= MOST_FAULTS;
     if details.is_reduced {
         details.kept_operations = case.scenario.operations.as_ref().map_or(0, Vec::len);
     }
@@ -53,12 +60,15 @@ impl Runner<'_> {
         Some((ran.outcome, trace))
     }
 
-    /// Describes the size of a case, and the options that are not the defaults: `3 nodes, 1 fault; default options`.
+    /// The built-in protocol that a program claims to implement, if the scenario names one.
     #[doc(hidden)]
-    pub fn setup(&self, case: &Case<'_>) -> String {
-        /// A longer value, such as the steps of a saga, would not fit the line.
-        const LONGEST: usize = 30;
+    pub fn declared_algorithm(&self) -> Option<&'static str> {
+        common::Textbook::of(self.options()).map(|entry| entry.name())
+    }
 
+    /// Describes the size of a failed run: `2 nodes and 1 operation, without a fault`.
+    #[doc(hidden)]
+    pub fn size(&self, case: &Case<'_>, trace: &Trace) -> String {
         let scenario = &case.scenario;
         let sizes = [
             (case.nodes as usize, "node"),
@@ -73,13 +83,23 @@ impl Runner<'_> {
         if scenario.has_wrong_clocks() {
             parts.push("inaccurate clocks".to_owned());
         }
-
-        let size = parts.join(", ");
-        if self.external().is_some() {
-            return size;
+        let is_unreliable = Size::of(scenario).chances > 0;
+        if is_unreliable {
+            parts.push("an unreliable network".to_owned());
         }
 
-        // List the options that differ from the defaults, because a reduction can drop some that the user has written.
+        let has_faults =
+            is_unreliable || !case.plan.strikes.is_empty() || !case.plan.messages.is_empty();
+        let needs_none = !has_faults && !trace.details.needs_no_fault.is_empty();
+        join(&parts) + if needs_none { ", without a fault" } else { "" }
+    }
+
+    /// Lists the options that differ from the defaults, such as `batch = 1`.
+    #[doc(hidden)]
+    pub fn changed_options(&self, case: &Case<'_>) -> Vec<String> {
+        /// A longer value, such as the steps of a saga, would not fit the line.
+        const LONGEST: usize = 30;
+
         let mut options = Vec::new();
         for (key, value) in self.entry.write_options(&case.options) {
             if key.ends_with("bugs") {
@@ -88,8 +108,6 @@ impl Runner<'_> {
             let value = value.to_string();
             options.push(if value.len() <= LONGEST { format!("{key} = {value}") } else { key });
         }
-
-        let except = if options.is_empty() { "" } else { " except " };
-        format!("{size}; default options{except}{}", options.join(", "))
+        options
     }
 }

@@ -2,7 +2,7 @@
 //! smaller cluster has a different run, and other seeds are tried as well.
 
 use super::bench::{Bench, Code};
-use super::neighbours::{FEWEST_NODES, named_nodes};
+use super::neighbours::{FEWEST_NODES, named_nodes, smallest_cluster};
 use super::{HUGE, HUNT, SEEDS, chances};
 use crate::format::{Count, FaultLine, Scenario, What};
 use sim_core::fault::{Target, Targets};
@@ -34,7 +34,7 @@ impl Bench<'_> {
         }
 
         // Try the smallest cluster first, so that the first success is the best.
-        let mut least = *entry.sizes().start();
+        let mut least = smallest_cluster(entry, &self.best.subjects[0].options);
         if self.searched_steps.is_some() {
             least = least.max(FEWEST_NODES);
         }

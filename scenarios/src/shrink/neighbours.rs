@@ -6,6 +6,7 @@ use super::fewer::each_list;
 use super::{given, starting_scenario};
 use crate::format::{Count, FaultLine, LineLasts, Scenario, What, numbered, with_section};
 use crate::run::Runner;
+use common::{Entry, Options};
 use sim_core::fault::{Fault, Links, Sides, Target, Trouble};
 use sim_core::{Chance, NodeId, Rng, Span, SpanRange, Time};
 use std::collections::BTreeMap;
@@ -16,6 +17,15 @@ pub(super) const FEWEST_NODES: u32 = 2;
 const SEEDS: u64 = 1_000;
 /// The shares of messages that a link fault disturbs: 3 %, 10 % and 30 %.
 const RATES: [Chance; 3] = [Chance(30_000_000), Chance(100_000_000), Chance(300_000_000)];
+
+/// The smallest cluster to which a failure may shrink. A Byzantine protocol keeps the size that tolerates one faulty
+/// node, because with f = 0 its quorums of f + 1 and 2f + 1 are the same.
+pub(super) fn smallest_cluster(entry: &dyn Entry, options: &Options) -> u32 {
+    let sizes = entry.sizes();
+    let tolerant = entry.tolerating(1);
+    let is_byzantine = sizes.contains(&tolerant) && entry.liars(options, tolerant) > 0;
+    if is_byzantine { tolerant } else { *sizes.start() }
+}
 
 /// The source of neighbours. Their sequence depends only on the scenarios that it gets.
 pub(super) struct Neighbours<'a> {
@@ -150,7 +160,8 @@ impl<'a> Neighbours<'a> {
     }
 
     fn remove_nodes(&mut self, scenario: &mut Scenario) {
-        let least = FEWEST_NODES.max(*self.runner.entry().sizes().start());
+        let least =
+            FEWEST_NODES.max(smallest_cluster(self.runner.entry(), &scenario.subjects[0].options));
         let nodes = scenario.node_count();
         if nodes <= least {
             return;

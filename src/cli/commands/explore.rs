@@ -190,7 +190,7 @@ fn stories(
             let reproduce = &violation.replay;
             let run =
                 One { runner, case: &case, outcome, trace, reproduce, judgement, properties: &[] };
-            views.write(app, &run, &Path::to_path_buf)?;
+            views.write(app, &run, single_run::Origin::default(), &Path::to_path_buf)?;
         }
 
         // Insert each story at the front, which restores the order of the witnesses.

@@ -10,7 +10,7 @@ use crate::cli::failures::nearby_runs::Nearby;
 use crate::cli::failures::regressions;
 use crate::cli::output::page_events;
 use crate::cli::output::replayed::Replayed;
-use crate::cli::output::single_run::{self, One};
+use crate::cli::output::single_run::{self, One, Origin};
 use crate::cli::output::{invocation, warnings};
 use crate::cli::runs::user_programs;
 use crate::cli::select::variants::{self, Member};
@@ -19,7 +19,7 @@ use crate::failures::story::at_step;
 use protocols::RunOutput;
 use reports::junit;
 use reports::known::Kind;
-use reports::{Colour, json, steps};
+use reports::{Colour, json, steps, story};
 use scenarios::run::{Case, Runner};
 use sim_core::judge::{Claim, Judgement, Source, State};
 use sim_core::outcome::Verdict;
@@ -181,10 +181,12 @@ fn show(
         return Ok(Exit::Unsteady);
     }
 
-    // Start the story with the recorded violation, and mark where planted bugs have acted.
+    // Choose the violation of the story, starting from the recorded one, and mark where planted bugs have acted.
+    let summary = runner.sum_up_one(case, &outcome);
     if let Some(failure) = failure {
         trace.details.lead = Some(failure.verdict.property.clone());
     }
+    story::choose_lead(&outcome, &mut trace, &summary);
     if !app.is_json() || !views.is_empty() {
         runner.mark_bugs(executed, &outcome, &mut trace);
     }
@@ -194,7 +196,6 @@ fn show(
         Some(file) => file.replay_line(),
         None => single_run::by_seed(runner, case.seed),
     };
-    let summary = runner.sum_up_one(case, &outcome);
     let judgement = &judgement(runner, &summary, file);
     let properties = &summary.properties;
     let run =
@@ -224,7 +225,7 @@ fn report(
 ) -> Result<(), String> {
     let args = task.args;
     page_events::replay(summary, run.judgement);
-    args.views.write(app, &run, &|typed| task.path(typed))?;
+    args.views.write(app, &run, Origin::default(), &|typed| task.path(typed))?;
 
     // `--show` and `--until` list every step of a period.
     if let Some((from, until)) = window(args, run.trace)? {

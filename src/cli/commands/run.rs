@@ -430,7 +430,14 @@ impl Batch<'_> {
         };
         let case = runner.case(seed);
         let reproduce = single_run::by_seed(runner, seed);
-        views.run_and_write(self.app, runner, &case, Some(summary), &reproduce, &name)
+        views.run_and_write(
+            self.app,
+            runner,
+            &case,
+            single_run::Origin::among(summary),
+            &reproduce,
+            &name,
+        )
     }
 }
 

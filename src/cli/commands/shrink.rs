@@ -5,7 +5,7 @@ use crate::cli::args::{Shrink, Subjects};
 use crate::cli::error::Error;
 use crate::cli::failures::divergence::departs;
 use crate::cli::failures::failure_file::{FailureFile, failure_file};
-use crate::cli::failures::reduced_scenario::{Reduced, it_takes, taken_away};
+use crate::cli::failures::reduced_scenario::{Reduced, extent, it_takes, taken_away};
 use crate::cli::files::write_whole;
 use crate::cli::host;
 use crate::cli::output::progress::{Counter, rough};
@@ -26,7 +26,6 @@ use scenarios::shrink::{Breaks, End, ROUNDS, Shrunk, Size, Task, shrink};
 use scenarios::tally;
 use sim_core::Span;
 use sim_core::outcome::{Finding, Outcome, Verdict};
-use sim_core::summary::SeedViolation;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -295,12 +294,12 @@ fn write(app: &App, args: &Shrink, failure: &Failure, shrunk: &Shrunk) -> Result
     // Without `--output`, the scenario itself is the output.
     let Some(output) = &args.output.path else {
         app.say(&text);
-        return write_views(app, args, &scenario, None);
+        return write_views(app, args, &scenario, shrunk, None);
     };
 
     let path = place(output, failure);
     write_whole(&path, text.as_bytes())?;
-    write_views(app, args, &scenario, Some(&path))?;
+    write_views(app, args, &scenario, shrunk, Some(&path))?;
     if app.manner.quiet {
         return Ok(());
     }
@@ -328,13 +327,15 @@ fn write_views(
     app: &App,
     args: &Shrink,
     scenario: &Scenario,
+    shrunk: &Shrunk,
     file: Option<&Path>,
 ) -> Result<(), Error> {
     let name = file.map_or("the shrunk scenario".into(), Path::to_string_lossy);
     let runner = Runner::new(app.catalogue, &name, scenario, &scenario.subjects[0], &[])?;
     let replay = file.map(|path| replay_command(invocation::typed(), path)).unwrap_or_default();
     let case = runner.case(scenario.own_seeds().start);
-    Ok(args.views.run_and_write(app, &runner, &case, None, &replay, &Path::to_path_buf)?)
+    let origin = single_run::Origin { summary: None, shrunk: Some(extent(shrunk)) };
+    Ok(args.views.run_and_write(app, &runner, &case, origin, &replay, &Path::to_path_buf)?)
 }
 
 /// The file to write. In a directory, it gets the name of the failure.
@@ -380,12 +381,23 @@ fn story_of(
 
     let finding =
         ran.outcome.finding(&breaks.property).ok_or("the scenario does not check the property")?;
-    let replay = format!("{} replay {}", invocation::typed(), invocation::quoted(&name));
-    let violation = SeedViolation { replay, ..tally::breach(&ran.outcome, finding) };
-
     if !scenario.expect.each.is_empty() {
         return Ok(format!("expectation not met: {}\n  {}\n", finding.property, finding.why));
     }
-    let about = about_property(&runner, &breaks.property);
-    Ok(story::story(&violation, about, &ran.trace.unwrap_or_default(), single_run::layout(app)))
+
+    // Lead with the same violation as the replay of the file.
+    let summary = runner.sum_up_one(&runner.case(ran.outcome.seed), &ran.outcome);
+    let mut trace = ran.trace.unwrap_or_default();
+    trace.details.lead = Some(finding.property.clone());
+    story::choose_lead(&ran.outcome, &mut trace, &summary);
+    let lead = story::lead(&ran.outcome, &trace).unwrap_or(finding);
+
+    let layout = single_run::layout(app);
+    let about = about_property(&runner, &lead.property);
+    let mut text = story::tale(&tally::breach(&ran.outcome, lead), about, &trace, layout);
+    if lead != finding {
+        text += &story::further_text(&ran.outcome, &trace, &summary.properties, layout);
+    }
+    let replay = format!("{} replay {}", invocation::typed(), invocation::quoted(&name));
+    Ok(format!("{text}\nReplay it:  {replay}\n"))
 }

@@ -1,7 +1,7 @@
 //! After a search: shrinks the smallest failure of each kind within a fixed amount of work.
 
 use crate::cli::app::{App, on_cores};
-use crate::cli::failures::reduced_scenario::{Reduced, it_takes, taken_away};
+use crate::cli::failures::reduced_scenario::{Reduced, extent, it_takes, taken_away};
 use crate::cli::files::write_whole;
 use crate::cli::output::invocation;
 use crate::cli::output::progress::Counter;
@@ -11,9 +11,10 @@ use crate::failures::{FailureStore, Find, shape_of};
 use reports::words::fill;
 use reports::{Layout, story};
 use scenarios::format::Scenario;
-use scenarios::run::Case;
+use scenarios::run::{Case, Runner};
 use scenarios::shrink::{BUDGET, End, Task, shrink_within};
 use scenarios::tally;
+use sim_core::outcome::Outcome;
 use sim_core::summary::{SeedViolation, Summary};
 use sim_core::trace::Trace;
 use std::path::PathBuf;
@@ -37,26 +38,38 @@ pub enum Shrinking {
 pub struct Smallest {
     /// Its violation, with the command that replays it.
     pub violation: SeedViolation,
+    /// The violation with which its report starts: the same one, or a better known one of the same run.
+    pub lead: SeedViolation,
     pub path: PathBuf,
     pub scenario: Scenario,
+    /// The words before its size, such as "shrunk to".
+    pub extent: &'static str,
+    pub size: String,
     about: &'static str,
+    outcome: Outcome,
     trace: Trace,
     text: String,
     /// Where it comes from, and what it needs.
     note: String,
-    /// A short form of the note: the seed, the size and the options.
-    size: String,
 }
 
 impl Smallest {
-    /// Its story.
+    /// The story of the violation for which it was reduced.
     pub fn story(&self, is_verbose: bool, layout: Layout) -> String {
         story::text(&self.violation, self.about, &self.trace, is_verbose, layout)
     }
 
-    /// What is left of its seed.
-    pub fn size(&self, layout: Layout) -> String {
-        format!("\n{}\n", fill(&self.size, layout.width, 2).trim_end())
+    /// The story of its leading violation, and a line for each other one.
+    pub fn leading_story(
+        &self,
+        runner: &Runner<'_>,
+        summary: &Summary,
+        is_verbose: bool,
+        layout: Layout,
+    ) -> String {
+        let about = about_property(runner, &self.lead.property);
+        story::text(&self.lead, about, &self.trace, is_verbose, layout)
+            + &story::further_text(&self.outcome, &self.trace, &summary.properties, layout)
     }
 
     /// What the reduction has removed, and the scenario if it is short.
@@ -159,7 +172,7 @@ fn reduce(
         _ => format!("`{command}` may shrink it further"),
     };
     let notes = [removed.clone(), what_is_needed("shrink")];
-    let Reduced { text, ran, scenario, setup } =
+    let Reduced { text, ran, scenario, size } =
         Reduced::of(app, (&runner.name, seed), &shrunk, &notes).ok()?;
     if let Err(why) = write_whole(&path, text.as_bytes()) {
         app.warn(&why);
@@ -169,16 +182,24 @@ fn reduce(
     // Report the violation of the reduced run, and not that of the original seed.
     let mut violation = tally::breach(&ran.outcome, ran.outcome.finding(&original.property)?);
     violation.replay = replay_command(invocation::typed(), &path);
+    let mut trace = ran.trace?;
+    story::choose_lead(&ran.outcome, &mut trace, summary);
+    let lead = tally::breach(&ran.outcome, story::lead(&ran.outcome, &trace)?);
+    let lead = SeedViolation { replay: violation.replay.clone(), ..lead };
+
     let needed = what_is_needed(&format!("shrink {}", invocation::quoted(&path.to_string_lossy())));
     let choice = if seed == original.seed { "" } else { ", the shortest of the failing runs" };
     Some(Smallest {
         violation,
+        lead,
+        extent: extent(&shrunk),
+        size,
         about: about_property(runner, &original.property),
-        trace: ran.trace?,
+        outcome: ran.outcome,
+        trace,
         path,
         scenario,
         text,
-        size: format!("This run was shrunk from seed {seed}{choice}. It has {setup}."),
         note: format!("This run was shrunk from seed {seed}{choice} ({removed}); {needed}."),
     })
 }

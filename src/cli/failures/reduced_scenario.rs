@@ -2,11 +2,12 @@
 
 use crate::cli::app::App;
 use crate::cli::error::Error;
+use crate::cli::output::origin;
 use crate::failures::story;
 use protocols::RunOutput;
 use scenarios::format::{self, Scenario};
 use scenarios::run::{Extras, Runner};
-use scenarios::shrink::{Breaks, Shrunk, Without};
+use scenarios::shrink::{Breaks, End, Shrunk, Without};
 use sim_core::fault::FaultId;
 
 /// The width of the comments in the scenario, which does not depend on the terminal.
@@ -17,8 +18,8 @@ pub struct Reduced {
     pub text: String,
     pub scenario: Scenario,
     pub ran: RunOutput,
-    /// Its size and its options.
-    pub setup: String,
+    /// Its size, and the options that matter.
+    pub size: String,
 }
 
 impl Reduced {
@@ -73,11 +74,12 @@ impl Reduced {
             .into());
         }
 
+        let mut size = String::new();
         if let Some(trace) = &mut ran.trace {
             runner.mark_bugs(&case, &ran.outcome, trace);
+            size = origin::size(&runner, &case, trace, false);
         }
-        let setup = runner.setup(&case);
-        Ok(Reduced { text, scenario, ran, setup })
+        Ok(Reduced { text, scenario, ran, size })
     }
 }
 
@@ -104,6 +106,16 @@ fn comment((name, seed): (&str, u64), shrunk: &Shrunk, notes: &[String]) -> Vec<
 
 fn wrap(text: &str) -> Vec<String> {
     reports::words::fill(text, WIDTH, 0).lines().map(str::to_owned).collect()
+}
+
+/// The words before the size of a result. Shrinking may have ended when most of the run was still there.
+pub fn extent(shrunk: &Shrunk) -> &'static str {
+    const FEW: usize = 20;
+    if shrunk.end == End::Minimal || shrunk.after.elements() <= FEW {
+        "shrunk to"
+    } else {
+        "only partly shrunk, to"
+    }
 }
 
 /// Describes how much smaller the scenario has become. It mentions only the quantities that have changed.

@@ -1,10 +1,9 @@
 //! The text of a replay. For a failure: the violation, its story, the states that matter, and the next commands.
 
 use crate::cli::output::dry_run::profile;
-use crate::cli::output::invocation;
 use crate::cli::output::single_run::One;
+use crate::cli::output::{invocation, origin};
 use crate::failures::story::about_property;
-use reports::words::fill;
 use reports::{Layout, story};
 use scenarios::tally;
 use sim_core::judge::{Source, State};
@@ -28,11 +27,18 @@ pub struct Replayed<'a> {
 impl Replayed<'_> {
     pub fn text(&self, layout: Layout) -> String {
         let One { runner, outcome, trace, .. } = self.run;
+
+        // The file of a shrunk run has its own seed, so its size says more.
+        let which = match story::lead(outcome, trace) {
+            Some(_) if trace.details.is_reduced => {
+                origin::size(runner, self.run.case, trace, self.is_verbose)
+            }
+            _ => format!("seed {}", outcome.seed),
+        };
         let head = format!(
-            "{} · {} · seed {} · {} steps · digest {}\n",
+            "{} · {} · {which} · {} steps · digest {}\n",
             runner.name,
-            runner.entry().name(),
-            outcome.seed,
+            origin::algorithm(runner),
             reports::words::count(outcome.steps),
             scenarios::failure::hex(outcome.digest)
         );
@@ -83,11 +89,10 @@ impl Replayed<'_> {
         text += &story(lead);
 
         // The other violations get their own stories only with `--verbose`.
-        let further = story::further(outcome, trace, properties);
         if self.is_verbose {
-            text.extend(further.into_iter().map(story));
+            text.extend(story::further(outcome, trace, properties).into_iter().map(story));
         } else {
-            text += &story::further_text(&further, layout);
+            text += &story::further_text(outcome, trace, properties, layout);
         }
 
         // A reduced run is small only because it was reduced, and tests little besides its violation. So only
@@ -97,19 +102,15 @@ impl Replayed<'_> {
             text += &reports::small::whole(outcome, trace, layout);
         }
 
-        // End with the setup of the run, the warnings, and the next commands.
+        // End with the profile of the run, the warnings, and the next commands.
         text.push('\n');
-        if trace.details.is_reduced {
-            let setup = format!("This run has {}.", runner.setup(case));
-            text += &fill(&setup, layout.width, 2);
-            text.push('\n');
-        }
         text += &profile(runner, case, self.is_verbose);
         if lead.promised && (is_whole || !self.missed.is_empty()) {
             text += &self.caveats();
         }
-        text += &self.warnings();
+        text += &self.notes();
         if is_whole {
+            text += &self.unused_settings();
             text += &self.open();
         }
         text + &self.undecided() + &self.next_commands()
@@ -148,6 +149,10 @@ impl Replayed<'_> {
     }
 
     fn warnings(&self) -> String {
+        self.notes() + &self.unused_settings()
+    }
+
+    fn notes(&self) -> String {
         let mut text = String::new();
         let notes = &self.run.outcome.notes;
         let unchecked = notes.unchecked_promises().filter(|_| self.is_verbose);
@@ -158,10 +163,11 @@ impl Replayed<'_> {
         if self.is_verbose && !set_up.is_empty() {
             text += &format!("{set_up}\n");
         }
-        for warning in self.unused {
-            text += &format!("Warning: {warning}.\n");
-        }
         text
+    }
+
+    fn unused_settings(&self) -> String {
+        self.unused.iter().map(|warning| format!("Warning: {warning}.\n")).collect()
     }
 
     fn open(&self) -> String {

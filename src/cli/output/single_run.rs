@@ -4,7 +4,7 @@ use crate::cli::app::App;
 use crate::cli::args::{Compare, Export, Views};
 use crate::cli::files::write_whole;
 use crate::cli::output::overwrite_guard::is_stream;
-use crate::cli::output::{invocation, page_events, terminal};
+use crate::cli::output::{invocation, origin, page_events, terminal};
 use crate::cli::runs::user_programs;
 use crate::cli::select::overrides;
 use crate::failures::story::{about_property, is_huge};
@@ -87,13 +87,13 @@ impl Views {
         Ok(())
     }
 
-    /// Runs a case again, and writes its files. `summary` is that of all runs of the command.
+    /// Runs a case again, and writes its files.
     pub fn run_and_write(
         &self,
         app: &App,
         runner: &Runner<'_>,
         case: &Case<'_>,
-        summary: Option<&Summary>,
+        origin: Origin<'_>,
         reproduce: &str,
         name: &dyn Fn(&Path) -> PathBuf,
     ) -> Result<(), String> {
@@ -104,11 +104,13 @@ impl Views {
         // The states of the nodes take much room, so a trace alone does not ask for them.
         let show = self.report.path.is_some() || !self.export.is_empty();
         let mut ran = runner.run_case(case, Extras { show, ..self.extras() });
-        let summary = summary.cloned().unwrap_or_else(|| runner.sum_up_one(case, &ran.outcome));
+        let summary =
+            origin.summary.cloned().unwrap_or_else(|| runner.sum_up_one(case, &ran.outcome));
         ran.outcome.notes.merge(&summary.notes);
 
         let outcome = &ran.outcome;
         let trace = &mut ran.trace.unwrap_or_default();
+        story::choose_lead(outcome, trace, &summary);
         if show {
             runner.mark_bugs(case, outcome, trace);
         }
@@ -118,6 +120,7 @@ impl Views {
         self.write(
             app,
             &One { runner, case, outcome, trace, reproduce, judgement, properties },
+            origin,
             name,
         )
     }
@@ -142,6 +145,7 @@ impl Views {
         &self,
         app: &App,
         run: &One<'_>,
+        origin: Origin<'_>,
         name: &dyn Fn(&Path) -> PathBuf,
     ) -> Result<(), String> {
         let One { runner, case, outcome, trace, reproduce, .. } = *run;
@@ -149,13 +153,13 @@ impl Views {
 
         let violation = what_broke(outcome, trace, reproduce);
         if let Some(path) = &self.report.path {
-            write_whole(&name(path), run.page(app, violation.as_ref()).as_bytes())?;
+            write_whole(&name(path), run.page(app, origin, violation.as_ref()).as_bytes())?;
             page_events::shown(app, run, &name(path));
-            terminal::note(&format!(
-                "wrote the HTML report of seed {} to {}",
-                case.seed,
-                name(path).display()
-            ));
+            let which = match trace.details.is_reduced {
+                true => String::new(),
+                false => format!(" of seed {}", case.seed),
+            };
+            terminal::note(&format!("wrote the HTML report{which} to {}", name(path).display()));
         }
 
         // Write the formats of other tools.
@@ -174,6 +178,22 @@ impl Views {
             write_whole(&name(path), &bytes)?;
         }
         Ok(())
+    }
+}
+
+/// How a command has found a run. A replay knows nothing about that.
+#[derive(Clone, Copy, Default)]
+pub struct Origin<'a> {
+    /// That of all runs of the command.
+    pub summary: Option<&'a Summary>,
+    /// How far the command has shrunk the run, such as "shrunk to". None if it has not.
+    pub shrunk: Option<&'static str>,
+}
+
+impl<'a> Origin<'a> {
+    /// One of the runs of a summary, as it was found.
+    pub fn among(summary: &'a Summary) -> Self {
+        Origin { summary: Some(summary), shrunk: None }
     }
 }
 
@@ -198,7 +218,7 @@ pub struct One<'a> {
 
 impl One<'_> {
     /// Renders the HTML page of this run.
-    fn page(&self, app: &App, violation: Option<&SeedViolation>) -> String {
+    fn page(&self, app: &App, from: Origin<'_>, violation: Option<&SeedViolation>) -> String {
         // The page quotes the scenario, and the story of the violation.
         let settings = format::write(&self.case.scenario, &app.catalogue, &[]);
         let settings: Vec<String> =
@@ -231,14 +251,20 @@ impl One<'_> {
                 || judgement.claims.iter().any(|claim| claim.name == finding.property)
         });
 
-        let setup = runner.setup(case);
-        page::in_context(
-            &about,
-            &outcome,
-            trace,
-            judgement,
-            &page::Context::new(&setup, properties),
-        )
+        // The first line names the algorithm and the search, and sets this run apart from the other ones.
+        let algorithm = origin::algorithm(runner);
+        let search = from.summary.map(origin::search).unwrap_or_default();
+        let size = origin::size(runner, case, trace, false);
+        let has_others = from.summary.is_some_and(|all| all.seeds.run > 1 && all.seeds.broken > 0);
+        let size = match (from.shrunk, has_others) {
+            (Some(shrunk), true) => format!("this one is {shrunk} {size}"),
+            (Some(shrunk), false) => format!("{shrunk} {size}"),
+            (None, true) => format!("this one has {size}"),
+            (None, false) => size,
+        };
+
+        let context = page::Context::new(&size, properties).with_origin(&algorithm, &search);
+        page::in_context(&about, &outcome, trace, judgement, &context)
     }
 }
 

@@ -4,7 +4,7 @@ use crate::cli::app::App;
 use crate::cli::failures::auto_shrink::{self, Smallest};
 use crate::cli::failures::failure_file;
 use crate::cli::output::single_run::{self, layout};
-use crate::cli::output::{invocation, page_events, site_layout};
+use crate::cli::output::{invocation, origin, page_events, site_layout};
 use crate::cli::select::overrides;
 use crate::failures::file::replay_command;
 use crate::failures::story::{self, about_property, is_huge};
@@ -50,7 +50,7 @@ pub fn print(
     // The report points to the reduced run of the first stored violation.
     let first = summary.broken.iter().find(|violation| store.file_of(violation).is_some());
     let smallest = first.and_then(|first| auto_shrink::of(reduced, first));
-    summary.reduced = smallest.map(|smallest| smallest.violation.clone());
+    summary.reduced = smallest.map(|smallest| smallest.lead.clone());
     let name = match runner.scenario.subjects.as_slice() {
         [_] => summary.scenario.clone(),
         _ => format!("{} in {}", summary.protocol, summary.scenario),
@@ -64,7 +64,7 @@ pub fn print(
             app.warn(&format!("{name}: {warning}"));
         }
     } else {
-        print_text(app, store, &summary, name, &stories);
+        print_text(app, store, &summary, name, &stories, smallest);
     }
     summary
 }
@@ -76,6 +76,7 @@ fn print_text(
     summary: &Summary,
     name: String,
     stories: &[String],
+    smallest: Option<&Smallest>,
 ) {
     let runner = store.runner;
 
@@ -95,16 +96,47 @@ fn print_text(
         verbose: app.manner.verbose,
     };
 
-    // Hide the step-by-step view of small runs for a regression: it is small only because it was reduced.
     let mut named = Summary { scenario: name, ..summary.clone() };
     named.has_built_in_expectations = scenarios::library::named(&summary.scenario).is_some()
         && !overrides::typed().contains("expect");
+    if !stories.is_empty() {
+        introduce_story(&mut named, store, smallest);
+    }
+
+    // Nobody wrote the settings of a regression, and it is small only because it was reduced.
     if runner.regression().is_some() && !stories.is_empty() && !app.manner.verbose {
         named.small = None;
+        named.warnings.clear();
     }
 
     let report = if is_brief(app, summary) { text::brief } else { text::report };
     app.say(&report(&named, &details, layout(app)));
+}
+
+/// Makes the first lines of a report fit its story: they name the algorithm, the run and the leading violation.
+fn introduce_story(summary: &mut Summary, store: &FailureStore<'_>, smallest: Option<&Smallest>) {
+    let algorithm = origin::algorithm(store.runner);
+    if let Some(Smallest { extent, size, .. }) = smallest {
+        summary.title = format!("{algorithm} · the run below is {extent} {size}");
+        return;
+    }
+    summary.title = match summary.title.as_str() {
+        "" => algorithm,
+        title => format!("{algorithm} · {title}"),
+    };
+
+    // The report takes the first violation for that of the story. The command to replay the run stays the same.
+    if let Some(lead) = better_lead(store, summary).cloned() {
+        let replay = summary.failures().next().map(|first| first.replay.clone());
+        summary.broken.retain(|violation| *violation != lead);
+        summary.broken.insert(0, SeedViolation { replay: replay.unwrap_or_default(), ..lead });
+    }
+}
+
+/// The violation whose story is printed instead of that of the first failure, if that one was not shrunk.
+fn better_lead<'a>(store: &FailureStore<'_>, summary: &'a Summary) -> Option<&'a SeedViolation> {
+    let lead = reports::story::lead_of_seed(summary)?;
+    store.all().get(&shape_of(lead)).is_some_and(|find| find.seed == lead.seed).then_some(lead)
 }
 
 /// Whether these are the passed runs of a shipped soak test, which `run NAME` takes.
@@ -181,7 +213,7 @@ fn mark_first_as_last(store: &FailureStore<'_>, summary: &Summary, reduced: &[Sm
     }
 }
 
-/// Writes the story of each kind of failure to its file. Returns those to print: the first, or all with `--verbose`.
+/// Writes the story of each kind of failure to its file. Returns those to print: the leading one, or all with `--verbose`.
 fn stories(
     app: &App,
     store: &FailureStore<'_>,
@@ -190,6 +222,9 @@ fn stories(
 ) -> Vec<String> {
     let failures = store.all();
     let mut stories = Vec::new();
+    let first = summary.failures().next();
+    let is_shrunk = first.is_some_and(|first| auto_shrink::of(reduced, first).is_some());
+    let lead = if is_shrunk { None } else { better_lead(store, summary) };
 
     for violation in summary.failures() {
         // Skip a missed limit, which no single step causes, and any real program after an interruption.
@@ -209,9 +244,10 @@ fn stories(
 
         // Write the story to its file. Record the full trace only if this story is printed, and not a reduced one.
         let is_verbose = app.manner.verbose;
-        let is_shown = stories.is_empty() || is_verbose;
+        let is_leading = lead.map_or(stories.is_empty(), |lead| lead == violation);
+        let is_shown = is_leading || is_verbose;
         let smallest = auto_shrink::of(reduced, violation);
-        let trace = if is_shown && smallest.is_none() {
+        let trace = if (is_shown || Some(violation) == first) && smallest.is_none() {
             story::trace(store.runner, &find.failure)
         } else {
             story::quick_trace(store.runner, &find.failure)
@@ -220,13 +256,18 @@ fn stories(
 
         if is_shown {
             let about = about_property(store.runner, &violation.property);
-            stories.push(match smallest {
-                Some(smallest) if is_verbose => {
-                    smallest.story(true, layout(app)) + &smallest.origin(layout(app))
+            let layout = layout(app);
+            let mut story = match smallest {
+                Some(smallest) if is_leading => {
+                    smallest.leading_story(store.runner, summary, is_verbose, layout)
                 }
-                Some(smallest) => smallest.story(false, layout(app)) + &smallest.size(layout(app)),
-                None => reports::story::text(violation, about, &trace, is_verbose, layout(app)),
-            });
+                Some(smallest) => smallest.story(is_verbose, layout),
+                None => reports::story::text(violation, about, &trace, is_verbose, layout),
+            };
+            if let Some(smallest) = smallest.filter(|_| is_verbose) {
+                story += &smallest.origin(layout);
+            }
+            stories.insert(if is_leading { 0 } else { stories.len() }, story);
         }
     }
 

@@ -6,6 +6,7 @@ use crate::cli::error::Error;
 use crate::cli::failures::auto_shrink::{self, Shrinking, Smallest};
 use crate::cli::failures::failure_file::mark_as_last;
 use crate::cli::files::write_whole;
+use crate::cli::output::single_run::Origin;
 use crate::cli::output::{expect_between, invocation, single_run, summary};
 use crate::cli::runs::user_programs;
 use crate::cli::select::scenario_files::{self, Source};
@@ -367,7 +368,7 @@ pub fn write_views(
         (runner.case(seed), single_run::by_seed(runner, seed))
     });
     single_run::warn_if_huge(app, &case);
-    views.run_and_write(app, runner, &case, Some(summary), &reproduce, &Path::to_path_buf)
+    views.run_and_write(app, runner, &case, Origin::among(summary), &reproduce, &Path::to_path_buf)
 }
 
 /// Writes the files that show a reduced run, and makes it the run that `last` means.
@@ -384,7 +385,8 @@ fn write_reduced_views(
     let name = path.to_string_lossy();
     let runner = Runner::new(app.catalogue, &name, scenario, &scenario.subjects[0], &[])?;
     let case = runner.case(violation.seed);
-    views.run_and_write(app, &runner, &case, Some(summary), &violation.replay, &Path::to_path_buf)
+    let origin = Origin { summary: Some(summary), shrunk: Some(smallest.extent) };
+    views.run_and_write(app, &runner, &case, origin, &violation.replay, &Path::to_path_buf)
 }
 
 /// Writes the complete result, as input for `merge`.

@@ -34,15 +34,30 @@ export function axis(session: Session): { element: SVGSVGElement; render: (view:
     const lanes = draw("g", { transform: `translate(0 ${TOP + bands.height})` }, ...rows.drawn);
     element.replaceChildren(...ticks(end, width, x), draw("g", { transform: `translate(0 ${TOP})` }, ...bands.drawn), lanes, line);
   };
+  const moveLine = (time: number) => {
+    line.setAttribute("x1", x(time).toFixed(1));
+    line.setAttribute("x2", x(time).toFixed(1));
+  };
   const render = (view: View) => {
     if (width === 0) rebuild();
-    line.setAttribute("x1", x(view.time).toFixed(1));
-    line.setAttribute("x2", x(view.time).toFixed(1));
+    moveLine(view.time);
     element.setAttribute("aria-valuenow", (view.time / 1e9).toFixed(3));
     element.setAttribute("aria-valuetext", moment(view.time));
   };
   session.listen((hasNewRun) => hasNewRun && rebuild());
-  addEventListener("resize", rebuild, { signal: session.signal });
+
+  // The axis also becomes narrower while the window keeps its size, for example when the editor opens beside it.
+  const sizes = new ResizeObserver(() => {
+    if (element.clientWidth === 0 || Math.max(280, element.clientWidth) === width) return;
+    // A new height inside the observer would be reported as an error.
+    requestAnimationFrame(() => {
+      rebuild();
+      moveLine(session.time);
+    });
+  });
+  sizes.observe(element);
+  session.signal.addEventListener("abort", () => sizes.disconnect());
+
   scrub(session, element, (at) => (at - LEFT) / scale);
   return { element, render };
 }

@@ -97,6 +97,8 @@ export interface Beside {
   captions: Caption[];
   /** What the scenario requires of each run. `met` is null if this run does not decide it. */
   requirements: { name: string; met: boolean | null; why: string }[];
+  /** What is not promised in this run and why, in the words of `splitbrain run`. Null if there is nothing to say. */
+  not_promised: string | null;
 }
 
 export interface Caption {

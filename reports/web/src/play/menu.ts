@@ -66,6 +66,7 @@ export function menu(session: Session): Menu {
         act();
       }, key);
       item.setAttribute("role", "menuitem");
+      if (key !== undefined) item.setAttribute("aria-keyshortcuts", key);
       return item;
     });
     element.replaceChildren(make("strong", {}, title), ...buttons);
@@ -75,6 +76,15 @@ export function menu(session: Session): Menu {
     buttons[0]?.focus();
   };
   element.addEventListener("keydown", (event) => {
+    // The focus is here and not on the node, so the menu itself handles the keys that it shows.
+    const isPlain = !event.ctrlKey && !event.metaKey && !event.altKey;
+    const chosen = [...element.querySelectorAll("button")].find((item) => item.getAttribute("aria-keyshortcuts") === event.key);
+    if (isPlain && chosen !== undefined) {
+      event.preventDefault();
+      event.stopPropagation();
+      chosen.click();
+    }
+
     if (event.key !== "ArrowDown" && event.key !== "ArrowUp") return;
     event.preventDefault();
     const items = [...element.querySelectorAll("button")];

@@ -37,7 +37,7 @@ export function promises(session: Session): { element: HTMLElement; render: (vie
   const render = ({ run, time }: View) => {
     const [first] = brokenPromises(run);
     const isBroken = first !== undefined && first.at <= time;
-    const { requirements, isPart } = session.scene;
+    const { requirements, isPart, not_promised } = session.scene;
     const missed = first === undefined ? requirements.find(({ met }) => met === false) : undefined;
     const excused = isPart || first !== undefined ? [] : violations(run, false);
     element.classList.toggle("broken", isBroken || missed !== undefined || excused.length > 0);
@@ -47,7 +47,8 @@ export function promises(session: Session): { element: HTMLElement; render: (vie
     else if (isPart) setText(words, "Checking the promises …");
     else if (first !== undefined) setText(words, `At ${moment(first.at)}, a promise will be broken.`);
     else if (missed !== undefined) setText(words, `✗ This run does not meet an expectation of the scenario: ${shown(missed.name, 120)}${missed.why === "" ? "" : ` (${shown(missed.why, 160)})`}`);
-    else if (excused.length > 0) setText(words, unpromised(excused));
+    else if (excused.length > 0) setText(words, `✗ ${shown(not_promised ?? `${excused[0]!.property} failed`, 400)}.`);
+    else if (not_promised !== null) setText(words, `No check has failed, but ${shown(not_promised, 400)}.`);
     else setText(words, kept(run.page.findings.filter((finding) => finding.promised).map((finding) => finding.verdict), requirements));
   };
 
@@ -67,17 +68,9 @@ export function promiseList(session: Session): { element: HTMLElement; render: (
   return { element: fold("The promises of this run", list), render };
 }
 
-/** The properties that fail because the faults are more than the protocol tolerates. */
-function unpromised(excused: Violation[]): string {
-  const names = excused.map(({ property }) => property).join(", ");
-
-  return `Broken: ${shown(names, 120)}. The protocol does not promise this under these faults.`;
-}
-
 function kept(verdicts: string[], requirements: Beside["requirements"]): string {
   const held = verdicts.filter((verdict) => verdict === "holds").length;
   const open = verdicts.length - held + requirements.filter(({ met }) => met === null).length;
-  if (verdicts.length === 0) return "No check has failed, but the protocol promises nothing under these faults.";
   if (held === 0) return "This run could not check any promise.";
 
   return `✓ ${counted(held, "promise")} kept in this run${open === 0 ? "" : `, ${open} not judged`}`;

@@ -54,11 +54,22 @@ export interface Wording {
 
 /** The data of the report of one run. */
 export interface Report extends Page {
+  origin: Origin;
   moments: Moments;
   /** Present if the run failed and its nodes are not real servers. */
   failure?: Failure;
   small?: Small;
   requests?: Requests;
+}
+
+/** What was tested, in which search, and where a failure has started. */
+export interface Origin {
+  /** Such as `Two-phase commit`. If it is empty, the page takes the name of the protocol. */
+  algorithm: string;
+  /** The result of all runs of the command, such as `19 of 20 runs failed`. Empty for a replay. */
+  search: string;
+  /** The internal invariant that failed first, if a well-known property leads in its place. */
+  firstInvariant: string | null;
 }
 
 /** The faults that a swarm has tried at the requests between services. */

@@ -12,7 +12,7 @@ import { listenToKeys, runHelp } from "./keys";
 import { momentsOf } from "./model/moments";
 import { decode } from "./model/run";
 import { about, truncated } from "./panes/about";
-import { header } from "./panes/header";
+import { header, tabTitle } from "./panes/header";
 import { moments } from "./panes/moments";
 import { story } from "./panes/story";
 import { fromFirstAction, placesIn } from "./sequence/shown";
@@ -20,7 +20,6 @@ import { load } from "../page/load";
 import { page, start } from "../page/start";
 import { tables } from "../page/tables";
 import { mountTip } from "../page/tip";
-import { label } from "../page/words";
 
 start("run", async () => {
   const report = await load<Report>("run", "run", ["splitbrain.page/1"]);
@@ -28,7 +27,7 @@ start("run", async () => {
   const cursor = new Cursor(run);
   if (run.violation !== null) cursor.pinOrGoTo(run.violation);
 
-  document.title = `${label(report.head.scenario, 80)}, seed ${label(report.head.seed)}`;
+  document.title = tabTitle(run, report.origin);
   page().classList.toggle("named", (report.names ?? report.sites) !== undefined);
   mountTip();
 
@@ -50,7 +49,7 @@ function mountRun(cursor: Cursor, report: Report): void {
 
   const help = runHelp();
   const pictures = needsMap(run) ? null : moments(cursor, chosen, report.moments);
-  const opening = header(cursor, tables("small", report.small?.tables), pictures, about(cursor, report.moments), ...truncated(cursor));
+  const opening = header(cursor, report.origin, tables("small", report.small?.tables), pictures, about(cursor, report.moments), ...truncated(cursor));
   const parts = [opening, ...explorer(cursor, report, chosen, help.toggle), story(report.story), help.element];
   page().replaceChildren(...parts.filter((part) => part !== null));
 

@@ -52,7 +52,7 @@ export function mountFailure(cursor: Cursor, report: Report, failure: Failure): 
   const how = fold("How to read the counterexample", ...HOW.map((words) => make("p", {}, words)));
   folds.prepend(...[how, foldedTables, text && fold("The counterexample as text", text)].filter((part) => part !== null));
 
-  const parts = [failureHeader(run, failure), main, otherProperties(failure), replayCommand(run), openTables, folds, whole, help.element];
+  const parts = [failureHeader(run, report.origin, failure), main, otherProperties(run, report.origin, failure), replayCommand(run), openTables, folds, whole, help.element];
   page().classList.add("failed");
   page().replaceChildren(...parts.filter((part) => part !== null));
   keepFitted(main, rows, panel);

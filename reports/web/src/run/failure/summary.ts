@@ -4,22 +4,22 @@ import { command } from "../../page/command";
 import { foreign, make } from "../../page/dom";
 import { label, shown } from "../../page/words";
 import { type Run, violated } from "../model/run";
-import { caveats, isDemonstration, reason, verdictLine } from "../panes/header";
+import type { Origin } from "../format";
+import { caveats, isDemonstration, meaning, reason, verdictLine } from "../panes/header";
 import type { Failure } from "./format";
 
-export function failureHeader(run: Run, { isReduced, size, bugs }: Failure): HTMLElement {
+export function failureHeader(run: Run, origin: Origin, { size, bugs }: Failure): HTMLElement {
   const { head } = run.page;
   const name = shown(head.title || head.scenario, 300);
   const finding = violated(run);
   const [headline, rest] = finding === undefined ? [name, ""] : reason(run, finding);
 
-  const extent = make("p", { class: "size" }, isReduced ? "Shrunk to " : "", foreign(size, 400));
   const planted = bugs.map(({ id, about }) => make("p", { class: "planted" }, "The planted bug ", make("b", {}, label(id, 80)), about === "" ? "" : ": ", foreign(about, 400), "."));
 
   return make(
     "header",
     {},
-    verdictLine(run, extent),
+    verdictLine(run, origin, size),
     make("h1", {}, headline),
     rest === "" ? null : make("p", { class: "lead" }, rest),
     caveats(run),
@@ -28,15 +28,18 @@ export function failureHeader(run: Run, { isReduced, size, bugs }: Failure): HTM
   );
 }
 
-export function otherProperties({ others }: Failure): HTMLElement | null {
-  if (others.length === 0) return null;
+/** What the leading property means, and a line for each other one that failed. */
+export function otherProperties(run: Run, { firstInvariant }: Origin, { others }: Failure): HTMLElement {
+  const lead = violated(run);
+  const explained = lead === undefined ? null : make("li", { class: "meaning" }, make("b", { class: "fails" }, "✗ "), ...meaning(run, lead));
 
   const lines = others.map(({ property, why }) => {
     const name = make("b", { class: "fails" }, `✗ ${label(property, 80)}`);
-    return make("li", { title: shown(why, 1000) }, name, why === "" ? " also fails" : " also fails: ", foreign(why, 1000));
+    const verb = property === firstInvariant ? " failed first" : " also fails";
+    return make("li", { title: shown(why, 1000) }, name, verb, why === "" ? "" : ": ", foreign(why, 1000));
   });
 
-  return make("ul", { class: "others" }, ...lines);
+  return make("ul", { class: "others" }, explained, ...lines);
 }
 
 /** The command that repeats the run. Its options that name planted bugs are marked like the bugs. */

@@ -8,7 +8,7 @@ import { placeOf } from "../model/run";
 import { placeAt, placeOfStep } from "../model/steps";
 import { button, fold, make } from "../../page/dom";
 import { verdictSign } from "../../page/verdicts";
-import { count, counted, exactly, label, moment, shown, span, tail } from "../../page/words";
+import { count, counted, exactly, label, moment, shown, span } from "../../page/words";
 
 const HOW = [
   "This report shows one simulated run of a distributed system: nodes exchange messages, clients send requests, and faults occur. All times are simulated times. The same scenario and seed always give the same run, so the command above repeats it exactly.",
@@ -32,7 +32,7 @@ export function about(cursor: Cursor, { causes, events, more }: Moments): HTMLEl
   const all = events.length === 0 ? null : fold(more === 0 ? counted(events.length, "event") : `The first ${count(events.length)} of ${count(events.length + more)} events`, eventList(cursor, events));
   const steps = causes.map((cause) => ({ ...cause, place: placeOfStep(cursor.run.steps, cause.step) }));
   const story = steps.length < 2 ? null : fold(`All ${count(steps.length)} steps of the failure`, eventList(cursor, steps));
-  const run = fold(`About this run: ${tail(head.scenario, 60)}, seed ${label(head.seed)}`, facts(cursor), settings(head.settings));
+  const run = fold("About this run", facts(cursor), settings(head.settings));
   return make("div", { class: "folds" }, story, ...found, all, run, fold("How to read this report", ...HOW.map((words) => make("p", {}, words))));
 }
 

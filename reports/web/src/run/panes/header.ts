@@ -1,6 +1,6 @@
 // The opening of the page: what happened in one sentence, and the command that repeats the run.
 
-import type { Finding } from "../format";
+import type { Finding, Origin } from "../format";
 import type { Cursor } from "../cursor";
 import { sentence } from "../describe";
 import { type Run, violated } from "../model/run";
@@ -23,7 +23,7 @@ const HEADLINE = 130;
 const MOST_KINDS = 4;
 
 /** `more` follows the sentence and the command. */
-export function header(cursor: Cursor, ...more: (HTMLElement | null)[]): HTMLElement {
+export function header(cursor: Cursor, origin: Origin, ...more: (HTMLElement | null)[]): HTMLElement {
   const { run } = cursor;
   const { head } = run.page;
   const broken = violated(run);
@@ -35,23 +35,35 @@ export function header(cursor: Cursor, ...more: (HTMLElement | null)[]): HTMLEle
   return make(
     "header",
     {},
-    verdictLine(run),
+    verdictLine(run, origin),
     make("h1", {}, title),
     caveats(run),
     rest === "" ? null : make("p", { class: "lead" }, rest),
+    broken === undefined ? null : make("p", { class: "quiet meaning" }, ...meaning(run, broken)),
     head.planted.length === 0 ? null : make("p", { class: "quiet planted" }, "Bugs planted in this run: ", foreign(head.planted.join(", "), 300), "."),
     command(head.reproduce, "repeats this run", "Repeat this run:"),
     ...more,
   );
 }
 
-/** The verdict, the property that failed, and the switch of the theme. */
-export function verdictLine(run: Run, note: HTMLElement | null = null): HTMLElement {
-  const broken = violated(run);
-  const property = broken === undefined ? null : meaning(broken, run.page.head.verdict === "broken");
+/** The verdict, what was tested and in which search, and the switch of the theme. `size` describes this run. */
+export function verdictLine(run: Run, origin: Origin, size = ""): HTMLElement {
+  const details = [origin.search, size].filter((words) => words !== "").flatMap((words) => [" · ", foreign(words, 400)]);
+  const tested = make("p", { class: "quiet" }, make("b", {}, algorithm(run, origin)), ...details);
   const theme = button("Light or dark", "Switch between light and dark", toggleTheme);
 
-  return make("div", { class: "verdictline" }, verdict(run), property, note, theme);
+  return make("div", { class: "verdictline" }, verdict(run), tested, theme);
+}
+
+/** The title of the tab: what was tested, and what happened. */
+export function tabTitle(run: Run, origin: Origin): string {
+  const broken = violated(run);
+  const what = broken === undefined ? run.page.head.title : reason(run, broken)[0];
+  return what === "" ? algorithm(run, origin) : `${algorithm(run, origin)}: ${label(what, HEADLINE)}`;
+}
+
+function algorithm(run: Run, origin: Origin): string {
+  return label(origin.algorithm || run.page.head.protocol, 80);
 }
 
 /** What limits the worth of the verdict. */
@@ -79,8 +91,9 @@ function failsAsExpected({ page, expected }: Run): boolean {
 }
 
 /** The property that failed, and what it means. Beside the verdict "Holds", its name alone would mislead. */
-function meaning({ property, about }: Finding, isBroken: boolean): HTMLElement {
-  return make("p", { class: "quiet" }, make("b", {}, label(property, 80)), about === "" ? " failed" : isBroken ? " means: " : " failed. It means: ", foreign(about, 300));
+export function meaning(run: Run, { property, about }: Finding): (HTMLElement | string)[] {
+  const verb = about === "" ? " failed" : run.page.head.verdict === "broken" ? " means: " : " failed. It means: ";
+  return [make("b", {}, label(property, 80)), verb, foreign(about, 300)];
 }
 
 /** The reason of a failure in its own words: a sentence for the headline, and what follows it. */
@@ -103,7 +116,7 @@ function result({ page, operations }: Run): string {
   const judged = findings.filter((finding) => finding.verdict !== "not-judged").length;
   const ok = operations.ending.reduce((sum, ending) => sum + Number(ending === 0), 0);
   return [
-    faults.length === 0 ? "No fault occurred." : `${counted(faults.length, "fault")} occurred (${named}).`,
+    faults.length === 0 ? "In this run, no fault occurred." : `In this run, ${counted(faults.length, "fault")} occurred (${named}).`,
     judged === 0 ? SENTENCES[head.verdict] : held === judged ? `All ${counted(held, "checked property", "checked properties")} held.` : `${count(held)} of ${counted(judged, "checked property", "checked properties")} held.`,
     operations.length === 0 ? "" : `${count(ok)} of ${counted(operations.length, "operation")} succeeded.`,
   ].filter((words) => words !== "").join(" ");
