@@ -116,7 +116,11 @@ fn each_free_cluster_keeps_its_promises_without_faults() {
         for seed in 1..=5 {
             let run = answer(&json!({ "scenario": scenario, "seed": seed }));
             assert_eq!(run["run"]["head"]["verdict"], "holds", "{name}, seed {seed}");
-            assert_eq!(run["beside"]["not_promised"], Value::Null, "{name}, seed {seed}");
+
+            // Some stores are not linearizable by design. But the network must not cost any protocol a promise.
+            let why = run["beside"]["not_promised"].as_str();
+            let is_by_design = |why: &str| why.ends_with("with these options, even without faults");
+            assert!(why.is_none_or(is_by_design), "{name}, seed {seed}: {why:?}");
         }
     }
 }
@@ -133,6 +137,7 @@ fn a_failure_without_a_promise_gets_the_reason_of_the_terminal() {
 #[test]
 fn a_restarted_service_does_not_seem_to_repeat_its_work() {
     let scenario = r#"
+title      = "A restart after the saga"
 protocol   = "saga"
 nodes      = 5
 duration   = "1s"

@@ -76,14 +76,20 @@ impl Headline {
             if meant(summary).is_empty() { summary.bugs() } else { summary.planted.clone() };
         let bugs = bugs(summary, &planted);
         let room = LONGEST.min(LONGEST_WITH_NAME.saturating_sub(summary.scenario.len()));
-        // Reserve room for the planted bug, because without it the headline would blame the protocol.
-        let parts = [(faults(summary), bugs.len()), (requests(summary), bugs.len()), (bugs, 0)];
-        for (part, reserved) in parts {
-            if text.len() + part.len() + reserved <= room {
+        let as_caveat = |part: &str| part.trim_start_matches([',', ';', ' ']).to_owned();
+        for part in [faults(summary), requests(summary)] {
+            if text.len() + part.len() + bugs.len() <= room {
                 text += &part;
             } else {
-                caveats.push(part.trim_start_matches([',', ';', ' ']).to_owned());
+                caveats.push(as_caveat(&part));
             }
+        }
+
+        // A failure always keeps a single planted bug, because without it the headline would blame the protocol.
+        if text.len() + bugs.len() <= room || summary.seeds.broken > 0 && planted.len() == 1 {
+            text += &bugs;
+        } else {
+            caveats.push(as_caveat(&bugs));
         }
 
         // Add the other caveats. Those of a pass also apply if only `--strict` has failed.

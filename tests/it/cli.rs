@@ -321,7 +321,12 @@ fn the_page_of_a_run_is_the_same_whoever_writes_it() {
     room.run("replay small.toml --seed 1 --report replay.html").ended(0);
     let page = room.read("run.html");
     assert!(page.starts_with("<!doctype html>") && page.len() < 1_000_000, "{}", page.len());
-    assert_eq!(page, room.read("replay.html"));
+
+    // Only `run` knows of the other runs.
+    let mut data = crate::stories::page(&room, "run.html");
+    assert_eq!(data["origin"]["search"], "one of 3 runs");
+    data["origin"]["search"] = "".into();
+    assert_eq!(data, crate::stories::page(&room, "replay.html"));
     room.run("run small.toml --dry-run --report dry.html").refused();
 }
 

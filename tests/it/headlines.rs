@@ -18,6 +18,7 @@ fn a_search_and_its_replay_lead_with_the_well_known_property_and_name_one_seed()
     let found = &said.out;
     assert!(found.contains("runs failed (violation of outcomes-agree and"), "{found}");
     assert!(found.contains("Two-phase commit · the run below is shrunk to 2 nodes"), "{found}");
+    assert!(!found.contains("Note: with the planted bug"), "{found}");
     assert_eq!(format!("{found}{}", said.err).matches("seed ").count(), 1, "{found}");
 
     // The file keeps the name of the property for which it was shrunk.
@@ -67,11 +68,12 @@ fn a_failure_without_a_promise_has_the_same_lead_in_the_verdict_and_in_the_repla
     room.write(
         "wiped.toml",
         r#"
+title    = "All disks are lost"
 protocol = "raft"
 nodes    = 3
 duration = "3s"
 clients  = { count = 2, load = "register" }
-faults   = [{ at = "1s", wipe = "all", for = "100ms" }]
+faults   = [{ at = "1s", crash = { nodes = "all", disk = "wiped" }, for = "100ms" }]
 "#,
     );
 

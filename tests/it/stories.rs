@@ -49,14 +49,14 @@ fn sized_a_story_has_all_that_its_reduction_has_kept_and_leads_each_output() {
         let page = page(&room, "p.html");
         let file = page["head"]["scenario"].as_str().unwrap();
 
-        // The search, its page, the replay and a run of the reduced file start with one property.
+        // The file is that of the first violation. Its page, its replay and its run start with one property.
         let property = page["findings"][0]["property"].as_str().unwrap();
         let first =
             found["broken"].as_array().unwrap().iter().find(|found| found["promised"] == true);
-        assert_eq!(first.unwrap()["property"], property);
+        assert!(file.contains(first.unwrap()["property"].as_str().unwrap()), "{file}");
         for command in ["replay last".to_owned(), format!("run {file}")] {
             let text = room.run(&command).ended(1).out;
-            let leads = |line: &str| line.starts_with(&format!("{property} failed in"));
+            let leads = |line: &str| line.starts_with(&format!("{property} failed at"));
             assert!(text.lines().take(6).any(leads), "{text}");
         }
 

@@ -426,7 +426,7 @@ fn a_report_names_the_required_failure_before_those_that_do_not_count() {
         scenario,
         1,
         &[
-            "failed (violation of leaders-agree) T leaders-agree failed in seed 0",
+            "failed (violation of leaders-agree) Bully · T leaders-agree failed in seed 0",
             "Note: leaders-agree failed, which `expect.holds` requires. Note: ",
         ],
     );

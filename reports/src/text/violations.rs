@@ -33,8 +33,8 @@ pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&SeedViolation>> {
     groups
 }
 
-/// Lists the properties that have failed in another way than the story shows. What clients can see comes first. It names
-/// no seeds, so that the only seed of the report is the one to replay.
+/// Lists the properties that have failed in another way than the story shows. What clients can see comes first.
+/// It names no seeds, so that the only seed of the report is the one to replay.
 pub(crate) fn in_lines(summary: &Summary, layout: Layout) -> String {
     let groups = fingerprints(summary);
     let mut firsts: Vec<&SeedViolation> = Vec::new();
@@ -49,12 +49,14 @@ pub(crate) fn in_lines(summary: &Summary, layout: Layout) -> String {
 
     // The story of a shrunk run lists its own violations. The reasons from other runs would only distract from them.
     if let Some(reduced) = &summary.reduced {
-        let names = Vec::from_iter(firsts.iter().map(|other| match &other.property {
-            name if *name == shown.property || *name == reduced.property => {
-                format!("{} in another way", named(name))
+        let mut names = Vec::new();
+        for SeedViolation { property, .. } in firsts {
+            if *property == shown.property {
+                names.push(format!("{} (in another way)", named(property)));
+            } else if *property != reduced.property {
+                names.push(named(property));
             }
-            name => named(name),
-        }));
+        }
         if names.is_empty() {
             return String::new();
         }

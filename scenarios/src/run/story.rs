@@ -106,7 +106,8 @@ impl Runner<'_> {
                 continue;
             }
             let value = value.to_string();
-            options.push(if value.len() <= LONGEST { format!("{key} = {value}") } else { key });
+            let value = if value.len() <= LONGEST { &value } else { "…" };
+            options.push(format!("{key} = {value}"));
         }
         options
     }

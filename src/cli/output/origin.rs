@@ -43,5 +43,5 @@ pub fn size(runner: &Runner<'_>, case: &Case<'_>, trace: &Trace, is_verbose: boo
     }
 
     let options = runner.changed_options(case);
-    if options.is_empty() { size } else { format!("{size}; {}", options.join(", ")) }
+    if options.is_empty() { size } else { format!("{size}; options: {}", options.join(", ")) }
 }

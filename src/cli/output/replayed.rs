@@ -4,6 +4,7 @@ use crate::cli::output::dry_run::profile;
 use crate::cli::output::single_run::One;
 use crate::cli::output::{invocation, origin};
 use crate::failures::story::about_property;
+use reports::words::fill;
 use reports::{Layout, story};
 use scenarios::tally;
 use sim_core::judge::{Source, State};
@@ -28,20 +29,20 @@ impl Replayed<'_> {
     pub fn text(&self, layout: Layout) -> String {
         let One { runner, outcome, trace, .. } = self.run;
 
-        // The file of a shrunk run has its own seed, so its size says more.
-        let which = match story::lead(outcome, trace) {
-            Some(_) if trace.details.is_reduced => {
-                origin::size(runner, self.run.case, trace, self.is_verbose)
-            }
-            _ => format!("seed {}", outcome.seed),
-        };
-        let head = format!(
-            "{} · {} · {which} · {} steps · digest {}\n",
+        // The seed of a shrunk run is part of its file, and means nothing in the original scenario.
+        let is_shrunk = trace.details.is_reduced && story::lead(outcome, trace).is_some();
+        let seed = if is_shrunk { String::new() } else { format!(" · seed {}", outcome.seed) };
+        let mut head = format!(
+            "{} · {}{seed} · {} steps · digest {}\n",
             runner.name,
             origin::algorithm(runner),
             reports::words::count(outcome.steps),
             scenarios::failure::hex(outcome.digest)
         );
+        if is_shrunk {
+            let size = origin::size(runner, self.run.case, trace, self.is_verbose);
+            head += &(fill(&format!("This run has {size}."), layout.width, 2) + "\n");
+        }
 
         let has_other =
             runner.failures(outcome).iter().any(|finding| finding.verdict == Verdict::Broken);

@@ -213,7 +213,7 @@ fn mark_first_as_last(store: &FailureStore<'_>, summary: &Summary, reduced: &[Sm
     }
 }
 
-/// Writes the story of each kind of failure to its file. Returns those to print: the leading one, or all with `--verbose`.
+/// Writes the story of each kind of failure to its file. Returns the leading one to print, or all with `--verbose`.
 fn stories(
     app: &App,
     store: &FailureStore<'_>,

@@ -31,7 +31,7 @@ export function failureHeader(run: Run, origin: Origin, { size, bugs }: Failure)
 /** What the leading property means, and a line for each other one that failed. */
 export function otherProperties(run: Run, { firstInvariant }: Origin, { others }: Failure): HTMLElement {
   const lead = violated(run);
-  const explained = lead === undefined ? null : make("li", { class: "meaning" }, make("b", { class: "fails" }, "✗ "), ...meaning(run, lead));
+  const explained = lead === undefined ? null : make("li", { class: "meaning" }, make("b", {}, "✗ "), ...meaning(run, lead));
 
   const lines = others.map(({ property, why }) => {
     const name = make("b", { class: "fails" }, `✗ ${label(property, 80)}`);
