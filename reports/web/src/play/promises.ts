@@ -40,6 +40,7 @@ export function promises(session: Session): { element: HTMLElement; render: (vie
     const { requirements, isPart, not_promised } = session.scene;
     const missed = first === undefined ? requirements.find(({ met }) => met === false) : undefined;
     const excused = isPart || first !== undefined ? [] : violations(run, false);
+    const why = not_promised === null ? null : shown(not_promised.replaceAll("`", ""), 400);
     element.classList.toggle("broken", isBroken || missed !== undefined || excused.length > 0);
     go.hidden = first === undefined && excused.length === 0;
 
@@ -47,8 +48,8 @@ export function promises(session: Session): { element: HTMLElement; render: (vie
     else if (isPart) setText(words, "Checking the promises …");
     else if (first !== undefined) setText(words, `At ${moment(first.at)}, a promise will be broken.`);
     else if (missed !== undefined) setText(words, `✗ This run does not meet an expectation of the scenario: ${shown(missed.name, 120)}${missed.why === "" ? "" : ` (${shown(missed.why, 160)})`}`);
-    else if (excused.length > 0) setText(words, `✗ ${shown(not_promised ?? `${excused[0]!.property} failed`, 400)}.`);
-    else if (not_promised !== null) setText(words, `No check has failed, but ${shown(not_promised, 400)}.`);
+    else if (excused.length > 0) setText(words, `✗ ${why ?? `${label(excused[0]!.property, 60)} failed`}.`);
+    else if (why !== null) setText(words, `No check has failed, but ${why}.`);
     else setText(words, kept(run.page.findings.filter((finding) => finding.promised).map((finding) => finding.verdict), requirements));
   };
 
