@@ -23,7 +23,7 @@ use crate::layout::Layout;
 use crate::words::{self, count, counted, cut, instant, width, wrap};
 use results::stored_text;
 use results::summary::SeedViolation;
-use results::trace::{Highlight, Trace, TraceEffect, TraceStep};
+use results::trace::{Highlight, Topic, Trace, TraceEffect, TraceOperation, TraceStep};
 use results::{CompactSort, NodeId, Time};
 use std::fmt::Write;
 
@@ -276,17 +276,21 @@ pub(crate) fn operations(violation: &SeedViolation, trace: &Trace, layout: Layou
         named.append(&mut others);
     }
 
-    let mut out = String::new();
+    let mut rows = Vec::new();
     for request in named.iter().take(MAX_OPERATIONS) {
         let (begun, ended) = start_and_end(trace, request);
         let Some((at, op)) = begun else { continue };
         let end = ended.map_or("never ended".to_owned(), |(at, how): (Time, &str)| {
-            format!("{}  result: {how}", instant(at))
+            format!("{}  result: {}", instant(at), in_words(trace, Topic::Response, request, how))
         });
-        let text = format!("{request} {op}");
-        let op = crate::steps::phrases::wish(trace, &text).unwrap_or(op);
+        rows.push((request, cut(in_words(trace, Topic::Request, request, op), 40), at, end));
+    }
+
+    let widest = rows.iter().map(|(_, op, ..)| width(op)).fold(26, usize::max);
+    let mut out = String::new();
+    for (request, op, at, end) in rows {
         let line =
-            format!("  {request:<8} {}  {:>9} to {end}", words::pad(&cut(op, 36), 26), instant(at));
+            format!("  {request:<8} {}  {:>9} to {end}", words::pad(&op, widest), instant(at));
         let _ = writeln!(out, "{}", cut(&line, layout.width));
     }
 
@@ -294,6 +298,11 @@ pub(crate) fn operations(violation: &SeedViolation, trace: &Trace, layout: Layou
         let _ = writeln!(out, "  and {} more", named.len() - MAX_OPERATIONS);
     }
     out
+}
+
+/// What a request asks for or returns, in the words of its service if that has any.
+fn in_words<'a>(trace: &'a Trace, topic: Topic, request: &str, text: &'a str) -> &'a str {
+    trace.details.narration.phrase(topic, &format!("{request} {text}")).unwrap_or(text)
 }
 
 /// When a request started and what it asked for, and when it ended and with which result.
@@ -335,11 +344,15 @@ fn order(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
     ordered.compact_sort_by_key(|(point, operation)| (*point, operation.invoked));
 
     let left_out = ordered.len().saturating_sub(MAX_ORDERED);
-    let last = ordered[left_out..].iter().map(|(_, operation)| match operation.reply.as_str() {
-        "" | "done" => format!("{} {}", operation.id, operation.op),
-        reply => format!("{} {} = {reply}", operation.id, operation.op),
-    });
-    let last: Vec<String> = last.collect();
+    let mut last = Vec::new();
+    for (_, TraceOperation { id, op, reply, .. }) in &ordered[left_out..] {
+        let request = id.to_string();
+        let op = in_words(trace, Topic::Request, &request, op);
+        last.push(match in_words(trace, Topic::Response, &request, reply) {
+            "" | "done" => format!("{id} {op}"),
+            reply => format!("{id} {op} = {reply}"),
+        });
+    }
     if last.is_empty() {
         return String::new();
     }

@@ -69,7 +69,7 @@ fn sized_a_story_has_all_that_its_reduction_has_kept_and_leads_each_output() {
 
         for message in list("messages") {
             let (from, _) = message["link"].as_str().unwrap().split_once('>').unwrap();
-            let marks = ["lost]", "late]", "duplicated]", "damaged]", "again]"];
+            let marks = [" is lost", " late", " duplicated", " is damaged"];
             let shows =
                 |text: &str| text.starts_with(from) && marks.iter().any(|mark| text.contains(mark));
             assert!(steps(&page).iter().map(caption).any(shows), "{search}: {message}");
@@ -115,7 +115,7 @@ fn the_page_has_the_states_the_logs_and_the_disks_of_the_engine() {
     let timeout =
         steps(&page).iter().find(|step| caption(step).starts_with("n2 times out")).unwrap();
     let disk = &timeout["node"]["disk"]["before"];
-    assert!(disk["newest"].as_array().unwrap().contains(&json!("term 5 no vote")), "{disk}");
+    assert!(disk["newest"].as_array().unwrap().contains(&json!("term 5 without a vote")), "{disk}");
     assert_eq!(disk["unsynced"], json!([]));
 
     // The crash has no length, but its node is down in its step.
@@ -168,7 +168,66 @@ fn a_long_story_keeps_the_retry_of_a_late_request() {
 
     let page = page(&room, "p.html");
     let mut captions = steps(&page).iter().map(caption);
-    for part in ["late]", "n1 times out (resend)", "n2 gets n1's late command"] {
+    for part in ["ms late", "n1 gets no reply in time", "n2 gets n1's late command"] {
         assert!(captions.any(|text| text.contains(part)), "{part}");
     }
+}
+
+/// The page of the shrunk failure of a planted bug.
+fn shrunk(search: &str) -> Value {
+    let room = Room::new();
+    room.run(&format!("fuzz {search} --seeds 12 --report p.html")).ended(1);
+    page(&room, "p.html")
+}
+
+#[test]
+fn a_node_that_gives_up_says_why_after_the_messages_that_it_has_lost() {
+    let room = room_with(include_str!("stories/gives-up.toml"));
+    let text = room.run("run run.toml").ended(1).out;
+    insta::assert_snapshot!(text.split("\nOperations").next().unwrap());
+}
+
+#[test]
+fn a_small_run_shows_what_a_node_drops_and_what_a_crashed_one_has_stored() {
+    let room = room_with(
+        r#"protocol = "ring"
+           nodes = 3
+           seeds = 1
+           ring.algorithm = "chang-roberts"
+           network.delay = "5ms"
+           faults = [{ at = "1s", timeout = "n3" }, { at = "1.002s", crash = "n3", for = "forever" }]"#,
+    );
+    let text = room.run("run run.toml").ended(0).out;
+    assert!(text.contains("drops the candidate n3, because it has gone around"), "{text}");
+
+    let room = room_with(
+        r#"protocol = "2pc"
+           seeds = 1
+           operations = [{ at = "100ms", do = "transfer 1 2 50 @ n1" }]
+           faults = [{ on = { event = "sends decision", before = true }, crash = "n1", for = "1s" }]"#,
+    );
+    let run = room.run("run run.toml --format json").ended(0).json();
+    let coordinator = run["small-run"]["states"][0]["nodes"][0].as_str().unwrap();
+    assert!(coordinator.ends_with("the commit record of 1.1"), "{coordinator}");
+}
+
+#[test]
+fn a_lost_vote_is_shown_without_the_replication_that_follows_it() {
+    let page = shrunk("raft --bug vote-not-persisted");
+    let captions = Vec::from_iter(steps(&page).iter().map(caption));
+    assert!(captions.iter().any(|text| text.contains("votes for") && text.contains("without a vote")), "{captions:?}");
+    assert!(captions.last().unwrap().ends_with("→ none"), "{captions:?}");
+
+    let arrows = page["failure"]["arrows"].as_array().unwrap();
+    assert!(arrows.iter().all(|arrow| !arrow["kind"].as_str().unwrap().starts_with("append")), "{captions:?}");
+}
+
+#[test]
+fn a_response_that_leaves_before_its_fsync_is_marked_whatever_the_violation_says() {
+    let page = shrunk("2pc --bug reply-before-decision");
+    let why = page["findings"][0]["why"].as_str().unwrap();
+    assert!(!why.contains("disk") && !why.contains("sync"), "{why}");
+
+    let last = caption(steps(&page).last().unwrap());
+    assert!(last.ends_with("before the fsync of the commit record of 1.1"), "{last}");
 }

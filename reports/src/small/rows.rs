@@ -8,7 +8,7 @@ use crate::words::{counted, cut, join};
 use results::fault::Role;
 use results::outcome::{Outcome, Verdict};
 use results::stored_text;
-use results::trace::{Arrow, DeedKind, LogEntry, Trace, TraceCause, TraceEffect, TraceStep};
+use results::trace::{Arrow, DeedKind, LogEntry, Topic, Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
 
 /// A diagram has at most this many rows.
@@ -43,6 +43,8 @@ pub(crate) struct Row {
     /// The nodes that are down.
     pub down: Vec<NodeId>,
     pub kind: &'static str,
+    /// The message as the trace has it. Its words may leave out what distinguishes it from an earlier one.
+    text: String,
     /// Whether the event is only a timeout.
     is_routine: bool,
     /// How often the same happens again, and when for the last time.
@@ -65,7 +67,7 @@ impl Row {
         let is_lost = self.to.iter().all(|(_, arrives)| !arrives);
         self.is_routine
             && (self.node, &self.to, self.kind) == (earlier.node, &earlier.to, earlier.kind)
-            && (self.message == earlier.message
+            && ((&self.message, &self.text) == (&earlier.message, &earlier.text)
                 || is_lost && !self.event.is_empty() && self.event == earlier.event)
     }
 }
@@ -226,6 +228,7 @@ fn of_step(
                 message,
                 to: vec![to],
                 kind: arrow.kind,
+                text: arrow.text.clone(),
                 is_routine: true,
                 ..Row::default()
             }),
@@ -269,7 +272,11 @@ fn of_step(
 fn message(trace: &Trace, arrow: &Arrow, late: Span) -> String {
     let text = match arrow.from.is_client() || arrow.to.is_client() {
         true => plain(&arrow.text).into_owned(),
-        false => debug_text::message(arrow.kind, &arrow.text),
+        false => match trace.details.narration.phrase(Topic::Message, &arrow.text) {
+            Some("") => arrow.kind.to_owned(),
+            Some(words) => format!("{}: {words}", arrow.kind),
+            None => debug_text::message(arrow.kind, &arrow.text),
+        },
     };
     let remark = match arrow.received {
         None if arrow.is_false => " (withheld)".to_owned(),

@@ -1,7 +1,7 @@
 //! The step that caused another one: through a message, a timer or a sync.
 
-use results::NodeId;
 use results::trace::{Trace, TraceCause, TraceEffect};
+use results::{Fact, NodeId};
 use std::collections::BTreeMap;
 
 /// The steps of each node, in a trace or in the beginning of one.
@@ -58,11 +58,12 @@ impl<'a> Senders<'a> {
 
     /// Returns the place of the step that has asked for the sync that ends at `place`.
     fn origin_of_sync(&self, node: NodeId, place: usize) -> usize {
-        // Use the recorded origin of an effect. A claim matters more than the messages that have waited with it.
+        // Use the recorded origin of an effect. A claim matters more than the messages and repeated responses that have
+        // waited with it.
         if let Some(origins) = self.origins.get(&place) {
             let effects = &self.trace.steps[place].effects;
-            let claim =
-                effects.iter().rposition(|effect| matches!(effect, TraceEffect::Claim { .. }));
+            let is_news = |effect: &TraceEffect| matches!(effect, TraceEffect::Claim { fact } if !matches!(fact, Fact::Deduplicates { .. }));
+            let claim = effects.iter().rposition(is_news);
             if let Some(origin) = claim.and_then(|claim| origins.get(claim)).or(origins.first()) {
                 return *origin;
             }

@@ -2,6 +2,7 @@
 
 use super::causal_past::{Part, Row};
 use crate::steps::acts::{Acts, Delivery, is_copy};
+use crate::steps::phrases;
 use results::trace::TraceCause;
 use results::{NodeId, Span};
 use serde::Serialize;
@@ -61,7 +62,12 @@ pub(crate) fn between<'a>(acts: &Acts<'a>, rows: &[Row], columns: &[NodeId]) -> 
 
         for message in main_messages(acts, rows, row) {
             if columns.contains(&message.to) && !is_received_by_row(&message, rows) {
-                arrows.extend(outgoing(acts, rows, index, message));
+                // An ordinary message that arrives behind other rows, in a step that is left out, would only cross them.
+                let is_clutter =
+                    |arrow: &Arrow<'_>| arrow.is_overtaken && arrow.fate == Fate::Arrives;
+                arrows.extend(
+                    outgoing(acts, rows, index, message).filter(|arrow| !is_clutter(arrow)),
+                );
             }
         }
     }
@@ -161,7 +167,7 @@ pub(crate) fn main_messages<'a>(acts: &Acts<'a>, rows: &[Row], row: &Row) -> Vec
             message.is_listed,
             message.forged.is_some(),
             changes,
-            message.text.len(),
+            phrases::content(acts.trace, message.kind, message.text).len(),
         )
     };
 

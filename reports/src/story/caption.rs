@@ -58,13 +58,17 @@ impl<'a> Captions<'a> {
         if deeds.is_empty() || row.is_undone {
             clauses.extend(self.writes(row));
         }
-        let has_result = !deeds.is_empty() || !clauses.is_empty();
+        let has_deeds = !deeds.is_empty();
+        let has_result = has_deeds || !clauses.is_empty();
         clauses.splice(..0, deeds);
         clauses.extend(self.slow_sync(row));
 
-        // The words of a protocol imply most messages, and the diagram draws them.
+        // The words of a protocol imply its messages, and the diagram draws them. A fact alone does not say enough about
+        // the last step, in which any message may be the violation.
+        let has_words = self.acts.trace.details.narration.deeds_of(row.origin).count() > 0;
+        let is_last = row.step == self.acts.end;
         let implies_messages =
-            has_result && self.acts.trace.details.narration.deeds_of(row.origin).count() > 0;
+            has_deeds && is_narrated(self.acts.trace, node) && (has_words || !is_last);
         let sends = self.sends(node, row, !implies_messages);
         let place = if answers_first(row) { 0 } else { clauses.len() };
         clauses.splice(place..place, sends);
@@ -74,7 +78,8 @@ impl<'a> Captions<'a> {
         if clauses.is_empty() && changes.is_empty() {
             clauses.extend(self.inaction(row));
         }
-        clauses.splice(..0, self.cause(node, index, lives, has_result));
+        let cause = self.cause(node, index, lives, &clauses.join(", "));
+        clauses.splice(..0, cause);
 
         let mut text = format!("{node} {}", sentence(&clauses));
         if row.repeats > 1 {
@@ -136,23 +141,23 @@ impl<'a> Captions<'a> {
             }
         }
         let what = if written.is_empty() { "its disk".to_owned() } else { records(&written) };
-        format!("{node} finishes the fsync of {what}, so what it did since then takes effect")
+        format!("{node} finishes the fsync of {what}, so that step takes effect")
     }
 
-    /// What has made the node act. None if the rest of the caption says enough.
-    fn cause(&self, node: NodeId, index: usize, lives: &Lives, has_result: bool) -> Option<String> {
+    /// What has made the node act. None if the `rest` of the caption says enough.
+    fn cause(&self, node: NodeId, index: usize, lives: &Lives, rest: &str) -> Option<String> {
         let row = &self.rows[index];
         let has_operation = row.whole.effects.iter().any(|effect| client_act(effect).is_some());
         Some(match &row.whole.cause {
             TraceCause::Boot if lives.knows(node) && row.whole.at.0 > 0 => "restarts".to_owned(),
-            TraceCause::Boot if has_result => return None,
+            TraceCause::Boot if !rest.is_empty() => return None,
             TraceCause::Boot => "starts".to_owned(),
             _ if node.is_client() && has_operation => return None,
             _ if self.acts.is_wake_up(row.origin) => "wakes up".to_owned(),
             TraceCause::Timer { text } => return phrases::timeout(self.acts.trace, text),
             TraceCause::Synced => "finishes an fsync".to_owned(),
             TraceCause::Killed => "is killed".to_owned(),
-            _ => return self.receipt(node, index),
+            _ => return self.receipt(node, index, rest),
         })
     }
 
@@ -213,11 +218,10 @@ impl<'a> Captions<'a> {
     /// The writes that a crash could still lose when something of this row leaves its node. What waits for a sync
     /// leaves in a later step, after all earlier writes are safe.
     fn unsynced(&self, node: NodeId, row: &Row) -> Option<String> {
-        let mut early = self.acts.sent_in_step(row.origin).into_iter();
-        let first = early.find(|message| message.to != node)?;
-        let disk =
-            Disk::after(self.acts, node, row.origin).filter(|disk| !disk.unsynced.is_empty())?;
-        Some(format!("its {} leaves before the fsync of {}", first.name(), records(&disk.unsynced)))
+        let sends = self.acts.sent_in_step(row.origin).iter().any(|message| message.to != node);
+        let disk = Disk::after(self.acts, node, row.origin)
+            .filter(|disk| sends && !disk.unsynced.is_empty())?;
+        Some(format!("it sends before the fsync of {}", records(&disk.unsynced)))
     }
 
     /// A long wait between the start of an act and its effects.
@@ -287,13 +291,14 @@ fn answers_first(row: &Row) -> bool {
         && facts(&row.whole).all(|fact| !matches!(fact, Fact::Deduplicates { .. }))
 }
 
-/// The last two of these records.
+/// Names two records, or the last of more.
 pub(crate) fn records(all: &[String]) -> String {
     match all {
-        [earlier @ .., _, last] if !earlier.is_empty() => {
-            format!("{last} and {}", counted(earlier.len() as u64 + 1, "earlier record"))
+        [first, last] if first != last => format!("{first} and {last}"),
+        [earlier @ .., last] if !earlier.is_empty() => {
+            format!("{last} and {}", counted(earlier.len() as u64, "earlier record"))
         }
-        few => join(few),
+        _ => all.concat(),
     }
 }
 

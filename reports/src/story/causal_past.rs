@@ -150,6 +150,7 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     past.weigh_losses();
     past.weigh_restarts();
     past.weigh_refusals();
+    past.weigh_unwritten_change();
     past.forget_early_roles();
 
     // In a reduced run, almost everything plays a part, so also weigh harmed messages and changes of state.
@@ -352,10 +353,12 @@ impl<'a> Past<'a> {
             return self.chain(end, Weight::Chain);
         }
 
-        // One sync can release the effects of several acts, and each of them may be the violation.
+        // One sync can release the effects of several acts, and each that has changed the node may be the violation.
         self.chain(end, Weight::Violation);
         for act in self.acts.senders.origins(end) {
-            self.weigh(*act, Weight::Chain);
+            if self.is_change(*act) {
+                self.weigh(*act, Weight::Chain);
+            }
         }
 
         for rival in self.rivals(end) {

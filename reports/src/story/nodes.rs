@@ -175,6 +175,11 @@ fn label(trace: &Trace, steps: &[TraceStep], node: NodeId, lives: &Lives) -> Lab
 fn variables(trace: &Trace, steps: &[TraceStep], node: NodeId, words: Words) -> Vec<String> {
     if words == Words::Captions && is_narrated(trace, node) {
         let all = trace.details.narration.variables_before(node, steps.len());
+
+        // A label already says what a single volatile variable would.
+        if matches!(all, [only] if !only.is_persistent) {
+            return Vec::new();
+        }
         return all
             .iter()
             .map(|variable| format!("{}: {}", variable.name, variable.value))

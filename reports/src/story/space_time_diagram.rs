@@ -163,11 +163,11 @@ impl<'a> Diagram<'a> {
         }
 
         let colour = self.layout.colour;
-        let roles = cut(roles, self.layout.width - TIME - GAP - width(&names));
         let line = if roles.is_empty() {
             colour.paint(NAME, names.trim_end())
         } else {
-            colour.paint(NAME, &names) + &colour.paint(DIM, &roles)
+            let roles = cut(roles, self.layout.width - TIME - GAP - width(&names) - 2);
+            colour.paint(NAME, &names) + &colour.paint(DIM, &format!("({roles})"))
         };
         self.out += &format!("{:TIME$}{:GAP$}{line}\n", "", "");
     }

@@ -100,7 +100,7 @@ for (const width of [1366, 390]) {
       assert.equal(await page.locator(".late .end").count(), 1);
 
       // A broadcast has one name, and a lost message stops before its receiver.
-      assert.deepEqual(await page.$$eval(".kind", (all) => all.map((one) => one.dataset.short)), ["request-vote", "vote (late)"]);
+      assert.deepEqual((await texts(page, ".kind")).map((name) => name.replace(": term 6", "")), ["request-vote", "vote (late)"]);
       assert.ok(middle(await box(page, ".lost .end")) > lanes[0] + 5);
       assert.deepEqual((await texts(page, ".heads bdi")).slice(0, 2), ["follower", "leader"]);
       assert.ok((await pageWidth(page)) <= width);

@@ -147,7 +147,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     assert.deepEqual((await texts(lying, ".arrow text")).map((name) => name.at(-1)).sort().join("").replace("AAB", "ABB"), "ABB");
 
     const saga = await at("saga-undo", 4);
-    assert.deepEqual(await texts(saga, ".node:not(.leader) .role"), ["✓ c1#1 done", "↩ c1#1 undone", "✗ c1#1 refused", ""]);
+    assert.deepEqual(await texts(saga, ".node:not(.leader) .role"), ["✓ 1.1: step 1 done", "↩ 1.1: step 2 undone", "✗ 1.1: step 3 refused", ""]);
 
     // The old leader has an entry of term 1 in a column in which the others have one of term 2.
     const logs = await at("log-repair", 3);

@@ -158,12 +158,7 @@ impl<S: Service> Pbft<S> {
             self.reading_from = self.reading_from.max(undo.seq);
         }
         if !self.bugs.on(Bug::NoTentativeRollback) {
-            narrate!(
-                ctx,
-                Refusal,
-                "undoes number {}, because it has executed it only tentatively",
-                undo.seq
-            );
+            narrate!(ctx, Routine, "undoes its tentative number {}", undo.seq);
             (self.service, self.sessions) = (undo.service, undo.sessions);
         }
         self.serve_reads(ctx);

@@ -141,7 +141,7 @@ pub(super) fn voters(votes: &Votes, vote: Vote, counts: &dyn Fn((View, Digest)) 
 
 fn timer(timer: Timer) -> &'static str {
     match timer {
-        Timer::Request => "times out waiting for a request to be executed",
+        Timer::Request => "times out on a request",
         Timer::ViewChange => "times out waiting for the new view",
         Timer::Status => "checks its progress",
     }

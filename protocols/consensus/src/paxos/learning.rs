@@ -27,7 +27,10 @@ impl Paxos {
         let (counted, value, voter) =
             bugs.counts(self.node.learner.tallies(key), (ballot, value, from));
         let votes = self.node.learner.count(key, counted, value, voter).len();
-        narrate!(ctx, Routine, "counts {votes} of {} acceptors for value {value}", self.node.nodes);
+        if from == self.node.id {
+            narrate!(ctx, Routine, "counts its own vote in ballot {ballot}");
+        }
+        narrate!(ctx, Routine, "has {votes} of {} votes for value {value}", self.node.nodes);
 
         // The value is chosen. A distinguished learner alone gets the votes, so it informs the others.
         if votes >= quorum {

@@ -320,7 +320,7 @@ impl Ring {
         // A follower expects them. The leader may have died during the election, so even the first wait has a limit.
         ctx.cancel_timer(Timer::Heartbeat);
         if is_news {
-            narrate!(ctx, Routine, "follows {leader}");
+            narrate!(ctx, Routine, "follows {leader} (election {epoch})");
             ctx.claim(Fact::Follows { epoch });
         }
         if !self.bugs.on(Bug::RingCoordinatorFromStaleList) {

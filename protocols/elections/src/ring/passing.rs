@@ -74,6 +74,7 @@ impl Ring {
         let token = passed.token.clone();
         let number = passed.number;
         let Some(&to) = self.successors.get(passed.tried) else {
+            narrate!(ctx, Routine, "handles its own message");
             *slot = None;
             return self.on_token(&token, ctx);
         };
@@ -85,6 +86,8 @@ impl Ring {
                 _ => narrate!(ctx, Routine, "skips to {to} with {}", words::passed(&token.says)),
             }
             ctx.send(to, Message::Pass { token, number });
+        } else {
+            narrate!(ctx, Routine, "is now its own successor");
         }
         ctx.set_timer(Timer::Ack(place), self.config.answer);
     }

@@ -4,6 +4,7 @@ use super::design::{Compensation, Design};
 use super::orchestrator::Stage;
 use super::steps::{Sagas, Why};
 use super::{Row, Saga, SagaEnding, SagaId, Style};
+use sim_core::fact::Number;
 use sim_core::trace::{Label, Tone};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -90,19 +91,26 @@ fn orchestrator_label(is_active: bool, newest: Option<(SagaId, Stage)>) -> Label
         Stage::Over(SagaEnding::Completed) => (Tone::Done, "completed"),
         Stage::Over(SagaEnding::Rejected(_)) => (Tone::Refused, "rejected"),
     };
-    Label::new(tone, format_args!("{saga} {words}"))
+    Label::new(tone, format_args!("{} {words}", super::words::saga(saga)))
 }
 
 #[inline(never)]
 fn step_label(saga: SagaId, row: Row, step: u32, design: &Design) -> Label {
-    let (tone, words) = step_state(row, step, design);
-    // Stories and lessons say that a step is undone.
-    let words = if tone == Tone::Undone { "undone" } else { words };
-    Label::new(tone, format_args!("{saga} {words}"))
+    let (tone, words) = step_words(row, step, design);
+    Label::new(tone, format_args!("{}: step {step} {words}", Number(super::number(saga))))
+}
+
+/// The state of a step for people. Scripts have other words for two of these states.
+pub(super) fn step_words(row: Row, step: u32, design: &Design) -> (Tone, &'static str) {
+    match step_state(row, step, design) {
+        (Tone::Undone, _) => (Tone::Undone, "undone"),
+        (tone, _) if row == Row::Declined(Why::Late) => (tone, "given up"),
+        state => state,
+    }
 }
 
 #[inline(never)]
-pub(super) fn step_state(row: Row, step: u32, design: &Design) -> (Tone, &'static str) {
+fn step_state(row: Row, step: u32, design: &Design) -> (Tone, &'static str) {
     let lacks_compensation =
         design.step(step).is_some_and(|own| own.compensation == Compensation::Missing);
 

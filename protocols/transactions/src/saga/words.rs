@@ -3,7 +3,7 @@
 use super::message::{Message, Order, SagaId, Verdict};
 use super::orchestrator::Stage;
 use super::record::{Act, Entry, Lacks, Local, Record, SagaEnding, What};
-use super::show::step_state;
+use super::show::step_words;
 use super::steps::{Sagas, Why};
 use super::{Saga, Timer, number};
 use sim_core::Phrases;
@@ -110,7 +110,7 @@ fn record<S: Sagas>(record: &Record<S>) -> String {
             format!("the release of the locks of {}", self::saga(*saga))
         }
         Record::Over { saga, .. } => format!("the outcome of {}", self::saga(*saga)),
-        Record::Published { .. } => "the removal of an event from the outbox".to_owned(),
+        Record::Published { .. } => "an acknowledgement".to_owned(),
         Record::Dead { .. } => "a dead letter".to_owned(),
         Record::Logged { saga, entry } => format!("the record that {}", self::entry(*saga, entry)),
         Record::Epoch { epoch, holder, .. } => format!("the grant of epoch {epoch} to {holder}"),
@@ -158,7 +158,7 @@ fn variables<S: Sagas>(node: &Saga<S>) -> Vec<Variable> {
     // A step has several rows only if its attempts have different keys. The last one is shown.
     for ((id, number, _), row) in node.host.fence.iter().rev().take(NEWEST).rev() {
         let variable =
-            Variable::persistent(&step(*id, *number), &step_state(*row, *number, &node.design).1);
+            Variable::persistent(&step(*id, *number), &step_words(*row, *number, &node.design).1);
         all.retain(|known| known.name != variable.name);
         all.push(variable);
     }

@@ -397,7 +397,7 @@ impl Participant {
     /// Votes read-only. The transaction now holds all its locks at all participants, so this one may release
     /// its own.
     fn vote_read_only(&mut self, tx: Tx, ctx: &mut Ctx) {
-        narrate!(ctx, Routine, "votes read-only on {tx:?}, and releases its locks");
+        narrate!(ctx, Routine, "votes read-only on {tx:?}, which releases its locks");
         self.branches.remove(&tx);
         self.locks.release(tx);
         self.over.insert(tx, Over::ReadOnly);

@@ -16,7 +16,8 @@ const NAMED: usize = 3;
 
 impl Captions<'_> {
     /// Returns the message that has caused a row. None for a message of a node to itself that its deeds explain.
-    pub(super) fn receipt(&self, node: NodeId, index: usize) -> Option<String> {
+    /// The content is left out if the `rest` of the caption repeats it.
+    pub(super) fn receipt(&self, node: NodeId, index: usize, rest: &str) -> Option<String> {
         let trace = self.acts.trace;
         let row = &self.rows[index];
         let step = &trace.steps[row.origin];
@@ -37,9 +38,13 @@ impl Captions<'_> {
             }
             TraceCause::Message { from, kind, text } => {
                 let whose = if *from == node { "its own".to_owned() } else { format!("{from}'s") };
-                let is_wanted = !how.is_empty() || self.needs_content(node, index);
-                let content = if is_wanted { content(trace, kind, text) } else { String::new() };
-                format!("gets {whose} {how}{kind}{}", in_brackets(&content))
+                let content = content(trace, kind, text);
+                let is_wanted = (!how.is_empty() || self.needs_content(node, index))
+                    && !rest.contains(&content);
+                format!(
+                    "gets {whose} {how}{kind}{}",
+                    in_brackets(if is_wanted { &content } else { "" })
+                )
             }
             TraceCause::Request { text, .. } if self.has_described(text, index) => {
                 format!("gets {how}request {}", id_of(text))
@@ -66,8 +71,12 @@ impl Captions<'_> {
         let Level::At(sender) = arrow.start else { return true };
 
         let is_last = self.rows[index].step == self.acts.end;
-        let is_explained =
-            self.rows[sender].part == Part::Whole && is_narrated(self.acts.trace, node);
+        let trace = self.acts.trace;
+        let sender = &self.rows[sender];
+        let has_words = trace.details.narration.deeds_of(sender.origin).count() > 0;
+        let says_content =
+            sender.part == Part::Whole && (has_words || self.deeds(sender).is_empty());
+        let is_explained = says_content && is_narrated(trace, node);
         is_last || !is_explained || arrow.is_overtaken
     }
 

@@ -1,6 +1,8 @@
 //! Acts that change a node, and acts that only repeat earlier ones. Neither needs any knowledge of the protocol.
 
 use super::{Past, Weight, facts};
+use crate::steps::phrases::is_narrated;
+use crate::steps::variables;
 use results::trace::{TraceCause, TraceEffect};
 use results::{Fact, NodeId, Time};
 
@@ -19,8 +21,9 @@ impl Past<'_> {
         }
 
         // Add its last changes.
-        let changes =
-            self.before(node, self.acts.of_step(self.end)).filter(|act| self.is_change(*act));
+        let changes = self
+            .before(node, self.acts.of_step(self.end))
+            .filter(|act| self.is_visible_change(*act));
         let mut last = Vec::from_iter(changes.take(LAST_CHANGES));
 
         // Add the last step in which it drops or replaces its log, because much can go wrong there.
@@ -57,6 +60,7 @@ impl Past<'_> {
                 && timers.iter().all(|(.., length)| length.is_none())
         };
         receipts.retain(|receipt| *receipt <= self.end && !stops_timer(*receipt));
+        receipts.retain(|receipt| !self.is_change(*receipt) || self.is_visible_change(*receipt));
         receipts
     }
 
@@ -66,7 +70,7 @@ impl Past<'_> {
         for place in 0..=self.end {
             let is_about = self.step(place).node.is_some_and(|node| self.about.contains(&node));
             let is_own = self.acts.peer(place) == self.step(place).node;
-            if is_about && !is_own && self.knows(place) && self.is_change(place) {
+            if is_about && !is_own && self.knows(place) && self.is_visible_change(place) {
                 self.weigh(place, Weight::Change);
             }
         }
@@ -77,6 +81,18 @@ impl Past<'_> {
         let step = self.step(place);
         let writes = step.effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
         step.at > Time::ZERO && (step.state.is_some() || writes)
+    }
+
+    /// Whether a caption has something to say about the change in this step. It has not if a node only updates what it
+    /// knows of others, which is no part of the variables that its protocol names.
+    fn is_visible_change(&self, place: usize) -> bool {
+        let Some(node) = self.step(place).node.filter(|_| self.is_change(place)) else {
+            return false;
+        };
+        !is_narrated(self.trace, node)
+            || self.trace.details.narration.deeds_of(place).count() > 0
+            || facts(&self.acts.whole(place)).next().is_some()
+            || !variables::changes(self.acts, node, place).is_empty()
     }
 
     /// Whether two acts of a node have the same cause, the same kinds of effects, and the same result. Heartbeats

@@ -5,7 +5,7 @@ use super::{Past, Weight};
 use crate::steps::phrases::is_narrated;
 use crate::steps::variables;
 use results::NodeId;
-use results::trace::{DeedKind, TraceCause};
+use results::trace::{DeedKind, TraceCause, TraceEffect};
 
 /// How many of the variables that a restart changes are followed back, and through how many steps.
 const MAX_LOST: usize = 2;
@@ -76,26 +76,60 @@ impl Past<'_> {
         let trace = self.trace;
         let mut known = Vec::new();
         for (place, deed) in trace.details.narration.deeds.iter().rev() {
-            let step = self.step(*place);
-            let Some(node) = step.node else { continue };
-            let is_relevant =
-                deed.kind == DeedKind::Refusal && self.knows(*place) && *place <= self.end;
-            if !is_relevant || known.contains(&(node, &deed.words)) {
+            let Some(node) = self.step(*place).node else { continue };
+            let is_past = *place <= self.end && self.knows(*place);
+            if deed.kind != DeedKind::Refusal || !is_past || known.contains(&&deed.words) {
                 continue;
             }
 
             // A node that gives up at a timeout has waited in vain, so show the last message that it has lost.
-            if matches!(step.cause, TraceCause::Timer { .. }) {
+            if matches!(self.step(*place).cause, TraceCause::Timer { .. }) {
                 self.weigh(*place, Weight::Subject);
                 self.weigh_last_loss(node, *place);
-            } else {
+            } else if self.refuses_main_line(*place) {
                 self.weigh(*place, Weight::Role);
+            } else {
+                continue;
             }
 
-            known.push((node, &deed.words));
+            known.push(&deed.words);
             if known.len() == MAX_REFUSALS {
                 return;
             }
+        }
+    }
+
+    /// Whether a refusal stops a message that leads to the violation, or may be why something has failed to happen. Most
+    /// other refusals are those of a rival in an election, which changes nothing.
+    fn refuses_main_line(&self, refusal: usize) -> bool {
+        let weight = self.sender(refusal).and_then(|(sender, _)| self.weights.get(&sender));
+        let is_stall = self.weights.get(&self.acts.of_step(self.end)) != Some(&Weight::Violation);
+        is_stall || weight.is_some_and(|weight| *weight <= Weight::Chain)
+    }
+
+    /// Weighs the last step in which a node of the counterexample changes persistent state without a write. No correct
+    /// step does that.
+    pub(super) fn weigh_unwritten_change(&mut self) {
+        let is_unwritten = |node: NodeId, place: usize| {
+            let step = self.step(place);
+            let writes =
+                step.effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
+            let is_candidate = place <= self.end && step.cause != TraceCause::Boot && !writes;
+            is_candidate
+                && variables::changes(self.acts, node, place)
+                    .iter()
+                    .any(|change| change.is_persistent)
+        };
+
+        let mut last = None;
+        for node in &self.about {
+            let places =
+                self.trace.details.narration.changes(*node).iter().map(|(place, _)| *place);
+            last = last
+                .max(places.rev().take(MAX_STEPS_BACK).find(|place| is_unwritten(*node, *place)));
+        }
+        if let Some(place) = last {
+            self.weigh(place, Weight::Subject);
         }
     }
 

@@ -1,135 +1,151 @@
 // The arrows of a counterexample. Each slopes from the row that sends its message to the row that receives it.
-// Each row draws its own piece of an arrow, in percent, so rows can stretch and paper can break between them.
+// Each row draws its own piece of an arrow, in percent, so the pieces still meet when paper changes the rows' heights.
 
 import { make } from "../../page/dom";
 import { cross, draw, textWidth } from "../../page/svg";
 import { label } from "../../page/words";
 import type { Arrow } from "./format";
+import { position } from "./lanes";
 
-/** A point of the diagram: `x` in percent of its width, and `y` in half rows from its top. */
+/** In pixels, from the top left corner of the first row. */
 interface Point {
   x: number;
   y: number;
 }
 
-/** An arrow with its geometry. Only one of the arrows of a broadcast has a name. */
-export interface Course {
+interface Line {
   arrow: Arrow;
   start: Point;
   end: Point;
-  name: (Point & { short: string; long: string }) | null;
+}
+
+/** The drawing of a row, and where it is. */
+interface Row {
+  element: HTMLElement;
+  top: number;
+  height: number;
 }
 
 const NAME_SIZE = 12;
+/** A name says what its message contains only if it then has at most this many characters. */
+const LONGEST_NAME = 24;
+/** The places on an arrow that its name may take, the best first. */
+const NAME_PLACES = [0.5, 0.38, 0.62, 0.27, 0.73];
 /** A message that does not arrive ends this part of a column before its receiver. */
 const SHORT = 0.3;
-/** The places on an arrow that its name may take, the best first, and the distance that it wants from other names. */
-const NAME_PLACES = [0.5, 0.35, 0.65, 0.25, 0.75];
-const ROOM = { x: 22, y: 0.9 };
 
 /** The ends of arrows that point to the right. */
 const HEAD = "M-4 0l-9 -4v8Z";
-const HEADS: Record<Arrow["fate"], string> = {
-  arrives: HEAD,
-  lost: cross(0, 0, 4),
-  late: HEAD,
-  twice: `${HEAD}M-12 0l-9 -4v8Z`,
-  changed: HEAD,
-};
+const HEADS: Record<Arrow["fate"], string> = { arrives: HEAD, lost: cross(0, 0, 4), late: HEAD, twice: `${HEAD}M-12 0l-9 -4v8Z`, changed: HEAD };
 const NOTES: Record<Arrow["fate"], string> = { arrives: "", lost: "", late: " (late)", twice: " (twice)", changed: " (forged)" };
 
-/** The middle of a column, in percent. */
-export function position(columns: number[], lane: number): number {
-  return (100 * (columns.indexOf(lane) + 0.5)) / columns.length;
+/** Draws the arrows into the drawings of the rows, and again whenever their size changes. */
+export function keepArrowsDrawn(drawings: HTMLElement[], columns: number[], arrows: Arrow[]): void {
+  const sizes = new ResizeObserver(() => {
+    const rows: Row[] = [];
+    for (const element of drawings) {
+      const before = rows.at(-1);
+      rows.push({ element, top: before === undefined ? 0 : before.top + before.height, height: element.clientHeight });
+      element.querySelectorAll(".message, .kind").forEach((old) => old.remove());
+    }
+
+    const width = drawings[0]!.clientWidth;
+    const lines = arrows.map((arrow) => lineOf(arrow, columns, rows, width));
+    for (const line of lines) drawLine(line, rows, width);
+    drawNames(lines, rows, width);
+  });
+  drawings.forEach((drawing) => sizes.observe(drawing));
 }
 
-/** Lays out the arrows, and finds a place for the name of each message. */
-export function courses(columns: number[], arrows: Arrow[]): Course[] {
-  const all = arrows.map((arrow) => course(columns, arrow));
-
-  // Name the arrow that matters most: one that a row receives, then a disturbed one, then the widest.
-  const weight = ({ arrow, start, end }: Course) => (arrow.end % 2) * 400 + (arrow.fate === "arrives" ? 0 : 200) + Math.abs(end.x - start.x);
-  const named: Course[] = [];
-  for (const one of [...all].sort((a, b) => weight(b) - weight(a))) {
-    const { sent, kind, content, fate } = one.arrow;
-    const isSame = ({ arrow }: Course) => arrow.sent === sent && arrow.kind === kind && arrow.content === content;
-    if (named.some((other) => isSame(other) && (NOTES[fate] === "" || other.arrow.fate === fate))) continue;
-
-    const short = label(kind) + NOTES[fate];
-    const long = content === "" ? short : `${label(kind)}: ${label(content)}${NOTES[fate]}`;
-    one.name = { ...freePlace(one, named), short, long };
-    named.push(one);
-  }
-  return all;
+/** Whether a message arrives normally, in a step that has no row. */
+function isMinor({ end, fate }: Arrow): boolean {
+  return end % 2 === 0 && fate === "arrives";
 }
 
-function course(columns: number[], arrow: Arrow): Course {
-  const start = { x: position(columns, arrow.from), y: arrow.start };
-  const end = { x: position(columns, arrow.to), y: arrow.end };
+function lineOf(arrow: Arrow, columns: number[], rows: Row[], width: number): Line {
+  const point = (lane: number, halfRows: number): Point => {
+    const index = Math.min(Math.floor(halfRows / 2), rows.length - 1);
+    const { top, height } = rows[index]!;
+    return { x: (position(columns, lane) * width) / 100, y: top + (halfRows / 2 - index) * height };
+  };
 
-  // A message that is still on its way at the violation has no end to show, so it gets only a stub.
-  if (arrow.received === null) {
-    end.x -= (Math.sign(end.x - start.x) * SHORT * 100) / columns.length;
-    end.y = arrow.fate === "lost" ? end.y - 0.2 : start.y + 0.7;
-  }
-  return { arrow, start, end, name: null };
+  // No row shows its receiver until a minor message arrives, so it can end in its own row without changing any order.
+  const isOnItsWay = arrow.received === null && arrow.fate !== "lost";
+  const last = isMinor(arrow) || isOnItsWay ? arrow.start + 0.6 : arrow.end - (arrow.fate === "lost" ? 0.3 : 0);
+  const start = point(arrow.from, arrow.start);
+  const end = point(arrow.to, last);
+
+  if (arrow.received === null) end.x -= (Math.sign(end.x - start.x) * SHORT * width) / columns.length;
+  return { arrow, start, end };
 }
 
-/** The first place on an arrow that is far enough from the names of others, or else the farthest one. */
-function freePlace({ start, end }: Course, named: Course[]): Point {
-  const room = ({ x, y }: Point) => Math.min(1, ...named.map(({ name }) => Math.max(Math.abs(name!.x - x) / ROOM.x, Math.abs(name!.y - y) / ROOM.y)));
-  const places = NAME_PLACES.map((part) => ({ x: start.x + (end.x - start.x) * part, y: start.y + (end.y - start.y) * part }));
-  return places.reduce((best, place) => (room(place) > room(best) ? place : best));
+function along({ start, end }: Line, part: number): Point {
+  return { x: start.x + (end.x - start.x) * part, y: start.y + (end.y - start.y) * part };
 }
 
-/** The pieces of the arrows that cross the row with this index, and the names that stand in it. */
-export function pieces(all: Course[], index: number): { lines: SVGElement[]; names: HTMLElement[] } {
-  const top = 2 * index;
-  const percent = (y: number) => `${50 * (y - top)}%`;
-  const lines = [];
-  const names = [];
+function inPercent({ x, y }: Point, { top, height }: Row, width: number): [string, string] {
+  return [`${(100 * x) / width}%`, `${(100 * (y - top)) / height}%`];
+}
 
-  for (const { arrow, start, end, name } of all) {
-    const from = Math.max(start.y, top);
-    const to = Math.min(end.y, top + 2);
+function drawLine(line: Line, rows: Row[], width: number): void {
+  const { arrow, start, end } = line;
+  for (const row of rows) {
+    const from = Math.max(start.y, row.top);
+    const to = Math.min(end.y, row.top + row.height);
     if (from >= to) continue;
 
-    const xAt = (y: number) => `${start.x + ((end.x - start.x) * (y - start.y)) / (end.y - start.y)}%`;
-    const slope = { "data-across": String(end.x - start.x), "data-down": String(50 * (end.y - start.y)) };
-    const isMinor = arrow.end % 2 === 0 && arrow.fate === "arrives";
+    const [[x1, y1], [x2, y2]] = [from, to].map((y) => inPercent(along(line, (y - start.y) / (end.y - start.y)), row, width)) as [[string, string], [string, string]];
+    const piece = draw("g", { class: `message ${arrow.fate}${isMinor(arrow) ? " minor" : ""}` }, draw("line", { class: "way", x1, y1, x2, y2 }));
 
-    const piece = draw("g", { class: `message ${arrow.fate}${isMinor ? " minor" : ""}` });
-    piece.append(draw("line", { class: "way", x1: xAt(from), y1: percent(from), x2: xAt(to), y2: percent(to) }));
+    // A path has no percentages, so an inner drawing moves its origin.
     if (to === end.y) {
-      // A path has no percentages, so an inner drawing moves its origin.
-      piece.append(draw("svg", { x: xAt(to), y: percent(to) }, draw("path", { class: "end", d: HEADS[arrow.fate], ...slope })));
+      const degrees = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI;
+      piece.append(draw("svg", { x: x2, y: y2 }, draw("path", { class: "end", d: HEADS[arrow.fate], transform: `rotate(${degrees.toFixed(1)})` })));
     }
-    lines.push(piece);
-
-    if (name !== null && name.y > top && name.y <= top + 2) {
-      const attributes = { class: arrow.fate === "arrives" ? "kind" : "kind disturbed", "data-short": name.short, "data-long": name.long, ...slope };
-      const element = make("bdi", attributes, name.short);
-      element.style.left = `${name.x}%`;
-      element.style.top = percent(name.y);
-      names.push(element);
-    }
+    row.element.querySelector(".messages")!.append(piece);
   }
-  return { lines, names };
 }
 
-/** Turns the heads and names in a row along their arrows. Only the browser knows the size of the row, and so the slope. */
-export function orient(row: HTMLElement): void {
-  for (const element of row.querySelectorAll<HTMLElement>("[data-across]")) {
-    const { across, down, short, long } = element.dataset;
-    const dx = (Number(across) * row.clientWidth) / 100;
-    const dy = (Number(down) * row.clientHeight) / 100;
-    if (short === undefined || long === undefined) {
-      element.style.rotate = `${Math.atan2(dy, dx)}rad`;
-      continue;
-    }
+/** Names each message once: at an arrow that a row receives, or else at a disturbed or at the widest one. */
+function drawNames(lines: Line[], rows: Row[], width: number): void {
+  const weight = ({ arrow, start, end }: Line) => (arrow.end % 2) * 2 + (arrow.fate === "arrives" ? 0 : 1) + Math.abs(end.x - start.x) / width;
+  const named: Arrow[] = [];
+  const taken: Point[] = [];
 
-    // A name is never upside down, and says what its message contains only if the arrow is long enough.
-    element.style.rotate = `${Math.atan(dy / dx)}rad`;
-    element.textContent = textWidth(long, NAME_SIZE) < Math.hypot(dx, dy) - 16 ? long : short;
+  for (const line of [...lines].sort((a, b) => weight(b) - weight(a))) {
+    const { arrow, start, end } = line;
+    const isSame = ({ sent, kind, content, fate }: Arrow) => sent === arrow.sent && kind === arrow.kind && content === arrow.content && (fate === arrow.fate || NOTES[arrow.fate] === "");
+    if (named.some(isSame)) continue;
+    named.push(arrow);
+
+    const { text, part, covered } = bestName(line, taken);
+    taken.push(...covered);
+
+    const middle = along(line, part);
+    const row = rows.find(({ top, height }) => middle.y <= top + height) ?? rows.at(-1)!;
+    const name = make("bdi", { class: arrow.fate === "arrives" ? "kind" : "kind disturbed" }, text);
+    [name.style.left, name.style.top] = inPercent(middle, row, width);
+    name.style.rotate = `${Math.atan((end.y - start.y) / (end.x - start.x))}rad`;
+    row.element.append(name);
   }
+}
+
+/** The longest name that fits an arrow, at the first place where it covers no other name, or else the least of one. */
+function bestName(line: Line, taken: Point[]): { text: string; part: number; covered: Point[] } {
+  const { arrow, start, end } = line;
+  const length = Math.hypot(end.x - start.x, end.y - start.y);
+  const short = label(arrow.kind) + NOTES[arrow.fate];
+  const long = `${label(arrow.kind)}: ${label(arrow.content)}${NOTES[arrow.fate]}`;
+  const hasRoom = arrow.content !== "" && long.length <= LONGEST_NAME && textWidth(long, NAME_SIZE) < length - 16;
+
+  const candidates = (hasRoom ? [long, short] : [short]).flatMap((text) =>
+    NAME_PLACES.map((part) => {
+      // Points along the name stand for the area that it covers.
+      const letters = Math.ceil(textWidth(text, NAME_SIZE) / NAME_SIZE);
+      const covered = Array.from({ length: letters + 1 }, (_, i) => along(line, part + ((i - letters / 2) * NAME_SIZE) / length));
+      const collisions = covered.filter(({ x, y }) => taken.some((other) => Math.hypot(other.x - x, other.y - y) < NAME_SIZE + 2)).length;
+      return { text, part, covered, collisions };
+    }),
+  );
+  return candidates.reduce((best, one) => (one.collisions < best.collisions ? one : best));
 }

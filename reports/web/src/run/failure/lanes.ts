@@ -1,9 +1,8 @@
-// The drawing in one row of the story: lifelines, signs and arrows.
+// The drawing in one row of the story: lifelines and signs.
 // Each row has its own drawing, with positions in percent. So it stretches with its caption, and paper can break between rows.
 
 import { make } from "../../page/dom";
 import { cross, draw } from "../../page/svg";
-import { type Course, orient, pieces, position } from "./arrows";
 import type { Failure, StoryStep } from "./format";
 
 type Roles = Pick<StoryStep, "down" | "leaders">;
@@ -24,18 +23,14 @@ const SIGNS: Record<StoryStep["sign"], string> = {
   leader: "M0 -9L2.4 -3.2L8.6 -2.8L3.8 1.2L5.3 7.3L0 4L-5.3 7.3L-3.8 1.2L-8.6 -2.8L-2.4 -3.2Z",
 };
 
-const sizes = new ResizeObserver((rows) => rows.forEach(({ target }) => orient(target as HTMLElement)));
-
-export function stepDrawing({ lanes: columns, steps }: Failure, arrows: Course[], index: number): HTMLElement {
+export function stepDrawing({ lanes: columns, steps }: Failure, index: number): HTMLElement {
   const step = steps[index]!;
   const actors = step.lane === null ? step.hit : [step.lane];
   const before = steps[index - 1] ?? rolesAtStart(step, actors);
   const after = step.sign === "crash" ? { ...step, down: [...step.down, ...actors] } : step;
 
-  const { lines, names } = pieces(arrows, index);
-  const drawing = layers(draw("svg", {}, ...lifelines(columns, before, after), ...lines, ...signs(columns, step, actors)), ...names);
-  sizes.observe(drawing);
-  return drawing;
+  // `arrows.ts` fills the group of messages.
+  return layers(draw("svg", {}, ...lifelines(columns, before, after), draw("g", { class: "messages" }), ...signs(columns, step, actors)));
 }
 
 /** The lifelines after the last step. */
@@ -55,6 +50,11 @@ function rolesAtStart({ sign, down, leaders }: StoryStep, actors: number[]): Rol
     down: sign === "crash" ? others(down) : down,
     leaders: sign === "leader" ? others(leaders) : leaders,
   };
+}
+
+/** The middle of a column, in percent. */
+export function position(columns: number[], lane: number): number {
+  return (100 * (columns.indexOf(lane) + 0.5)) / columns.length;
 }
 
 function lifelines(columns: number[], before: Roles, after: Roles): SVGElement[] {

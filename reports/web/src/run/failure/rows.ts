@@ -4,7 +4,7 @@ import { foreign, make, quoted } from "../../page/dom";
 import { label, moment, shown } from "../../page/words";
 import { givenName, laneName, sentence } from "../describe";
 import { type Run, violated } from "../model/run";
-import { type Course, courses } from "./arrows";
+import { keepArrowsDrawn } from "./arrows";
 import type { Failure } from "./format";
 import { closingDrawing, stepDrawing } from "./lanes";
 import type { Selection } from "./selection";
@@ -12,8 +12,10 @@ import type { Selection } from "./selection";
 const MOST_LETTERS = 400;
 
 export function storyRows(run: Run, failure: Failure, selection: Selection): HTMLElement {
-  const arrows = courses(failure.lanes, failure.arrows);
-  const buttons = failure.steps.map((_, index) => stepRow(run, failure, arrows, index));
+  const drawings = failure.steps.map((_, index) => stepDrawing(failure, index));
+  keepArrowsDrawn(drawings, failure.lanes, failure.arrows);
+
+  const buttons = drawings.map((drawing, index) => stepRow(run, failure, drawing, index));
   const rows = failure.violation === null ? [...buttons, closingRow(run, failure)] : buttons;
   const list = make("ol", {}, ...rows.map((row) => make("li", {}, row)));
   connect(list, buttons, selection);
@@ -38,7 +40,7 @@ function laneHeads(run: Run, { lanes, roles }: Failure): HTMLElement {
   return make("div", { class: "heads" }, ...heads);
 }
 
-function stepRow(run: Run, failure: Failure, arrows: Course[], index: number): HTMLElement {
+function stepRow(run: Run, failure: Failure, drawing: HTMLElement, index: number): HTMLElement {
   const { steps, violation, difference } = failure;
   const step = steps[index]!;
   const words = make("span", { class: "caption" }, prose(run, step.caption));
@@ -48,7 +50,7 @@ function stepRow(run: Run, failure: Failure, arrows: Course[], index: number): H
   return make(
     "button",
     { type: "button", class: "storyrow" },
-    stepDrawing(failure, arrows, index),
+    drawing,
     make("span", { class: "number" }, String(index + 1)),
     words,
     make("span", { class: "time" }, moment(step.at)),
