@@ -10,6 +10,7 @@ pub(crate) mod properties;
 pub(crate) mod server_timeline;
 mod services;
 pub(crate) mod space_time_diagram;
+mod subject;
 
 #[doc(hidden)]
 pub use properties::{choose_lead, further, further_text, lead, lead_of_seed};
@@ -119,11 +120,16 @@ pub fn text(
     out + &log(past, &outline.columns, layout)
 }
 
-/// The packets of real servers explain little, so their story comes from their logs.
+/// The steps of real servers explain little, so their story quotes what they have logged and sent.
 fn of_servers(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
-    let mut out = operations_text(violation, trace, layout);
-    out += &server_timeline::text(violation, trace, layout);
-    out += &services::text(violation, trace, layout);
+    let mut out = String::new();
+    if let Some(story) = subject::Story::of(violation, trace) {
+        out += &story.text(layout);
+    } else {
+        out += &operations_text(violation, trace, layout);
+        out += &server_timeline::text(violation, trace, layout);
+        out += &services::text(violation, trace, layout);
+    }
 
     for (_, sentence) in trace.details.needs.iter().filter(|need| need.0 == violation.property) {
         let _ = writeln!(out, "\n{}", wrap(sentence, layout.width).join("\n"));

@@ -4,6 +4,8 @@ mod causes;
 mod details;
 mod label;
 mod narration;
+#[doc(hidden)]
+pub mod programs;
 mod shown;
 mod status;
 mod stores;

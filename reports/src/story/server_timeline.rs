@@ -2,20 +2,22 @@
 
 use super::follow_value::Trail;
 use super::rest;
+use super::subject::Story;
 use crate::colour::NAME;
 use crate::layout::Layout;
 use crate::steps::fault_sentences;
 use crate::steps::node_states::is_crash;
 use crate::story::causal_past::involved;
 use crate::typical::line;
-use crate::words::{count, cut};
+use crate::words::{count, cut, wrap};
 use Weight::{Minor, Named, Usual};
+use results::fault::FaultKind;
 use results::logs::{self, has_value};
 use results::sorted::VecMap;
 use results::stored_text;
 use results::summary::SeedViolation;
-use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
-use results::{CompactSort, Fact, NodeId, Time};
+use results::trace::{Highlight, Trace, TraceCause, TraceEffect, TraceStep};
+use results::{CompactSort, Fact, NodeId, Span, Time};
 use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -33,11 +35,25 @@ const MAX_IN_A_ROW: usize = 3;
 pub(super) const MAX_WITH_VALUE: usize = 6;
 /// With fewer events near the lines of a value, others are added. A fault can do its harm long before or after them.
 const MIN_EVENTS: usize = 14;
+/// A minor fault counts like a major one that is this much further from the subject.
+const MINOR_DISTANCE: Span = Span::secs(2);
 
-struct Row {
-    at: Time,
-    text: String,
+/// The kinds of highlight that only say what the latest fault of connections has done.
+const REMARKS: [(&str, FaultKind); 2] =
+    [("resets", FaultKind::Reset), ("held messages", FaultKind::HoldConnection)];
+
+pub(super) struct Row {
+    pub at: Time,
+    pub text: String,
     weight: Weight,
+    /// The place of the step in which the fault occurs that it is about.
+    fault: Option<usize>,
+}
+
+impl Row {
+    fn new(at: Time, text: String, weight: Weight) -> Row {
+        Row { at, text, weight, fault: None }
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,9 +65,58 @@ enum Weight {
     Minor,
 }
 
-/// The events of the story, without log lines.
+/// The events of the story, without the log lines that state no fact.
 pub(crate) fn moments(violation: &SeedViolation, trace: &Trace) -> Vec<(Time, String)> {
+    if let Some(story) = Story::of(violation, trace) {
+        return story.moments();
+    }
     chosen(violation, trace).0.into_iter().map(|row| (row.at, row.text)).collect()
+}
+
+/// Returns the `most` faults and other events that are nearest to these times, each with all its rows. The second value
+/// says whether these are all. The lines and the operations of a subject have their own rows.
+pub(super) fn events_near(
+    violation: &SeedViolation,
+    trace: &Trace,
+    times: &[Time],
+    most: usize,
+) -> (Vec<Row>, bool) {
+    let end = violation.at.unwrap_or(Time::NEVER);
+    let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= end)];
+    let mut rows = Vec::from_iter((0..steps.len()).flat_map(|place| events(trace, place, &[])));
+    rows.retain(|row| row.fault.is_some());
+    rows.extend(highlights(trace, end, &|kind| kind != "transactions in doubt"));
+
+    // Group the rows by their faults.
+    rows.compact_sort_by_key(|row| (row.fault, row.at));
+    let mut groups = Vec::<Vec<Row>>::new();
+    for row in rows {
+        match groups.last_mut() {
+            Some(group) if row.fault.is_some() && group[0].fault == row.fault => group.push(row),
+            _ => groups.push(vec![row]),
+        }
+    }
+
+    // A fault that lasts at one of the times has no distance. A minor one must be much nearer than a major one.
+    let distance = |group: &Vec<Row>| {
+        let from = group[0].at;
+        let to = if group.len() == 1 && group[0].fault.is_some() {
+            end
+        } else {
+            group[group.len() - 1].at
+        };
+        let nearest =
+            times.iter().map(|at| from.since(*at).max(at.since(to))).min().unwrap_or_default();
+        (if group[0].weight == Minor { nearest + MINOR_DISTANCE } else { nearest }, Reverse(from))
+    };
+    groups.compact_sort_by_key(distance);
+
+    // A shrunk run needs each of its faults.
+    let has_all = groups.len() <= most || trace.details.is_reduced;
+    let mut rows =
+        Vec::from_iter(groups.into_iter().take(if has_all { usize::MAX } else { most }).flatten());
+    rows.compact_sort_by_key(|row| row.at);
+    (rows, has_all)
 }
 
 /// How far a time is from the likely cause.
@@ -89,6 +154,14 @@ fn chosen(violation: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     rows.compact_sort_by_key(|row| row.weight);
     let important = rows.partition_point(|row| row.weight < Minor);
     rows.truncate(MAX_EVENTS.min(important + MAX_MINOR));
+
+    // A restart or a remark makes no sense without its fault.
+    for place in Vec::from_iter(rows.iter().filter_map(|row| row.fault)) {
+        let at = trace.steps[place].at;
+        if !rows.iter().any(|row| row.fault == Some(place) && row.at == at) {
+            rows.splice(..0, events(trace, place, &[]));
+        }
+    }
     rows.compact_sort_by_key(|row| row.at);
     (rows, all_events, focus)
 }
@@ -117,12 +190,11 @@ fn all_rows(violation: &SeedViolation, trace: &Trace, steps: &[TraceStep], end: 
 
     for (property, at, text) in &trace.details.requests {
         if *property == violation.property {
-            rows.push(Row { at: *at, text: text.clone(), weight: Named });
+            rows.push(Row::new(*at, text.clone(), Named));
         }
     }
 
-    let highlights = fault_sentences::other_highlights(trace).filter(|event| event.at <= end);
-    rows.extend(folded(highlights.map(|event| (event.at, &event.text))));
+    rows.extend(highlights(trace, end, &|_| true));
     rows
 }
 
@@ -168,16 +240,48 @@ fn last_seen(why: &str, steps: &[TraceStep]) -> Option<Time> {
     steps.iter().rfind(|step| step.effects.iter().any(has_it)).map(|step| step.at)
 }
 
-/// Events with the same text are one row.
-fn folded<'a>(all: impl Iterator<Item = (Time, &'a String)>) -> impl Iterator<Item = Row> {
-    let mut times = BTreeMap::<&String, Vec<Time>>::new();
-    all.for_each(|(at, text)| times.entry(text).or_default().push(at));
-    times.into_iter().map(|(text, times)| {
-        let more = times[1..]
+/// The highlights of the wanted kinds until this time. Those with the same text are one row.
+fn highlights(trace: &Trace, end: Time, is_wanted: &dyn Fn(&str) -> bool) -> Vec<Row> {
+    let mut equal = BTreeMap::<&String, Vec<&Highlight>>::new();
+    for event in fault_sentences::other_highlights(trace) {
+        if event.at <= end && is_wanted(event.kind) {
+            equal.entry(&event.text).or_default().push(event);
+        }
+    }
+
+    let mut rows = Vec::new();
+    for (text, events) in equal {
+        let Highlight { at, kind, .. } = *events[0];
+        let more = events[1..]
             .last()
-            .map(|last| format!(" ({} times, until {})", times.len(), last.short()));
-        Row { at: times[0], text: text.clone() + &more.unwrap_or_default(), weight: Usual }
+            .map(|last| format!(" ({} times, until {})", events.len(), last.at.short()));
+        let cause = REMARKS.iter().find(|(remark, _)| *remark == kind);
+        let fault = cause.and_then(|(_, cause)| {
+            last_fault(trace, at, &|_, kind, _| FaultKind::named(kind) == Some(*cause))
+        });
+        rows.push(Row { fault, ..Row::new(at, text.clone() + &more.unwrap_or_default(), Usual) });
+    }
+    rows
+}
+
+/// Whether a fault with this id, this kind and these nodes is the one that is searched for.
+type IsFault<'a> = &'a dyn Fn(&str, &str, &[NodeId]) -> bool;
+
+/// The place of the last step until this time in which such a fault occurs.
+fn last_fault(trace: &Trace, until: Time, fits: IsFault<'_>) -> Option<usize> {
+    let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= until)];
+    steps.iter().rposition(|step| {
+        matches!(&step.cause, TraceCause::Fault { id, kind, phase: "strikes", hit, .. } if fits(id, kind, hit))
     })
+}
+
+/// Says where the lines are that a story leaves out, and how to get rid of needless faults.
+pub(super) fn where_to_look(has_all_events: bool, layout: Layout) -> String {
+    let mut text = "All log lines are in the `.log` file next to the failure file.".to_owned();
+    if !has_all_events {
+        text += " Some events are omitted; `shrink` finds the faults that this failure needs.";
+    }
+    wrap(&text, layout.width - 2).iter().map(|line| format!("  {line}\n")).collect()
 }
 
 /// Writes the timeline of a violation: the chosen events, with the most telling log lines between them.
@@ -209,11 +313,7 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
     log.compact_sort_by_key(|row| row.at);
     out.extend(log.iter().map(|row| line(row.at, &with_own_paths(&row.text), layout)));
 
-    out += "  All log lines are in the `.log` file next to the failure file. The HTML report can filter them.\n";
-    if has_left_out {
-        out += "  The cause may be among the omitted events. `shrink` finds the faults that this failure needs.\n";
-    }
-    out
+    out + &where_to_look(!has_left_out, layout)
 }
 
 /// Chooses the log lines that stand between the events. `focus` is the time of the likely cause.
@@ -274,7 +374,7 @@ fn rare_numbers<'a>(
 }
 
 /// Programs see the user's folder under a fixed path. The names of crash points have no numbers.
-fn with_own_paths(text: &str) -> String {
+pub(super) fn with_own_paths(text: &str) -> String {
     let mut text = text.to_owned();
     for folder in ["/sim-host/4/3/2/1/here/", "sim-host/4/3/2/1/here/", "/sim-host/*/*/*/*/here/"] {
         text = text.replace(folder, "");
@@ -286,7 +386,7 @@ fn with_own_paths(text: &str) -> String {
 /// `requests`.
 fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
     let step = &trace.steps[place];
-    let row = |text, weight| Row { at: step.at, text, weight };
+    let row = |text, weight| Row::new(step.at, text, weight);
 
     // The end of a crash is left out, because the restart shows it.
     if let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause {
@@ -297,13 +397,19 @@ fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
         };
         let text = if id == "0" { text } else { format!("fault {id}: {text}") };
         let weight = if fault_sentences::is_major(kind) { Usual } else { Minor };
-        return vec![row(text, weight)];
+        let fault = match *phase {
+            "strikes" => Some(place),
+            _ => last_fault(trace, step.at, &|other, _, _| other == id),
+        };
+        return vec![Row { fault, ..row(text, weight) }];
     }
 
     let Some(node) = step.node else { return Vec::new() };
+    let crash =
+        || last_fault(trace, step.at, &|_, kind, hit| is_crash(kind) && hit.contains(&node));
     let mut rows = Vec::new();
     if step.cause == TraceCause::Boot && step.at > Time::ZERO {
-        rows.push(row(format!("{node} restarts"), Usual));
+        rows.push(Row { fault: crash(), ..row(format!("{node} restarts"), Usual) });
     }
 
     // Add a row for each notable effect. A request gets one only if it is among the `requests`.
@@ -312,9 +418,19 @@ fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
             TraceEffect::Claim { fact: Fact::Leads { .. } } => {
                 Some((format!("{node} becomes the leader"), Usual))
             }
-            TraceEffect::File { text, lost: true } => Some((format!("{node} {text}"), Usual)),
-            TraceEffect::Invoke { text } => describe_request(requests, text, "starts:"),
-            TraceEffect::Return { text, .. } => describe_request(requests, text, "ends:"),
+            TraceEffect::File { text, lost: true } => {
+                rows.push(Row { fault: crash(), ..row(format!("{node} {text}"), Usual) });
+                None
+            }
+            TraceEffect::Invoke { text } => describe_request(requests, text, &|id| {
+                let mut asked = trace.details.programs.asked.iter();
+                let known =
+                    asked.find(|(known, _)| known.client == node && known.to_string() == id);
+                known.map_or("starts:".into(), |(_, server)| format!("asks {server}:"))
+            }),
+            TraceEffect::Return { text, .. } => {
+                describe_request(requests, text, &|_| "ends:".into())
+            }
             _ => None,
         };
         rows.extend(event.map(|(text, weight)| row(text, weight)));
@@ -323,10 +439,14 @@ fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
 }
 
 /// Returns the words and the weight for the start or the end of a request, if it is one of the `requests`.
-fn describe_request(requests: &[String], text: &str, verb: &str) -> Option<(String, Weight)> {
+fn describe_request(
+    requests: &[String],
+    text: &str,
+    verb: &dyn Fn(&str) -> String,
+) -> Option<(String, Weight)> {
     requests.iter().find_map(|id| {
         let operation = cut(rest(text, id)?, 60);
-        Some((format!("{id} {verb} {operation}"), Named))
+        Some((format!("{id} {} {operation}", verb(id)), Named))
     })
 }
 
@@ -335,7 +455,7 @@ fn last_grant(steps: &[TraceStep], client: NodeId) -> Option<Row> {
         |effect: &TraceEffect| matches!(effect, TraceEffect::Claim { fact: Fact::Enters { .. } });
     let step =
         steps.iter().rfind(|step| step.node == Some(client) && step.effects.iter().any(enters))?;
-    Some(Row { at: step.at, text: format!("{client} gets the lock"), weight: Named })
+    Some(Row::new(step.at, format!("{client} gets the lock"), Named))
 }
 
 pub(super) type Line<'a> = (Time, NodeId, Cow<'a, str>);
@@ -417,7 +537,7 @@ fn log_lines(
         in_gap[gap] += 1;
         of_tests += usize::from(is_of_test);
         let text = format!("{node} | {}{more}", cut(text, MAX_LENGTH));
-        chosen.insert(place, Row { at: *at, text, weight: Usual });
+        chosen.insert(place, Row::new(*at, text, Usual));
     }
     chosen.into_values().collect()
 }
@@ -429,7 +549,7 @@ fn is_quoted(text: &str, events: &[Row]) -> bool {
 }
 
 /// The words of a log line without its numbers. Lines with the same shape say the same.
-fn shape(text: &str) -> String {
+pub(super) fn shape(text: &str) -> String {
     let words = text.split(|c: char| !c.is_alphanumeric());
     String::from_iter(words.filter(|word| word.chars().all(char::is_alphabetic)))
 }

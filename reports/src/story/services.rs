@@ -14,6 +14,7 @@ use results::{CompactSort, NodeId, Span, Time, stored_text};
 const MOST_NODES: usize = 9;
 /// The most entries of each kind for one node.
 const MOST: usize = 3;
+const MOST_BLOCKED: usize = 2;
 const LAST_LINES: usize = 2;
 const QUOTED: usize = 170;
 /// A shorter silence is normal.
@@ -22,23 +23,19 @@ const LONG: Span = Span::secs(1);
 /// Lists what is known about each program at the time of a violation. Empty if nothing is.
 pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
     let at = violation.at.or(trace.steps.last().map(|step| step.at)).unwrap_or_default();
-    let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= at)];
+    let steps = steps_until(trace, at);
     let lines = lines_of_servers(trace, steps.len());
-    let first_boots = steps
-        .iter()
-        .take_while(|step| step.at == Time::ZERO)
-        .filter(|step| step.cause == TraceCause::Boot);
     let named = stored_text::nodes(stored_text::headline(&violation.why));
 
-    // Collect the facts of each node. All of them have started at time zero.
+    // Collect the facts of each node.
     let mut blocks = Vec::new();
-    for node in first_boots.filter_map(|step| step.node).filter(|node| !node.is_client()) {
+    for node in nodes(trace) {
         // Say if the node is down, and which of its connections are silent. Most nodes have a dead connection after a
         // crash, so list those only for a named node, or after a failed test, which can concern any node.
         let is_named = named.contains(&node);
         let mut facts = Vec::from_iter(down(steps, node));
         if is_named || trace.details.tester.is_some() {
-            facts.extend(silences(trace, steps, node, at));
+            facts.extend(silences(trace, node, at));
         }
 
         let own_lines = Vec::from_iter(lines.iter().filter(|(_, writer, _)| *writer == node));
@@ -59,6 +56,36 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
         }
     }
     write_blocks(blocks, layout)
+}
+
+/// The nodes of a run. All of them have started at time zero.
+pub(super) fn nodes(trace: &Trace) -> Vec<NodeId> {
+    let first = trace.steps.iter().take_while(|step| step.at == Time::ZERO);
+    let boots = first.filter(|step| step.cause == TraceCause::Boot);
+    boots.filter_map(|step| step.node).filter(|node| !node.is_client()).collect()
+}
+
+fn steps_until(trace: &Trace, at: Time) -> &[TraceStep] {
+    &trace.steps[..trace.steps.partition_point(|step| step.at <= at)]
+}
+
+pub(super) fn is_up(trace: &Trace, node: NodeId, at: Time) -> bool {
+    down(steps_until(trace, at), node).is_none()
+}
+
+/// Says what is wrong with a node at this time. What it waits for matters only if something `is_overdue`.
+pub(super) fn troubles(trace: &Trace, node: NodeId, at: Time, is_overdue: bool) -> Vec<String> {
+    let steps = steps_until(trace, at);
+    let mut facts = Vec::from_iter(down(steps, node).filter(|_| is_overdue));
+    if is_overdue && facts.is_empty() {
+        facts.extend(silences(trace, node, at));
+        let blocked = trace.details.programs.blocked.iter().filter(|(owner, _)| *owner == node);
+        facts.extend(blocked.take(MOST_BLOCKED).map(|(_, text)| cut(text, QUOTED)));
+    }
+
+    let lines = lines_of_servers(trace, steps.len());
+    facts.extend(stack_trace(&Vec::from_iter(lines.iter().filter(|line| line.1 == node))));
+    facts
 }
 
 /// What is known about one node.
@@ -119,7 +146,7 @@ fn down(steps: &[TraceStep], node: NodeId) -> Option<String> {
 }
 
 /// Describes the connections on which a node has long waited in vain at this time.
-fn silences(trace: &Trace, steps: &[TraceStep], node: NodeId, at: Time) -> Vec<String> {
+fn silences(trace: &Trace, node: NodeId, at: Time) -> Vec<String> {
     // Keep one silence for each peer and kind of wait. Prefer one that a fault explains, and then the oldest.
     let lasts = |silence: &&Silence| {
         silence.node == node && silence.since + LONG <= at && at <= silence.until
@@ -130,12 +157,11 @@ fn silences(trace: &Trace, steps: &[TraceStep], node: NodeId, at: Time) -> Vec<S
     });
     all.dedup_by_key(|silence| (silence.awaits, silence.peer));
 
-    all.iter().filter_map(|silence| describe(silence, steps, at)).take(MOST).collect()
+    all.iter().filter_map(|silence| describe(silence, at)).take(MOST).collect()
 }
 
-/// A silence in words. An unanswered connect is mentioned only if the peer is down, and an idle connection only if the
-/// peer has lost its end.
-fn describe(silence: &Silence, steps: &[TraceStep], at: Time) -> Option<String> {
+/// A silence in words. An idle connection is mentioned only if the peer has lost its end.
+fn describe(silence: &Silence, at: Time) -> Option<String> {
     let Silence { peer, port, .. } = silence;
     let since = silence.since.short();
     let request = silence.request.as_ref().map_or("its request".into(), |name| format!("[{name}]"));
@@ -148,9 +174,9 @@ fn describe(silence: &Silence, steps: &[TraceStep], at: Time) -> Option<String> 
     match (silence.awaits, lost) {
         (Awaits::Answer, Some(lost)) => Some(format!("{unanswered}. {lost}")),
         (Awaits::Answer, None) => Some(unanswered),
-        (Awaits::Acceptance, _) => down(steps, *peer).map(|_| {
-            format!("got no response when it connected to {peer}, port {port}, at {since}")
-        }),
+        (Awaits::Acceptance, _) => Some(format!(
+            "has had no response to its `connect` to {peer}, port {port}, since {since}"
+        )),
         (_, lost) => Some(format!("keeps an idle connection with {peer}, port {port}. {}", lost?)),
     }
 }

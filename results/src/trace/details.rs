@@ -4,6 +4,7 @@ use super::Wording;
 use super::causes::{Causes, Sequence};
 use super::label::Label;
 use super::narration::Narration;
+use super::programs::Programs;
 use super::stores::{DiskState, LogEntry};
 use crate::fault::Trouble;
 use crate::id::{NodeId, RequestId};
@@ -64,6 +65,9 @@ pub struct Details {
     pub requests: Vec<(String, Time, String)>,
     /// After a test has failed at the end of the run: where the threads of the services wait.
     pub threads: Vec<(NodeId, String)>,
+    /// What the violations of unmodified programs are about, and what these programs sent.
+    #[doc(hidden)]
+    pub programs: Programs,
     /// Only a small run has one.
     pub sequence: Option<Sequence>,
     /// The changes of the disks, in order. Only a trace with states has them.

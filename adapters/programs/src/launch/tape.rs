@@ -66,7 +66,7 @@ struct Tape {
     /// For each input: the hash of it and of all before it, and its answer.
     entries: Vec<(u64, Option<Arc<Answer>>)>,
     /// Where the threads of a machine waited after this many inputs. To look at them is no input.
-    threads: VecMap<(usize, Slot), Vec<String>>,
+    threads: VecMap<(usize, Slot), super::threads::Threads>,
     bytes: usize,
 }
 

@@ -12,12 +12,62 @@ const LENGTH: usize = 500;
 /// The most threads whose stacks are read.
 const STACKS: usize = 200;
 
+/// The calls in which a thread waits for another machine, and those in which it only waits for work.
+const FOR_PEER: [&str; 6] = ["connect(", "recvfrom(", "recvmsg(", "read(", "sendto(", "write("];
+const FOR_WORK: [&str; 5] = ["accept(", "accept4(", "read(0,", "wait4(", "waitid("];
+
+/// Where the threads of a machine wait.
+#[derive(Clone, Default)]
+pub struct Threads {
+    /// One for each group of similar threads.
+    pub lines: Vec<String>,
+    /// The groups that may be stuck. Those that wait for a peer come first, and then the latest.
+    pub waits: Vec<Wait>,
+}
+
+#[derive(Clone)]
+pub struct Wait {
+    pub since: Time,
+    pub is_for_peer: bool,
+    pub text: String,
+}
+
+impl Threads {
+    pub fn of(machine: &Machine, node: NodeId) -> Threads {
+        let threads = sorted(machine);
+        let groups = group_similar(&threads, machine);
+        let mut waits = Vec::from_iter(groups.iter().rev().filter_map(Group::wait));
+        waits.compact_sort_by_key(|wait| !wait.is_for_peer);
+        Threads { lines: lines(&groups, Some(node)), waits }
+    }
+}
+
 /// Threads that do the same.
 struct Group<'a> {
     shape: String,
     first: &'a ThreadReport,
     stack: String,
     others: usize,
+}
+
+impl Group<'_> {
+    fn wait(&self) -> Option<Wait> {
+        let ThreadReport { activity, waits_since, .. } = self.first;
+        let since = Time((*waits_since)?);
+        let is_any_of =
+            |calls: &[&str]| calls.iter().any(|call| activity.contains(&format!(" {call}")));
+        let text = format!(
+            "has a thread that {} since {}{}",
+            printable(activity, CALL),
+            since.short(),
+            self.stack
+        );
+        (!is_any_of(&FOR_WORK)).then(|| Wait {
+            since,
+            is_for_peer: is_any_of(&FOR_PEER),
+            text: line(&text),
+        })
+    }
 }
 
 /// A text about a thread, as reports can quote it.
@@ -27,15 +77,21 @@ pub fn line(text: &str) -> String {
 
 /// Describes where the threads wait, in one line for each group of similar threads. With `node`, each line names it.
 pub fn describe(machine: &Machine, node: Option<NodeId>) -> Vec<String> {
+    lines(&group_similar(&sorted(machine), machine), node)
+}
+
+fn sorted(machine: &Machine) -> Vec<ThreadReport> {
     let mut threads = match machine.busy_thread() {
         Some(busy) => vec![busy],
         None => machine.threads(),
     };
     // List the threads that have waited longest first, because they are the cause of a deadlock.
     threads.compact_sort_by_key(|thread| thread.waits_since);
-    let groups = group_similar(&threads, machine);
+    threads
+}
 
-    // Describe each group by its first thread.
+/// Describes each group by its first thread.
+fn lines(groups: &[Group<'_>], node: Option<NodeId>) -> Vec<String> {
     let mut lines = Vec::new();
     let place = node.map(|node| format!(" on {node}")).unwrap_or_default();
     for Group { first, stack, others, .. } in groups.iter().take(LINES) {

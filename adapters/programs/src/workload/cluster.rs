@@ -30,6 +30,14 @@ pub trait Cluster {
     fn must_recover(&self) -> bool {
         false
     }
+    /// Whether a report will quote the lines of its nodes.
+    fn has_story(&self) -> bool {
+        false
+    }
+    /// What the clients add to each value before they store it.
+    fn value_offset(&self) -> i64 {
+        0
+    }
     fn election(&self) -> super::facts::Election {
         Default::default()
     }

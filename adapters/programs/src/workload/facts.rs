@@ -11,6 +11,7 @@ mod progress;
 mod promises;
 mod proposals;
 mod sagas;
+mod subjects;
 mod survivors;
 mod terms;
 mod transactions;
@@ -20,6 +21,7 @@ pub use decisions::Decided;
 pub use leaders::{Election, Source};
 pub use progress::{Endurance, Standing};
 pub use promises::{OF_PROGRESS, OfServers, Stated, decide, promised, promised_by_servers};
+pub use subjects::Topic;
 pub use survivors::{Presence, Survivors};
 pub use terms::{Baseline, Role, Terms, Work, include};
 
@@ -59,6 +61,7 @@ pub struct Facts {
     pub progress: progress::Progress,
     pub terms: Terms,
     pub lives: Lives,
+    pub subjects: subjects::Subjects,
     /// At the last look after the faults.
     pub survivors: Survivors,
     /// The nodes that have stated a decision or an outcome, and when one last did so for the first time. A
@@ -83,6 +86,10 @@ impl Numbers {
 
     fn has(&self, name: &str) -> bool {
         self.0.contains_key(name)
+    }
+
+    fn names(&self) -> Vec<String> {
+        self.0.keys().cloned().collect()
     }
 
     fn name(&self, number: u64) -> &str {
@@ -118,6 +125,7 @@ fn read(line: &str, node: NodeId, nodes: u32, run: &mut Run) -> Option<Fact> {
     if !line.contains("splitbrain") || node.is_client() {
         return None;
     }
+    run.facts.subjects.see_line(line);
     let objects = objects(line);
     let mut claim = None;
     if objects.is_empty() && line.contains("{'splitbrain': '") {
@@ -184,6 +192,9 @@ fn check_form(kind: &str, stated: &Value) -> Result<(), String> {
 
 impl Facts {
     pub fn report(&mut self, found: Option<Violation>) {
+        if let Some(violation) = &found {
+            self.subjects.see_violation(violation.property);
+        }
         self.found
             .extend(found.filter(|new| self.found.iter().all(|old| old.property != new.property)));
     }
@@ -203,6 +214,12 @@ impl Facts {
         let shard = name(&stated["shard"]);
         let epoch = stated["epoch"].as_u64().unwrap_or(0);
         let transaction = name(&stated["transaction"]);
+
+        match kind {
+            "decides" => {}
+            "votes" | "concludes" => self.see_topic(node, Topic::Transaction(transaction.clone())),
+            _ => self.see_topic(node, Topic::Leaders),
+        }
 
         let (fact, violation) = match kind {
             // These three are about leaders.
@@ -244,6 +261,11 @@ impl Facts {
 
         self.report(violation);
         Ok(fact)
+    }
+
+    /// The line that is being read states a fact about this topic.
+    pub fn see_topic(&mut self, node: NodeId, topic: Topic) {
+        self.subjects.see_fact(self.lives.now, node, topic);
     }
 
     pub fn concludes(

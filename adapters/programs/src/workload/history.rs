@@ -190,6 +190,7 @@ fn is_final(operation: &Operation<Requests>, run: &Run) -> bool {
 /// Turns the operations into a history for the checkers. Its lines count from 1.
 fn history(operations: &[Operation<Requests>], run: &Run) -> Result<History, Error> {
     let mut builder = Builder::default();
+    let offset = run.cluster().value_offset();
     for (line, operation) in (1..).zip(operations) {
         let (status, end, result) = match &operation.returned {
             Some((at, Ending::Ok(result))) if result.0 == FOUND_OTHER => {
@@ -205,6 +206,12 @@ fn history(operations: &[Operation<Requests>], run: &Run) -> Result<History, Err
         call.client = Value::Int(operation.id.client.index() as i64 + 1);
         call.value = value(&operation.op, result)
             .ok_or_else(|| Error::new(line, "cannot read the result"))?;
+        // A violation must name a value as the servers know it.
+        if let (Op::Get { .. } | Op::Write { .. }, Value::Int(value)) =
+            (&operation.op, &mut call.value)
+        {
+            *value = value.saturating_add(offset);
+        }
         if let Op::Get { key }
         | Op::Write { key, .. }
         | Op::Cas { key, .. }

@@ -183,6 +183,8 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
     // Give the checks of facts what they must know about the scenario.
     run.facts.leaders.election = cluster.election();
     run.facts.transactions.has_clients = job.clients.is_some();
+    run.facts.transactions.shows_numbers = !cluster.has_libraries();
+    run.facts.subjects.keeps_lines = cluster.has_story();
     run.facts.terms.has_clients = job.clients.is_some();
     run.facts.terms.healed = job.plan.heal;
     run.facts.terms.settle = settle;

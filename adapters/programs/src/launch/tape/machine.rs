@@ -194,12 +194,12 @@ impl Taped {
     }
 
     /// Where its threads wait.
-    pub fn threads(&self, node: NodeId) -> Vec<String> {
+    pub fn threads(&self, node: NodeId) -> threads::Threads {
         PLAYER.with_borrow_mut(|player| {
             let key = (player.place, self.0);
             let found = match &mut player.state {
                 State::Live(machines, tape) => {
-                    let text = threads::describe(&machines[&self.0], Some(node));
+                    let text = threads::Threads::of(&machines[&self.0], node);
                     tape.iter_mut().for_each(|tape| _ = tape.threads.insert(key, text.clone()));
                     Some(text)
                 }

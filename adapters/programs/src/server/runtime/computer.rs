@@ -9,6 +9,7 @@ use super::rules::Line;
 use super::run_state::{self, RunState, Settings};
 use super::shared_start::Phase;
 use crate::launch::tape::Taped;
+use crate::launch::threads::Threads;
 use crate::launch::{capture, dump, loops, opened, watch};
 use crate::server::spec::groups;
 use crate::server::spec::installed::{STOP_FAULTS, STOP_FAULTS_SCRIPT};
@@ -200,6 +201,10 @@ impl Computer {
             Ok(machine)
         })?;
 
+        if let Some(transcript) = &mut shared.evidence.transcript {
+            transcript.see_boot(id);
+        }
+
         // Apply the choices of the kernel, which are behaviours that Linux allows, unless the start is still shared.
         let choices = choices_of(id, shared);
         if phase == Phase::Own {
@@ -270,8 +275,8 @@ impl Computer {
         Ok(())
     }
 
-    pub fn threads(&self, shared: &RunState) -> Vec<String> {
-        if shared.settings.is_attempt { Vec::new() } else { self.machine.threads(self.id) }
+    pub fn threads(&self, shared: &RunState) -> Threads {
+        if shared.settings.is_attempt { Threads::default() } else { self.machine.threads(self.id) }
     }
 
     /// The machine of a client ends with its main program, and so does the container of a node.
@@ -377,6 +382,9 @@ impl Computer {
         }
 
         ctx.shared.evidence.connections.see_arrived(packet, ctx.world.true_now());
+        if let Some(transcript) = &mut ctx.shared.evidence.transcript {
+            transcript.see_arrived([from, self.id], packet, ctx.world.true_now());
+        }
         if packet.message().is_some() {
             ctx.shared.ports.links.insert([from, self.id]);
             let facts = &mut ctx.run.facts;
@@ -412,6 +420,9 @@ impl Computer {
             ctx.shared.connections.see_sent(self.id, &packet, now);
             ctx.shared.crash_points.see_sent(&packet, now);
             ctx.shared.evidence.connections.see_sent([self.id, to], &packet, now);
+            if let Some(transcript) = &mut ctx.shared.evidence.transcript {
+                transcript.see_sent([self.id, to], &packet, now);
+            }
             ctx.send(to, packet);
         }
     }
@@ -533,7 +544,7 @@ impl Drop for Computer {
     fn drop(&mut self) {
         if !self.id.is_client() && !self.is_replaced && !std::thread::panicking() {
             run_state::with(|shared| {
-                if shared.may_hang(self.id) {
+                if shared.may_hang(self.id) || shared.is_overdue() {
                     let threads = self.threads(shared);
                     shared.see_threads(self.id, threads);
                 }

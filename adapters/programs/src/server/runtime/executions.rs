@@ -227,6 +227,7 @@ impl Executions<'_> {
         }
         if self.trace.is_some() {
             shared.evidence.connections.keep_requests();
+            shared.evidence.transcript = Some(Default::default());
         }
         shared.rehearsal = Rehearsal::new(subject.clone(), self.known.borrow().clone());
         shared

@@ -14,6 +14,7 @@ mod set_up;
 mod settings;
 mod signs;
 pub mod statements;
+mod transcript;
 mod verdict;
 
 pub use missing_evidence::is_first_look;
@@ -31,7 +32,9 @@ use super::rules::Rules;
 use super::shared_start::{Phase, SharedStart};
 use crate::launch::{capture, tape};
 use crate::server::spec::compose;
+use crate::server::spec::http_store::VALUE_OFFSET;
 use crate::server::spec::patterns::Statement;
+use crate::workload::Requests;
 use crate::workload::facts::{Election, Presence};
 use crate::workload::{Cluster, run};
 use common::catalogue::base_options;
@@ -41,7 +44,9 @@ use crash_points::{CrashPoints, Place};
 use evidence::Evidence;
 use native::{Point, Unwritten, Volumes};
 pub(super) use settings::Settings;
+use sim_core::RequestId;
 use sim_core::fault::{Disturbs, FaultId, FaultKind, PlannedFault};
+use sim_core::history::Operation;
 use sim_core::observe::FaultPhase;
 use sim_core::{FaultStep, NodeId, Span, Time};
 use std::cell::RefCell;
@@ -212,6 +217,28 @@ impl Cluster for Servers {
             }
         })
     }
+    fn has_story(&self) -> bool {
+        with(|shared| shared.evidence.transcript.is_some())
+    }
+    fn value_offset(&self) -> i64 {
+        with(|shared| if shared.settings.has_http_client { VALUE_OFFSET } else { 0 })
+    }
+    fn see_call(&self, id: RequestId, node: NodeId) {
+        with(|shared| {
+            if let Some(transcript) = &mut shared.evidence.transcript {
+                transcript.programs.asked.insert(id, node);
+            }
+        });
+    }
+    fn see_blame(&self, cited: &[RequestId], _: bool, all: &[Operation<Requests>]) {
+        with(|shared| {
+            if let Some(transcript) = &mut shared.evidence.transcript
+                && shared.settings.has_http_client
+            {
+                transcript.see_blame(cited, all);
+            }
+        });
+    }
     fn must_all_serve(&self) -> bool {
         with(|shared| shared.settings.must_all_serve)
     }
@@ -319,6 +346,10 @@ impl RunState {
 
     /// After each step: ends the shared start, and makes the copies that later runs can use.
     pub(super) fn see_step(&mut self, now: Time) {
+        if let Some(transcript) = &mut self.evidence.transcript {
+            transcript.now = now;
+        }
+
         if self.start.phase != Phase::Own {
             self.uncopied = Duration::ZERO;
             if self.is_ready() {

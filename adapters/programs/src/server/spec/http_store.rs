@@ -44,3 +44,6 @@ pub fn with_client(options: &Options) -> Result<Options, String> {
     }
     Ok(all)
 }
+
+/// That client adds this to each value, so that the value stands out in any answer.
+pub const VALUE_OFFSET: i64 = 700_000_000;

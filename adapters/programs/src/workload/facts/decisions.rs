@@ -29,6 +29,7 @@ pub struct Decisions {
     pub count: u64,
     /// When a slot last got a value that counts as progress.
     pub last_progress: Time,
+    pub last_progress_slot: Option<u64>,
     pub proposals: Proposals,
     /// The value that a log decides without a proposal, without its digits.
     no_op: Option<String>,
@@ -52,12 +53,26 @@ struct Applied {
 }
 
 pub struct Slot {
+    /// What `{slot}` has captured.
+    pub name: String,
+    /// For a line without a slot: the value that was applied before it.
+    pub previous: Option<String>,
     place: String,
     value: String,
     rest: String,
     at: Time,
     /// The first one has decided it first.
     nodes: Vec<NodeId>,
+}
+
+/// Where a value is decided.
+struct Place<'a> {
+    /// It differs between all slots of all shards.
+    key: &'a str,
+    /// As in a sentence.
+    words: &'a str,
+    name: &'a str,
+    previous: Option<&'a str>,
 }
 
 /// A decided value, and what its line has after it that the pattern does not cover.
@@ -69,8 +84,9 @@ pub struct Decided<'a> {
 
 impl Facts {
     pub fn decides(&mut self, node: NodeId, shard: &str, slot: &str, decided: Decided<'_>) {
-        let place = format!("for slot {}{}", quoted(slot), super::leaders::of_shard(shard));
-        self.decides_at(node, &format!("{shard}\n{slot}"), &place, decided);
+        let words = &format!("for slot {}{}", quoted(slot), super::leaders::of_shard(shard));
+        let key = &format!("{shard}\n{slot}");
+        self.decides_at(node, &Place { key, words, name: slot, previous: None }, decided);
     }
 
     /// Records a value that a node has applied, from a line without a slot. The value before it names its place in the
@@ -98,10 +114,15 @@ impl Facts {
             last_applied[node.index()].replace(Applied { value: value.into(), times, stops });
         let last_in_this_life = last.filter(|last| last.stops == stops);
         match last_in_this_life {
-            None if stops == 0 => self.decides_at(node, "", "at the start", decided),
+            None if stops == 0 => {
+                let start = Place { key: "", words: "at the start", name: "", previous: None };
+                self.decides_at(node, &start, decided);
+            }
             Some(last) if stops == 0 || decisions.is_unique(&last.value, terms) => {
-                let place = format!("after {}", quoted(&last.value));
-                self.decides_at(node, &format!("{} {}", last.times, last.value), &place, decided);
+                let words = &format!("after {}", quoted(&last.value));
+                let key = &format!("{} {}", last.times, last.value);
+                let previous = Some(&*last.value);
+                self.decides_at(node, &Place { key, words, name: "", previous }, decided);
             }
             // A restarted node may go on anywhere, so only a unique value shows its place.
             _ => decisions.see_unplaced(node, lives.now),
@@ -113,12 +134,13 @@ impl Facts {
         }
     }
 
-    /// `name` identifies the slot, and `place` describes it.
-    fn decides_at(&mut self, node: NodeId, name: &str, place: &str, decided: Decided<'_>) {
+    fn decides_at(&mut self, node: NodeId, at: &Place<'_>, decided: Decided<'_>) {
         let Decided { value, rest } = decided;
-        let number = self.decisions.numbers.of(name);
+        let place = at.words;
+        let number = self.decisions.numbers.of(at.key);
+        self.subjects.see_decision(self.lives.now, node, number, value);
         if number as usize > self.decisions.slots.len() {
-            self.see_new_slot(node, place, decided);
+            self.see_new_slot(node, at, decided);
         }
         if !self.decisions.slots[number as usize - 1].nodes.contains(&node) {
             self.see_result(node);
@@ -147,11 +169,15 @@ impl Facts {
     }
 
     /// Adds a slot that is decided for the first time, and checks that its value was proposed.
-    fn see_new_slot(&mut self, node: NodeId, place: &str, Decided { value, rest }: Decided<'_>) {
+    fn see_new_slot(&mut self, node: NodeId, at: &Place<'_>, Decided { value, rest }: Decided<'_>) {
         let Facts { decisions, lives, terms, .. } = self;
+        let place = at.words;
+
         // The first node that decides a slot defines its value.
         decisions.values.of(value);
         decisions.slots.push(Slot {
+            name: at.name.into(),
+            previous: at.previous.map(str::to_owned),
             place: place.into(),
             value: value.into(),
             rest: rest.into(),
@@ -163,6 +189,7 @@ impl Facts {
         let is_proposed = decisions.proposals.origin(value) != Origin::Unknown;
         if is_proposed || !terms.baseline.decides_typed_values {
             decisions.last_progress = lives.now;
+            decisions.last_progress_slot = Some(decisions.slots.len() as u64);
             return;
         }
         if !checks_requests(terms, VALIDITY) {
@@ -224,21 +251,25 @@ impl Decisions {
         self.values.0.len() > 1 || self.slots.iter().any(is_other)
     }
 
-    /// What a node lacks if it has not reached the last decision from the time of the faults.
-    pub fn lag_of(&self, node: NodeId, healed: Time) -> Option<String> {
+    /// What a node lacks if it has not reached the last decision from the time of the faults, with its number.
+    pub fn lag_of(&self, node: NodeId, healed: Time) -> Option<(u64, String)> {
         if self.catch_up.as_ref()?.backlog_among(&[node]) == 0 {
             return None;
         }
-        let place = &self.slots.iter().rfind(|slot| slot.at <= healed)?.place;
-        Some(format!("{node} did not learn the decision {place}, or a later one,"))
+        let last = self.slots.iter().rposition(|slot| slot.at <= healed)?;
+        let place = &self.slots[last].place;
+        Some((
+            last as u64 + 1,
+            format!("{node} did not learn the decision {place}, or a later one,"),
+        ))
     }
 
     /// Any such decision that a node lacks, although another one knows it. A restart may hide either.
-    pub fn gap_of(&self, node: NodeId, lives: &Lives, healed: Time) -> Option<String> {
-        for slot in self.slots.iter().take_while(|slot| slot.at <= healed) {
+    pub fn gap_of(&self, node: NodeId, lives: &Lives, healed: Time) -> Option<(u64, String)> {
+        for (number, slot) in (1..).zip(&self.slots).take_while(|(_, slot)| slot.at <= healed) {
             let is_lacking = !slot.nodes.contains(&node) && lives.stops(node) == 0;
             if is_lacking && slot.nodes.iter().any(|other| lives.stops(*other) == 0) {
-                return Some(format!("{node} did not learn the decision {}", slot.place));
+                return Some((number, format!("{node} did not learn the decision {}", slot.place)));
             }
         }
         None

@@ -60,6 +60,8 @@ pub struct Progress {
     pub(super) last_fault: Time,
     /// When a node last got work, or any message from a node that may be a client.
     last_request: Option<Time>,
+    /// The number of the slot that a node lacked at the last look.
+    pub(super) missed_slot: Option<u64>,
 }
 
 /// How far the decisions or the commits of a run have got.
@@ -342,8 +344,8 @@ impl Facts {
     }
 
     /// Judges whether each live node that states decisions has learnt those of the others. None if it need not.
-    fn catches_up(&self, nodes: &Survivors) -> Option<Standing> {
-        let Facts { terms, decisions, lives, .. } = self;
+    fn catches_up(&mut self, nodes: &Survivors) -> Option<Standing> {
+        let Facts { terms, decisions, lives, progress, .. } = self;
 
         // Demand it only if decisions go on after the faults, or if the model of the algorithm promises it.
         let gets_work = terms.work != Work::Nothing && !terms.has_one_decision;
@@ -357,13 +359,15 @@ impl Facts {
         for node in terms.baseline.learners.iter().filter(|node| nodes.up.contains(node)) {
             // Demand each single decision from Paxos: without a log, no snapshot could replace one.
             if terms.algorithm == Some(Algorithm::Paxos)
-                && let Some(gap) = decisions.gap_of(*node, lives, terms.healed)
+                && let Some((slot, gap)) = decisions.gap_of(*node, lives, terms.healed)
             {
+                progress.missed_slot = Some(slot);
                 return Some(Standing::Late(gap));
             }
 
             // Blame a node that is behind only if others have decided late, because it may notice only then.
-            let Some(lag) = decisions.lag_of(*node, terms.healed) else { continue };
+            let Some((slot, lag)) = decisions.lag_of(*node, terms.healed) else { continue };
+            progress.missed_slot = Some(slot);
             standing = if decisions.last_progress >= terms.recovery_at(50) {
                 Standing::Late(lag)
             } else if decisions.last_progress > terms.healed && terms.has_clients {

@@ -4,7 +4,7 @@ use super::decisions::{APPLIED_ONCE, VALIDITY, checks_requests};
 use super::progress::{COMMITS_AGAIN, DECIDES_AGAIN};
 use super::sagas::{REVERSE_ORDER, SAGA_ATOMICITY, SAGAS_END, STEPS_ONCE, UNDO_WHAT_WAS_DONE};
 use super::transactions::EVERY_YES;
-use super::{Algorithm, Facts, READABLE, Standing, Survivors};
+use super::{Algorithm, Facts, READABLE, Standing, Survivors, Topic};
 use crate::workload::run;
 use checkers::properties::{
     AGREEMENT, ALL_END, CATCH_UP, EXACTLY_ONCE, HIGHEST_LEADS, LEADER_AGAIN, NO_LOWER_LEADER,
@@ -158,8 +158,11 @@ impl Facts {
         if is_due && !self.has_checked_participants {
             let is_saga = terms.algorithm == Some(Algorithm::Saga);
             let property = if is_saga { SAGA_ATOMICITY } else { EVERY_YES };
-            let absence = transactions.absence(&terms.participants, terms, lives);
-            self.report(absence.map(|why| property.violation(why)));
+            if let Some((name, why)) = transactions.find_absence(&terms.participants, terms, lives)
+            {
+                self.subjects.turn_to(Topic::Transaction(name.into()));
+                self.report(Some(property.violation(why)));
+            }
             self.has_checked_participants = true;
         }
     }

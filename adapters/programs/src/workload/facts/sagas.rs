@@ -70,6 +70,10 @@ impl Sagas {
         number - 1
     }
 
+    pub(super) fn names(&self) -> Vec<String> {
+        self.numbers.names()
+    }
+
     pub(super) fn fewest_steps(&self) -> usize {
         let completed = self.all.iter().filter(|saga| saga.commits == Some(true));
         completed.map(|saga| saga.steps.len()).min().unwrap_or(0)
@@ -163,22 +167,33 @@ impl Facts {
     /// For the sagas from the time of the faults.
     pub(super) fn sagas_end(&self) -> Option<Standing> {
         self.sagas.all.first()?;
+        Some(self.judge_sagas().0)
+    }
+
+    /// The name of the saga that violates `sagas-end`.
+    pub(super) fn unended_saga(&self) -> Option<&str> {
+        Some(self.sagas.numbers.name(self.judge_sagas().1?))
+    }
+
+    /// Returns their standing, and the number of the first one that is late.
+    fn judge_sagas(&self) -> (Standing, Option<u64>) {
         let mut standing = Standing::Met;
         let mut silent = Vec::new();
-        for saga in self.sagas.all.iter().take_while(|saga| saga.begun <= self.terms.healed) {
+        let all = (1..).zip(&self.sagas.all);
+        for (number, saga) in all.take_while(|(_, saga)| saga.begun <= self.terms.healed) {
             let own = match saga.commits {
                 Some(true) => continue,
                 Some(false) => self.compensation_of(saga, &mut silent),
                 None => self.end_of(saga),
             };
             match own {
-                Standing::Late(_) => return Some(own),
+                Standing::Late(_) => return (own, Some(number)),
                 Standing::Untested(_) if standing == Standing::Met => standing = own,
                 Standing::Unclear(_) => standing = own,
                 _ => {}
             }
         }
-        Some(standing)
+        (standing, None)
     }
 
     /// `silent` has the node of each missing line so far.

@@ -25,6 +25,8 @@ pub struct Transactions {
     pub is_late: bool,
     pub now: Time,
     pub has_clients: bool,
+    /// Whether a report has a diagram, which shows transactions by their numbers.
+    pub shows_numbers: bool,
     pub votes: u64,
     pub outcomes: u64,
     /// The numbers of transactions.
@@ -149,8 +151,11 @@ impl Transactions {
         self.doubts.retain(|doubt| *doubt != (node, transaction));
         self.forgotten.retain(|forgotten| forgotten.vote != (node, transaction));
 
-        // Check that the outcomes agree, and that a commit has each yes. Name the number too, which diagrams show.
-        let shown = quoted(&format!("{name} (number {transaction})"));
+        // Check that the outcomes agree, and that a commit has each yes.
+        let shown = match self.shows_numbers {
+            true => quoted(&format!("{name} (number {transaction})")),
+            false => quoted(name),
+        };
         let conflicts = self.checker.violations_named(node, (transaction, &shown), commits);
         let violations = conflicts.into_iter().chain(state.lacks_yes(name, participants)).collect();
         (is_new.then_some(Fact::Concludes { transaction, commits }), violations)
@@ -194,20 +199,41 @@ impl Transactions {
     }
 
     /// A lost vote whose node got no message before it stopped. So it cannot have stored the commit without a line.
-    pub fn surely_lost_vote(&self, lives: &Lives) -> Option<String> {
+    fn find_lost_vote(&self, lives: &Lives) -> Option<(NodeId, u64)> {
         for &Forgotten { vote: (node, number), .. } in &self.forgotten {
             let voted = self.all[number as usize - 1].first_yes(node)?;
             // A node that gets work may be the coordinator, which needs no message.
             let may_know =
                 lives.stops_after_input(node, voted) > 0 || lives.last_work(node).is_some();
             if self.is_committed(number) && !may_know {
-                let name = quoted(self.numbers.name(number));
-                return Some(format!(
-                    "{node} voted yes on transaction {name} and restarted. It committed elsewhere, but not at {node}"
-                ));
+                return Some((node, number));
             }
         }
         None
+    }
+
+    pub fn surely_lost_vote(&self, lives: &Lives) -> Option<String> {
+        let (node, number) = self.find_lost_vote(lives)?;
+        let name = quoted(self.numbers.name(number));
+        Some(format!(
+            "{node} voted yes on transaction {name} and restarted. It committed elsewhere, but not at {node}"
+        ))
+    }
+
+    /// The name of the transaction that violates `all-end`.
+    pub fn unended(&self, lives: &Lives) -> Option<&str> {
+        let (_, number) = self.doubts.first().copied().or_else(|| self.find_lost_vote(lives))?;
+        Some(self.numbers.name(number))
+    }
+
+    /// The name of the first transaction that has begun after the faults, or else of the last one.
+    pub fn first_after_faults(&self) -> Option<&str> {
+        let first = self.all.iter().position(|transaction| transaction.is_late);
+        Some(self.numbers.name(first.or(self.all.len().checked_sub(1))? as u64 + 1))
+    }
+
+    pub fn names(&self) -> Vec<String> {
+        self.numbers.names()
     }
 
     /// The first node that is in doubt, since when, and whether the transaction has committed.

@@ -21,6 +21,7 @@ pub struct Evidence {
     pub statements: super::statements::Statements,
     pub names: super::names::Names,
     pub connections: ConnectionLog,
+    pub transcript: Option<super::transcript::Transcript>,
     pub hits: Vec<Hit>,
     pub signs: Signs,
     /// What machines have refused their programs, although Linux would allow it.

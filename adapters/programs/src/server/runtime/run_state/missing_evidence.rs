@@ -5,7 +5,7 @@
 use super::RunState;
 use crate::server::spec::patterns::Statement;
 use crate::workload::facts::{self, Algorithm, Facts, Standing};
-use checkers::properties::HIGHEST_LEADS;
+use checkers::properties::{CATCH_UP, HIGHEST_LEADS};
 use sim_core::judge::{Claim, Source};
 use sim_core::outcome::{Notes, Outcome, Verdict};
 
@@ -180,6 +180,14 @@ impl RunState {
             if !baseline.learners.contains(&node) {
                 let note = "did not log every decision even in the fault-free run, so the check `catch-up` skips it";
                 outcome.notes.add(note, [node.to_string()]);
+
+                // The promise is about every live node, so the others cannot show that it has held.
+                for finding in &mut outcome.findings {
+                    if finding.property == CATCH_UP.name && finding.verdict == Verdict::Holds {
+                        finding.verdict = Verdict::NotJudged;
+                        finding.why = format!("{node} misses decisions even without faults");
+                    }
+                }
             }
         }
         if self.evidence.statements.slots.are_names {

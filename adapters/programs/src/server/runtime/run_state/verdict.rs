@@ -1,6 +1,7 @@
 //! Completes the result of a run with what only the machines know.
 
 use super::RunState;
+use crate::launch::threads::Threads;
 use crate::server::runtime::operator::Membership;
 use crate::server::runtime::{listing, requests};
 use crate::server::spec::patterns::Statement;
@@ -17,6 +18,9 @@ use sim_core::{Highlight, NodeId};
 
 /// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
 pub const STARTED: &str = "started";
+
+/// The kind of the highlight about a long doubt.
+const IN_DOUBT: &str = "transactions in doubt";
 
 /// The lines about the threads of all services together.
 const MOST_THREADS: usize = 18;
@@ -81,6 +85,7 @@ impl RunState {
         std::mem::take(&mut self.crash_points).report(outcome);
         outcome.rehearsals = std::mem::take(&mut self.rehearsal.used);
         self.report_faults_without_effect(outcome);
+        self.drop_wait_after_finish(outcome);
         std::mem::take(&mut self.evidence.rules).report(outcome, trace.as_mut());
 
         // Add the details that explain a violation.
@@ -124,10 +129,23 @@ impl RunState {
         self.connections.count_only_effects(outcome);
     }
 
+    /// A leader that has printed its result and exited is not lost, so no node waits for another one.
+    fn drop_wait_after_finish(&self, outcome: &mut Outcome) {
+        const MEASURE: &str = "election-time";
+        if !self.run.facts.leaders.has_finished_leader() {
+            return;
+        }
+        let Some(open) = outcome.open_waits.remove(MEASURE) else { return };
+        if let Some(samples) = outcome.samples.get_mut(MEASURE) {
+            samples.0.retain(|wait| !open.0.contains(wait));
+        }
+    }
+
     /// Adds the first start of each node and the highlights of the machines to the trace.
     fn complete_trace(&mut self, trace: &mut Trace, outcome: &Outcome) {
         trace.is_of_servers = true;
         trace.details.tester = self.settings.tester;
+        self.add_subjects(trace, outcome);
         for (node, past) in (0..).map(NodeId).zip(&self.nodes) {
             if let Some(at) = past.first_start {
                 trace.details.started.insert(node, at);
@@ -147,6 +165,14 @@ impl RunState {
                     kind: "last readiness",
                 });
             }
+        }
+
+        // The engine knows a transaction only by a number of ours, so describe a doubt with the name in the program.
+        trace.highlights.retain(|highlight| highlight.kind != IN_DOUBT);
+        let transactions = &self.run.facts.transactions;
+        if let Some(((_, at, _), text)) = transactions.first_doubt().zip(transactions.in_doubt()) {
+            let text = format!("{text} until the end of the run");
+            self.evidence.highlights.push(Highlight { at, text, kind: IN_DOUBT });
         }
 
         // Keep the highlights in the order of their times.
@@ -384,7 +410,16 @@ impl RunState {
                     .is_some_and(|(_, threads)| !threads.contains_key(&node)))
     }
 
-    pub fn see_threads(&mut self, node: NodeId, threads: Vec<String>) {
+    pub fn see_threads(&mut self, node: NodeId, Threads { lines: threads, waits }: Threads) {
+        if self.is_overdue()
+            && let Some(transcript) = &mut self.evidence.transcript
+        {
+            transcript.waits.insert(node, waits);
+        }
+        if !self.may_hang(node) {
+            return;
+        }
+
         if let Some((_, all)) = &mut self.evidence.unanswered {
             all.entry(node).or_insert(threads.clone());
         }

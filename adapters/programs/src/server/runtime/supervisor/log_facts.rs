@@ -5,7 +5,7 @@ use crate::server::runtime::computer::highlight;
 use crate::server::runtime::process::Ctx;
 use crate::server::spec::patterns::{Pattern, Statement, is_capture};
 use crate::server::spec::roles::Role;
-use crate::workload::facts::{Algorithm, Decided, Source};
+use crate::workload::facts::{Algorithm, Decided, Source, Topic};
 use regex_lite::{Captures, Match};
 use sim_core::{Fact, Span, Time};
 
@@ -93,7 +93,7 @@ impl Supervisor {
             let Some(found) = pattern.regex.captures(line) else { continue };
             let captured = &|name: &str| Some(find_group(pattern, &found, name)?.as_str());
             has_matched = true;
-            self.see_match(pattern.statement, ctx);
+            self.see_match(pattern.statement, line, ctx);
 
             let shard = captured("shard").unwrap_or(&role.shard);
             match pattern.statement {
@@ -126,8 +126,13 @@ impl Supervisor {
     }
 
     /// Records that the pattern of this statement has matched, which proves the set-up.
-    fn see_match(&self, statement: Statement, ctx: &mut Ctx<'_>) {
+    fn see_match(&self, statement: Statement, line: &str, ctx: &mut Ctx<'_>) {
         ctx.run.facts.lives.see_fact(self.id);
+        ctx.run.facts.subjects.see_line(line);
+        if [Statement::Leads, Statement::Follows].contains(&statement) {
+            ctx.run.facts.see_topic(self.id, Topic::Leaders);
+        }
+
         let stated = &mut ctx.shared.evidence.statements;
         stated.has_met_fault |= ctx.shared.has_faults;
         if !stated.matched.contains(&statement) {
@@ -215,6 +220,7 @@ impl Supervisor {
 
         // A statement may yield a fact for the trace, and may violate a promise.
         let facts = &mut ctx.run.facts;
+        facts.see_topic(self.id, Topic::Transaction(name.into()));
         let is_saga = facts.terms.algorithm == Some(Algorithm::Saga);
         let mut fact = None;
         let mut violation = None;

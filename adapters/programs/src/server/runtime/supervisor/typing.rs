@@ -58,6 +58,9 @@ impl Supervisor {
                 _ => ctx.run.facts.see_work(self.id),
             }
             computer.machine.feed(format!("{line}\n").as_bytes());
+            if let Some(transcript) = &mut ctx.shared.evidence.transcript {
+                transcript.programs.typed.push((now, self.id, line.clone()));
+            }
             ctx.log(format!("(typed: {line:?})"));
             next = ctx.now();
         }

@@ -241,7 +241,7 @@ impl Tester {
             (Some(Running { command, log, .. }), _) => {
                 let what = format!("{} did not end {within}", self.name(*command));
                 let mut reason = with_failures(what, log, None, now);
-                reason.threads = computer.threads(ctx.shared);
+                reason.threads = computer.threads(ctx.shared).lines;
                 reason
             }
             (None, Some(((since, last_failure), command))) if is_late(*since) => last_failure

@@ -36,6 +36,12 @@ impl Leaders {
         }
     }
 
+    /// Whether the last leader has finished, and no node has needed another one since.
+    pub fn has_finished_leader(&self) -> bool {
+        let Finished { nodes, are_outdated } = &self.finished;
+        !are_outdated && self.tenure.last_leader.is_some_and(|leader| nodes.contains(&leader))
+    }
+
     pub(super) fn is_elector(&self, node: NodeId) -> bool {
         self.shards.iter().any(|shard| matches!(shard.beliefs.get(node.index()), Some(Some(_))))
     }

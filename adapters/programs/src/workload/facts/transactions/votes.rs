@@ -58,6 +58,16 @@ impl Transactions {
 
     /// A commit from the time of the faults in which one of these nodes has not taken part.
     pub fn absence(&self, nodes: &[NodeId], terms: &Terms, lives: &Lives) -> Option<String> {
+        Some(self.find_absence(nodes, terms, lives)?.1)
+    }
+
+    /// Returns the name of such a commit, and its description.
+    pub fn find_absence(
+        &self,
+        nodes: &[NodeId],
+        terms: &Terms,
+        lives: &Lives,
+    ) -> Option<(&str, String)> {
         let omission = match terms.algorithm {
             Some(Algorithm::Saga) => "did no step of it",
             _ => "never voted yes",
@@ -71,10 +81,11 @@ impl Transactions {
                 }
                 lines += 1;
                 if lines > lives.stops(node) {
-                    let name = quoted(self.numbers.name(number));
-                    return Some(format!(
-                        "{committer} committed transaction {name}, but {node} {omission}"
-                    ));
+                    let name = self.numbers.name(number);
+                    let shown = quoted(name);
+                    let why =
+                        format!("{committer} committed transaction {shown}, but {node} {omission}");
+                    return Some((name, why));
                 }
             }
         }

@@ -1,0 +1,133 @@
+//! The story of real programs whose violation has a subject, such as a transaction, a slot, a key or an election.
+//!
+//! It shows the lines from which the contradicting facts were read, and around them what the programs have logged and
+//! sent about the same subject. Programs often log little, so their messages show which of their code has run.
+
+mod choice;
+mod items;
+mod naming;
+mod standstill;
+
+use self::items::{Item, Kind};
+use super::server_timeline::{self, Row, with_own_paths};
+use super::services;
+use crate::colour::NAME;
+use crate::layout::Layout;
+use crate::typical::line;
+use results::summary::SeedViolation;
+use results::trace::Trace;
+use results::trace::programs::Subject;
+use results::{CompactSort, NodeId, Span, Time};
+
+/// With the headline and the violation, this many lines fill a first screen.
+const SCREEN: usize = 30;
+/// The programs get this many of them, however much else there is to show.
+const MIN_LINES: usize = 14;
+/// The most faults and other events that are chosen. A fault can have further rows, such as its restart.
+const MAX_EVENTS: usize = 5;
+/// Equal lines of several nodes within this time are one row.
+const TOGETHER: Span = Span::millis(50);
+
+pub(super) struct Story {
+    title: String,
+    /// The faults and the operations.
+    events: Vec<(Time, String)>,
+    has_all_events: bool,
+    items: Vec<Item>,
+    /// What each node does at the end, if something has failed to happen.
+    nodes: Vec<(NodeId, String)>,
+}
+
+impl Story {
+    /// None if the violation has no subject.
+    pub fn of(violation: &SeedViolation, trace: &Trace) -> Option<Story> {
+        let subject = trace.details.programs.subjects.get(&violation.property)?;
+        let end = violation.at.or(trace.steps.last().map(|step| step.at))?;
+        let mut items = items::all(trace, subject, end);
+        naming::mark(&mut items, subject);
+        items.retain(|item| item.at <= end);
+
+        // If only one transaction is stuck, the work on the others goes on, and says nothing about it.
+        let is_stall =
+            subject.is_overdue && !["all-end", "sagas-end"].contains(&&*violation.property);
+        let mut nodes = Vec::new();
+        for node in services::nodes(trace) {
+            let mut facts = services::troubles(trace, node, end, subject.is_overdue);
+            if subject.is_overdue && services::is_up(trace, node, end) {
+                facts.extend(standstill::describe(&mut items, trace, node, end, is_stall));
+            }
+            nodes.extend(facts.into_iter().map(|fact| (node, fact)));
+        }
+
+        // The programs get the lines that the events and the nodes leave.
+        let anchors = choice::mark_key_facts(&mut items, subject, end);
+        let (faults, has_all_events) =
+            server_timeline::events_near(violation, trace, &anchors, MAX_EVENTS);
+        let mut events = Vec::from_iter(faults.into_iter().map(|Row { at, text, .. }| (at, text)));
+        let turns = Vec::from_iter(events.iter().map(|(at, _)| *at));
+        events.extend(operations(subject, trace));
+
+        let room = SCREEN.saturating_sub(events.len() + nodes.len()).max(MIN_LINES);
+        let focus = choice::Focus { subject, anchors, turns, is_stall };
+        let items = choice::choose(items, &focus, room);
+        Some(Story { title: subject.title.clone(), events, has_all_events, items, nodes })
+    }
+
+    /// The events and the lines that state facts, for a short form of the story.
+    pub fn moments(mut self) -> Vec<(Time, String)> {
+        self.items.retain(|item| item.is_key);
+        self.rows()
+    }
+
+    /// The rows of the timeline. An event comes before what the programs do at the same time.
+    fn rows(&self) -> Vec<(Time, String)> {
+        let mut rows = Vec::from_iter(self.events.iter().cloned());
+        let is_same_line = |one: &Item, next: &Item| {
+            let is_interrupted = self.events.iter().any(|(at, _)| (one.at..=next.at).contains(at));
+            let is_repeated = one.repeats.is_some() || next.repeats.is_some();
+            [&one.kind, &next.kind] == [&Kind::Line; 2]
+                && one.text == next.text
+                && one.node != next.node
+                && next.at.since(one.at) <= TOGETHER
+                && !is_repeated
+                && !is_interrupted
+        };
+        for group in self.items.chunk_by(is_same_line) {
+            let writers = Vec::from_iter(group.iter().map(|item| item.node.to_string()));
+            rows.push((group[0].at, group[0].row(&writers.join(", "))));
+        }
+        rows.compact_sort_by_key(|(at, _)| *at);
+        rows
+    }
+
+    pub fn text(&self, layout: Layout) -> String {
+        let heading = layout.colour.paint(NAME, "How it happened:");
+        let about = if self.title.is_empty() { "" } else { " about " };
+        let title = crate::words::cut(&self.title, 60);
+        let mut out = format!("\n{heading} log lines (|) and messages (→){about}{title}\n");
+        out.extend(self.rows().iter().map(|(at, text)| line(*at, &with_own_paths(text), layout)));
+
+        if !self.nodes.is_empty() {
+            out += &format!("\n{}\n", layout.colour.paint(NAME, "The nodes at this time"));
+        }
+        for (node, fact) in &self.nodes {
+            let text =
+                crate::words::wrap(&format!("{node} {}", with_own_paths(fact)), layout.width - 6);
+            out += &format!("  {}\n", text.join("\n      "));
+        }
+        out + "\n" + &server_timeline::where_to_look(self.has_all_events, layout)
+    }
+}
+
+/// The start and the end of each operation that the checker blames.
+fn operations(subject: &Subject, trace: &Trace) -> Vec<(Time, String)> {
+    let mut rows = Vec::new();
+    for call in &subject.operations {
+        let id = call.id;
+        let asked = trace.details.programs.asked.get(&id);
+        let verb = asked.map_or("starts:".into(), |node| format!("asks {node}:"));
+        rows.push((call.start, format!("{id} {verb} {}", call.request)));
+        rows.extend(call.end.iter().map(|(at, result)| (*at, format!("{id} ends: {result}"))));
+    }
+    rows
+}

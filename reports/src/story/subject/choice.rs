@@ -1,0 +1,222 @@
+//! Chooses the log lines and messages that say the most about a subject.
+
+use super::items::{Item, Kind};
+use results::logs::{self, Weight};
+use results::trace::programs::Subject;
+use results::{CompactSort, NodeId, Span, Time};
+use std::collections::BTreeMap;
+
+/// A node reacts to a message within this time, which allows for a sync of its disk.
+const REACTION: Span = Span::millis(50);
+/// The number of messages that are followed back from a line, such as a request, a vote and its announcement.
+const CHAIN: usize = 3;
+/// The last lines of each node about an election. They show its role, and the role that it has left.
+const ROLES: usize = 2;
+/// The usual width of the text of a row. A longer one takes two lines.
+const WIDTH: usize = 85;
+
+/// How much an item says. Each earlier item of its node with the same shape adds one, up to [`MAX_PENALTY`].
+type Rank = u8;
+const KEY: Rank = 0;
+/// The direct cause of a key line, or a log line that names the subject.
+const CAUSE: Rank = 1;
+const RELATED: Rank = 2;
+const CONTEXT: Rank = 3;
+const UNRELATED: Rank = 9;
+const MAX_PENALTY: Rank = 2;
+
+pub(super) struct Focus<'a> {
+    pub subject: &'a Subject,
+    /// The times of the key lines and the operations.
+    pub anchors: Vec<Time>,
+    /// The times of the faults that the story shows.
+    pub turns: Vec<Time>,
+    /// Whether the whole cluster makes no progress.
+    pub is_stall: bool,
+}
+
+/// Marks the items that a story must show, and returns their times.
+pub(super) fn mark_key_facts(items: &mut [Item], subject: &Subject, end: Time) -> Vec<Time> {
+    // An election goes on for ever, so only its last lines count. Otherwise, each statement of a node does, and the last
+    // line too, because a repetition can be the violation.
+    let is_election = subject.title.is_empty();
+    let mut stated = BTreeMap::<NodeId, Vec<usize>>::new();
+    for (place, item) in items.iter().enumerate().filter(|(_, item)| item.is_fact) {
+        stated.entry(item.node).or_default().push(place);
+    }
+    for places in stated.values() {
+        for (count, place) in places.iter().enumerate() {
+            let is_new =
+                || places[..count].iter().all(|other| items[*other].shape != items[*place].shape);
+            let later = places.len() - count - 1;
+            items[*place].is_key = if is_election { later < ROLES } else { later == 0 || is_new() };
+        }
+    }
+
+    // The last message to the client of an operation is the answer.
+    for call in &subject.operations {
+        let Some((until, _)) = call.end else { continue };
+        let is_answer = |item: &&mut Item| {
+            item.at >= call.start && item.arrival(call.id.client).is_some_and(|at| at <= until)
+        };
+        items.iter_mut().rfind(is_answer).into_iter().for_each(|answer| answer.is_key = true);
+    }
+
+    let mut anchors = Vec::from_iter(items.iter().filter(|item| item.is_key).map(|item| item.at));
+    anchors.extend(subject.operations.iter().map(|call| call.start));
+    if anchors.is_empty() {
+        anchors.push(end);
+    }
+    anchors
+}
+
+/// Returns the key items, and the best of the others that fit into this many lines, in the order of time.
+pub(super) fn choose(mut items: Vec<Item>, focus: &Focus<'_>, mut room: usize) -> Vec<Item> {
+    let mut ranks = rank_by_content(&items, focus);
+    rank_causes(&items, &mut ranks, focus);
+    fold(&mut items, &mut ranks, focus);
+
+    // In a stall, the reactions to the faults say as much as the last results.
+    let mut times = focus.anchors.clone();
+    times.extend(focus.turns.iter().filter(|_| focus.is_stall));
+    let distance = |place: usize| times.iter().map(|at| at.0.abs_diff(items[place].at.0)).min();
+    let mut order = Vec::from_iter((0..items.len()).filter(|place| ranks[*place] <= CONTEXT));
+    order.compact_sort_by_key(|place| (ranks[*place], distance(*place)));
+
+    // Prefer variety, because a further item of the same code says less than the first.
+    let mut seen = BTreeMap::<(NodeId, &Kind, &str), Rank>::new();
+    for &place in &order {
+        let Item { node, kind, shape, .. } = &items[place];
+        let earlier = seen.entry((*node, kind, shape)).or_default();
+        if ranks[place] > CAUSE || ranks[place] == CAUSE && items[place].kind == Kind::Line {
+            ranks[place] += *earlier;
+        }
+        *earlier = (*earlier + 1).min(MAX_PENALTY);
+    }
+    order.compact_sort_by_key(|place| (ranks[*place], distance(*place)));
+
+    let mut is_chosen = vec![false; items.len()];
+    for place in order.into_iter().take_while(|place| ranks[*place] <= CONTEXT) {
+        let lines = items[place].row("n1").len().div_ceil(WIDTH);
+        is_chosen[place] = ranks[place] == KEY || lines <= room;
+        room = room.saturating_sub(lines);
+    }
+    items
+        .into_iter()
+        .zip(is_chosen)
+        .filter_map(|(item, is_chosen)| is_chosen.then_some(item))
+        .collect()
+}
+
+/// Ranks each item by what it names, or else by what its node has last worked on.
+fn rank_by_content(items: &[Item], focus: &Focus<'_>) -> Vec<Rank> {
+    let subject = focus.subject;
+    let is_election = subject.title.is_empty();
+    let has_one_subject = subject.all_names.len() == 1 && subject.operations.is_empty();
+    let first_key = focus.anchors.iter().copied().min().unwrap_or_default();
+    let last_key = focus.anchors.iter().copied().max().unwrap_or_default();
+
+    // For each node: when it last wrote about the subject, unless it has turned to another one since.
+    let mut busy = BTreeMap::<NodeId, Time>::new();
+    let mut ranks = Vec::new();
+    for item in items {
+        if item.is_named {
+            busy.insert(item.node, item.at);
+        } else if item.names_other {
+            busy.remove(&item.node);
+        }
+        let since = busy
+            .get(&item.node)
+            .filter(|_| subject.operations.is_empty())
+            .map(|at| item.at.since(*at));
+        let is_after_stall = focus.is_stall && item.at > last_key && !item.is_routine;
+        let is_general = is_election || has_one_subject || is_after_stall;
+
+        ranks.push(match item.kind {
+            _ if item.is_key => KEY,
+            _ if item.is_last => CAUSE,
+            _ if item.is_routine => UNRELATED,
+            Kind::Line if item.is_fact && is_election => RELATED,
+            Kind::Line | Kind::Typed if item.is_named => CAUSE,
+            Kind::Typed if is_after_stall => CONTEXT,
+            Kind::Typed => UNRELATED,
+
+            // A coordinator may log its decision or a timeout without the name of the transaction.
+            Kind::Line if item.is_of_leader && is_after_stall => RELATED,
+            Kind::Line if item.names_other || item.is_of_leader => UNRELATED,
+            Kind::Line if logs::weight(&item.text) == Weight::Expected => UNRELATED,
+            Kind::Line if is_general || since.is_some() => RELATED,
+            Kind::Line if logs::weight(&item.text) == Weight::Error && item.at >= first_key => {
+                CONTEXT
+            }
+            Kind::Line => UNRELATED,
+
+            // The messages of the last decision before a stall have worked.
+            _ if is_after_stall => RELATED,
+            _ if item.is_named
+                && !(focus.is_stall && item.at <= last_key && subject.values.len() == 1) =>
+            {
+                RELATED
+            }
+            _ if is_general => CONTEXT,
+            _ if since.is_some_and(|since| since <= REACTION) && !item.names_other => CONTEXT,
+            _ => UNRELATED,
+        });
+    }
+    ranks
+}
+
+/// Raises the rank of the messages that have led to the key lines, and of the elections of the leaders at those times.
+fn rank_causes(items: &[Item], ranks: &mut [Rank], focus: &Focus<'_>) {
+    let keys = Vec::from_iter(
+        (0..items.len()).filter(|place| items[*place].is_key && items[*place].is_fact),
+    );
+    for &key in &keys {
+        // The last line is the violation, unless something has failed to happen after it.
+        let is_last = Some(&key) == keys.last();
+        let rank = if is_last && !focus.subject.is_overdue { CAUSE } else { RELATED };
+        if is_last || !focus.is_stall || focus.subject.title.is_empty() {
+            follow_back(items, ranks, key, rank);
+        }
+
+        if let Some(leader) = items[..key].iter().rposition(|item| item.is_of_leader) {
+            ranks[leader] = ranks[leader].min(CAUSE);
+            if is_last && !focus.subject.is_overdue {
+                follow_back(items, ranks, leader, CAUSE);
+            }
+        }
+    }
+}
+
+/// Gives this rank to the message that a node received just before an item, to the one before that, and so on.
+fn follow_back(items: &[Item], ranks: &mut [Rank], mut place: usize, rank: Rank) {
+    for _ in 0..CHAIN {
+        let Item { at, node, .. } = items[place];
+        let arrivals = items[..place].iter().enumerate();
+        let arrivals = arrivals.filter_map(|(place, item)| Some((item.arrival(node)?, place)));
+        let recent =
+            arrivals.filter(|(arrival, _)| *arrival <= at && at.since(*arrival) <= REACTION);
+        let Some((_, cause)) = recent.max() else { return };
+        ranks[cause] = ranks[cause].min(rank);
+        place = cause;
+    }
+}
+
+/// Makes one item of those that are equal, unless a fault or a key line is between them.
+fn fold(items: &mut [Item], ranks: &mut [Rank], focus: &Focus<'_>) {
+    let mut first = BTreeMap::<(usize, NodeId, String), usize>::new();
+    for place in 0..items.len() {
+        if ranks[place] > CONTEXT || items[place].is_key {
+            continue;
+        }
+        let Item { at, node, .. } = items[place];
+        let period = focus.anchors.iter().chain(&focus.turns).filter(|time| **time <= at).count();
+        let known = *first.entry((period, node, items[place].row(""))).or_insert(place);
+        if known != place {
+            let times = items[known].repeats.map_or(1, |(times, _)| times);
+            items[known].repeats = Some((times + 1, at));
+            ranks[known] = ranks[known].min(ranks[place]);
+            ranks[place] = UNRELATED;
+        }
+    }
+}
