@@ -2,6 +2,7 @@
 
 mod laws;
 mod set_up;
+mod stories;
 mod styles;
 
 use crate::room::Room;
@@ -27,6 +28,7 @@ pub fn all() -> Vec<Test> {
     let mut all = styles::all();
     all.extend(set_up::all());
     all.extend(laws::all());
+    all.extend(stories::all());
     for (program, _, _, promise) in PROGRAMS {
         let mut add = |name: String, test: Box<dyn FnOnce() + Send>| {
             all.push((name, Needs::NativePython, test));

@@ -37,6 +37,10 @@ pub(super) const MAX_WITH_VALUE: usize = 6;
 const MIN_EVENTS: usize = 14;
 /// A minor fault counts like a major one that is this much further from the subject.
 const MINOR_DISTANCE: Span = Span::secs(2);
+/// The fewest and the most faults in the story of a subject, and the distance from it at which they stop to matter.
+const MIN_NEAR: usize = 2;
+const MAX_NEAR: usize = 5;
+const NEAR: Span = Span::secs(3);
 
 /// The kinds of highlight that only say what the latest fault of connections has done.
 const REMARKS: [(&str, FaultKind); 2] =
@@ -48,11 +52,17 @@ pub(super) struct Row {
     weight: Weight,
     /// The place of the step in which the fault occurs that it is about.
     fault: Option<usize>,
+    /// Whether it is a fault that a step of a node has set off.
+    pub is_reaction: bool,
 }
 
 impl Row {
     fn new(at: Time, text: String, weight: Weight) -> Row {
-        Row { at, text, weight, fault: None }
+        Row { at, text, weight, fault: None, is_reaction: false }
+    }
+
+    pub fn named(at: Time, text: String) -> Row {
+        Row::new(at, text, Named)
     }
 }
 
@@ -73,13 +83,13 @@ pub(crate) fn moments(violation: &SeedViolation, trace: &Trace) -> Vec<(Time, St
     chosen(violation, trace).0.into_iter().map(|row| (row.at, row.text)).collect()
 }
 
-/// Returns the `most` faults and other events that are nearest to these times, each with all its rows. The second value
-/// says whether these are all. The lines and the operations of a subject have their own rows.
+/// Returns the faults and other events that are nearest to these times, each with all its rows, and whether these are
+/// all. If the cluster `is_stalled`, even a distant one may be the cause.
 pub(super) fn events_near(
     violation: &SeedViolation,
     trace: &Trace,
     times: &[Time],
-    most: usize,
+    is_stalled: bool,
 ) -> (Vec<Row>, bool) {
     let end = violation.at.unwrap_or(Time::NEVER);
     let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= end)];
@@ -111,12 +121,22 @@ pub(super) fn events_near(
     };
     groups.compact_sort_by_key(distance);
 
-    // A shrunk run needs each of its faults.
-    let has_all = groups.len() <= most || trace.details.is_reduced;
-    let mut rows =
-        Vec::from_iter(groups.into_iter().take(if has_all { usize::MAX } else { most }).flatten());
-    rows.compact_sort_by_key(|row| row.at);
-    (rows, has_all)
+    // What a crash has destroyed stays lost, but an old partition rarely matters. A shrunk run needs each of its faults.
+    let all = groups.len();
+    let mut rows = Vec::new();
+    let mut chosen = 0;
+    for group in groups {
+        let cause = group[0].fault.map(|place| &trace.steps[place].cause);
+        let is_of_crash = matches!(cause, Some(TraceCause::Fault { kind, .. }) if is_crash(kind));
+        let may_matter =
+            is_stalled || is_of_crash || distance(&group).0 <= NEAR || chosen < MIN_NEAR;
+        if may_matter && chosen < MAX_NEAR || trace.details.is_reduced {
+            rows.extend(group);
+            chosen += 1;
+        }
+    }
+    rows.compact_sort_by_key(|row| (row.at, row.fault));
+    (rows, chosen == all)
 }
 
 /// How far a time is from the likely cause.
@@ -375,7 +395,7 @@ fn rare_numbers<'a>(
 
 /// Programs see the user's folder under a fixed path. The names of crash points have no numbers.
 pub(super) fn with_own_paths(text: &str) -> String {
-    let mut text = text.to_owned();
+    let mut text = text.replace("`sim-host/4/3/2/1/here`", "`.`");
     for folder in ["/sim-host/4/3/2/1/here/", "sim-host/4/3/2/1/here/", "/sim-host/*/*/*/*/here/"] {
         text = text.replace(folder, "");
     }
@@ -401,7 +421,9 @@ fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
             "strikes" => Some(place),
             _ => last_fault(trace, step.at, &|other, _, _| other == id),
         };
-        return vec![Row { fault, ..row(text, weight) }];
+        let mut at_once = trace.steps[..place].iter().rev().take_while(|other| other.at == step.at);
+        let is_reaction = fault == Some(place) && at_once.any(|other| other.node.is_some());
+        return vec![Row { fault, is_reaction, ..row(text, weight) }];
     }
 
     let Some(node) = step.node else { return Vec::new() };

@@ -1,4 +1,4 @@
-"""A follower that asks node 3 over TCP whether it is alive, and takes over if that fails. It sets no timeout."""
+"""A follower that asks node 3 over TCP whether it is alive. It sets no timeout."""
 
 import socket
 import sys

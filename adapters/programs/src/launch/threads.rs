@@ -16,6 +16,8 @@ const STACKS: usize = 200;
 const FOR_PEER: [&str; 6] = ["connect(", "recvfrom(", "recvmsg(", "read(", "sendto(", "write("];
 const FOR_WORK: [&str; 5] = ["accept(", "accept4(", "read(0,", "wait4(", "waitid("];
 
+const INTERPRETERS: [&str; 4] = ["python", "node", "java", "ruby"];
+
 /// Where the threads of a machine wait.
 #[derive(Clone, Default)]
 pub struct Threads {
@@ -52,21 +54,21 @@ struct Group<'a> {
 
 impl Group<'_> {
     fn wait(&self) -> Option<Wait> {
-        let ThreadReport { activity, waits_since, .. } = self.first;
+        let ThreadReport { name, activity, waits_since, .. } = self.first;
         let since = Time((*waits_since)?);
         let is_any_of =
             |calls: &[&str]| calls.iter().any(|call| activity.contains(&format!(" {call}")));
-        let text = format!(
-            "has a thread that {} since {}{}",
-            printable(activity, CALL),
-            since.short(),
-            self.stack
-        );
-        (!is_any_of(&FOR_WORK)).then(|| Wait {
-            since,
-            is_for_peer: is_any_of(&FOR_PEER),
-            text: line(&text),
-        })
+        if is_any_of(&FOR_WORK) {
+            return None;
+        }
+
+        // The first argument says what the call waits for. The stack of an interpreter does not show the program.
+        let call =
+            activity.split_once(", ").map_or(activity.clone(), |(start, _)| format!("{start}, …)"));
+        let is_interpreted = INTERPRETERS.iter().any(|program| name.starts_with(program));
+        let stack = if is_interpreted { "" } else { &self.stack };
+        let text = line(&format!("has a thread that {call} since {}{stack}", since.short()));
+        Some(Wait { since, is_for_peer: is_any_of(&FOR_PEER), text })
     }
 }
 

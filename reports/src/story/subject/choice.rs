@@ -12,6 +12,8 @@ const REACTION: Span = Span::millis(50);
 const CHAIN: usize = 3;
 /// The last lines of each node about an election. They show its role, and the role that it has left.
 const ROLES: usize = 2;
+/// Lines of a node that differ only in their numbers can be the steps of a saga. More of them differ only in their times.
+const MAX_ALIKE: usize = 4;
 /// The usual width of the text of a row. A longer one takes two lines.
 const WIDTH: usize = 85;
 
@@ -35,10 +37,24 @@ pub(super) struct Focus<'a> {
     pub is_stall: bool,
 }
 
+impl Focus<'_> {
+    fn is_transaction(&self) -> bool {
+        !self.subject.name.is_empty() && self.subject.values.is_empty()
+    }
+
+    /// Whether the key lines show the last thing that has worked, so that the way to them explains nothing.
+    fn is_before_stall(&self) -> bool {
+        let has_later_fault = self.turns.iter().max() > self.anchors.iter().max();
+        self.is_stall
+            && !self.is_transaction()
+            && (has_later_fault || !self.subject.title.is_empty())
+    }
+}
+
 /// Marks the items that a story must show, and returns their times.
 pub(super) fn mark_key_facts(items: &mut [Item], subject: &Subject, end: Time) -> Vec<Time> {
-    // An election goes on for ever, so only its last lines count. Otherwise, each statement of a node does, and the last
-    // line too, because a repetition can be the violation.
+    // An election goes on for ever, so only its last lines count. Otherwise, all lines of a node do, except those that
+    // it repeats. The last repetition can be the violation.
     let is_election = subject.title.is_empty();
     let mut stated = BTreeMap::<NodeId, Vec<usize>>::new();
     for (place, item) in items.iter().enumerate().filter(|(_, item)| item.is_fact) {
@@ -46,20 +62,18 @@ pub(super) fn mark_key_facts(items: &mut [Item], subject: &Subject, end: Time) -
     }
     for places in stated.values() {
         for (count, place) in places.iter().enumerate() {
-            let is_new =
-                || places[..count].iter().all(|other| items[*other].shape != items[*place].shape);
+            let is_new = || {
+                let own = &items[*place];
+                let alike = places[..count]
+                    .iter()
+                    .map(|other| &items[*other])
+                    .filter(|other| other.shape == own.shape);
+                let alike = Vec::from_iter(alike.take(MAX_ALIKE));
+                alike.len() < MAX_ALIKE && alike.iter().all(|other| other.text != own.text)
+            };
             let later = places.len() - count - 1;
             items[*place].is_key = if is_election { later < ROLES } else { later == 0 || is_new() };
         }
-    }
-
-    // The last message to the client of an operation is the answer.
-    for call in &subject.operations {
-        let Some((until, _)) = call.end else { continue };
-        let is_answer = |item: &&mut Item| {
-            item.at >= call.start && item.arrival(call.id.client).is_some_and(|at| at <= until)
-        };
-        items.iter_mut().rfind(is_answer).into_iter().for_each(|answer| answer.is_key = true);
     }
 
     let mut anchors = Vec::from_iter(items.iter().filter(|item| item.is_key).map(|item| item.at));
@@ -76,20 +90,26 @@ pub(super) fn choose(mut items: Vec<Item>, focus: &Focus<'_>, mut room: usize) -
     rank_causes(&items, &mut ranks, focus);
     fold(&mut items, &mut ranks, focus);
 
-    // In a stall, the reactions to the faults say as much as the last results.
+    // In a stall, the reactions to the faults say as much as the last results. Of an election, the last round counts.
     let mut times = focus.anchors.clone();
+    if focus.subject.title.is_empty() {
+        times = Vec::from_iter(times.into_iter().max());
+    }
     times.extend(focus.turns.iter().filter(|_| focus.is_stall));
     let distance = |place: usize| times.iter().map(|at| at.0.abs_diff(items[place].at.0)).min();
     let mut order = Vec::from_iter((0..items.len()).filter(|place| ranks[*place] <= CONTEXT));
     order.compact_sort_by_key(|place| (ranks[*place], distance(*place)));
 
-    // Prefer variety, because a further item of the same code says less than the first.
+    // Prefer variety, because a further item of the same code says less than the first. But each message about a
+    // transaction is a step of it, so show all if there is room.
+
     let mut seen = BTreeMap::<(NodeId, &Kind, &str), Rank>::new();
     for &place in &order {
-        let Item { node, kind, shape, .. } = &items[place];
+        let Item { node, kind, shape, is_named, .. } = &items[place];
         let earlier = seen.entry((*node, kind, shape)).or_default();
-        if ranks[place] > CAUSE || ranks[place] == CAUSE && items[place].kind == Kind::Line {
-            ranks[place] += *earlier;
+        if ranks[place] > CAUSE || ranks[place] == CAUSE && *kind == Kind::Line {
+            let worst = if focus.is_transaction() && *is_named { CONTEXT } else { UNRELATED };
+            ranks[place] = (ranks[place] + *earlier).min(worst);
         }
         *earlier = (*earlier + 1).min(MAX_PENALTY);
     }
@@ -129,7 +149,8 @@ fn rank_by_content(items: &[Item], focus: &Focus<'_>) -> Vec<Rank> {
             .get(&item.node)
             .filter(|_| subject.operations.is_empty())
             .map(|at| item.at.since(*at));
-        let is_after_stall = focus.is_stall && item.at > last_key && !item.is_routine;
+        let is_after_stall =
+            focus.is_stall && !focus.is_transaction() && item.at > last_key + REACTION;
         let is_general = is_election || has_one_subject || is_after_stall;
 
         ranks.push(match item.kind {
@@ -151,13 +172,9 @@ fn rank_by_content(items: &[Item], focus: &Focus<'_>) -> Vec<Rank> {
             }
             Kind::Line => UNRELATED,
 
-            // The messages of the last decision before a stall have worked.
             _ if is_after_stall => RELATED,
-            _ if item.is_named
-                && !(focus.is_stall && item.at <= last_key && subject.values.len() == 1) =>
-            {
-                RELATED
-            }
+            _ if focus.is_before_stall() => UNRELATED,
+            _ if item.is_named => RELATED,
             _ if is_general => CONTEXT,
             _ if since.is_some_and(|since| since <= REACTION) && !item.names_other => CONTEXT,
             _ => UNRELATED,
@@ -175,24 +192,32 @@ fn rank_causes(items: &[Item], ranks: &mut [Rank], focus: &Focus<'_>) {
         // The last line is the violation, unless something has failed to happen after it.
         let is_last = Some(&key) == keys.last();
         let rank = if is_last && !focus.subject.is_overdue { CAUSE } else { RELATED };
-        if is_last || !focus.is_stall || focus.subject.title.is_empty() {
-            follow_back(items, ranks, key, rank);
+        if !focus.is_before_stall() {
+            follow_back(items, ranks, key, rank, focus);
         }
 
         if let Some(leader) = items[..key].iter().rposition(|item| item.is_of_leader) {
             ranks[leader] = ranks[leader].min(CAUSE);
             if is_last && !focus.subject.is_overdue {
-                follow_back(items, ranks, leader, CAUSE);
+                follow_back(items, ranks, leader, CAUSE, focus);
             }
         }
     }
 }
 
 /// Gives this rank to the message that a node received just before an item, to the one before that, and so on.
-fn follow_back(items: &[Item], ranks: &mut [Rank], mut place: usize, rank: Rank) {
+fn follow_back(
+    items: &[Item],
+    ranks: &mut [Rank],
+    mut place: usize,
+    rank: Rank,
+    focus: &Focus<'_>,
+) {
     for _ in 0..CHAIN {
         let Item { at, node, .. } = items[place];
-        let arrivals = items[..place].iter().enumerate();
+        let is_possible =
+            |(_, item): &(usize, &Item)| !(focus.is_transaction() && item.names_other);
+        let arrivals = items[..place].iter().enumerate().filter(is_possible);
         let arrivals = arrivals.filter_map(|(place, item)| Some((item.arrival(node)?, place)));
         let recent =
             arrivals.filter(|(arrival, _)| *arrival <= at && at.since(*arrival) <= REACTION);

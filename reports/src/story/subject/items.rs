@@ -89,15 +89,17 @@ impl Item {
     }
 
     pub fn receivers_in_words(&self) -> String {
-        Vec::from_iter(self.receivers.iter().map(|receiver| receiver.node.to_string())).join(", ")
+        let mut nodes = Vec::from_iter(self.receivers.iter().map(|receiver| receiver.node));
+        nodes.compact_sort_by(Ord::cmp);
+        Vec::from_iter(nodes.iter().map(NodeId::to_string)).join(", ")
     }
 
-    pub fn short_text(&self) -> String {
+    fn short_text(&self) -> String {
         cut(&self.text, if self.kind == Kind::Message { MAX_MESSAGE } else { MAX_LINE })
     }
 
     /// What has gone wrong on its way, in words.
-    pub fn mishaps(&self) -> Vec<String> {
+    fn mishaps(&self) -> Vec<String> {
         let lost = self.receivers.iter().filter(|receiver| receiver.is_lost);
         let lost = Vec::from_iter(lost.map(|receiver| receiver.node.to_string()));
         if self.kind == Kind::Connect {

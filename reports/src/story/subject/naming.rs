@@ -19,39 +19,60 @@ type Source<'a> = (NodeId, &'a Kind, &'a str);
 
 /// Marks the items that name the subject, and those that name another one.
 pub(super) fn mark(items: &mut [Item], subject: &Subject) {
-    let names = BTreeSet::from_iter(subject.all_names.iter().map(String::as_str));
-    let places = places_of_names(items, &names);
-
-    let mut marks = Vec::new();
-    for item in items.iter() {
-        // Collect the names in the item.
-        let mut found = Vec::from_iter(words(&item.text).filter(|word| is_distinct(word)));
-        let own_places = places.get(&(item.node, &item.kind, &*item.shape));
-        let numbers = numbers(&item.text);
-        found.extend(
-            own_places.into_iter().flatten().filter_map(|place| numbers.get(*place).copied()),
-        );
-        found.retain(|word| names.contains(word));
-
-        let has_name = found.contains(&&*subject.name)
-            || is_distinct(&subject.name) && has_value(&item.text, &subject.name);
-        let has_other = !has_name && !found.is_empty();
-        let mut values = subject.values.iter().filter(|value| is_distinct(value));
-        let has_own_value =
-            values.any(|value| has_value(&item.text, value) || is_phrase_in(&item.text, value));
-
-        // Each read of a key names it, and each key can get the same value, so only both together are telling.
-        let is_named = match subject.operations.is_empty() {
-            true => has_name || has_own_value,
-            false => has_own_value && !has_other,
-        };
-        marks.push((is_named, has_other));
-    }
-
-    for (item, (is_named, has_other)) in items.iter_mut().zip(marks) {
-        item.is_named = is_named || item.is_fact;
+    let found = find_names(items, subject);
+    for (item, (has_name, has_other)) in items.iter_mut().zip(found) {
+        item.is_named = has_name || item.is_fact;
         item.names_other = has_other && !item.is_named;
     }
+
+    // Each read of a key names it, and each key can get the same value, so only both together are telling.
+    let is_of_key = !subject.operations.is_empty();
+    let mut values = Vec::from_iter(subject.values.iter().filter(|value| is_distinct(value)));
+    let has =
+        |item: &Item, value: &str| has_value(&item.text, value) || is_phrase_in(&item.text, value);
+    if is_of_key {
+        for item in items {
+            item.is_named = !item.names_other && values.iter().any(|value| has(item, value));
+        }
+        return;
+    }
+
+    // A value identifies a slot unless other slots have it too, as with a no-op.
+    values.retain(|value| {
+        !items.iter().any(|item| item.kind == Kind::Line && item.names_other && has(item, value))
+    });
+    for item in items.iter_mut().filter(|item| values.iter().any(|value| has(item, value))) {
+        (item.is_named, item.names_other) = (true, false);
+    }
+}
+
+/// Says for each item whether it has the name of the subject, and whether it has any name of that kind.
+fn find_names(items: &[Item], subject: &Subject) -> Vec<(bool, bool)> {
+    let names = BTreeSet::from_iter(subject.all_names.iter().map(String::as_str));
+
+    // The facts show whether letters belong in front of the number, as in `T3`. Otherwise `v3` is something else.
+    let mut prefixes = vec![""];
+    for word in items.iter().filter(|item| item.is_fact).flat_map(|item| words(&item.text)) {
+        let prefix = word.strip_suffix(&subject.name);
+        prefixes.extend(prefix.filter(|prefix| prefix.chars().all(char::is_alphabetic)));
+    }
+    let places = places_of_names(items, &names, &prefixes);
+
+    let mut all = Vec::new();
+    for item in items {
+        let mut found = Vec::from_iter(words(&item.text).filter(|word| is_distinct(word)));
+        let numbers = numbers(&item.text, &prefixes);
+        let own_places = places.get(&(item.node, &item.kind, &*item.shape)).into_iter().flatten();
+        found.extend(own_places.filter_map(|place| numbers.get(*place).copied()));
+        found.retain(|word| names.contains(word));
+
+        let name = &*subject.name;
+        all.push((
+            found.contains(&name) || is_distinct(name) && has_value(&item.text, name),
+            !found.is_empty(),
+        ));
+    }
+    all
 }
 
 fn is_distinct(name: &str) -> bool {
@@ -66,22 +87,36 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_alphanumeric() && !"-_".contains(letter))
 }
 
-/// The numbers of a text, without the parts of times, addresses and fractions.
-fn numbers(text: &str) -> Vec<&str> {
-    let runs = text.split(|letter: char| !letter.is_ascii_digit() && !".:".contains(letter));
-    let runs = runs.map(|run| run.trim_matches(['.', ':']));
-    runs.filter(|run| !run.is_empty() && !run.contains(['.', ':'])).take(MAX_PLACES).collect()
+/// The numbers of a text that have one of these prefixes, without the parts of times, addresses and fractions.
+fn numbers<'a>(text: &'a str, prefixes: &[&str]) -> Vec<&'a str> {
+    let is_digit = |letter: char| letter.is_ascii_digit();
+    let mut all = Vec::new();
+    for run in text.split(|letter: char| !letter.is_alphanumeric() && !".:".contains(letter)) {
+        // A colon separates fields as in `COMMIT:3`, except in the time of a day.
+        let is_time =
+            run.split(':').filter(|part| part.len() > 1 && part.starts_with(is_digit)).count() > 1
+                && !run.contains(|letter: char| letter.is_alphabetic() && !"TZ".contains(letter));
+        for word in run.trim_matches('.').split(':').filter(|_| !is_time) {
+            let (prefix, number) = word.split_at(word.find(is_digit).unwrap_or(word.len()));
+            if !number.is_empty() && number.chars().all(is_digit) && prefixes.contains(&prefix) {
+                all.push(number);
+            }
+        }
+    }
+    all.truncate(MAX_PLACES);
+    all
 }
 
 /// For each source: the places among its numbers that have the most different names.
 fn places_of_names<'a>(
     items: &'a [Item],
     names: &BTreeSet<&str>,
+    prefixes: &[&str],
 ) -> BTreeMap<Source<'a>, Vec<usize>> {
     let mut seen = BTreeMap::<Source<'a>, [BTreeSet<&str>; MAX_PLACES]>::new();
     let mut first_numbers = BTreeMap::<(NodeId, &Kind), BTreeSet<&str>>::new();
     for item in items {
-        let numbers = numbers(&item.text);
+        let numbers = numbers(&item.text, prefixes);
         first_numbers.entry((item.node, &item.kind)).or_default().extend(numbers.first());
         let at_places = seen.entry((item.node, &item.kind, &item.shape)).or_default();
         for (known, number) in at_places.iter_mut().zip(numbers) {
@@ -129,8 +164,14 @@ mod tests {
 
     #[test]
     fn a_number_is_a_name_only_at_the_place_of_the_names() {
-        let texts =
-            ["2 ping", "2 do 1 step 2", "2 do 2 step 1", "2 do 3 step 2", "2 at 12:00:02 done T2"];
+        let texts = [
+            "2 ping",
+            "2 do 1 step 2",
+            "2 do 2 step 1",
+            "2 do 3 step 2",
+            "2 at 12:00:02 done tx:2",
+            "2 value v2",
+        ];
         assert_eq!(named("2", "1 2 3", &texts), [texts[2], texts[4]]);
     }
 }

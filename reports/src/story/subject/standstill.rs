@@ -1,101 +1,73 @@
-//! What a live node does while a promise is overdue: what it keeps sending and logging, or since when it is silent.
+//! What the live nodes do while a promise is overdue: what they keep sending and logging, or since when they are silent.
 
 use super::items::{Item, Kind};
-use crate::words::count;
 use results::trace::{Trace, TraceCause};
 use results::{CompactSort, NodeId, Span, Time};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// The most kinds of item that are listed for one node.
-const MAX_ROUTINES: usize = 3;
+/// The most kinds of item that are listed for one node, and for all.
+const MAX_OF_NODE: usize = 4;
+const MAX_ROUTINES: usize = 10;
 /// The number of the last messages that a silent node has received, for the timeline.
 const LAST_RECEIVED: usize = 2;
 
-/// Describes a node at the `end` of a run, and marks the items that belong to that. What it keeps doing matters only if
-/// the whole cluster `is_stalled`.
-pub(super) fn describe(
-    items: &mut [Item],
-    trace: &Trace,
-    node: NodeId,
-    end: Time,
-    is_stalled: bool,
-) -> Vec<String> {
-    // Look at the second half of the time without faults, when the reactions to them are over.
+/// When the second half of the time without faults begins, in which the reactions to them are over.
+pub(super) fn calm_since(trace: &Trace, end: Time) -> Time {
     let is_fault = |cause: &TraceCause| matches!(cause, TraceCause::Fault { .. });
     let last_fault = trace.steps.iter().rfind(|step| step.at < end && is_fault(&step.cause));
     let calm = last_fault.map_or(Time::ZERO, |step| step.at);
-    let from = calm + Span(end.since(calm).0 / 2);
-
-    let is_sent = |item: &Item| item.node == node && item.kind >= Kind::Message;
-    let last_sent = items.iter().rposition(is_sent);
-    let mut facts = Vec::new();
-    match last_sent {
-        Some(place) if items[place].at >= from => {}
-        Some(place) => {
-            facts.push(format!("has sent nothing since {}", items[place].at.short()));
-            items[place].is_last = true;
-            let received = items.iter_mut().rev().filter(|item| item.arrival(node).is_some());
-            received.take(LAST_RECEIVED).for_each(|item| item.is_last = item.at < from);
-        }
-        None => facts.push("has never sent a message".into()),
-    }
-
-    if is_stalled {
-        facts.extend(routines(items, node, from));
-    }
-    facts
+    calm + Span(end.since(calm).0 / 2)
 }
 
-/// Describes the kinds of item that a node repeats most often after this time, each by its last one.
-fn routines(items: &mut [Item], node: NodeId, from: Time) -> Vec<String> {
-    let mut kinds = BTreeMap::<(Kind, String), Vec<usize>>::new();
+/// Describes a node that has sent nothing since this time, and marks the last messages that it has sent and received.
+pub(super) fn silence(items: &mut [Item], node: NodeId, since: Time) -> Option<String> {
+    let is_sent = |item: &Item| item.node == node && item.kind >= Kind::Message;
+    let Some(last) = items.iter().rposition(is_sent) else {
+        return Some("has never sent a message".into());
+    };
+    if items[last].at >= since {
+        return None;
+    }
+
+    items[last].is_last = true;
+    let received = items.iter_mut().rev().filter(|item| item.arrival(node).is_some());
+    received.take(LAST_RECEIVED).for_each(|item| item.is_last = item.at < since);
+    Some(format!("has sent nothing since {}", items[last].at.short()))
+}
+
+/// Finds and marks what the nodes repeat after this time. Returns an example of each kind, with their number.
+pub(super) fn routines(items: &mut [Item], since: Time) -> Vec<(usize, Item)> {
+    let mut kinds = BTreeMap::<(NodeId, Kind, String, String), Vec<usize>>::new();
     for (place, item) in items.iter().enumerate() {
-        if item.node == node && item.at >= from && item.kind != Kind::Typed && !item.is_fact {
-            kinds.entry((item.kind.clone(), item.shape.clone())).or_default().push(place);
+        let is_progress = item.kind == Kind::Line && (item.is_fact || item.names_other);
+        if item.at >= since && item.kind != Kind::Typed && !is_progress {
+            let kind =
+                (item.node, item.kind.clone(), item.shape.clone(), item.receivers_in_words());
+            kinds.entry(kind).or_default().push(place);
         }
     }
+
+    // Let each node have its most frequent kind before any has its second one.
     let mut kinds = Vec::from_iter(kinds.into_values().filter(|places| places.len() > 1));
     kinds.compact_sort_by_key(|places| Reverse(places.len()));
-    kinds.truncate(MAX_ROUTINES);
-    kinds.compact_sort_by_key(|places| places[places.len() - 1]);
-
-    let mut facts = Vec::new();
+    let mut turns = BTreeMap::<NodeId, usize>::new();
+    let mut ranked = Vec::new();
     for places in kinds {
-        facts.push(describe_routine(items, &places));
+        let turn = turns.entry(items[places[0]].node).or_default();
+        *turn += 1;
+        ranked.extend((*turn <= MAX_OF_NODE).then_some((*turn, places)));
+    }
+    ranked.compact_sort_by_key(|(turn, _)| *turn);
+    ranked.truncate(MAX_ROUTINES);
+
+    // The example is the last but one, because the last may still be on its way.
+    let example = |places: &[usize]| places[places.len() - 2];
+    ranked.compact_sort_by_key(|(_, places)| example(places));
+    let mut all = Vec::new();
+    for (_, places) in ranked {
+        all.push((places.len(), items[example(&places)].clone()));
         places.iter().for_each(|place| items[*place].is_routine = true);
     }
-    facts
-}
-
-fn describe_routine(items: &[Item], places: &[usize]) -> String {
-    // Take the last one whose fate is known, with the receivers of all.
-    let mut example = items[places[places.len() - 2]].clone();
-    for receiver in places.iter().flat_map(|place| &items[*place].receivers) {
-        if example.receivers.iter().all(|known| known.node != receiver.node) {
-            example.receivers.push(*receiver);
-        }
-    }
-    example.receivers.compact_sort_by_key(|receiver| receiver.node);
-
-    let varies = places.iter().any(|place| items[*place].text != example.text);
-    let text = example.short_text();
-    let to = example.receivers_in_words();
-    let action = match (&example.kind, varies) {
-        (Kind::Connect, _) => format!("keeps connecting to {to}"),
-        (Kind::Message, false) => format!("keeps sending to {to}: {text}"),
-        (Kind::Message, true) => format!("keeps sending to {to}, such as: {text}"),
-        (_, false) => format!("keeps logging: {text}"),
-        (_, true) => format!("keeps logging, such as: {text}"),
-    };
-
-    // Only a loss of the example is typical of the others, and its delay is not.
-    example.at = Time::NEVER;
-    let mut notes = example.mishaps();
-    notes.push(format!(
-        "{} times since {}",
-        count(places.len() as u64),
-        items[places[0]].at.short()
-    ));
-    format!("{action} [{}]", notes.join("; "))
+    all
 }

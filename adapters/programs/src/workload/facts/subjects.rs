@@ -1,10 +1,10 @@
 //! What each violation is about, and the lines from which the facts about that subject were read.
 
-use super::decisions::APPLIED_ONCE;
 use super::progress::{COMMITS_AGAIN, DECIDES_AGAIN};
 use super::{Algorithm, Facts, SAGAS_END};
 use checkers::properties::{
-    ALL_END, CATCH_UP, HIGHEST_LEADS, LEADER_AGAIN, NO_LOWER_LEADER, ONE_LEADER, SINGLE_LEADER,
+    AGREEMENT, ALL_END, CATCH_UP, HIGHEST_LEADS, LEADER_AGAIN, NO_LOWER_LEADER, ONE_LEADER,
+    SINGLE_LEADER,
 };
 use sim_core::trace::programs::{Quote, Subject};
 use sim_core::{NodeId, Time};
@@ -153,12 +153,17 @@ impl Facts {
 
         let known = &decisions.slots[slot as usize - 1];
         if decisions.is_ordered() {
-            // Two orders differ after a common value, so its lines are a part of the contradiction.
-            if !subject.is_overdue && property != APPLIED_ONCE.name {
-                subject.values.extend(known.previous.clone());
-            }
-            subject.facts = subjects.quotes(&|stated| subject.values.contains(&stated.value));
             subject.title = sim_core::words::join(&subject.values);
+            let mut shown = subject.values.clone();
+
+            // The value before it names the place, so its lines are a part of the contradiction.
+            if let Some(previous) = &known.previous
+                && [AGREEMENT.name, CATCH_UP.name].contains(&property)
+            {
+                subject.title += &format!(" after {previous}");
+                shown.extend((!subject.is_overdue).then(|| previous.clone()));
+            }
+            subject.facts = subjects.quotes(&|stated| shown.contains(&stated.value));
         } else {
             subject.title = format!("slot {}", known.name);
             subject.name = known.name.clone();

@@ -1,10 +1,12 @@
 //! Records what the programs send and what is typed into them, for the story of a violation.
 
 use super::RunState;
+use crate::json::{printable, quoted};
 use crate::server::spec::http_store::VALUE_OFFSET;
 use crate::server::spec::secrets::Secrets;
 use crate::workload::{Op, Requests};
 use sim_core::history::Operation;
+use sim_core::logs::has_value;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::sorted::VecMap;
 use sim_core::trace::Trace;
@@ -45,6 +47,15 @@ struct Sent {
     message: Message,
     /// Empty for a `connect`.
     parts: Vec<Bytes>,
+    /// For TCP: the socket of the end that has connected.
+    connection: Option<SocketId>,
+}
+
+impl Sent {
+    fn text(&self, secrets: &Secrets) -> String {
+        let bytes = Vec::from_iter(self.parts.iter().flat_map(|part| part.0.iter().copied()));
+        secrets.mask(&readable(&bytes))
+    }
 }
 
 /// What a packet has in common with its repetitions.
@@ -52,7 +63,8 @@ struct Sent {
 enum Key {
     Connect(SocketId),
     Segment(SocketId, u32),
-    Datagram(std::sync::Arc<[u8]>),
+    /// The address of its bytes, because a program can send equal ones again while these are on their way.
+    Datagram(usize),
 }
 
 fn key_and_bytes(packet: &Packet) -> Option<(Key, Option<&Bytes>)> {
@@ -63,7 +75,7 @@ fn key_and_bytes(packet: &Packet) -> Option<(Key, Option<&Bytes>)> {
             _ => None,
         },
         Packet::Udp(datagram) => {
-            Some((Key::Datagram(datagram.bytes.0.clone()), Some(&datagram.bytes)))
+            Some((Key::Datagram(datagram.bytes.0.as_ptr().addr()), Some(&datagram.bytes)))
         }
         Packet::Refusal(_) => None,
     }
@@ -91,7 +103,17 @@ impl Transcript {
         }
 
         if place == self.sent.len() {
-            self.sent.push(Sent { message: Message::new(at, ends, None), parts: Vec::new() });
+            let connection = match packet {
+                Packet::Tcp(segment) => {
+                    Some(if segment.is_reply { segment.to } else { segment.from })
+                }
+                _ => None,
+            };
+            self.sent.push(Sent {
+                message: Message::new(at, ends, None),
+                parts: Vec::new(),
+                connection,
+            });
         }
         self.sent[place].parts.extend(bytes.cloned());
         self.places.insert(key, place);
@@ -142,12 +164,47 @@ impl Transcript {
         self.key = Some(subject).filter(|subject| !subject.operations.is_empty());
     }
 
-    fn take_messages(&mut self, secrets: &Secrets) -> Vec<Message> {
+    /// The subject of the wrong history, with the answer that each of its operations has got.
+    fn key_with_answers(&self, secrets: &Secrets) -> Option<Subject> {
+        let mut subject = self.key.clone()?;
+        for call in &mut subject.operations {
+            if let Some(answer) = self.find_answer(call, &subject.name, secrets)
+                && let Some((_, result)) = &mut call.end
+            {
+                *result += &format!(
+                    "; {} answered {}",
+                    answer.message.from,
+                    quoted(&answer.text(secrets))
+                );
+            }
+        }
+        Some(subject)
+    }
+
+    /// The last answer to a request for this key that an operation has both sent and received. Its client may also be
+    /// waiting for the answers to operations that it has given up.
+    fn find_answer(&self, call: &Call, key: &str, secrets: &Secrets) -> Option<&Sent> {
+        let end = call.end.as_ref()?.0;
+        let from = self.sent.partition_point(|sent| sent.message.at < call.start);
+        let during = &self.sent[from..self.sent.partition_point(|sent| sent.message.at <= end)];
+
+        let client = call.id.client;
+        let is_request =
+            |sent: &&Sent| sent.message.from == client && has_value(&sent.text(secrets), key);
+        let requests = Vec::from_iter(during.iter().filter(is_request));
+        during.iter().rfind(|sent| {
+            sent.message.to == client
+                && matches!(sent.message.fate, Fate::Arrived(at) if at <= end)
+                && requests.iter().any(|request| request.connection == sent.connection)
+        })
+    }
+
+    fn messages(&self, secrets: &Secrets) -> Vec<Message> {
         let mut all = Vec::new();
-        for Sent { mut message, parts } in std::mem::take(&mut self.sent) {
-            if !parts.is_empty() {
-                let bytes = Vec::from_iter(parts.iter().flat_map(|part| part.0.iter().copied()));
-                message.text = Some(secrets.mask(&readable(&bytes)));
+        for sent in &self.sent {
+            let mut message = sent.message.clone();
+            if !sent.parts.is_empty() {
+                message.text = Some(sent.text(secrets));
             } else if matches!(message.fate, Fate::Arrived(_)) {
                 continue;
             }
@@ -186,7 +243,8 @@ fn readable(bytes: &[u8]) -> String {
     let mut head = String::new();
     let mut body = bytes;
     let start = String::from_utf8_lossy(bytes.split(|byte| *byte == b'\r').next().unwrap_or(bytes));
-    if start.starts_with("HTTP/1.") || start.ends_with(" HTTP/1.1") || start.ends_with(" HTTP/1.0") {
+    if start.starts_with("HTTP/1.") || start.ends_with(" HTTP/1.1") || start.ends_with(" HTTP/1.0")
+    {
         let end = bytes.windows(4).position(|part| part == b"\r\n\r\n");
         let words = start.split(' ').filter(|word| !word.starts_with("HTTP/"));
         head = Vec::from_iter(words).join(" ");
@@ -209,7 +267,7 @@ fn readable(bytes: &[u8]) -> String {
     if words.is_empty() {
         return format!("({} bytes)", bytes.len());
     }
-    crate::json::printable(&words.join(" "), READ)
+    printable(&words.join(" "), READ)
 }
 
 impl RunState {
@@ -225,20 +283,21 @@ impl RunState {
     pub(super) fn add_subjects(&mut self, trace: &mut Trace, outcome: &Outcome) {
         let Some(mut transcript) = self.evidence.transcript.take() else { return };
         let mut programs = std::mem::take(&mut transcript.programs);
+        let secrets = &self.settings.installed.secrets;
 
         for finding in outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken)
         {
             let is_of_history =
                 trace.blame.as_ref().is_some_and(|blame| blame.sentence == finding.why);
             let subject = match is_of_history {
-                true => transcript.key.clone(),
+                true => transcript.key_with_answers(secrets),
                 false => self.run.facts.subject(&finding.property),
             };
             programs.subjects.extend(subject.map(|subject| (finding.property.clone(), subject)));
         }
 
         if !programs.subjects.is_empty() {
-            programs.messages = transcript.take_messages(&self.settings.installed.secrets);
+            programs.messages = transcript.messages(secrets);
         }
 
         // Runtimes keep idle threads, so a wait that is not for the network counts only in a node that is silent.
