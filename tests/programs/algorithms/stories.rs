@@ -73,7 +73,7 @@ fn long_a_story_has_each_value_of_two_orders() {
 
 fn long_a_stall_shows_what_the_nodes_repeat() {
     let story = story_of("ring", "never-skips");
-    has(&story, &["×  n2 → n3: (2, 'election', 2, 1) [never reaches n3]"]);
+    has(&story, &["× n2 → n3: (2, 'election', 2, 1) [never reaches n3]"]);
     has(&story_of("bully", "waits-for-ever"), &["n2 → n1: (2, 'ok')", "n1 has sent nothing since"]);
     assert!(story_of("raft", "timer-runs-on").matches("| leader of term").count() > 3);
 }
@@ -113,7 +113,7 @@ fn long_catch_up_is_not_judged_if_it_skips_a_node() {
     let cluster = Cluster::new("paxos", "right").edited("paxos.py", line, &skipping);
     let result = cluster.under("[{ at = '2s', crash = 'n1', for = '1s' }]").run("--strict");
     assert!(!super::has_claim(&result, "catch-up", "met"), "{}", result["claims"]);
-    assert_eq!(result["verdict"], "not-judged");
+    assert!(super::has_claim(&result, "every promise is judged", "failed"), "{}", result["claims"]);
 }
 
 fn long_a_leader_that_finishes_is_no_outage() {

@@ -128,7 +128,37 @@ pub(super) fn choose(mut items: Vec<Item>, focus: &Focus<'_>, mut room: usize) -
         .collect()
 }
 
-/// Ranks each item by what it names, or else by what its node has last worked on.
+/// For each node: when it has written or received any name, and whether that was the name of the subject.
+struct Mentions(BTreeMap<NodeId, Vec<(Time, bool)>>);
+
+impl Mentions {
+    fn of(items: &[Item]) -> Mentions {
+        let mut all = BTreeMap::<NodeId, Vec<(Time, bool)>>::new();
+        for item in items.iter().filter(|item| item.is_named || item.names_other) {
+            all.entry(item.node).or_default().push((item.at, item.is_named));
+            for receiver in &item.receivers {
+                let arrival = item.arrival(receiver.node).map(|at| (at, item.is_named));
+                all.entry(receiver.node).or_default().extend(arrival);
+            }
+        }
+        all.values_mut().for_each(|own| own.compact_sort_by_key(|(at, _)| *at));
+        Mentions(all)
+    }
+
+    /// How far an item is from the mention of the subject that it belongs to. That is the last mention at its node,
+    /// unless the next one follows at once and is nearer. None if it belongs to another subject.
+    fn distance(&self, item: &Item) -> Option<Span> {
+        let own = self.0.get(&item.node)?;
+        let place = own.partition_point(|(at, _)| *at <= item.at);
+        let last = own[..place].last().map(|(at, is_own)| (item.at.since(*at), *is_own));
+        let next = own.get(place).map(|(at, is_own)| (at.since(item.at), *is_own));
+        let next = next.filter(|(distance, _)| *distance <= REACTION);
+        let (distance, is_own) = last.into_iter().chain(next).min()?;
+        is_own.then_some(distance)
+    }
+}
+
+/// Ranks each item by what it names, or else by what its node is working on.
 fn rank_by_content(items: &[Item], focus: &Focus<'_>) -> Vec<Rank> {
     let subject = focus.subject;
     let is_election = subject.title.is_empty();
@@ -136,19 +166,10 @@ fn rank_by_content(items: &[Item], focus: &Focus<'_>) -> Vec<Rank> {
     let first_key = focus.anchors.iter().copied().min().unwrap_or_default();
     let last_key = focus.anchors.iter().copied().max().unwrap_or_default();
 
-    // For each node: when it last wrote about the subject, unless it has turned to another one since.
-    let mut busy = BTreeMap::<NodeId, Time>::new();
+    let mentions = Mentions::of(items);
     let mut ranks = Vec::new();
     for item in items {
-        if item.is_named {
-            busy.insert(item.node, item.at);
-        } else if item.names_other {
-            busy.remove(&item.node);
-        }
-        let since = busy
-            .get(&item.node)
-            .filter(|_| subject.operations.is_empty())
-            .map(|at| item.at.since(*at));
+        let since = mentions.distance(item).filter(|_| subject.operations.is_empty());
         let is_after_stall =
             focus.is_stall && !focus.is_transaction() && item.at > last_key + REACTION;
         let is_general = is_election || has_one_subject || is_after_stall;
@@ -166,6 +187,7 @@ fn rank_by_content(items: &[Item], focus: &Focus<'_>) -> Vec<Rank> {
             Kind::Line if item.is_of_leader && is_after_stall => RELATED,
             Kind::Line if item.names_other || item.is_of_leader => UNRELATED,
             Kind::Line if logs::weight(&item.text) == Weight::Expected => UNRELATED,
+            Kind::Line if focus.is_before_stall() && !is_after_stall => UNRELATED,
             Kind::Line if is_general || since.is_some() => RELATED,
             Kind::Line if logs::weight(&item.text) == Weight::Error && item.at >= first_key => {
                 CONTEXT

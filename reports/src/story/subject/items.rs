@@ -192,8 +192,12 @@ fn messages(all: &[Message], last_step: Time) -> Vec<Item> {
             continue;
         }
 
+        // A program that has waited for an answer in between has not sent them at once.
+        let arrivals = items.iter().rev().take(RECENT).filter_map(|item| item.arrival(*from));
+        let last_arrival = arrivals.filter(|arrival| arrival <= at).max();
         let is_same = |item: &&mut Item| {
             item.node == *from
+                && last_arrival <= Some(item.at)
                 && text.as_ref() == Some(&item.text)
                 && at.since(item.at) <= BROADCAST
                 && !to.is_client()

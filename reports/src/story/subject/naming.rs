@@ -13,6 +13,14 @@ use std::collections::{BTreeMap, BTreeSet};
 const DISTINCT: usize = 5;
 /// The numbers after these are the contents of a list.
 const MAX_PLACES: usize = 16;
+/// A place with this many different names surely holds names.
+const MIN_NAMES: usize = 4;
+
+/// The places among the numbers of a source that have the most different names, and how many these are.
+struct Places {
+    places: Vec<usize>,
+    names: usize,
+}
 
 /// The items that one piece of code has written: their node, their kind and their shape.
 type Source<'a> = (NodeId, &'a Kind, &'a str);
@@ -60,16 +68,25 @@ fn find_names(items: &[Item], subject: &Subject) -> Vec<(bool, bool)> {
 
     let mut all = Vec::new();
     for item in items {
-        let mut found = Vec::from_iter(words(&item.text).filter(|word| is_distinct(word)));
-        let numbers = numbers(&item.text, &prefixes);
-        let own_places = places.get(&(item.node, &item.kind, &*item.shape)).into_iter().flatten();
-        found.extend(own_places.filter_map(|place| numbers.get(*place).copied()));
-        found.retain(|word| names.contains(word));
+        let mut found = Vec::from_iter(
+            words(&item.text).filter(|word| is_distinct(word) && names.contains(word)),
+        );
+        let mut has_any = !found.is_empty();
+
+        // A place with few names may also hold the numbers of nodes, so it does not prove another subject.
+        if let Some(Places { places, names: count }) =
+            places.get(&(item.node, &item.kind, &*item.shape))
+        {
+            let numbers = numbers(&item.text, &prefixes);
+            found.extend(places.iter().filter_map(|place| numbers.get(*place).copied()));
+            has_any |= *count >= MIN_NAMES.min(names.len()).max(2)
+                && found.iter().any(|word| names.contains(word));
+        }
 
         let name = &*subject.name;
         all.push((
             found.contains(&name) || is_distinct(name) && has_value(&item.text, name),
-            !found.is_empty(),
+            has_any,
         ));
     }
     all
@@ -91,9 +108,15 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
 fn numbers<'a>(text: &'a str, prefixes: &[&str]) -> Vec<&'a str> {
     let is_digit = |letter: char| letter.is_ascii_digit();
     let mut all = Vec::new();
+    let mut is_time = false;
     for run in text.split(|letter: char| !letter.is_alphanumeric() && !".:".contains(letter)) {
+        // Some loggers write milliseconds after a comma.
+        if std::mem::take(&mut is_time) && run.len() == 3 {
+            continue;
+        }
+
         // A colon separates fields as in `COMMIT:3`, except in the time of a day.
-        let is_time =
+        is_time =
             run.split(':').filter(|part| part.len() > 1 && part.starts_with(is_digit)).count() > 1
                 && !run.contains(|letter: char| letter.is_alphabetic() && !"TZ".contains(letter));
         for word in run.trim_matches('.').split(':').filter(|_| !is_time) {
@@ -107,37 +130,35 @@ fn numbers<'a>(text: &'a str, prefixes: &[&str]) -> Vec<&'a str> {
     all
 }
 
-/// For each source: the places among its numbers that have the most different names.
 fn places_of_names<'a>(
     items: &'a [Item],
     names: &BTreeSet<&str>,
     prefixes: &[&str],
-) -> BTreeMap<Source<'a>, Vec<usize>> {
-    let mut seen = BTreeMap::<Source<'a>, [BTreeSet<&str>; MAX_PLACES]>::new();
-    let mut first_numbers = BTreeMap::<(NodeId, &Kind), BTreeSet<&str>>::new();
+) -> BTreeMap<Source<'a>, Places> {
+    // Collect the numbers at each place, for each source and for all that a node writes.
+    let mut of_sources = BTreeMap::<Source<'a>, [BTreeSet<&str>; MAX_PLACES]>::new();
+    let mut of_nodes = BTreeMap::<(NodeId, &Kind), [BTreeSet<&str>; MAX_PLACES]>::new();
     for item in items {
-        let numbers = numbers(&item.text, prefixes);
-        first_numbers.entry((item.node, &item.kind)).or_default().extend(numbers.first());
-        let at_places = seen.entry((item.node, &item.kind, &item.shape)).or_default();
-        for (known, number) in at_places.iter_mut().zip(numbers) {
-            known.extend(Some(number).filter(|number| names.contains(number)));
+        let of_source = of_sources.entry((item.node, &item.kind, &item.shape)).or_default();
+        let of_node = of_nodes.entry((item.node, &item.kind)).or_default();
+        for (place, number) in numbers(&item.text, prefixes).into_iter().enumerate() {
+            of_node[place].insert(number);
+            of_source[place].extend(Some(number).filter(|number| names.contains(number)));
         }
     }
 
-    let mut places = BTreeMap::new();
-    for (source, mut at_places) in seen {
-        // A number with which a node starts everything is its own name.
-        let (node, kind, _) = source;
-        if names.len() > 1 && first_numbers[&(node, kind)].len() == 1 {
-            at_places[0].clear();
-        }
-        let most = at_places.iter().map(BTreeSet::len).max().unwrap_or(0).max(1);
-        places.insert(
-            source,
-            (0..MAX_PLACES).filter(|place| at_places[*place].len() == most).collect(),
-        );
+    let mut all = BTreeMap::new();
+    for (source, found) in of_sources {
+        // A number that a node has at the same place of everything is its own name.
+        let of_node = &of_nodes[&(source.0, source.1)];
+        let count = |place: usize| {
+            if names.len() > 1 && of_node[place].len() == 1 { 0 } else { found[place].len() }
+        };
+        let most = (0..MAX_PLACES).map(count).max().unwrap_or(0).max(1);
+        let places = (0..MAX_PLACES).filter(|place| count(*place) == most).collect();
+        all.insert(source, Places { places, names: most });
     }
-    places
+    all
 }
 
 #[cfg(test)]
@@ -173,5 +194,22 @@ mod tests {
             "2 value v2",
         ];
         assert_eq!(named("2", "1 2 3", &texts), [texts[2], texts[4]]);
+    }
+
+    #[test]
+    fn the_header_of_a_log_line_names_nothing() {
+        let mut subject = Subject::default();
+        subject.name = "2".into();
+        subject.all_names = ["1", "2", "3", "100"].map(String::from).to_vec();
+
+        let texts = [
+            "12:00:03,100 node-1: start 1",
+            "12:00:04,100 node-1: start 2",
+            "12:00:05,100 node-1: COMMIT",
+        ];
+        let mut items = texts.map(|text| Item::new(Time::ZERO, NodeId(0), Kind::Line, text));
+        mark(&mut items, &subject);
+        assert_eq!(items.each_ref().map(|item| item.is_named), [false, true, false]);
+        assert!(!items[2].names_other);
     }
 }

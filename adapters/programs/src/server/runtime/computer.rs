@@ -544,7 +544,7 @@ impl Drop for Computer {
     fn drop(&mut self) {
         if !self.id.is_client() && !self.is_replaced && !std::thread::panicking() {
             run_state::with(|shared| {
-                if shared.may_hang(self.id) || shared.is_overdue() {
+                if shared.may_hang(self.id) || shared.evidence.has_overdue_facts {
                     let threads = self.threads(shared);
                     shared.see_threads(self.id, threads);
                 }

@@ -210,6 +210,7 @@ impl Server {
             }
 
             run.facts.look_at_progress(&survivors);
+            shared.evidence.has_overdue_facts = run.facts.is_long_overdue();
 
             // An entry without a name keeps the run going, but is no violation.
             let mut all = Vec::new();

@@ -89,6 +89,14 @@ impl Facts {
         unmet
     }
 
+    /// Whether a promise is still not met in the second half of the recovery time.
+    pub fn is_long_overdue(&self) -> bool {
+        let is_late = |(_, standing): &(&str, Standing)| matches!(standing, Standing::Late(_));
+        self.lives.now >= self.terms.recovery_at(50)
+            && (self.progress.standings.iter().any(is_late)
+                || self.unfinished().iter().any(|(name, _)| !name.is_empty()))
+    }
+
     /// Whether an election that works in other seeds has printed nothing in this run.
     fn lacks_any_role(&self) -> bool {
         self.terms.elects_in_other_seeds && self.leaders.electors() == 0

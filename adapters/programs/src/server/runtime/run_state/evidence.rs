@@ -48,6 +48,8 @@ pub struct Evidence {
     pub owed: Option<Complaint>,
     /// What was overdue at the last look.
     pub suspects: Vec<Suspect>,
+    /// Whether a promise about facts was long overdue then, so that a story may need the threads of all nodes.
+    pub has_overdue_facts: bool,
 }
 
 impl RunState {

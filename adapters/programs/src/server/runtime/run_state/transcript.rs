@@ -271,14 +271,6 @@ fn readable(bytes: &[u8]) -> String {
 }
 
 impl RunState {
-    /// Whether the run has gone on for so long that a story may need the threads of its nodes.
-    pub fn is_overdue(&self) -> bool {
-        let deadlines = &self.settings.deadlines;
-        let half_time = deadlines.healed + Span(deadlines.settle.0 / 2);
-        let is_late = self.evidence.transcript.as_ref().is_some_and(|all| all.now > half_time);
-        is_late && self.patterns().next().is_some()
-    }
-
     /// Gives the trace the subject of each violation, and what the programs have said.
     pub(super) fn add_subjects(&mut self, trace: &mut Trace, outcome: &Outcome) {
         let Some(mut transcript) = self.evidence.transcript.take() else { return };

@@ -21,6 +21,7 @@ pub const STARTED: &str = "started";
 
 /// The kind of the highlight about a long doubt.
 const IN_DOUBT: &str = "transactions in doubt";
+const LONG_DOUBT: sim_core::Span = sim_core::Span::millis(500);
 
 /// The lines about the threads of all services together.
 const MOST_THREADS: usize = 18;
@@ -170,7 +171,9 @@ impl RunState {
         // The engine knows a transaction only by a number of ours, so describe a doubt with the name in the program.
         trace.highlights.retain(|highlight| highlight.kind != IN_DOUBT);
         let transactions = &self.run.facts.transactions;
-        if let Some(((_, at, _), text)) = transactions.first_doubt().zip(transactions.in_doubt()) {
+        if let Some(((_, at, _), text)) = transactions.first_doubt().zip(transactions.in_doubt())
+            && at + LONG_DOUBT <= sim_core::Time::ZERO + outcome.lasted
+        {
             let text = format!("{text} until the end of the run");
             self.evidence.highlights.push(Highlight { at, text, kind: IN_DOUBT });
         }
@@ -411,7 +414,7 @@ impl RunState {
     }
 
     pub fn see_threads(&mut self, node: NodeId, Threads { lines: threads, waits }: Threads) {
-        if self.is_overdue()
+        if self.evidence.has_overdue_facts
             && let Some(transcript) = &mut self.evidence.transcript
         {
             transcript.waits.insert(node, waits);
