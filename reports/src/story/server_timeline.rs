@@ -121,7 +121,7 @@ pub(super) fn events_near(
     };
     groups.compact_sort_by_key(distance);
 
-    // What a crash has destroyed stays lost, but an old partition rarely matters. A shrunk run needs each of its faults.
+    // What a crash has destroyed stays lost, but an old partition rarely matters. A shrunk run needs all its faults.
     let all = groups.len();
     let mut rows = Vec::new();
     let mut chosen = 0;

@@ -89,7 +89,7 @@ impl Story {
         self.rows()
     }
 
-    /// The rows of the timeline. An event comes before what the programs do at the same time, unless they have set it off.
+    /// The rows of the timeline. An event precedes what the programs do at the same time, unless they set it off.
     fn rows(&self) -> Vec<(Time, String)> {
         let row = |event: &Row| (event.at, event.text.clone());
         let mut rows =

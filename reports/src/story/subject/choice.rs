@@ -12,7 +12,7 @@ const REACTION: Span = Span::millis(50);
 const CHAIN: usize = 3;
 /// The last lines of each node about an election. They show its role, and the role that it has left.
 const ROLES: usize = 2;
-/// Lines of a node that differ only in their numbers can be the steps of a saga. More of them differ only in their times.
+/// Lines of a node that differ only in their numbers can be the steps of a saga. Further ones differ only in time.
 const MAX_ALIKE: usize = 4;
 /// The usual width of the text of a row. A longer one takes two lines.
 const WIDTH: usize = 85;

@@ -33,6 +33,13 @@ pub(super) fn mark(items: &mut [Item], subject: &Subject) {
         item.names_other = has_other && !item.is_named;
     }
 
+    // A line like those of the facts is about another subject, even if its kind is too rare to show where the name is.
+    let facts = items.iter().filter(|item| item.is_fact && !subject.name.is_empty());
+    let shapes = BTreeSet::from_iter(facts.map(|item| item.shape.clone()));
+    for item in items.iter_mut().filter(|item| item.kind == Kind::Line && !item.is_named) {
+        item.names_other |= shapes.contains(&item.shape);
+    }
+
     // Each read of a key names it, and each key can get the same value, so only both together are telling.
     let is_of_key = !subject.operations.is_empty();
     let mut values = Vec::from_iter(subject.values.iter().filter(|value| is_distinct(value)));

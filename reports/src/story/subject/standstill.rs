@@ -1,4 +1,4 @@
-//! What the live nodes do while a promise is overdue: what they keep sending and logging, or since when they are silent.
+//! What the live nodes do while a promise is overdue: what they keep sending and logging, or when they fell silent.
 
 use super::items::{Item, Kind};
 use results::trace::{Trace, TraceCause};

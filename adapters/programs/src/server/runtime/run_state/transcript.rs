@@ -146,7 +146,7 @@ impl Transcript {
         self.places.retain(|([from, _], key), _| *from != node || matches!(key, Key::Datagram(_)));
     }
 
-    /// Describes the operations that a checker blames with the keys and values that the client of `put` and `get` sends.
+    /// Describes the operations that are blamed, with the keys and values that the client of `put` and `get` sends.
     pub fn see_blame(&mut self, blamed: &[RequestId], all: &[Operation<Requests>]) {
         let mut subject = Subject::default();
         for operation in all {

@@ -14,14 +14,14 @@ use sim_core::judge::{Claim, Excuse, Source};
 use sim_core::outcome::{Finding, NoEffect, Outcome, Verdict};
 use sim_core::reason::Reason;
 use sim_core::trace::Trace;
-use sim_core::{Highlight, NodeId};
+use sim_core::{Highlight, NodeId, Span, Time};
 
 /// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
 pub const STARTED: &str = "started";
 
 /// The kind of the highlight about a long doubt.
 const IN_DOUBT: &str = "transactions in doubt";
-const LONG_DOUBT: sim_core::Span = sim_core::Span::millis(500);
+const LONG_DOUBT: Span = Span::millis(500);
 
 /// The lines about the threads of all services together.
 const MOST_THREADS: usize = 18;
@@ -172,7 +172,7 @@ impl RunState {
         trace.highlights.retain(|highlight| highlight.kind != IN_DOUBT);
         let transactions = &self.run.facts.transactions;
         if let Some(((_, at, _), text)) = transactions.first_doubt().zip(transactions.in_doubt())
-            && at + LONG_DOUBT <= sim_core::Time::ZERO + outcome.lasted
+            && at + LONG_DOUBT <= Time::ZERO + outcome.lasted
         {
             let text = format!("{text} until the end of the run");
             self.evidence.highlights.push(Highlight { at, text, kind: IN_DOUBT });
@@ -458,7 +458,7 @@ impl RunState {
 
         if let Some(start) =
             self.started_at.filter(|at| 2 * at.0 > self.settings.deadlines.settle.0)
-            && self.start.warm_up == sim_core::Span::ZERO
+            && self.start.warm_up == Span::ZERO
             && property == NODES_RECOVER.name
         {
             let start = start.short();
