@@ -215,11 +215,17 @@ fn a_small_run_shows_what_a_node_drops_and_what_a_crashed_one_has_stored() {
 fn a_lost_vote_is_shown_without_the_replication_that_follows_it() {
     let page = shrunk("raft --bug vote-not-persisted");
     let captions = Vec::from_iter(steps(&page).iter().map(caption));
-    assert!(captions.iter().any(|text| text.contains("votes for") && text.contains("without a vote")), "{captions:?}");
+    assert!(
+        captions.iter().any(|text| text.contains("votes for") && text.contains("without a vote")),
+        "{captions:?}"
+    );
     assert!(captions.last().unwrap().ends_with("→ none"), "{captions:?}");
 
     let arrows = page["failure"]["arrows"].as_array().unwrap();
-    assert!(arrows.iter().all(|arrow| !arrow["kind"].as_str().unwrap().starts_with("append")), "{captions:?}");
+    assert!(
+        arrows.iter().all(|arrow| !arrow["kind"].as_str().unwrap().starts_with("append")),
+        "{captions:?}"
+    );
 }
 
 #[test]

@@ -79,7 +79,7 @@ impl Logs {
 
         // Explain the labels of the cells.
         let mut about = match details.log_label {
-            "" => "equal cells in a column are equal decisions".to_owned(),
+            "" => "each cell shows a decided value".to_owned(),
             label => format!("each cell shows its {label}"),
         };
         if rows.iter().flat_map(|row| &row.cells).flatten().any(|cell| cell.label == SNAPSHOT) {

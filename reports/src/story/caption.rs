@@ -55,7 +55,8 @@ impl<'a> Captions<'a> {
         // A write is left to the details of the step, unless nothing else says what the node did, or a crash undoes it.
         let deeds = self.deeds(row);
         let mut clauses = Vec::new();
-        if deeds.is_empty() || row.is_undone {
+        let unsynced = self.unsynced(node, row);
+        if deeds.is_empty() || row.is_undone && unsynced.is_none() {
             clauses.extend(self.writes(row));
         }
         let has_deeds = !deeds.is_empty();
@@ -85,9 +86,7 @@ impl<'a> Captions<'a> {
         if row.repeats > 1 {
             text += &format!(" ({} so far)", counted(row.repeats as u64 + 1, "time"));
         }
-        for note in
-            changes.into_iter().chain(self.troubles(node, row)).chain(self.unsynced(node, row))
-        {
+        for note in changes.into_iter().chain(self.troubles(node, row)).chain(unsynced) {
             text += &format!("; {note}");
         }
         text

@@ -151,6 +151,7 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     past.weigh_restarts();
     past.weigh_refusals();
     past.weigh_unwritten_change();
+    past.weigh_first_violation();
     past.forget_early_roles();
 
     // In a reduced run, almost everything plays a part, so also weigh harmed messages and changes of state.

@@ -61,6 +61,7 @@ pub fn choose_lead(outcome: &Outcome, trace: &mut Trace, summary: &Summary) {
 
     if let Some(better) = better {
         details.lead = Some(better.property.clone());
+        details.first_violation = first.step.filter(|_| first.promised);
     }
 }
 

@@ -88,6 +88,8 @@ pub struct Details {
     pub listed_troubles: Vec<(u64, NodeId)>,
     /// The property that all outputs show first, because the run was stored or reduced for it.
     pub lead: Option<String>,
+    /// If a well-known property leads in the place of an invariant: the number of the step that violated the invariant.
+    pub first_violation: Option<u64>,
     /// The id and the description of each planted bug.
     pub bugs: Vec<(String, String)>,
     /// The place of the first step that the run without these bugs does not have.

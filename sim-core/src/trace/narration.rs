@@ -56,7 +56,11 @@ pub(super) fn add_step<P: Process>(
                 continue;
             }
             Effect::Append { record, .. } => std::slice::from_ref(record),
-            Effect::Rewrite { records, .. } => records,
+            Effect::Rewrite { records, .. } => {
+                let words = || Some("its rewritten log".to_owned());
+                narration.add_phrase(Topic::Record, &super::whole_file(records.len()), &words);
+                records
+            }
             _ => continue,
         };
         for record in records {

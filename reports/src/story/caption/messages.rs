@@ -76,7 +76,12 @@ impl Captions<'_> {
         let has_words = trace.details.narration.deeds_of(sender.origin).count() > 0;
         let says_content =
             sender.part == Part::Whole && (has_words || self.deeds(sender).is_empty());
-        let is_explained = says_content && is_narrated(trace, node);
+        let mut others =
+            arrows::sent_by(self.acts, sender).into_iter().filter(|other| other.to == node);
+        let is_alone = others.all(|other| {
+            other.text == arrow.message.text || content(trace, other.kind, other.text).is_empty()
+        });
+        let is_explained = says_content && is_alone && is_narrated(trace, node);
         is_last || !is_explained || arrow.is_overtaken
     }
 

@@ -71,6 +71,23 @@ impl Past<'_> {
         }
     }
 
+    /// Weighs the step in which an internal invariant has failed before the violation. It is usually the mistake itself.
+    pub(super) fn weigh_first_violation(&mut self) {
+        let Some(number) = self.trace.details.first_violation else { return };
+        let place = self.trace.steps.partition_point(|step| step.number < number);
+        if place >= self.end {
+            return;
+        }
+
+        self.weigh(place, Weight::Subject);
+        if let (Some((sender, kind)), Some(node)) =
+            (self.sender(self.origin(place)), self.step(place).node)
+        {
+            self.point(sender, node, kind);
+            self.weigh(sender, Weight::Chain);
+        }
+    }
+
     /// Weighs the last different refusals that could influence the violation.
     pub(super) fn weigh_refusals(&mut self) {
         let trace = self.trace;
