@@ -190,9 +190,11 @@ fn a_node_that_gives_up_says_why_after_the_messages_that_it_has_lost() {
 #[test]
 fn a_small_run_shows_what_a_node_drops_and_what_a_crashed_one_has_stored() {
     let room = room_with(
-        r#"protocol = "ring"
+        r#"title = "The winner crashes"
+           protocol = "ring"
            nodes = 3
            seeds = 1
+           duration = "5s"
            ring.algorithm = "chang-roberts"
            network.delay = "5ms"
            faults = [{ at = "1s", timeout = "n3" }, { at = "1.002s", crash = "n3", for = "forever" }]"#,
@@ -201,8 +203,11 @@ fn a_small_run_shows_what_a_node_drops_and_what_a_crashed_one_has_stored() {
     assert!(text.contains("drops the candidate n3, because it has gone around"), "{text}");
 
     let room = room_with(
-        r#"protocol = "2pc"
+        r#"title = "The coordinator crashes"
+           protocol = "2pc"
+           nodes = 3
            seeds = 1
+           duration = "5s"
            operations = [{ at = "100ms", do = "transfer 1 2 50 @ n1" }]
            faults = [{ on = { event = "sends decision", before = true }, crash = "n1", for = "1s" }]"#,
     );

@@ -217,10 +217,12 @@ impl<'a> Captions<'a> {
     /// The writes that a crash could still lose when something of this row leaves its node. What waits for a sync
     /// leaves in a later step, after all earlier writes are safe.
     fn unsynced(&self, node: NodeId, row: &Row) -> Option<String> {
-        let sends = self.acts.sent_in_step(row.origin).iter().any(|message| message.to != node);
-        let disk = Disk::after(self.acts, node, row.origin)
-            .filter(|disk| sends && !disk.unsynced.is_empty())?;
-        Some(format!("it sends before the fsync of {}", records(&disk.unsynced)))
+        let sent = self.acts.sent_in_step(row.origin);
+        let early = sent.iter().rfind(|message| message.to != node)?;
+        let disk = Disk::after(self.acts, node, row.origin)?;
+        (!disk.unsynced.is_empty()).then(|| {
+            format!("its {} leaves before the fsync of {}", early.name(), records(&disk.unsynced))
+        })
     }
 
     /// A long wait between the start of an act and its effects.

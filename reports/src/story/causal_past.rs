@@ -138,6 +138,7 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
         return past.pick(&named);
     }
 
+    past.weigh_last_promises(&named);
     past.weigh_operations(&involved(trace, violation));
     past.weigh_transactions(&violation.why);
     past.weigh_last_acts(&named, is_own_step);

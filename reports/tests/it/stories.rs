@@ -36,7 +36,7 @@ fn the_story_of_a_restart_shows_the_forgotten_vote() {
     let why = "n3 restarted and lost its vote for n2 in term 4".into();
     let breach = SeedViolation { step: Some(boot.number), at: Some(boot.at), why, ..breach };
     let told = story::story(&breach, "", &trace, Colour::Never);
-    assert!(told.contains("n3 gets n2's ask (term 4) and sends back vote"), "{told}");
+    assert!(told.contains("n3 gets n2's ask (term 4), and sends vote to n2"), "{told}");
     assert!(told.contains("this violates election-safety"), "{told}");
 }
 
@@ -45,7 +45,9 @@ fn heartbeats_do_not_crowd_out_what_matters() {
     let (trace, breach) = forgotten_vote();
     let told = story::story(&breach, "", &trace, Colour::Never);
     assert!(!told.contains("append"), "{told}");
-    for needed in ["fault 1", "fault 3", "n3 gets n2's ask", "n3 gets n1's ask", "n3 restarts"] {
+    for needed in
+        ["n1 crashes", "n3 crashes", "n3 gets n2's ask", "n3 gets n1's ask", "n3 restarts"]
+    {
         assert!(told.contains(needed), "{needed} is missing:\n{told}");
     }
 }

@@ -44,6 +44,22 @@ impl Past<'_> {
         is_explained
     }
 
+    /// If the violation is the restart of a node that does not show its state, weighs the last message that it has sent
+    /// to each of these nodes. That is what it may have forgotten.
+    pub(super) fn weigh_last_promises(&mut self, named: &[NodeId]) {
+        let step = self.step(self.end);
+        let (TraceCause::Boot, Some(node)) = (&step.cause, step.node) else { return };
+
+        for other in named.iter().filter(|other| **other != node) {
+            let acts = Vec::from_iter(self.before(node, self.end).take(MAX_STEPS_BACK));
+            let mut sent = acts.into_iter().flat_map(|act| self.acts.sent(act));
+            if let Some(message) = sent.find(|message| message.to == *other) {
+                self.point(message.act, message.to, message.kind);
+                self.weigh(message.act, Weight::Subject);
+            }
+        }
+    }
+
     /// The last step of a node before a restart that gave a variable the value which the restart has lost.
     fn last_change_to(
         &self,

@@ -1,8 +1,8 @@
 //! Proposals, votes, the values that they choose, and what servers learn of them.
 
 use super::super::log::{Command, Slot, Value};
-use super::super::message::Message;
-use super::super::{MultiPaxos, Role};
+use super::super::message::{Message, Record};
+use super::super::{MultiPaxos, Role, words};
 use super::{Nodes, Step};
 use crate::multi_paxos::promises::{
     AGREEMENT, BALLOT_UNIQUENESS, LEARNER_CONSISTENCY, PROPOSAL_RULE, RECONFIGURATION_WINDOW,
@@ -472,15 +472,19 @@ impl<S: Service> Invariant<MultiPaxos<S>> for Choices {
     }
 }
 
-/// Names the checksums in a text by their values, as far as a live server still has them.
+/// Names the checksums in a text by their values, as far as a running server or a disk still has them.
 #[cold]
 fn with_values<S: Service>(why: &str, nodes: &Nodes<S>) -> String {
     named(why, |checksum| {
-        let mut logs = nodes.live().map(|(_, server)| server.log());
-        logs.find_map(|log| {
-            let mut votes = log.votes(0).map(|(_, vote)| &vote.value);
-            votes.find(|value| value.checksum == checksum).map(|value| format!("{value:?}"))
-        })
+        let live = nodes.live().flat_map(|(_, server)| server.log().votes(0)).map(|(_, vote)| vote);
+        let records = (0..nodes.len()).flat_map(|machine| nodes.durable(machine as Machine));
+        let stored = records.filter_map(|record| match record {
+            Record::Voted { vote, .. } => Some(vote),
+            _ => None,
+        });
+
+        let vote = live.chain(stored).find(|vote| vote.value.checksum == checksum)?;
+        Some(words::value(&vote.value).trim_matches('"').to_owned())
     })
 }
 

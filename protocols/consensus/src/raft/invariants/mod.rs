@@ -25,12 +25,14 @@ pub use stickiness::LeaderStickiness;
 pub use succession::Succession;
 pub use terms::{Monotonicity, PreVoteFree};
 
-use super::Raft;
+use super::log::Entry;
+use super::message::Record;
+use super::{Raft, words};
 use crate::raft::promises::STATE_MACHINE_SAFETY;
 use checkers::safety::{Agreement, ExactlyOnce, named};
 use common::per_machine::PerMachine;
 use sim_core::context::Kinds;
-use sim_core::{Invariant, Nodes, Service, Step, Violation};
+use sim_core::{Invariant, Machine, Nodes, Service, Step, Violation};
 
 /// Every safety property of Raft except linearizability, which is checked against the history of the clients.
 pub type Invariants = (
@@ -61,15 +63,21 @@ impl<S: Service> Invariant<Raft<S>> for StateMachineSafety {
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         self.0.see(step).map_err(|why| {
             let why = named(&why, |checksum| {
-                let mut logs = nodes.live().map(|(_, raft)| raft.log());
-                logs.find_map(|log| {
-                    let mut entries = log.after(0).map(|(_, entry)| entry);
-                    entries
-                        .find(|entry| entry.checksum == checksum)
-                        .map(|entry| format!("{entry:?}"))
-                })
+                let entry = entries(nodes).find(|entry| entry.checksum == checksum)?;
+                Some(format!("{} from term {}", words::payload(&entry.payload), entry.term))
             });
             STATE_MACHINE_SAFETY.violation(why)
         })
     }
+}
+
+/// The entries in the logs of the running servers, and on all disks.
+#[cold]
+fn entries<S: Service>(nodes: &Nodes<Raft<S>>) -> impl Iterator<Item = &Entry<S>> {
+    let live = nodes.live().flat_map(|(_, raft)| raft.log().after(0)).map(|(_, entry)| entry);
+    let records = (0..nodes.len()).flat_map(|machine| nodes.durable(machine as Machine));
+    live.chain(records.filter_map(|record| match record {
+        Record::Entry { entry, .. } => Some(entry),
+        _ => None,
+    }))
 }
