@@ -242,3 +242,23 @@ fn a_response_that_leaves_before_its_fsync_is_marked_whatever_the_violation_says
     let last = caption(steps(&page).last().unwrap());
     assert!(last.ends_with("before the fsync of the commit record of 1.1"), "{last}");
 }
+
+#[test]
+fn two_outcomes_of_a_transaction_are_shown_without_the_later_transactions() {
+    let room = room_with(
+        r#"title = "A participant is cut off"
+           protocol = "2pc"
+           nodes = 3
+           seeds = 1
+           duration = "6s"
+           clients = { count = 2 }
+           faults = [{ at = "1s", cut = "n1 > n2", for = "3s" }]"#,
+    );
+    let text = room.run("run run.toml --bug timeout-abort-when-prepared").ended(1).out;
+    let (story, _) = text.split_once("The nodes at the violation").unwrap();
+    assert!(story.contains("on its way"), "{story}");
+    assert!(
+        story.contains("1.42") && !story.contains("1.43") && !story.contains("1.44"),
+        "{story}"
+    );
+}

@@ -16,9 +16,9 @@ pub(crate) const CATCH_UP: Property = properties::CATCH_UP.means(
 );
 #[cfg(any(feature = "raft", feature = "paxos"))]
 pub(crate) const LINEARIZABLE_WITH_LEASES: Property = properties::LINEARIZABLE
-    .means("operations appear atomic, if clock drift is within `lease-drift`");
+    .means("operations appear atomic, if clocks drift no more than leases allow for");
 #[cfg(any(feature = "raft", feature = "paxos"))]
 pub(crate) const LEASE_DISJOINTNESS: Property = Property::safety(
     "lease-disjointness",
-    "two nodes never hold a lease at once, if clock drift is within `lease-drift`",
+    "two nodes never hold a lease at once, if clocks drift no more than leases allow for",
 );

@@ -98,7 +98,9 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
 
 /// The content of a message, without its kind.
 pub(crate) fn content(kind: &str, text: &str) -> String {
-    let text = plain(text);
+    // The bytes that a program has sent are no Rust value, unlike a variant `Data`.
+    let is_bytes = kind == "data" && !text.starts_with("Data");
+    let text = if is_bytes { text.into() } else { plain(text) };
     let rest = text.strip_prefix(kind).or_else(|| text.strip_prefix(&kind.replace('-', " ")));
     let Some(rest) = rest.filter(|rest| rest.is_empty() || rest.starts_with([' ', ':'])) else {
         return text.into_owned();

@@ -153,7 +153,7 @@ pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
         FaultKind::IoError => format!("the fsyncs of {who} succeed again"),
         FaultKind::LyingSync => format!("the fsyncs of {who} write to disk again"),
         FaultKind::ClockDrift => format!("{who} {has} a clock with normal speed again"),
-        kind if kind.makes_liars() => format!("{who} follow{s} the protocol again"),
+        kind if kind.makes_liars() => format!("this Byzantine behaviour of {who} ends"),
         _ => text,
     }
 }
@@ -225,6 +225,6 @@ mod tests {
             ends("loss", &[], "healed: lose messages"),
             "the network stops losing these messages"
         );
-        assert_eq!(ends("silence", &one, ""), "n1 follows the protocol again");
+        assert_eq!(ends("silence", &one, ""), "this Byzantine behaviour of n1 ends");
     }
 }

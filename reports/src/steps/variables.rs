@@ -50,7 +50,11 @@ pub(crate) fn changes(acts: &Acts<'_>, node: NodeId, place: usize) -> Vec<Change
             Some(value) if *value != variable.value => {
                 all.push(change(variable, &variable.value, value))
             }
-            None if is_restart || !has_new => all.push(change(variable, &variable.value, NONE)),
+            None if is_restart || !has_new => {
+                let Variable { name, value, .. } = variable;
+                let words = format!("it no longer has {name} ({value})");
+                all.push(Change { words, ..change(variable, value, NONE) });
+            }
             _ => {}
         }
     }

@@ -60,7 +60,15 @@ pub(crate) fn between<'a>(acts: &Acts<'a>, rows: &[Row], columns: &[NodeId]) -> 
     for (index, row) in rows.iter().enumerate() {
         arrows.extend(incoming(acts, rows, index).filter(|arrow| columns.contains(&arrow.from)));
 
-        for message in main_messages(acts, rows, row) {
+        // Messages of the main kind can differ by receiver, such as the work of each participant.
+        let main = main_messages(acts, rows, row);
+        let is_drawn = |message: &Delivery<'_>| {
+            let is_main = |main: &Delivery<'_>| (main.to, main.text) == (message.to, message.text);
+            let is_alike = |main: &Delivery<'_>| main.kind == message.kind && !main.is_listed;
+            main.iter().any(|main| main.kind == message.kind && is_main(main))
+                || main.iter().any(is_alike) && main.iter().all(|main| main.to != message.to)
+        };
+        for message in sent_by(acts, row).into_iter().filter(is_drawn) {
             if columns.contains(&message.to) && !is_received_by_row(&message, rows) {
                 // An ordinary message that arrives behind other rows, in a step that is left out, would only cross them.
                 let is_clutter =

@@ -140,7 +140,7 @@ impl<'a> Captions<'a> {
             }
         }
         let what = if written.is_empty() { "its disk".to_owned() } else { records(&written) };
-        format!("{node} finishes the fsync of {what}, so that step takes effect")
+        format!("{node} finishes the fsync of {what}, for which its last step has waited")
     }
 
     /// What has made the node act. None if the `rest` of the caption says enough.

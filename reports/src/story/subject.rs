@@ -24,7 +24,7 @@ use results::{CompactSort, NodeId, Span, Time};
 const SCREEN: usize = 30;
 /// The programs get this many of them, however much else there is to show.
 const MIN_LINES: usize = 14;
-const MAX_TITLE: usize = 45;
+const MAX_TITLE: usize = 40;
 /// A repeated item starts in the same column as the rows of the timeline.
 const ROUTINE_INDENT: usize = 13;
 /// Equal lines of several nodes within this time are one row.
@@ -120,7 +120,7 @@ impl Story {
         let heading = |text: &str| format!("\n{}", layout.colour.paint(NAME, text));
         let about = if self.title.is_empty() { "" } else { " about " };
         let mut out = heading("How it happened:");
-        out += &format!(" log lines (|) and messages (→){about}{}\n", self.title);
+        out += &format!(" some log lines (|) and messages (→){about}{}\n", self.title);
         out.extend(self.rows().iter().map(|(at, text)| line(*at, &with_own_paths(text), layout)));
 
         let (since, routines) = &self.routines;

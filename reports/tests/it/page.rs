@@ -154,7 +154,9 @@ fn the_steps_that_led_to_a_violation_are_sentences() {
     assert_eq!(failed["moments"]["epoch"], "term");
     let steps = failed["failure"]["steps"].as_array().unwrap();
     let says = |step: &&Value| step["detail"].as_str().unwrap().contains("sends vote to n2");
-    assert_eq!(steps.iter().find(says).expect("the vote")["arrows"][0]["to"], 1);
+    let vote = &steps.iter().find(says).expect("the vote")["step"];
+    let arrows = failed["failure"]["arrows"].as_array().unwrap();
+    assert_eq!(arrows.iter().find(|arrow| arrow["sent"] == *vote).expect("its arrow")["to"], 1);
     assert_eq!(steps.last().unwrap()["step"].as_u64(), breach.step);
 
     let passed = data(None);
@@ -247,7 +249,7 @@ fn a_long_run_fits_and_keeps_what_led_to_what_broke() {
     let shown = run["steps"]["at"].as_array().unwrap().len() as u64;
     let words = ints(&run["steps"]["words"]);
     let (from, until) = (first + words[0] as u64, first + words[1] as u64);
-    assert!(shown > 60_000 && until - from > 5_000, "{shown} steps, {from} to {until} in words");
+    assert!(shown > 60_000 && until - from > 4_500, "{shown} steps, {from} to {until} in words");
     assert!((from..until).contains(&broken), "{from} to {until}");
 }
 

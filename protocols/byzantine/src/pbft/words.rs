@@ -120,7 +120,10 @@ fn last_few(mut all: Vec<String>) -> String {
     }
     let earlier = all.len().saturating_sub(NUMBERS);
     if earlier > 0 {
-        all.splice(..earlier, [format!("{earlier} earlier")]);
+        all.splice(
+            ..earlier,
+            [format!("{earlier} earlier batch{}", if earlier == 1 { "" } else { "es" })],
+        );
     }
     join(&all)
 }
@@ -143,7 +146,7 @@ fn timer(timer: Timer) -> &'static str {
     match timer {
         Timer::Request => "times out on a request",
         Timer::ViewChange => "times out waiting for the new view",
-        Timer::Status => "checks its progress",
+        Timer::Status => "checks periodically for missing messages",
     }
 }
 

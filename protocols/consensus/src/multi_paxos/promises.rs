@@ -37,7 +37,7 @@ pub(super) const STATE_EQUALITY: Property =
     Property::safety("state-equality", "servers that executed the same slots have the same state");
 pub(super) const RECONFIGURATION_WINDOW: Property = Property::safety(
     "reconfiguration-window",
-    "a change of acceptors takes effect `window` slots later",
+    "a change of acceptors takes effect a fixed number of slots later",
 );
 
 /// The longest time that a live majority needs to complete a retried request after all faults have healed, if a

@@ -186,7 +186,7 @@ impl Process for Bully {
 /// What a node does, in a few words.
 fn label(node: &Bully) -> Label {
     match node.standing {
-        Standing::Asks => Label::plain(format_args!("asks higher nodes")),
+        Standing::Asks => Label::plain(format_args!("runs an election")),
         Standing::Waits => Label::plain(format_args!("waits for a leader")),
         Standing::Leads => Label::default(),
         Standing::Follows(leader) => Label::plain(format_args!("follows {leader}")),

@@ -22,7 +22,7 @@ pub(super) const ONE_ELECTION_AT_A_TIME: Property = Property::safety(
 );
 pub(super) const BOUNDED_WAIT: Property = Property::safety(
     "bounded-wait",
-    "after an OK, a node waits at most `coordinator` for the new leader",
+    "after an OK, a node waits for the new leader only until a timeout",
 );
 pub(super) const SAME_COORDINATOR: Property = Property::safety(
     "same-coordinator",

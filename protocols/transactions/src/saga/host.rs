@@ -159,7 +159,12 @@ impl<S: Sagas> Saga<S> {
 
         // Decline a step that has not arrived, so that it does nothing if it arrives late. Otherwise compensate it.
         let act = if row.is_none() && !undoes_anyway {
-            narrate!(ctx, Refusal, "has nothing to undo, because the step has not run");
+            narrate!(
+                ctx,
+                Refusal,
+                "has nothing to undo, because it has no record of {}",
+                words::with_key(order.saga, order.step, order.key)
+            );
             Act::Decline(Why::Late)
         } else if matches!(compensation, Some(Compensation::Missing | Compensation::NotNeeded)) {
             narrate!(

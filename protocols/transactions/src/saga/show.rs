@@ -104,7 +104,7 @@ fn step_label(saga: SagaId, row: Row, step: u32, design: &Design) -> Label {
 pub(super) fn step_words(row: Row, step: u32, design: &Design) -> (Tone, &'static str) {
     match step_state(row, step, design) {
         (Tone::Undone, _) => (Tone::Undone, "undone"),
-        (tone, _) if row == Row::Declined(Why::Late) => (tone, "given up"),
+        (tone, _) if row == Row::Declined(Why::Late) => (tone, "cancelled"),
         state => state,
     }
 }

@@ -57,7 +57,7 @@ fn message<S: Sagas>(message: &Message<S>) -> String {
 
 /// A step, and the part of its idempotency key that is not the saga or the step, if it has one.
 #[inline(never)]
-fn with_key(saga: SagaId, number: u32, key: u64) -> String {
+pub(super) fn with_key(saga: SagaId, number: u32, key: u64) -> String {
     let key = if key == 0 { String::new() } else { format!(" with the idempotency key {key}") };
     step(saga, number) + &key
 }
@@ -84,7 +84,7 @@ fn declined(why: Why) -> &'static str {
     match why {
         Why::Refused => "is refused",
         Why::Busy => "is refused for a lock",
-        Why::Late => "is given up",
+        Why::Late => "is cancelled before it runs",
     }
 }
 

@@ -124,11 +124,11 @@ impl Captions<'_> {
                 ));
             } else if kind == REQUEST && node.is_client() {
                 // The start of a request has a clause of its own.
-                clauses.extend(
-                    (!starts).then(|| {
-                        format!("sends request {} to {to}", phrases::request(trace, text))
-                    }),
-                );
+                if !starts {
+                    let receivers = Vec::from_iter(group.iter().map(|message| message.to));
+                    let request = phrases::request(trace, text);
+                    clauses.push(format!("sends {} its request {request}", names(&receivers)));
+                }
             } else if names_messages {
                 // A row that receives the message says what it contains.
                 let is_shown = group.iter().any(|message| is_received_by_row(message, self.rows));
@@ -197,6 +197,9 @@ impl Captions<'_> {
             Fate::Lost if sent.loss.is_none() => "never arrives".to_owned(),
             Fate::Lost if late.is_some() => late? + ", and then lost",
             Fate::Lost => match sent.loss?.why {
+                "cut" if sent.loss?.at > self.acts.trace.steps[sent.place].at => {
+                    "is cut off on its way".to_owned()
+                }
                 "cut" => "is cut off".to_owned(),
                 "crash" => "is lost in a crash".to_owned(),
                 "corrupt" => "is damaged".to_owned(),

@@ -62,6 +62,10 @@ pub(super) fn contradict(fact: &Fact, other: &Fact, by_two: bool) -> bool {
             Fact::Executes { slot: a, client: c, number: n },
             Fact::Executes { slot: b, client: d, number: m },
         ) => (c, n) == (d, m) && a != b,
+        (
+            Fact::Concludes { transaction: a, commits: x },
+            Fact::Concludes { transaction: b, commits: y },
+        ) => a == b && x != y,
         (Fact::Pays { account: a, .. }, Fact::Pays { account: b, .. }) => a == b,
         (Fact::Enters { lock: a, .. }, Fact::Enters { lock: b, .. }) => by_two && a == b,
         (

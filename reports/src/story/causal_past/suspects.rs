@@ -72,9 +72,11 @@ impl Past<'_> {
             step.cause == TraceCause::Boot || facts(step).next().is_some()
         };
 
-        // Stop if the violating step is one, because it explains itself, unless a timer has caused it.
+        // Stop if the violating step is one, because it explains itself. After a timeout, it does that only if it
+        // contradicts an earlier step.
         let end = self.step(self.end);
-        let has_clear_cause = is_own_step && !matches!(end.cause, TraceCause::Timer { .. });
+        let is_timeout = matches!(end.cause, TraceCause::Timer { .. });
+        let has_clear_cause = is_own_step && (!is_timeout || !self.rivals(self.end).is_empty());
         if has_clear_cause && is_turn(end) {
             return;
         }

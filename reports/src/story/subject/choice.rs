@@ -1,6 +1,7 @@
 //! Chooses the log lines and messages that say the most about a subject.
 
 use super::items::{Item, Kind};
+use super::naming::is_distinct;
 use results::logs::{self, Weight};
 use results::trace::programs::Subject;
 use results::{CompactSort, NodeId, Span, Time};
@@ -88,6 +89,7 @@ pub(super) fn mark_key_facts(items: &mut [Item], subject: &Subject, end: Time) -
 pub(super) fn choose(mut items: Vec<Item>, focus: &Focus<'_>, mut room: usize) -> Vec<Item> {
     let mut ranks = rank_by_content(&items, focus);
     rank_causes(&items, &mut ranks, focus);
+    rank_last_values(&items, &mut ranks, focus.subject);
     fold(&mut items, &mut ranks, focus);
 
     // In a stall, the reactions to the faults say as much as the last results. Of an election, the last round counts.
@@ -102,7 +104,6 @@ pub(super) fn choose(mut items: Vec<Item>, focus: &Focus<'_>, mut room: usize) -
 
     // Prefer variety, because a further item of the same code says less than the first. But each message about a
     // transaction is a step of it, so show all if there is room.
-
     let mut seen = BTreeMap::<(NodeId, &Kind, &str), Rank>::new();
     for &place in &order {
         let Item { node, kind, shape, is_named, .. } = &items[place];
@@ -115,12 +116,23 @@ pub(super) fn choose(mut items: Vec<Item>, focus: &Focus<'_>, mut room: usize) -
     }
     order.compact_sort_by_key(|place| (ranks[*place], distance(*place)));
 
+    let lines = |place: usize| items[place].row("n1").len().div_ceil(WIDTH);
     let mut is_chosen = vec![false; items.len()];
-    for place in order.into_iter().take_while(|place| ranks[*place] <= CONTEXT) {
-        let lines = items[place].row("n1").len().div_ceil(WIDTH);
-        is_chosen[place] = ranks[place] == KEY || lines <= room;
-        room = room.saturating_sub(lines);
+    for &place in order.iter().take_while(|place| ranks[**place] <= CONTEXT) {
+        is_chosen[place] = ranks[place] == KEY || lines(place) <= room;
+        room = room.saturating_sub(lines(place));
     }
+
+    // Without its cause, a reaction looks like the start of something. So fill the rest with the causes of messages.
+    let reactions = order.iter().filter(|place| is_chosen[**place]);
+    let reactions = reactions.filter(|place| items[**place].kind == Kind::Message);
+    for cause in Vec::from_iter(reactions.filter_map(|place| cause_of(&items, *place, focus))) {
+        if !is_chosen[cause] && lines(cause) <= room && order.contains(&cause) {
+            is_chosen[cause] = true;
+            room -= lines(cause);
+        }
+    }
+
     items
         .into_iter()
         .zip(is_chosen)
@@ -236,16 +248,36 @@ fn follow_back(
     focus: &Focus<'_>,
 ) {
     for _ in 0..CHAIN {
-        let Item { at, node, .. } = items[place];
-        let is_possible =
-            |(_, item): &(usize, &Item)| !(focus.is_transaction() && item.names_other);
-        let arrivals = items[..place].iter().enumerate().filter(is_possible);
-        let arrivals = arrivals.filter_map(|(place, item)| Some((item.arrival(node)?, place)));
-        let recent =
-            arrivals.filter(|(arrival, _)| *arrival <= at && at.since(*arrival) <= REACTION);
-        let Some((_, cause)) = recent.max() else { return };
+        let Some(cause) = cause_of(items, place, focus) else { return };
         ranks[cause] = ranks[cause].min(rank);
         place = cause;
+    }
+}
+
+/// The message that a node has received just before an item.
+fn cause_of(items: &[Item], place: usize, focus: &Focus<'_>) -> Option<usize> {
+    let Item { at, node, .. } = items[place];
+    let is_possible = |(_, item): &(usize, &Item)| !(focus.is_transaction() && item.names_other);
+    let arrivals = items[..place].iter().enumerate().filter(is_possible);
+    let arrivals = arrivals.filter_map(|(place, item)| Some((item.arrival(node)?, place)));
+    let recent = arrivals.filter(|(arrival, _)| *arrival <= at && at.since(*arrival) <= REACTION);
+    Some(recent.max()?.1)
+}
+
+/// Raises the rank of each node's last message with a value of the violation. If the node loses the value, it does so
+/// after that message.
+fn rank_last_values(items: &[Item], ranks: &mut [Rank], subject: &Subject) {
+    if subject.is_overdue || !subject.operations.is_empty() {
+        return;
+    }
+    for value in subject.values.iter().filter(|value| is_distinct(value)) {
+        let mut last = BTreeMap::new();
+        for (place, item) in items.iter().enumerate() {
+            if item.kind == Kind::Message && item.is_named && logs::has_value(&item.text, value) {
+                last.insert(item.node, place);
+            }
+        }
+        last.into_values().for_each(|place| ranks[place] = ranks[place].min(CAUSE));
     }
 }
 

@@ -48,6 +48,8 @@ pub(super) struct Item {
     pub is_routine: bool,
     /// Whether it is among the last things that a node has sent or received before it fell silent.
     pub is_last: bool,
+    /// Whether it is an example for items with other numbers.
+    pub has_variants: bool,
     /// How often it occurs in a row, and until when.
     pub repeats: Option<(u64, Time)>,
 }
@@ -76,6 +78,7 @@ impl Item {
             names_other: false,
             is_routine: false,
             is_last: false,
+            has_variants: false,
             repeats: None,
         }
     }
@@ -135,6 +138,7 @@ impl Item {
         notes.extend(
             self.repeats.map(|(n, until)| format!("{} times until {}", count(n), until.short())),
         );
+        notes.extend(self.has_variants.then(|| "the numbers vary".to_owned()));
         if !notes.is_empty() {
             row += &format!(" [{}]", notes.join("; "));
         }

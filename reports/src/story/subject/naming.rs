@@ -99,7 +99,7 @@ fn find_names(items: &[Item], subject: &Subject) -> Vec<(bool, bool)> {
     all
 }
 
-fn is_distinct(name: &str) -> bool {
+pub(super) fn is_distinct(name: &str) -> bool {
     name.len() >= DISTINCT || name.contains(|letter: char| !letter.is_ascii_digit())
 }
 

@@ -66,7 +66,9 @@ pub(super) fn routines(items: &mut [Item], since: Time) -> Vec<(usize, Item)> {
     ranked.compact_sort_by_key(|(_, places)| example(places));
     let mut all = Vec::new();
     for (_, places) in ranked {
-        all.push((places.len(), items[example(&places)].clone()));
+        let mut item = items[example(&places)].clone();
+        item.has_variants = places.iter().any(|place| items[*place].text != item.text);
+        all.push((places.len(), item));
         places.iter().for_each(|place| items[*place].is_routine = true);
     }
     all

@@ -6,7 +6,7 @@ import { sentence } from "../describe";
 import { type Run, violated } from "../model/run";
 import { toggleTheme } from "../../page/colours";
 import { command } from "../../page/command";
-import { button, foreign, make } from "../../page/dom";
+import { button, foreign, make, quoted } from "../../page/dom";
 import { verdictBadge } from "../../page/verdicts";
 import { count, counted, label, shown } from "../../page/words";
 
@@ -93,7 +93,7 @@ function failsAsExpected({ page, expected }: Run): boolean {
 /** The property that failed, and what it means. Beside the verdict "Holds", its name alone would mislead. */
 export function meaning(run: Run, { property, about }: Finding): (HTMLElement | string)[] {
   const verb = about === "" ? " failed" : run.page.head.verdict === "broken" ? " means: " : " failed. It means: ";
-  return [make("b", {}, label(property, 80)), verb, foreign(about, 300)];
+  return [make("b", {}, label(property, 80)), verb, quoted(about, 300)];
 }
 
 /** The reason of a failure in its own words: a sentence for the headline, and what follows it. */

@@ -135,7 +135,14 @@ impl RunState {
             claims.push(claim);
         }
 
-        claims.extend(self.find_absent_participant(outcome.seed));
+        // A commit without a participant's line may lack its vote.
+        if let Some(absence) = self.find_absent_participant(outcome.seed) {
+            claims.push(absence);
+            if is_promised("commit-needs-every-yes") {
+                let why = "the logs do not show whether that participant has voted";
+                claims.push(open_in(outcome.seed, "commit-needs-every-yes", why));
+            }
+        }
         claims
     }
 
