@@ -262,3 +262,20 @@ fn two_outcomes_of_a_transaction_are_shown_without_the_later_transactions() {
         "{story}"
     );
 }
+
+#[test]
+fn the_early_response_is_shown_in_a_run_with_a_split_vote() {
+    let room = room_with(
+        r#"title = "The leader is cut off"
+           protocol = "raft"
+           nodes = 3
+           duration = "5s"
+           clients = { count = 2, load = "register" }
+           faults = [{ at = "1s", cut = "leader | rest", for = "2s" }]"#,
+    );
+    room.run("replay run.toml --seed 1 --bug ack-client-before-commit --report p.html").ended(1);
+    let page = page(&room, "p.html");
+    let captions = Vec::from_iter(steps(&page).iter().map(caption));
+    let responds = |text: &&str| text.contains("appends") && text.contains("responds to");
+    assert!(captions.iter().any(responds), "{captions:?}");
+}

@@ -96,9 +96,8 @@ impl Agreement {
         match known.state {
             None => known.state = Some((node, state)),
             Some((first, first_state)) if first_state != state => {
-                return Err(format!(
-                    "{node} has state {state:016x} after slot {slot}, but {first} had {first_state:016x}"
-                ));
+                // Only the hashes of the states are known, and letters say as much about them.
+                return Err(format!("{node} has state `B` after slot {slot}, but {first} had `A`"));
             }
             Some(_) => {}
         }

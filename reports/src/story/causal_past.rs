@@ -139,7 +139,8 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     }
 
     past.weigh_last_promises(&named);
-    past.weigh_operations(&involved(trace, violation));
+    let requests = involved(trace, violation);
+    past.weigh_operations(&requests);
     past.weigh_transactions(&violation.why);
     past.weigh_last_acts(&named, is_own_step);
     past.weigh_last_news(&named);
@@ -150,7 +151,7 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     past.add_needed_columns();
     past.weigh_losses();
     past.weigh_restarts();
-    past.weigh_refusals();
+    past.weigh_refusals(!requests.is_empty());
     past.weigh_unwritten_change();
     past.weigh_first_violation();
     past.forget_early_roles();
@@ -432,7 +433,7 @@ impl<'a> Past<'a> {
             } else if replies && self.trace.details.refusals.contains(&place) {
                 self.weigh(place, Weight::Besides);
             } else if replies {
-                self.weigh(place, Weight::Request);
+                self.weigh(place, Weight::Struck);
                 self.message_to_program(place);
                 answering.extend(step.node);
             }

@@ -264,7 +264,7 @@ impl<'a> Diagram<'a> {
             (LEADER, wording.leader),
             (PAUSE, "paused"),
             (LOST, "lost message"),
-            (OVERTAKEN, "overtaken by an event above"),
+            (OVERTAKEN, "arrives after other events"),
         ];
         let used = all.iter().filter(|(symbol, _)| self.used.contains(symbol));
         let mut legend = Vec::from_iter(used.map(|(symbol, word)| format!("{symbol} {word}")));

@@ -180,7 +180,11 @@ fn long_a_vote_counts_without_further_keys() {
 
     let crash = "[{ at = '1500ms', crash = 'n3', for = '1s' }]";
     commit("first-vote").under(crash).is("not-judged", "each participant takes part");
-    commit("first-vote").under(crash).is("not-judged", "commit-needs-every-yes");
+    assert!(!has_claim(
+        &commit("first-vote").under(crash).run(""),
+        "commit-needs-every-yes",
+        "met"
+    ));
 }
 
 fn long_values_of_several_words_never_hide_a_conflict() {

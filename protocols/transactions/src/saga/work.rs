@@ -2,7 +2,7 @@
 
 use super::{Event, Message, Saga, Sagas, Timer, What};
 use serde::Serialize;
-use sim_core::{Context, NodeId, Request, Span};
+use sim_core::{Context, NodeId, Request, Span, narrate};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub(super) enum Work<S: Sagas> {
@@ -25,6 +25,7 @@ impl<S: Sagas> Saga<S> {
         let free = (0..).zip(self.working.keys()).take_while(|(place, used)| place == *used).count()
             as u32;
         let takes = step.duration.draw(ctx.rng());
+        narrate!(ctx, Routine, "starts to work on \"{}\"", step.name);
         ctx.set_timer(Timer::EndOfWork(free), takes);
         self.working.insert(free, work);
     }

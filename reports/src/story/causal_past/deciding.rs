@@ -105,8 +105,13 @@ impl Past<'_> {
     }
 
     /// Weighs the last different refusals that could influence the violation.
-    pub(super) fn weigh_refusals(&mut self) {
+    pub(super) fn weigh_refusals(&mut self, is_about_requests: bool) {
+        // Much is refused between the requests of a long run, and little of it concerns them.
         let trace = self.trace;
+        if is_about_requests && !trace.details.is_reduced {
+            return;
+        }
+
         let mut known = Vec::new();
         for (place, deed) in trace.details.narration.deeds.iter().rev() {
             let Some(node) = self.step(*place).node else { continue };

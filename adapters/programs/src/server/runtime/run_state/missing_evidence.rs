@@ -10,6 +10,7 @@ use sim_core::judge::{Claim, Source};
 use sim_core::outcome::{Notes, Outcome, Verdict};
 
 const THE_ALGORITHM: &str = "the algorithm";
+const EACH_TAKES_PART: &str = "each participant takes part";
 
 fn open(name: &str, why: &str, seen: Vec<String>) -> Claim {
     let mut claim = Claim::open(Source::Evidence, name, why);
@@ -60,6 +61,18 @@ impl RunState {
             }
             if !has_other_checks || self.run.facts.last_result.is_some() {
                 claims.extend(self.untested_faults());
+            }
+        }
+
+        // A commit without a participant's line may lack its vote.
+        if claims.iter().any(|claim| claim.name == EACH_TAKES_PART) {
+            for finding in &mut outcome.findings {
+                if finding.property == "commit-needs-every-yes" && finding.verdict == Verdict::Holds
+                {
+                    finding.verdict = Verdict::NotJudged;
+                    finding.why =
+                        "the log lines do not show whether each participant has voted".into();
+                }
             }
         }
         outcome.open_claims.append(&mut claims);
@@ -135,14 +148,7 @@ impl RunState {
             claims.push(claim);
         }
 
-        // A commit without a participant's line may lack its vote.
-        if let Some(absence) = self.find_absent_participant(outcome.seed) {
-            claims.push(absence);
-            if is_promised("commit-needs-every-yes") {
-                let why = "the logs do not show whether that participant has voted";
-                claims.push(open_in(outcome.seed, "commit-needs-every-yes", why));
-            }
-        }
+        claims.extend(self.find_absent_participant(outcome.seed));
         claims
     }
 
@@ -159,7 +165,7 @@ impl RunState {
         if terms.participants.is_empty() {
             why += ". List the nodes that each transaction needs in `participants`";
         }
-        Some(open_in(seed, "each participant takes part", &why))
+        Some(open_in(seed, EACH_TAKES_PART, &why))
     }
 
     /// Adds notes on what the checks have left out, and on mistakes in the scenario that may explain a violation.
