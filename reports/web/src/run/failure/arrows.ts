@@ -116,9 +116,12 @@ function drawNames(lines: Line[], rows: Row[], width: number): void {
     const { arrow, start, end } = line;
     const isSame = ({ sent, kind, content, fate }: Arrow) => sent === arrow.sent && kind === arrow.kind && content === arrow.content && (fate === arrow.fate || NOTES[arrow.fate] === "");
     if (named.some(isSame)) continue;
-    named.push(arrow);
 
-    const { text, part, covered } = bestName(line, taken);
+    // Two names on top of each other are both unreadable, and the caption of the row names the message anyway.
+    const free = freeName(line, taken);
+    if (free === undefined) continue;
+    const { text, part, covered } = free;
+    named.push(arrow);
     taken.push(...covered);
 
     const middle = along(line, part);
@@ -130,8 +133,8 @@ function drawNames(lines: Line[], rows: Row[], width: number): void {
   }
 }
 
-/** The longest name that fits an arrow, at the first place where it covers no other name, or else the least of one. */
-function bestName(line: Line, taken: Point[]): { text: string; part: number; covered: Point[] } {
+/** The longest name that fits an arrow, at the first place where it covers no other name. */
+function freeName(line: Line, taken: Point[]): { text: string; part: number; covered: Point[] } | undefined {
   const { arrow, start, end } = line;
   const length = Math.hypot(end.x - start.x, end.y - start.y);
   const short = label(arrow.kind) + NOTES[arrow.fate];
@@ -143,9 +146,9 @@ function bestName(line: Line, taken: Point[]): { text: string; part: number; cov
       // Points along the name stand for the area that it covers.
       const letters = Math.ceil(textWidth(text, NAME_SIZE) / NAME_SIZE);
       const covered = Array.from({ length: letters + 1 }, (_, i) => along(line, part + ((i - letters / 2) * NAME_SIZE) / length));
-      const collisions = covered.filter(({ x, y }) => taken.some((other) => Math.hypot(other.x - x, other.y - y) < NAME_SIZE + 2)).length;
-      return { text, part, covered, collisions };
+      return { text, part, covered };
     }),
   );
-  return candidates.reduce((best, one) => (one.collisions < best.collisions ? one : best));
+  const isTaken = ({ x, y }: Point) => taken.some((other) => Math.hypot(other.x - x, other.y - y) < NAME_SIZE + 2);
+  return candidates.find(({ covered }) => !covered.some(isTaken));
 }

@@ -21,7 +21,7 @@ export function storyRows(run: Run, failure: Failure, selection: Selection): HTM
   connect(list, buttons, selection);
 
   const { difference, operations } = failure;
-  const notes = operations.map((line) => make("p", { class: "note" }, foreign(line, MOST_LETTERS)));
+  const notes = operations.map((line) => make("p", { class: "note operation" }, foreign(line, MOST_LETTERS)));
   const unplaced = difference?.index === null ? make("p", { class: "note planted" }, prose(run, difference.text)) : null;
 
   // Only the head of a table is repeated on each sheet of paper.
