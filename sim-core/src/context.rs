@@ -298,8 +298,8 @@ pub struct Context<P: Process> {
 }
 
 /// Says what a node does, for the captions of counterexamples: `narrate!(ctx, Refusal, "ignores {from}, because …")`.
-/// The second argument is a [`DeedKind`](crate::trace::DeedKind). The words are formatted only if the run is traced, and
-/// they never change the run.
+/// The second argument is a [`DeedKind`](crate::trace::DeedKind). The words are formatted only if the run is traced,
+/// and they never change the run.
 #[macro_export]
 #[doc(hidden)]
 macro_rules! narrate {

@@ -12,9 +12,10 @@ fn room(protocol: &str, nodes: u32, rest: &str) -> Room {
     room
 }
 
-/// The different words that follow this text.
-fn words_after<'a>(report: &'a str, text: &str) -> BTreeSet<&'a str> {
-    report.split(text).skip(1).filter_map(|rest| rest.split_whitespace().next()).collect()
+/// The different batches for which backups have sent a prepare with the first sequence number.
+fn prepared_first(report: &str) -> BTreeSet<&str> {
+    let prepares = report.lines().filter_map(|line| line.split_once(" prepare: "));
+    prepares.filter_map(|(_, rest)| Some(rest.split_once(" as number 1 in view 0")?.0)).collect()
 }
 
 #[test]
@@ -25,8 +26,8 @@ fn a_primary_that_equivocates_gives_one_number_to_two_requests() {
     let room = room("pbft", 4, rest);
     for seed in 0..10 {
         let report = room.run(&format!("replay s.toml --seed {seed}")).ended(0).out;
-        assert_eq!(words_after(&report, " prepare v0 1 "), ["c1#1", "c2#1"].into(), "{report}");
-        assert!(report.contains("is prepared for number 1"), "{report}");
+        assert_eq!(prepared_first(&report), ["c1#1", "c2#1"].into(), "{report}");
+        assert!(report.contains(" as number 1 in view 0, with prepares"), "{report}");
     }
 }
 
@@ -35,7 +36,7 @@ fn batches_with_the_same_first_request_have_different_texts() {
     let rest = "faults = [{ at = '0s', forge = { nodes = 'n1', lie = 'equivocate-preprepare' } }]\n\
         operations = [{ at = '100ms', do = 'put x 1' }]";
     let report = room("pbft", 4, rest).run("replay s.toml --seed 0").ended(0).out;
-    assert_eq!(words_after(&report, " prepare v0 1 ").len(), 2, "{report}");
+    assert_eq!(prepared_first(&report).len(), 2, "{report}");
 }
 
 #[test]

@@ -214,7 +214,8 @@ fn a_request_goes_to_the_named_node_and_all_formats_draw_it() {
         room.run("replay s.toml --seed 0 --export mermaid=a.mmd --export svg=a.svg").ended(0).out;
     assert!(report.contains("7 (from n3 at"), "{report}");
     for text in [report, room.read("a.mmd"), room.read("a.svg")] {
-        for part in ["prepare 1: 1.n3", "promise 1: 1.n3", "accepted 1: 7@1.n3", "decides value 7"]
+        for part in
+            ["prepare: ballot 1.n3", "promise: ballot 1.n3", "accepted: value 7", "decides value 7"]
         {
             assert!(text.contains(part), "{part}: {text}");
         }
@@ -285,11 +286,7 @@ fn the_report_says_how_each_node_ends_and_why() {
                  { at = '1401ms', timeout = 'n3' }]";
     let rows = [
         ("2pc", asks("transfer 1 2 50") + dies, "is still in doubt (blocked) at n2 and n3"),
-        (
-            "2pc",
-            asks("transfer 1 2 50") + dies,
-            "is down; its state before the crash: start 1: 1.1 preparing",
-        ),
+        ("2pc", asks("transfer 1 2 50") + dies, "is down; on its disk: the record of its start"),
         (
             "paxos",
             asks("propose 1 7 @ n1") + split,

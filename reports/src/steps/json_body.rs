@@ -41,6 +41,11 @@ pub(crate) fn with_type(text: &str) -> Option<String> {
 
 /// The result of an operation, in at most this many characters.
 pub(crate) fn result(text: &str, most: usize) -> String {
+    let is_reply = read(text).is_some_and(|(fields, _)| fields.contains_key("in_reply_to"));
+    if let Some(words) = with_type(text).filter(|_| is_reply) {
+        return cut(&words, most);
+    }
+
     let is_json = serde_json::from_str::<&RawValue>(text).is_ok();
     if is_json { ends(text, most) } else { cut(text, most) }
 }

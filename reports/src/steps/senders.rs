@@ -62,7 +62,10 @@ impl<'a> Senders<'a> {
         // waited with it.
         if let Some(origins) = self.origins.get(&place) {
             let effects = &self.trace.steps[place].effects;
-            let is_news = |effect: &TraceEffect| matches!(effect, TraceEffect::Claim { fact } if !matches!(fact, Fact::Deduplicates { .. }));
+            let is_news = |effect: &TraceEffect| match effect {
+                TraceEffect::Claim { fact } => !matches!(fact, Fact::Deduplicates { .. }),
+                _ => false,
+            };
             let claim = effects.iter().rposition(is_news);
             if let Some(origin) = claim.and_then(|claim| origins.get(claim)).or(origins.first()) {
                 return *origin;

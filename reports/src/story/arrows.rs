@@ -1,4 +1,4 @@
-//! The messages of a counterexample as arrows. Each is drawn once, from where it is sent to where it arrives or is lost.
+//! The messages of a counterexample as arrows. Each is drawn once, from its sending to its arrival or loss.
 
 use super::causal_past::{Part, Row};
 use crate::steps::acts::{Acts, Delivery, is_copy};
@@ -70,7 +70,7 @@ pub(crate) fn between<'a>(acts: &Acts<'a>, rows: &[Row], columns: &[NodeId]) -> 
         };
         for message in sent_by(acts, row).into_iter().filter(is_drawn) {
             if columns.contains(&message.to) && !is_received_by_row(&message, rows) {
-                // An ordinary message that arrives behind other rows, in a step that is left out, would only cross them.
+                // An ordinary message that arrives behind other rows, in an omitted step, would only cross them.
                 let is_clutter =
                     |arrow: &Arrow<'_>| arrow.is_overtaken && arrow.fate == Fate::Arrives;
                 arrows.extend(

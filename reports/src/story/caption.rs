@@ -64,8 +64,8 @@ impl<'a> Captions<'a> {
         clauses.splice(..0, deeds);
         clauses.extend(self.slow_sync(row));
 
-        // The words of a protocol imply its messages, and the diagram draws them. A fact alone does not say enough about
-        // the last step, in which any message may be the violation.
+        // The words of a protocol imply its messages, and the diagram draws them. A fact alone does not say enough
+        // about the last step, in which any message may be the violation.
         let has_words = self.acts.trace.details.narration.deeds_of(row.origin).count() > 0;
         let is_last = row.step == self.acts.end;
         let implies_messages =

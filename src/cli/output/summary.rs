@@ -122,7 +122,7 @@ fn introduce_story(summary: &mut Summary, store: &FailureStore<'_>, smallest: Op
     }
     summary.title = match summary.title.as_str() {
         "" => algorithm,
-        title if title.contains(&algorithm) => title.to_owned(),
+        title if sim_core::stored_text::mentions(title, &algorithm) => title.to_owned(),
         title => format!("{algorithm} · {title}"),
     };
 

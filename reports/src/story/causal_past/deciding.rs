@@ -87,7 +87,7 @@ impl Past<'_> {
         }
     }
 
-    /// Weighs the step in which an internal invariant has failed before the violation. It is usually the mistake itself.
+    /// Weighs the step in which an internal invariant has failed before the violation. That is usually the mistake.
     pub(super) fn weigh_first_violation(&mut self) {
         let Some(number) = self.trace.details.first_violation else { return };
         let place = self.trace.steps.partition_point(|step| step.number < number);
@@ -137,8 +137,8 @@ impl Past<'_> {
         }
     }
 
-    /// Whether a refusal stops a message that leads to the violation, or may be why something has failed to happen. Most
-    /// other refusals are those of a rival in an election, which changes nothing.
+    /// Whether a refusal stops a message that leads to the violation, or may be why something has failed to happen.
+    /// Most other refusals are those of a rival in an election, which changes nothing.
     fn refuses_main_line(&self, refusal: usize) -> bool {
         let weight = self.sender(refusal).and_then(|(sender, _)| self.weights.get(&sender));
         let is_stall = self.weights.get(&self.acts.of_step(self.end)) != Some(&Weight::Violation);
