@@ -183,7 +183,7 @@ impl Run {
     /// step, but only in one that ends an fsync.
     fn is_at(&self, height: &Value, lane: &Value, step: usize) -> bool {
         let (before, after) = self.rows().split_at(number(height) / 2);
-        if number(height) % 2 == 0 {
+        if number(height).is_multiple_of(2) {
             let is_earlier = |row: &Value| self.cause_of(row) < step;
             return before.iter().all(is_earlier) && !after.iter().any(is_earlier);
         }
