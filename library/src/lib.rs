@@ -2,7 +2,8 @@
 //! [`prelude`].
 
 #[cfg(feature = "recorded")]
-pub use recorded::{Recorder, check};
+#[doc(inline)]
+pub use ::recorded::{self, Recorder, check};
 pub use testing::{Explore, Fuzz, explore, fuzz};
 
 pub use protocols;
@@ -31,8 +32,6 @@ pub mod faults;
 pub mod node;
 pub mod outcomes;
 pub mod prelude;
-#[cfg(feature = "recorded")]
-pub mod recorded;
 pub mod service;
 pub mod simulation;
 pub mod testing;

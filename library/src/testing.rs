@@ -8,6 +8,7 @@ mod explore;
 mod fuzz;
 mod known;
 mod places;
+mod report;
 #[doc(hidden)]
 pub mod seeds;
 mod watching;

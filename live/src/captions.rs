@@ -77,49 +77,66 @@ fn find(
     trace: &Trace,
     outcome: &Outcome,
 ) -> Option<usize> {
-    // For a violation, take the step that its finding names.
     if let Some(property) = &on.breaks {
-        let is_broken = |finding: &&Finding| {
-            finding.property == *property && finding.verdict == Verdict::Broken
-        };
-        let number = outcome.findings.iter().find(is_broken)?.step?;
-        let place = trace.steps.iter().position(|step| step.number == number)?;
-        return (place >= from).then_some(place);
+        return find_violation(property, trace, outcome).filter(|index| *index >= from);
     }
 
     // Any other event counts only at the nodes that `by` names, or at all nodes without it.
-    let by = on.by.as_ref().map(|name| nodes(name, scenario, trace));
-    let is_by = |step: &TraceStep| {
-        by.as_ref().is_none_or(|nodes| step.node.is_some_and(|node| nodes.contains(&node)))
+    let watched = on.by.as_ref().map(|name| nodes(name, scenario, trace));
+    let is_watched = |index: usize| {
+        let node = trace.steps[index].node;
+        let is_named = |nodes: &Vec<NodeId>| node.is_some_and(|node| nodes.contains(&node));
+        index >= from && watched.as_ref().is_none_or(is_named)
     };
+    match &on.shows {
+        Some(text) => find_status(text, on.nth, trace, &is_watched),
+        None => find_event(on, from, trace, &is_watched),
+    }
+}
 
-    // For a text in a status, count the moments at which a node starts to show it.
-    if let Some(text) = &on.shows {
-        // Remove each moment when it is first met, because a node can take several steps at one time.
-        let mut starts = starts_of_showing(text, trace);
-        let mut left = on.nth;
-        for (place, step) in trace.steps.iter().enumerate() {
-            if place < from {
-                starts.remove(&(step.at, step.node));
-            } else if is_by(step) {
-                let is_start = starts.remove(&(step.at, step.node));
-                if is_start && left <= 1 {
-                    return Some(place);
-                }
-                left -= usize::from(is_start);
+/// The index of the step that violates a property.
+fn find_violation(property: &str, trace: &Trace, outcome: &Outcome) -> Option<usize> {
+    let is_broken =
+        |finding: &&Finding| finding.property == property && finding.verdict == Verdict::Broken;
+    let number = outcome.findings.iter().find(is_broken)?.step?;
+    trace.steps.iter().position(|step| step.number == number)
+}
+
+/// The index of the step in which a watched node starts to show a text in its status, for the `nth` time.
+fn find_status(
+    text: &str,
+    nth: usize,
+    trace: &Trace,
+    is_watched: &dyn Fn(usize) -> bool,
+) -> Option<usize> {
+    // Remove each moment when it is first met, because a node can take several steps at one time.
+    let mut starts = starts_of_showing(text, trace);
+    let mut seen = 0;
+    for (index, step) in trace.steps.iter().enumerate() {
+        if starts.remove(&(step.at, step.node)) && is_watched(index) {
+            seen += 1;
+            if seen >= nth {
+                return Some(index);
             }
         }
-        return None;
     }
+    None
+}
 
-    // For any other event, count down until it has happened often enough.
-    let mut left = on.nth;
-    for (place, step) in trace.steps.iter().enumerate().skip(from) {
-        if is_by(step) {
-            left = left.saturating_sub(count(on, step));
+/// The index of the step in which an event has happened often enough at the watched nodes.
+fn find_event(
+    on: &On,
+    from: usize,
+    trace: &Trace,
+    is_watched: &dyn Fn(usize) -> bool,
+) -> Option<usize> {
+    let mut seen = 0;
+    for (index, step) in trace.steps.iter().enumerate().skip(from) {
+        if is_watched(index) {
+            seen += count(on, step);
         }
-        if left == 0 {
-            return Some(place);
+        if seen >= on.nth {
+            return Some(index);
         }
     }
     None

@@ -15,7 +15,7 @@ mod subject;
 #[doc(hidden)]
 pub use properties::{choose_lead, further, further_text, lead, lead_of_seed};
 
-use self::causal_past::involved;
+use self::causal_past::{involved, repeated_write};
 use self::nodes::States;
 use self::outline::Outline;
 use self::space_time_diagram::{Words, draw};
@@ -107,6 +107,8 @@ pub fn text(
         }
     }
 
+    out += &repeated_write_note(&outline, layout);
+
     // The states that matter follow: those of the clients, and those of the nodes.
     out += &operations_text(violation, trace, layout);
     out += &States::of(violation, &outline, words).text(layout);
@@ -118,6 +120,20 @@ pub fn text(
     out += &clues(violation, trace, layout);
     out += &events("Earlier in this run", &highlights(violation, trace), layout);
     out + &log(past, &outline.columns, layout)
+}
+
+/// Explains why a write reaches the cluster twice, if the diagram shows that.
+fn repeated_write_note(outline: &Outline<'_>, layout: Layout) -> String {
+    let rows = outline.steps.iter().map(|step| &step.row);
+    let repeated =
+        rows.clone().find_map(|row| repeated_write(outline.acts.trace, row, rows.clone()));
+    let Some(write) = repeated else { return String::new() };
+
+    let note = format!(
+        "The write {write} arrived twice: clients repeat a request after a timeout, and networks duplicate \
+         messages. A protocol that cannot recognise a repeated write must declare `writes_sent_once`."
+    );
+    String::from_iter(wrap(&note, layout.width - 4).iter().map(|line| format!("  {line}\n")))
 }
 
 /// The steps of real servers explain little, so their story quotes what they have logged and sent.

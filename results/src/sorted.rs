@@ -6,7 +6,7 @@
 
 #![allow(missing_docs, reason = "the methods are those of the standard collections")]
 
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::borrow::Borrow;
 use std::cmp::Ordering;
 use std::fmt::{self, Debug, Formatter};
@@ -270,6 +270,12 @@ macro_rules! collection {
 }
 collection!(VecMap<K, V>, (K, V), (key, value) => (key, value), debug_map, collect_map);
 collection!(VecSet<K>, K, key => (key), debug_set, collect_seq);
+
+impl<'de, K: Ord + Deserialize<'de>, V: Deserialize<'de>> Deserialize<'de> for VecMap<K, V> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Ok(std::collections::BTreeMap::deserialize(deserializer)?.into_iter().collect())
+    }
+}
 
 impl<K: Ord, V, const N: usize> From<[(K, V); N]> for VecMap<K, V> {
     fn from(entries: [(K, V); N]) -> Self {

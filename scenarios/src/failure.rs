@@ -209,6 +209,17 @@ impl Failure {
         can_repeat.then(|| Case { options, ..case.clone() })
     }
 
+    /// Gives its protocol another name, which does not change the run.
+    #[doc(hidden)]
+    pub fn rename_protocol(&mut self, name: &str) {
+        let is_as_written = self.is_as_written();
+        self.scenario = crate::format::other_name::renamed(&self.scenario, &self.protocol, name);
+        name.clone_into(&mut self.protocol);
+        if is_as_written {
+            self.asked = Some(self.asks());
+        }
+    }
+
     /// The digests of the current content.
     fn asks(&self) -> Asked {
         let Failure { protocol, seed, overrides, digest, waypoints, .. } = self;

@@ -8,6 +8,7 @@ mod assumptions;
 pub(crate) mod bugs;
 pub(crate) mod foreign;
 mod other_seeds;
+mod own_protocol;
 mod seeds;
 mod start;
 mod story;
@@ -52,6 +53,7 @@ pub struct Runner<'a> {
     /// How long real servers need to start.
     start_time: std::sync::OnceLock<sim_core::Span>,
     other_seeds: other_seeds::Cache,
+    own_protocol: own_protocol::Known,
     /// Whether a report needs the measures of a benchmark.
     is_benchmark: AtomicBool,
     is_compared: AtomicBool,
@@ -288,6 +290,7 @@ impl<'a> Runner<'a> {
             message_types: Default::default(),
             start_time: Default::default(),
             other_seeds: Default::default(),
+            own_protocol: Default::default(),
             is_benchmark: false.into(),
             is_compared: false.into(),
         })
@@ -394,6 +397,7 @@ impl<'a> Runner<'a> {
     fn case_while(&self, seed: u64, go_on: &dyn Fn(Time) -> bool) -> Case<'a> {
         let mut case = self.drawn(seed);
         self.aim(&mut case);
+        self.avoid_fatal_crashes(&mut case);
         let start = self.start_of(&case, go_on);
         self.move_behind_start(&mut case, start);
         self.add_other_seeds(&mut case, start);
@@ -590,6 +594,10 @@ impl<'a> Runner<'a> {
         });
         if was_stopped.get() && !has_ended.get() {
             cut_short(&mut output.outcome);
+        }
+
+        if !was_stopped.get() && !extras.brief {
+            self.confirm_failure(case, &mut output.outcome, &go_on);
         }
 
         // Decide which violations count, and add the notes and measures of the scenario.

@@ -39,6 +39,8 @@ pub struct Environment {
     /// When a fault raised the worst drift, and its value until then.
     pub(crate) earlier_drifts: Vec<(Time, u64)>,
     pub(crate) panicked: Option<(NodeId, String)>,
+    /// See [`WritesSentOnce`](crate::service::WritesSentOnce).
+    pub(crate) are_writes_sent_once: bool,
 }
 
 /// The machine that a client runs on.
@@ -131,6 +133,7 @@ impl Environment {
             backlog: None,
             slowest_sync: Longest::default(),
             panicked: None,
+            are_writes_sent_once: false,
         }
     }
 

@@ -1,6 +1,6 @@
 //! Files, folders, outputs, limits and exit codes.
 
-use crate::room::{Room, SPLITBRAIN, Said, reads};
+use crate::sandbox::{Room, SPLITBRAIN, Said, reads};
 use ruzstd::encoding::{CompressionLevel, compress_to_vec};
 use std::io::Write as _;
 use std::process::{Child, Command, Stdio};

@@ -1,6 +1,6 @@
 //! Small histories that were once judged wrongly. Each stands for others of its kind.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/check/findings");
 

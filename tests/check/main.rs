@@ -6,7 +6,7 @@ mod command;
 mod findings;
 mod recorder;
 #[allow(dead_code)] // the other tests use the rest
-#[path = "../it/room.rs"]
-mod room;
+#[path = "../it/sandbox.rs"]
+mod sandbox;
 mod stores;
 mod verdicts;

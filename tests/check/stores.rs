@@ -1,6 +1,6 @@
 //! The folders that Jepsen and Maelstrom store, and each of their files.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 
 const VALID: &str = "{:stats {:valid? true}\n :workload {:valid? true}\n :valid? true}";
 

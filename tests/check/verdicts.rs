@@ -1,6 +1,6 @@
 //! Histories with a known verdict: those of other tools, and exported runs.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::Value;
 use std::collections::BTreeSet;

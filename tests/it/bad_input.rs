@@ -1,6 +1,6 @@
 //! Invalid files and wrong command lines: the program refuses each of them quickly, with a precise error.
 
-use crate::room::{Room, SMALL};
+use crate::sandbox::{Room, SMALL};
 use insta::assert_snapshot;
 
 /// The small scenario after one change.
@@ -172,7 +172,7 @@ fn wrong_command_lines_are_refused() {
 #[test]
 fn a_reader_who_goes_away_is_no_reason_to_fail() {
     use std::process::{Command, Stdio};
-    let mut child = Command::new(crate::room::SPLITBRAIN)
+    let mut child = Command::new(crate::sandbox::SPLITBRAIN)
         .args(["list", "bugs"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())

@@ -5,7 +5,7 @@ mod laws;
 mod terms;
 
 use crate::compared::{overview, row};
-use crate::room::Room;
+use crate::sandbox::Room;
 use results::compared::table::Overview;
 
 /// The comparison of a scenario with these lines, in 3 seeds.

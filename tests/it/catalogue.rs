@@ -1,6 +1,6 @@
 //! Writes the pages of `docs/catalogue` that show what `list` and `--help` print.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use serde_json::Value;
 use std::fs;
 use std::path::Path;

@@ -14,7 +14,7 @@ fn read(path: &Path) -> String {
 #[test]
 fn the_schema_beside_the_library_is_the_one_that_the_command_prints() {
     let path = root().join("scenarios/scenario.schema.json");
-    let printed = crate::room::Room::new().run("schema scenario").ended(0).out;
+    let printed = crate::sandbox::Room::new().run("schema scenario").ended(0).out;
     if read(&path) != printed && std::env::var_os("SPLITBRAIN_UPDATE").is_some() {
         fs::write(&path, &printed).expect("the schema can be written");
     }

@@ -1,6 +1,6 @@
 //! Every command: its text and JSON output, and its exit codes.
 
-use crate::room::{Room, SMALL, read_back, reads};
+use crate::sandbox::{Room, SMALL, read_back, reads};
 use insta::assert_snapshot;
 use results::json::trace::Line;
 use results::json::{Output, Run};
@@ -484,7 +484,7 @@ fn colours_are_there_when_they_are_wanted_and_only_then() {
     assert_eq!(room.run("run small.toml --color never").out, plain);
     assert!(room.run("run bad.toml --color always").refused_in_colour().contains('\u{1b}'));
     assert!(!room.run("run bad.toml").refused().err.contains('\u{1b}'));
-    let program = std::path::Path::new(crate::room::SPLITBRAIN);
+    let program = std::path::Path::new(crate::sandbox::SPLITBRAIN);
     let words = ["run", "small.toml"];
     let forced = room.run_with(program, &words, &[("CLICOLOR_FORCE", "1")]);
     assert!(forced.out.contains('\u{1b}'));
@@ -508,7 +508,7 @@ fn a_dry_run_says_what_would_strike_and_runs_nothing() {
 fn the_environment_speaks_as_options_do() {
     let room = Room::new();
     room.write("small.toml", SMALL);
-    let program = std::path::Path::new(crate::room::SPLITBRAIN);
+    let program = std::path::Path::new(crate::sandbox::SPLITBRAIN);
     let run = |env: &[(&str, &str)]| {
         let said = room.run_with(program, &["run", "small.toml", "--format", "json"], env);
         said.ended(0).json()

@@ -1,7 +1,7 @@
 //! Variants, sweeps and the survival matrix, from the command line.
 
 use crate::cli::validator;
-use crate::room::{Room, reads};
+use crate::sandbox::{Room, reads};
 use results::compared::table::{Cell, Overview};
 use results::json::Output;
 use serde_json::Value;

@@ -1,7 +1,7 @@
 //! Measures, stories and warnings that once misled their readers. The inputs are in `conclusions/`.
 
 use crate::compared::{overview, row};
-use crate::room::{Room, Said};
+use crate::sandbox::{Room, Said};
 use crate::verdicts::flat;
 
 fn run(command: &str) -> Said {

@@ -1,6 +1,6 @@
 //! The report without `--verbose`: what its first line says, what it names, and what it leaves out.
 
-use crate::room::{Room, SMALL};
+use crate::sandbox::{Room, SMALL};
 use crate::verdicts::flat;
 use serde_json::Value;
 

@@ -2,7 +2,7 @@
 
 #![allow(clippy::disallowed_methods)] // a variable can name a build
 
-use crate::room::{Room, SMALL};
+use crate::sandbox::{Room, SMALL};
 use std::path::Path;
 
 const SCENARIOS: [&str; 3] =

@@ -3,7 +3,7 @@
 mod oracles;
 mod verdicts;
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use scenarios::explore::explorer::{Reduction, Search, Watch};
 use scenarios::explore::{Setup, Stage};
 use scenarios::run::Runner;

@@ -1,6 +1,6 @@
 //! Exported histories are read by checkers that are not ours, and these come to the same verdict.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use support::Peer;
 
 /// A scenario with few operations, because the other checkers try all orders.

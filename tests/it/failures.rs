@@ -1,6 +1,6 @@
 //! Failure files: their contents, their replay, and damaged ones.
 
-use crate::room::{ENDLESS, Room, Said};
+use crate::sandbox::{ENDLESS, Room, Said};
 use crate::verdicts::flat;
 use serde_json::Value;
 use sim_core::Rng;
@@ -75,7 +75,7 @@ fn the_printed_line_replays_the_same_run() {
     let outcome = room.run(&format!("replay {name} --format json")).ended(1).json();
     assert_eq!(outcome["digest"], failure["digest"]);
     assert_eq!(outcome["seed"], failure["seed"]);
-    let program = std::path::Path::new(crate::room::SPLITBRAIN);
+    let program = std::path::Path::new(crate::sandbox::SPLITBRAIN);
     let env = [("SPLITBRAIN_REPLAY", name.as_str())];
     assert_eq!(room.run_with(program, &["replay"], &env).ended(1).out, said.out);
     room.run(&format!("replay {name} --seed 3")).refused();
@@ -245,7 +245,7 @@ fn what_is_no_failure_file_is_refused() {
     room.write("binary.json", [0xff, 0xfe, 0x00, 0x80]);
     room.write("deep.json", "[".repeat(200_000));
     room.write("large.json", vec![b' '; (64 << 20) + 1]);
-    room.write("a.toml", crate::room::SMALL);
+    room.write("a.toml", crate::sandbox::SMALL);
     for name in ["empty.json", "binary.json", "deep.json", "large.json", ".", "none.json"] {
         let said = room.run(&format!("replay {name}")).refused();
         assert!(said.err.contains(name), "{}", said.err);

@@ -1,6 +1,6 @@
 //! Small scenarios that were once answered wrongly. Each stands for others of its kind.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use serde_json::Value;
 
 /// Runs a scenario of some lines, and returns its summary.

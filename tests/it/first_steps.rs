@@ -1,7 +1,7 @@
 //! The commands of a newcomer that the journeys leave out, for each main algorithm.
 
 use crate::conclusions::{has, says};
-use crate::room::Room;
+use crate::sandbox::Room;
 
 /// Each protocol with a bug.
 const MAIN: [(&str, &str); 7] = [

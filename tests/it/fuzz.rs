@@ -1,6 +1,6 @@
 //! `fuzz` and `merge`: the same arguments give the same report on every machine, and no failure is lost.
 
-use crate::room::{Room, SPLITBRAIN, reads};
+use crate::sandbox::{Room, SPLITBRAIN, reads};
 use results::json::Output;
 use serde_json::Value;
 use std::process::{Child, Command, Stdio};
@@ -390,7 +390,7 @@ fn an_interrupted_campaign_reports_what_it_has_found() {
     let room = with_swarm();
     let bugs = "fuzz swarm.toml --bug ack-client-before-commit,quorum-half --format json";
     let child = that_has_found(&room, &format!("{bugs} --max-time 1h"), Stdio::piped());
-    crate::room::signal(&child, "INT");
+    crate::sandbox::signal(&child, "INT");
     let ended = child.wait_with_output().expect("over");
     assert_eq!(ended.status.code(), Some(1), "something broke");
     let cut: Value = serde_json::from_slice(&ended.stdout).expect("JSON, whole");

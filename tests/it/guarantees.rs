@@ -1,7 +1,7 @@
 //! A comparison of algorithms: guarantees come before costs, and the set-up is stated.
 
 use crate::compared::{compare, row, texts};
-use crate::room::Room;
+use crate::sandbox::Room;
 
 #[test]
 fn a_failed_guarantee_has_a_command_that_shows_it() {

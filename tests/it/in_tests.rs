@@ -1,6 +1,6 @@
 //! Searches inside `cargo test`: a violated promise panics with its story, and stored regressions run first.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use serde::Serialize;
 use splitbrain::prelude::*;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -1,6 +1,6 @@
 //! Signals and `--max-time` end a seed that would run for minutes, and keep the seeds that have ended.
 
-use crate::room::{ENDLESS, Room};
+use crate::sandbox::{ENDLESS, Room};
 
 /// The first variant fails at once, and the second one takes minutes.
 const LONG: &str = "title = 'T'\nprotocol = 'raft'\nnodes = 9\nduration = '1s'\nseeds = 1
@@ -25,7 +25,7 @@ fn max_time_ends_a_running_seed() {
 #[cfg(unix)]
 #[test]
 fn a_signal_ends_a_running_seed_and_keeps_the_others() {
-    use crate::room::{SPLITBRAIN, Said};
+    use crate::sandbox::{SPLITBRAIN, Said};
     use std::process::{Command, Stdio};
     for signal in ["INT", "TERM"] {
         let room = Room::new();
@@ -56,14 +56,14 @@ fn max_time_ends_the_search_in_a_large_cluster() {
 
 /// Runs a command, and interrupts it after a second.
 #[cfg(unix)]
-fn interrupted(room: &Room, words: &str) -> crate::room::Said {
+fn interrupted(room: &Room, words: &str) -> crate::sandbox::Said {
     use std::process::{Command, Stdio};
-    let mut command = Command::new(crate::room::SPLITBRAIN);
+    let mut command = Command::new(crate::sandbox::SPLITBRAIN);
     command.args(words.split(' ')).current_dir(room.path(""));
     let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it starts");
     let kill = format!("sleep 1; kill -INT {}", child.id());
     assert!(Command::new("sh").args(["-c", &kill]).status().is_ok_and(|status| status.success()));
-    crate::room::Said::of(child.wait_with_output().expect("it ends")).ended(130)
+    crate::sandbox::Said::of(child.wait_with_output().expect("it ends")).ended(130)
 }
 
 #[cfg(unix)]

@@ -3,7 +3,7 @@
 //! Each journey is one golden file with the whole output, so a change shows as users will read it. `.ci/update`
 //! rewrites these files.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use std::collections::BTreeMap;
 
 /// The most lines of a search that fails, and of its replay.

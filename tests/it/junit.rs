@@ -1,7 +1,7 @@
 //! The JUnit report agrees with the exit code, however a command ends.
 
 use crate::overwriting::project;
-use crate::room::SMALL;
+use crate::sandbox::SMALL;
 
 const GREEN: &str = "<?xml version=\"1.0\"?>\n<testsuites><testsuite name=\"old\"/></testsuites>\n";
 
@@ -81,14 +81,14 @@ fn a_signal_leaves_a_red_report_with_what_did_not_run() {
     let room = project();
     for (signal, code) in [("TERM", Some(130)), ("KILL", None)] {
         room.write("j.xml", GREEN);
-        let mut command = Command::new(crate::room::SPLITBRAIN);
+        let mut command = Command::new(crate::sandbox::SPLITBRAIN);
         command.args("run s.toml fails.toml --seeds 1000000 --junit j.xml".split(' '));
         command.current_dir(room.path("")).stdout(Stdio::null()).stderr(Stdio::null());
         let mut child = command.spawn().unwrap();
         while room.read("j.xml") == GREEN && child.try_wait().unwrap().is_none() {
             std::thread::yield_now();
         }
-        crate::room::signal(&child, signal);
+        crate::sandbox::signal(&child, signal);
         assert_eq!(child.wait().unwrap().code(), code);
         let report = room.read("j.xml");
         assert_eq!(cases(&report, "error", "errors"), ["exit code"]);

@@ -1,7 +1,7 @@
 //! Laws of comparisons, over generated scenarios.
 
 use crate::compared::{overview, row};
-use crate::room::Room;
+use crate::sandbox::Room;
 use results::compared::table::{Cell, Overview, Tone};
 use splitbrain::prelude::*;
 use splitbrain::sim_core::Rng;

@@ -1,6 +1,6 @@
 //! A small program with its own protocol: every command works.
 
-use crate::room::{Room, SPLITBRAIN};
+use crate::sandbox::{Room, SPLITBRAIN};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -1,6 +1,6 @@
 //! Locks: what the scenarios show.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 
 /// The outcomes of all seeds of a run.
 fn lines(room: &Room, words: &str) -> String {

@@ -1,6 +1,6 @@
 //! Files with measurements: the test reads them with an independent CSV reader and compares them with the summary.
 
-use crate::room::{Room, SMALL, reads};
+use crate::sandbox::{Room, SMALL, reads};
 use insta::assert_snapshot;
 use results::json::Output;
 use serde_json::Value;
@@ -185,7 +185,7 @@ fn nothing_runs_for_a_file_that_could_not_be_written() {
 fn what_was_measured_until_somebody_stops_it_is_there() {
     let room = Room::new();
     let words = "run raft/soak --bug vote-not-persisted --seeds 1000000 --measures all.json";
-    let mut child = Command::new(crate::room::SPLITBRAIN)
+    let mut child = Command::new(crate::sandbox::SPLITBRAIN)
         .args(words.split(' '))
         .current_dir(room.path(""))
         .stdin(Stdio::null())
@@ -196,7 +196,7 @@ fn what_was_measured_until_somebody_stops_it_is_there() {
     while room.files("failures").iter().all(|name| !name.ends_with(".json")) {
         std::thread::yield_now();
     }
-    crate::room::signal(&child, "INT");
+    crate::sandbox::signal(&child, "INT");
     assert_eq!(child.wait().expect("over").code(), Some(1), "something broke");
     let read: Value = serde_json::from_str(&room.read("all.json")).expect("JSON, whole");
     let seeds = read["scenarios"][0]["seeds"].as_array().expect("a list");

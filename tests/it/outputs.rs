@@ -3,7 +3,7 @@
 #![cfg(unix)]
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // tests may look at real files
 
-use crate::room::{Room, SMALL, SPLITBRAIN};
+use crate::sandbox::{Room, SMALL, SPLITBRAIN};
 use std::fs::{self, File};
 use std::io::Read;
 use std::os::unix::fs::{FileTypeExt, symlink};

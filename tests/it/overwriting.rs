@@ -1,6 +1,6 @@
 //! No output destroys an input, and each replaces an earlier one of its kind.
 
-use crate::room::{Room, SMALL};
+use crate::sandbox::{Room, SMALL};
 
 const HISTORY: &str = "{\"client\":0,\"op\":\"write\",\"value\":1,\"start\":10,\"end\":20}\n";
 pub const FAILS: &str =

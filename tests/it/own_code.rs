@@ -3,7 +3,7 @@
 mod bully;
 mod tpc;
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use splitbrain::sim_core::fault::{Fault, Lasts, PlannedFault};
 use splitbrain::sim_core::outcome::{Outcome, Verdict};
 use splitbrain::testing::{Runner, read};

@@ -1,6 +1,6 @@
 //! Sagas whose steps a scenario lists.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 
 const STYLES: [&str; 2] = ["orchestrated", "choreographed"];
 

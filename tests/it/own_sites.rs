@@ -1,6 +1,6 @@
 //! Sites that a scenario describes.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use serde_json::Value;
 
 const SITES: [&str; 3] = ["west", "east", "europe"];

@@ -2,7 +2,7 @@
 
 #![allow(clippy::disallowed_methods)] // a test may use threads
 
-use crate::room::{Room, SMALL, SPLITBRAIN};
+use crate::sandbox::{Room, SMALL, SPLITBRAIN};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;

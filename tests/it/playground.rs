@@ -2,7 +2,7 @@
 
 #![cfg(unix)]
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use live::offers::{OFFERS, Offer};
 use serde_json::{Value, json};
 

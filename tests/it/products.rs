@@ -1,6 +1,6 @@
 //! The key `like`, added options, and clients that are machines.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use serde_json::Value;
 
 const HEAD: &str = "title = \"t\"\nnodes = 3\nduration = \"12s\"\nseeds = 3\n";

@@ -5,7 +5,7 @@
 //! does; the failure must still be recognised. `.ci/released` checks the programs.
 
 use crate::cli;
-use crate::room::{Room, missing};
+use crate::sandbox::{Room, missing};
 use results::json::check::Checked;
 use results::json::compared::Compared;
 use results::json::{Output, Run};

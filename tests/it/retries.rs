@@ -1,6 +1,6 @@
 //! What clients do after a failure: backoff, lost connections and lost sessions.
 
-use crate::room::{Room, Said};
+use crate::sandbox::{Room, Said};
 
 fn run(room: &Room, lines: &str, flags: &str) -> Said {
     room.write("s.toml", format!("title = 't'\n{lines}"));

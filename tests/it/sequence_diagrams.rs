@@ -2,7 +2,7 @@
 //!
 //! The oracle reads only the trace's file. It finds the sender of a message by the numbers of events.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::stories::page;
 use serde_json::Value;
 

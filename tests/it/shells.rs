@@ -1,6 +1,6 @@
 //! Printed commands work in the shell of this platform, and what needs Linux is refused elsewhere.
 
-use crate::room::{Room, SMALL};
+use crate::sandbox::{Room, SMALL};
 
 const PLANTED: [&str; 5] =
     ["run", "raft/minority-leader", "--seed=0", "--bug", "follower-read-own-commit"];

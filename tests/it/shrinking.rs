@@ -1,6 +1,6 @@
 //! `shrink`: reduces a failure to a scenario that fails in the same way.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 
 const PLANTED: &str = "run raft/minority-leader --bug follower-read-own-commit --seeds 2";
 

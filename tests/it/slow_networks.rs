@@ -1,6 +1,6 @@
 //! Networks that are too slow for the timeouts of a protocol.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use serde_json::Value;
 
 fn room(protocol: &str, rest: &str) -> Room {

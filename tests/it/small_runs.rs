@@ -1,6 +1,6 @@
 //! Small runs under lasting and Byzantine faults.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use std::collections::BTreeSet;
 
 fn room(protocol: &str, nodes: u32, rest: &str) -> Room {

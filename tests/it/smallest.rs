@@ -1,6 +1,6 @@
 //! `fuzz` tells a failure from its reduced run, and stories rest on what that run shows.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::verdicts::flat;
 
 const SEARCH: &str = "fuzz raft/swarm --bug vote-not-persisted --seeds 6";

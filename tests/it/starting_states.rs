@@ -1,6 +1,6 @@
 //! Raft and Paxos, started from a state that the scenario gives.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use splitbrain::scenarios::format::read;
 use splitbrain::scenarios::run::{Extras, Runner};
 use splitbrain::sim_core::outcome::Verdict;

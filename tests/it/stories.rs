@@ -1,6 +1,6 @@
 //! What every story has, whatever has failed: its faults, one order of properties, and the engine's states.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use base64::prelude::*;
 use serde_json::{Value, json};
 

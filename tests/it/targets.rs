@@ -1,6 +1,6 @@
 //! Sites and followers as targets of faults.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use sim_core::fault::{Role, Target};
 
 const TWO_SITES: &str = "title = 't'\nprotocol = 'raft'\nnodes = 5\nduration = '3s'\nseeds = 2\n\

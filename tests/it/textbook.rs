@@ -1,6 +1,6 @@
 //! Small runs: their printed costs are the closed forms of the papers, and their reports show all that happened.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use serde_json::Value;
 
 /// Each main algorithm that serves requests, with a size and a request.

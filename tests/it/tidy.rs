@@ -14,7 +14,7 @@ const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
 const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
 
 /// The folder of each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 35] = [
+const MAY_USE: [(&str, &[&str]); 36] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
@@ -71,14 +71,15 @@ const MAY_USE: [(&str, &[&str]); 35] = [
         &[
             "sim-core",
             "checkers",
-            "histories",
             "protocols",
+            "recorded",
             "scenarios",
             "reports",
             "sans-io",
             "tokio-adapter",
         ],
     ),
+    ("library/recorded", &["sim-core", "histories", "reports"]),
     ("explorer", &["results", "sim-core", "common"]),
     ("scenarios", &["results", "sim-core", "checkers", "common", "explorer"]),
     ("reports", &["results"]),
@@ -97,6 +98,7 @@ const MAY_USE: [(&str, &[&str]); 35] = [
             "live",
             "inspect",
             "programs",
+            "recorded",
             "splitbrain-lib",
             "wasi-host",
         ],

@@ -135,7 +135,7 @@ fn a_primary_that_joins_its_own_replacement_was_lost_before() {
              faults = [{{ at = '500ms', crash = 'n4' }}, {{ at = '1s', {fault}, for = '3s' }}]\n\
              expect.each.failover.max = '2900ms..6s'"
         );
-        let room = crate::room::Room::new();
+        let room = crate::sandbox::Room::new();
         room.write("s.toml", scenario);
         room.run("run s.toml").ended(0);
     }

@@ -1,6 +1,6 @@
 //! A report says what happened, also where no promise failed. The folder `verdicts` has the scenarios.
 
-use crate::room::{Room, Said};
+use crate::sandbox::{Room, Said};
 use serde_json::Value;
 
 /// Runs a command in a room with the scenario `s.toml`: a file of the folder, or these lines.

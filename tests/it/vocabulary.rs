@@ -1,7 +1,7 @@
 //! Commands share their options, name the right one for a wrong guess, and ignore none.
 
 use crate::overwriting::project;
-use crate::room::{Room, SMALL};
+use crate::sandbox::{Room, SMALL};
 
 #[test]
 fn each_command_takes_the_options_that_the_manual_lists_for_it() {

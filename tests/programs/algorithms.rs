@@ -5,7 +5,7 @@ mod set_up;
 mod stories;
 mod styles;
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Needs, Test, room_with};
 use serde_json::Value;
 use toml::Table;
@@ -105,7 +105,7 @@ impl Cluster {
         self
     }
 
-    fn command(&self, words: &str) -> crate::room::Said {
+    fn command(&self, words: &str) -> crate::sandbox::Said {
         self.room.write("cluster.toml", self.scenario.to_string());
         self.room.run(&format!("{ALLOW} {words}"))
     }

@@ -1,6 +1,6 @@
 //! Services with names, and the tests and rules of an application. All programs are scripts for the shell.
 
-use crate::room::{Room, Said};
+use crate::sandbox::{Room, Said};
 use crate::{Test, has, tests};
 
 pub fn all() -> Vec<Test> {

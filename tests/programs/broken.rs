@@ -1,6 +1,6 @@
 //! A program that does not work gets a clear answer: the node, the line, and its last output.
 
-use crate::room::{Room, SPLITBRAIN};
+use crate::sandbox::{Room, SPLITBRAIN};
 use crate::{Test, has, tests};
 
 pub fn all() -> Vec<Test> {

@@ -1,6 +1,6 @@
 //! `--export pcap`, with the packets of `loads/traffic.py`.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, has, room_with, tests};
 use etherparse::{Ipv4Header, TcpHeader, UdpHeader, ip_number};
 use pcap_file::pcap::PcapParser;

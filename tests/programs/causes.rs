@@ -1,7 +1,7 @@
 //! What a report on servers shows of the cause of a failure.
 
 use crate::phases::{SET, SHORT, first};
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::servers::{ALLOW, POWER_CUT, room, run};
 use crate::{Test, has, tests};
 use std::path::Path;

@@ -4,7 +4,7 @@
 //! Each variant of `collection/pairs.toml` is such a server, and that file shows how to run one. The servers of
 //! `collection/correct.toml` have no wrong form: each relies on one behaviour of Linux.
 
-use crate::room::{Room, Said};
+use crate::sandbox::{Room, Said};
 use crate::{Needs, Test, has, room_with, root, tests};
 use std::path::Path;
 

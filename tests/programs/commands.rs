@@ -1,6 +1,6 @@
 //! The options of Maelstrom keep their meaning, and the other commands work with a program.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, has, room_with, tests};
 
 pub fn all() -> Vec<Test> {

@@ -1,6 +1,6 @@
 //! Root folders, images and compose files. The image has a few programs of the host.
 
-use crate::room::{Room, Said};
+use crate::sandbox::{Room, Said};
 use crate::{Test, has, tests};
 use serde_json::json;
 use sha2::{Digest as _, Sha256};

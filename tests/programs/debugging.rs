@@ -1,6 +1,6 @@
 //! From a failure to a checked fix, with the example of the guide: other folders, commands, stacks, core files and gdb.
 
-use crate::room::{Room, SPLITBRAIN, Said};
+use crate::sandbox::{Room, SPLITBRAIN, Said};
 use crate::{Test, compose, has, room_with, tests};
 use std::io::{BufRead as _, BufReader};
 use std::process::{Command, Stdio};

@@ -1,7 +1,7 @@
 //! The rules and faults of the disk, and crash points.
 
 use crate::applications::{run, write};
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, has, tests};
 
 pub fn all() -> Vec<Test> {

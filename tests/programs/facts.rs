@@ -1,6 +1,6 @@
 //! The facts that programs state, and the checks of their outcomes.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, has, tests};
 
 pub fn all() -> Vec<Test> {

@@ -1,6 +1,6 @@
 //! The metrics of servers agree with those of a model.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, tests};
 use serde_json::Value;
 

@@ -1,6 +1,6 @@
 //! Loads, delays and partitions are at least as hard as those of Maelstrom, and a run says how hard it was.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, has, room_with, tests};
 use serde_json::Value;
 use sim_core::Span;

@@ -1,6 +1,6 @@
 //! What a run must not take from its host, and what it must do like the host.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, has, tests};
 use serde_json::Value;
 use std::path::PathBuf;
@@ -76,7 +76,7 @@ fn a_plain_container_has_the_same_addresses() {
     let test = "./addresses > a; cp addresses copy; ./copy > b; sync a b";
     room.write("s.toml", format!("{head}\n[server]\nbin = 'sh'\n{IDLE}\ntest.finally = '{test}'"));
     let words =
-        [crate::room::SPLITBRAIN, "--allow=sh", "run", "s.toml", "--seed=0", "--format=json"];
+        [crate::sandbox::SPLITBRAIN, "--allow=sh", "run", "s.toml", "--seed=0", "--format=json"];
     for flag in ["-pie", "-no-pie"] {
         compile(&room, "addresses", &["-fPIC", flag]);
         let outside = room.run_words(&words[1..]).ended(0).json();

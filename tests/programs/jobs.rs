@@ -1,6 +1,6 @@
 //! Periodic jobs get faults, and reports count their requests.
 
-use crate::room::{Room, Said};
+use crate::sandbox::{Room, Said};
 use crate::{Test, has, room_with, tests};
 use serde_json::Value;
 

@@ -1,6 +1,6 @@
 //! A known failure accepts only itself, and what was not judged does not pass `--strict`.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, has, tests};
 use serde_json::Value;
 

@@ -69,10 +69,10 @@ mod phases;
 mod python;
 mod released;
 mod reports;
-#[path = "../it/room.rs"]
-#[allow(dead_code)]
-mod room;
 mod safety;
+#[path = "../it/sandbox.rs"]
+#[allow(dead_code)]
+mod sandbox;
 mod servers;
 mod set_up;
 mod stacks;
@@ -84,7 +84,7 @@ mod verdicts;
 mod workloads;
 
 use libtest_mimic::{Arguments, Trial};
-use room::Room;
+use sandbox::Room;
 use std::path::Path;
 use std::process::{Command, ExitCode};
 

@@ -1,7 +1,7 @@
 //! What keeps the CI of a real server useful: known failures, changes of members, and the first start.
 
 use crate::applications::write;
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, has, servers, tests};
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! Executables in virtual time.
 
-use crate::room::{Room, SPLITBRAIN};
 use crate::safety::{Running, has_ended, script, wait_until};
+use crate::sandbox::{Room, SPLITBRAIN};
 use crate::{Test, has, room_with, root, tests};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -69,7 +69,7 @@ fn room() -> Room {
     room_for(node())
 }
 
-fn with_env(room: &Room, words: &str, env: &[(&str, &str)]) -> crate::room::Said {
+fn with_env(room: &Room, words: &str, env: &[(&str, &str)]) -> crate::sandbox::Said {
     room.run_with(SPLITBRAIN.as_ref(), &Vec::from_iter(words.split_whitespace()), env)
 }
 
@@ -270,7 +270,7 @@ fn long_a_cargo_package_is_built() {
     has(&test("nodes/src/bin/other.rs").ended(1).out, &["n0 exited at its start"]);
 }
 
-fn register(room: &Room, more: &str) -> crate::room::Said {
+fn register(room: &Room, more: &str) -> crate::sandbox::Said {
     let package = root().join("examples/programs/register");
     let options = format!("--node-count 3 --time-limit 10 --rate 30 {more}");
     let words =

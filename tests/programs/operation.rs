@@ -1,7 +1,7 @@
 //! The faults of daily operation.
 
 use crate::applications::write;
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, has, servers, tests};
 
 pub fn all() -> Vec<Test> {

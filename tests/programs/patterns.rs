@@ -1,7 +1,7 @@
 //! The patterns of a swarm for real servers, and the faults at requests.
 
 use crate::applications::write;
-use crate::room::{Room, Said};
+use crate::sandbox::{Room, Said};
 use crate::{Test, has, root, tests};
 use std::collections::BTreeSet;
 

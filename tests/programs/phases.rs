@@ -1,6 +1,6 @@
 //! The phases of a run of servers: random faults wait for the start, and the recovery is judged.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::servers::{ALLOW, POWER_CUT, room, run};
 use crate::{Test, has, tests};
 

@@ -1,6 +1,6 @@
 //! Scenarios, programs and failures of real servers that users stored with a released version.
 
-use crate::room::missing;
+use crate::sandbox::missing;
 use crate::{Test, has, room_with, root, tests};
 
 pub fn all() -> Vec<Test> {

@@ -1,7 +1,7 @@
 //! A report leads to the bug: it shows errors, the answers of services, and the way of a lost value. A reply that
 //! Maelstrom accepts does not end the run.
 
-use crate::room::{Room, Said};
+use crate::sandbox::{Room, Said};
 use crate::{Test, has, room_with, root, tests};
 
 pub fn all() -> Vec<Test> {

@@ -2,7 +2,7 @@
 
 #![allow(clippy::disallowed_types)] // tests may look at the real clock
 
-use crate::room::{ENDLESS, Room, SPLITBRAIN};
+use crate::sandbox::{ENDLESS, Room, SPLITBRAIN};
 use crate::{Test, broken, has, tests};
 use serde_json::json;
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};

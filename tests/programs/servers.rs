@@ -1,7 +1,7 @@
 //! The protocol `server`, with the small server of `nodes/server.rs`. `.ci/servers` runs real ones.
 
 use crate::native::{compile, node, room_for};
-use crate::room::{Room, SPLITBRAIN, Said};
+use crate::sandbox::{Room, SPLITBRAIN, Said};
 use crate::{Test, has, tests};
 use std::path::PathBuf;
 use std::sync::OnceLock;

@@ -1,6 +1,6 @@
 //! A mistake in the set-up of servers gets its cause and its cure, and no verdict on the program.
 
-use crate::room::{Room, SPLITBRAIN, signal};
+use crate::sandbox::{Room, SPLITBRAIN, signal};
 use crate::{Test, has, tests};
 use std::io::{BufRead as _, BufReader, Read as _};
 use std::process::{Command, Stdio};

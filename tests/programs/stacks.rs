@@ -1,7 +1,7 @@
 //! What ordinary stacks need: shared volumes, networks, a date, and the layout of Antithesis.
 
 use crate::compose::{room, run};
-use crate::room::{Room, Said};
+use crate::sandbox::{Room, Said};
 use crate::{Test, has, tests};
 
 pub fn all() -> Vec<Test> {

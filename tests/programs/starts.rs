@@ -1,7 +1,7 @@
 //! Tapes and copies save executions of servers, and change no run.
 
 use crate::applications::write;
-use crate::room::{Room, SPLITBRAIN, Said};
+use crate::sandbox::{Room, SPLITBRAIN, Said};
 use crate::servers::{ALLOW, POWER_CUT, room, run};
 use crate::{Test, has, tests};
 

@@ -1,6 +1,6 @@
 //! `put` and `get` with generated stores, which differ in the forms of their answers.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, tests};
 use serde_json::{Value, json};
 use sim_core::Rng;

@@ -1,7 +1,7 @@
 //! Acknowledged writes must survive at each isolation level, and a node may refuse until it is ready. The server is
 //! `survival/store.py`.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, has, room_with, tests};
 use serde_json::Value;
 

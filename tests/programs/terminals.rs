@@ -1,6 +1,6 @@
 //! Clusters that start as in a README: a few commands, localhost, and printed decisions.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::{Test, tests};
 use serde_json::Value;
 use sim_core::Span;

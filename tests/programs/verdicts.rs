@@ -1,6 +1,6 @@
 //! The laws of verdicts for real programs.
 
-use crate::room::{Room, SPLITBRAIN};
+use crate::sandbox::{Room, SPLITBRAIN};
 use crate::{Test, tests};
 use serde_json::Value;
 use splitbrain::sim_core::Rng;

@@ -1,6 +1,6 @@
 //! For each workload, a right node passes and a wrong one fails with the reason. The examples do what the guide says.
 
-use crate::room::{SPLITBRAIN, Said};
+use crate::sandbox::{SPLITBRAIN, Said};
 use crate::{GOPATH, Needs, Test, has, room_with, tests};
 
 /// Each workload with its options, and what the report says about its wrong node.

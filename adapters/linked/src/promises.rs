@@ -24,6 +24,7 @@ fn meaning(property: &str) -> &'static str {
         "catch-up" => "after all faults have healed, every member learns all decisions in time",
         "single-leader" => "at most one node leads in each epoch",
         "agreement" => "all nodes decide the same value for each slot",
+        "exactly-once" => checkers::properties::EXACTLY_ONCE.sentence,
         _ => "the service's own invariant with this name holds at every step",
     }
 }

@@ -8,21 +8,32 @@
 use crate::linearizable::space::{START, Space};
 use crate::linearizable::timeline::{Antichains, Bits, Point, Timeline, Used, set};
 
+/// A node of the list of calls and returns. Point `i` of the timeline is node `i + 1`, and node 0 is the head.
+type ListNode = u32;
+
+/// A state of the service, by its number in the [`Space`].
+type State = u32;
+
+/// An operation that the search can execute next. With `n` required operations, a choice below `n` is the required
+/// operation with this number. The choice `n + c` is the next unused optional operation of the class `c`. One number
+/// encodes both, because the search stores millions of them.
+type Choice = u32;
+
 /// A search that can be interrupted and continued.
 pub struct Dfs<'t> {
     timeline: &'t Timeline,
-    /// A circular list of the remaining points. Point `i` is node `i + 1`, and node 0 is the head.
-    next: Vec<u32>,
-    prev: Vec<u32>,
+    /// A circular list of the remaining points.
+    next: Vec<ListNode>,
+    prev: Vec<ListNode>,
     /// The nodes of the call and the return of each required operation.
-    nodes: Vec<(u32, u32)>,
+    nodes: Vec<(ListNode, ListNode)>,
     used: Used,
-    state: u32,
+    state: State,
     frames: Vec<Frame>,
     /// The choices of all frames, one after another.
-    choices: Vec<u32>,
-    seen: Antichains<(u32, u32, Bits)>,
-    deepest: Vec<u32>,
+    choices: Vec<Choice>,
+    seen: Antichains<(ListNode, State, Bits)>,
+    deepest: Vec<Choice>,
     /// How many choices at the start of `deepest` are still on the current path.
     shared: usize,
     /// The number of required operations on the current path.
@@ -43,11 +54,12 @@ struct Frame {
     first: usize,
     at: usize,
     /// The choice that led here, and the state before it.
-    made: u32,
-    before: u32,
+    made: Choice,
+    before: State,
 }
 
-const NONE: u32 = u32::MAX;
+/// The choice that has led to the first configuration.
+const NONE: Choice = Choice::MAX;
 
 impl<'t> Dfs<'t> {
     /// Creates a search in which no operation is executed yet.
@@ -117,10 +129,10 @@ impl<'t> Dfs<'t> {
 
     /// The operations on the longest path, in their order, as indices into the history.
     pub fn order(&self) -> Vec<usize> {
-        let path: Vec<u32> = self.path().collect();
+        let path: Vec<Choice> = self.path().collect();
         let longest = if path.len() > self.deepest.len() { &path } else { &self.deepest };
         let mut used = vec![0; self.timeline.classes.len()];
-        let operation = |choice: &u32| match self.timeline.required.get(*choice as usize) {
+        let operation = |choice: &Choice| match self.timeline.required.get(*choice as usize) {
             Some(required) => required.index,
             None => {
                 let class = *choice as usize - self.timeline.required.len();
@@ -131,12 +143,12 @@ impl<'t> Dfs<'t> {
         longest.iter().map(operation).collect()
     }
 
-    fn path(&self) -> impl Iterator<Item = u32> {
+    fn path(&self) -> impl Iterator<Item = Choice> {
         self.frames.iter().map(|frame| frame.made).filter(|made| *made != NONE)
     }
 
     /// Executes the chosen operation, unless it is impossible or changes nothing.
-    fn take(&mut self, choice: u32, space: &mut Space<'_>) {
+    fn take(&mut self, choice: Choice, space: &mut Space<'_>) {
         let before = self.state;
         match self.timeline.required.get(choice as usize) {
             Some(required) => {
@@ -158,7 +170,7 @@ impl<'t> Dfs<'t> {
 
     /// Enters the current configuration (a state and the executed operations) and lists its choices. `made` is the
     /// choice that led here from the state `before`. It is undone if an earlier configuration makes this one redundant.
-    fn enter(&mut self, made: u32, before: u32, space: &mut Space<'_>) {
+    fn enter(&mut self, made: Choice, before: State, space: &mut Space<'_>) {
         self.spent += 1;
 
         // List the required operations that were called before the first remaining return. Node 0 is the list's head.
@@ -223,7 +235,7 @@ impl<'t> Dfs<'t> {
         let required = self.timeline.required.len();
         for (class, (optional, used)) in self.timeline.classes.iter().zip(&self.used).enumerate() {
             if optional.calls.get(*used as usize).is_some_and(|(call, _)| *call < front) {
-                self.choices.push((required + class) as u32);
+                self.choices.push((required + class) as Choice);
             }
         }
     }
@@ -245,7 +257,7 @@ impl<'t> Dfs<'t> {
     }
 
     /// Takes back a choice, and returns to the state before it.
-    fn undo(&mut self, made: u32, before: u32) {
+    fn undo(&mut self, made: Choice, before: State) {
         self.state = before;
         match made as usize {
             _ if made == NONE => {}
@@ -274,8 +286,8 @@ impl<'t> Dfs<'t> {
         for node in [ret as usize, call as usize] {
             let prev = self.prev[node];
             let next = self.next[node];
-            self.next[prev as usize] = node as u32;
-            self.prev[next as usize] = node as u32;
+            self.next[prev as usize] = node as ListNode;
+            self.prev[next as usize] = node as ListNode;
         }
     }
 }

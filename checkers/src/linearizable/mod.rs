@@ -26,6 +26,15 @@
 //! A search stops when its budget is used up. The budget counts configurations, not seconds, so the verdict depends
 //! on the history alone. Violations are [explained](explain::Explanation).
 //!
+//! The entry points differ in what they know, and in whether they explain a violation, which takes time:
+//!
+//! | the caller has | with an explanation | without one |
+//! |---|---|---|
+//! | only the history | [`check`] | |
+//! | an initial state | [`check_from`] | [`judge_from`] |
+//! | the order that the system claims | [`check_told`] | [`judge_told`] |
+//! | this order, and a callback that can cancel the search | [`check_told_while`] | |
+//!
 //! Read the files in this order:
 //!
 //! | module | what it contains |

@@ -3,7 +3,7 @@
 use super::Ring;
 use crate::properties::EXACTLY_ONCE;
 use sim_core::context::Kinds;
-use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
+use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, VecMap, Violation};
 
 /// How many requests of each client are remembered. A second execution of an older request is not detected.
 const REQUESTS: usize = 4_096;
@@ -12,7 +12,7 @@ const REQUESTS: usize = 4_096;
 #[derive(Clone, Debug, Default)]
 pub struct ExactlyOnce {
     /// By client: the slots at which its requests were executed.
-    clients: Vec<Ring<Option<u64>, REQUESTS>>,
+    clients: VecMap<NodeId, Ring<Option<u64>, REQUESTS>>,
     checked: u64,
 }
 
@@ -21,17 +21,14 @@ impl ExactlyOnce {
     #[inline]
     pub fn execute(&mut self, client: u32, number: u32, slot: u64) -> Result<(), String> {
         self.checked += 1;
-        if self.clients.len() <= client as usize {
-            self.clients.resize(client as usize + 1, Ring::default());
-        }
+        let client = NodeId::client(client);
 
         // The ring counts from 1, and a program may count from 0.
-        match self.clients[client as usize].at(u64::from(number) + 1) {
+        match self.clients.entry(client).or_default().at(u64::from(number) + 1) {
             Some(earlier @ None) => *earlier = Some(slot),
             Some(Some(earlier)) if *earlier != slot => {
-                let client = client + 1;
                 return Err(format!(
-                    "request {number} of c{client} was executed at slot {slot} and at slot {earlier}"
+                    "request {number} of {client} was executed at slot {slot} and at slot {earlier}"
                 ));
             }
             _ => {}

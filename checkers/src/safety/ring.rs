@@ -21,20 +21,23 @@ impl<T: Default, const N: usize> Ring<T, N> {
     /// dropped.
     #[inline]
     pub fn at(&mut self, number: u64) -> Option<&mut T> {
+        // Count from the base, because a node can claim any number, and a sum could overflow.
+        let mut index = number.checked_sub(self.base)?;
+
         // After a jump beyond the whole ring, no old entry would survive.
-        if number >= self.base + self.places.len() as u64 + N as u64 {
+        if index >= (self.places.len() + N) as u64 {
             self.places.clear();
-            self.base = number;
+            (self.base, index) = (number, 0);
         }
 
-        while number >= self.base + self.places.len() as u64 {
+        while index >= self.places.len() as u64 {
             if self.places.len() == N {
                 self.places.pop_front();
-                self.base += 1;
+                (self.base, index) = (self.base + 1, index - 1);
             }
             self.places.push_back(T::default());
         }
-        self.places.get_mut(number.checked_sub(self.base)? as usize)
+        self.places.get_mut(index as usize)
     }
 
     /// The entry of a number, if it is in memory.
@@ -46,7 +49,7 @@ impl<T: Default, const N: usize> Ring<T, N> {
     /// All entries from this number on.
     pub fn from(&self, number: u64) -> impl Iterator<Item = (u64, &T)> {
         let start = number.saturating_sub(self.base).min(self.places.len() as u64);
-        (self.base + start..).zip(self.places.range(start as usize..))
+        (self.base.saturating_add(start)..=u64::MAX).zip(self.places.range(start as usize..))
     }
 }
 

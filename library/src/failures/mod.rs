@@ -7,6 +7,7 @@
 
 mod command;
 pub mod file;
+pub mod page;
 pub mod story;
 
 use crate::storage;

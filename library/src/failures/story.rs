@@ -1,6 +1,7 @@
 //! The story of a failure: which property it violates, and how it happened.
 
 use protocols::Entry;
+use protocols::run::DETERMINISTIC;
 use reports::Layout;
 use reports::words::join;
 use scenarios::failure::Failure;
@@ -40,6 +41,13 @@ pub fn trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
         _ => record(runner, &case, false),
     };
     let Some((outcome, mut trace)) = recorded else { return Trace::default() };
+
+    // The steps of another run would be a false explanation.
+    let violation = outcome.finding(&verdict.property);
+    let has_same_violation = violation.is_some_and(|finding| finding.why == verdict.why);
+    if !has_same_violation && verdict.property != DETERMINISTIC && !runner.is_repeatable(&case) {
+        return Trace::default();
+    }
 
     trace.details.lead = Some(failure.verdict.property.clone());
     runner.mark_bugs(&case, &outcome, &mut trace);

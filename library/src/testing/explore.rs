@@ -172,7 +172,7 @@ where
         let places = Places::new();
         let Explore { base, keys, time } = self;
         if let Ok(path) = std::env::var("SPLITBRAIN_REPLAY") {
-            return Ok(base.replay(&places, Path::new(&path)).err());
+            return Ok(base.known(&places).replay(Path::new(&path)).err());
         }
 
         let (text, scenario) = base.written()?;
@@ -207,11 +207,12 @@ where
             return Ok(None);
         };
 
-        // The story has a replay command only if the failure file could be written.
-        let mut violation = breach_of(&failure, 0);
-        if let Ok(path) = write_alone(&mut failure, &places.failures, "splitbrain") {
-            violation.replay = places.replay_command(&path);
-        }
-        Ok(Some(report(&story::for_file(&runner, &violation, &story::trace(&runner, &failure)))))
+        // The next steps need the failure file.
+        let file = write_alone(&mut failure, &places.failures, "splitbrain");
+        let reporter = base.known(&places).reporter;
+        let next_steps = file.map(|file| reporter.next_steps(&runner, &failure, &file));
+        let story =
+            story::for_file(&runner, &breach_of(&failure, 0), &story::trace(&runner, &failure));
+        Ok(Some(report(&story) + &next_steps.unwrap_or_default()))
     }
 }

@@ -12,36 +12,34 @@
 //!
 //! [`check`](Fuzz::check) first runs the regression scenarios in `tests/regressions/TEST/`, then the seeds. It writes
 //! failures to `target/splitbrain/TEST/` and shrinks the first one to a small scenario. Unless `CI` is set, this
-//! scenario becomes a new regression, for you to commit. The panic ends with a command that replays only this failure:
-//! `SPLITBRAIN_REPLAY=… cargo test TEST -- --exact`. `SPLITBRAIN_SEEDS` replaces the seeds of the test.
+//! scenario becomes a new regression, for you to commit. The panic names the HTML report of the failure, and ends with
+//! a command that replays it: `SPLITBRAIN_REPLAY=… cargo test TEST -- --exact`. `SPLITBRAIN_SEEDS` replaces the seeds
+//! of the test.
 //!
 //! If a regression passes, reruns with perturbed timing must pass too; `SPLITBRAIN_NEARBY` sets their number. With
 //! `SPLITBRAIN_STEP=N`, a replay prints the nodes before step N, and calls `splitbrain_breakpoint` there.
 
 #![allow(clippy::disallowed_methods)] // the environment says what a test replays
 
+use super::known::Known;
 use super::places::Places;
+use super::report::{Reporter, stories};
 use super::seeds::Seeds;
-use super::watching::{Watching, objection};
-use crate::failures::file::write_whole;
-use crate::failures::{FailureStore, Find, breach_of, story, write_alone};
+use super::watching::{Watching, objection, warn_if_not_deterministic};
+use crate::failures::FailureStore;
 use crate::strict;
 use protocols::catalogue::Named;
-use protocols::run::DETERMINISTIC;
 use protocols::{Catalogue, Entry, Options, Protocol};
 use scenarios::campaign::{self, Portion, Search, Target};
-use scenarios::failure::{Broke, Failure};
-use scenarios::format::{self, Count, LineLasts, Nemesis, Scenario, Subject};
+use scenarios::format::{self, Count, LineLasts, Nemesis, Scenario, Subject, other_name};
 use scenarios::nemesis::{ClusterInfo, default_duration};
-use scenarios::run::{Extras, Runner};
-use scenarios::shrink::{Task, shrink};
-use scenarios::{nearby, plan};
+use scenarios::plan;
+use scenarios::run::Runner;
 use sim_core::foreign::is_foreign;
 use sim_core::settings::NetworkSettings;
-use sim_core::{Client, Process, Service, Span, SpanRange, Time};
+use sim_core::{Client, Process, Service, Span, SpanRange};
 use std::ops::{Range, RangeInclusive};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 
 pub(super) type Load<P> = <<<P as Process>::Service as Service>::Client as Client>::Load;
@@ -79,7 +77,7 @@ where
     let name = std::any::type_name::<P>();
     // An adapter has the name of the code that it runs.
     let inner = name.split_once('<').filter(|_| is_foreign::<P>());
-    let name = kebab(inner.map_or(name, |(_, inner)| inner));
+    let name = other_name::name_of_type(inner.map_or(name, |(_, inner)| inner));
 
     // A catalogue lives as long as the program, and a test creates only one or two.
     let name: &'static str = Box::leak(name.into_boxed_str());
@@ -161,8 +159,7 @@ where
     /// Replaces all settings and the seeds with those of a complete scenario file. Use it for the sections that have no
     /// method here, such as `[clocks]`, `[[faults]]` and `[swarm]`. Later calls change this scenario.
     ///
-    /// In the file, `protocol` must be the name of the type, such as `my-protocol` for `MyProtocol`, or the name that
-    /// you passed to [`listed_in`](Self::listed_in). The search checks `[expect]` as the command `fuzz` does.
+    /// In the file, the protocol can have any name. The search checks `[expect]` as the command `fuzz` does.
     ///
     /// # Panics
     ///
@@ -170,6 +167,9 @@ where
     #[track_caller]
     pub fn scenario(mut self, toml: &str) -> Self {
         self.refuse_earlier_options("scenario");
+        let own = self.catalogue.0[0].name();
+        let written = other_name::protocol_in(toml).unwrap_or(own.to_owned());
+        let toml = other_name::renamed(toml, &written, own);
         self.scenario = match format::read(toml.as_bytes(), "scenario", &self.catalogue) {
             Ok(scenario) if scenario.variants.is_empty() => scenario,
             Ok(_) => panic!("a search runs one scenario; remove [variants] and [sweep]"),
@@ -304,17 +304,21 @@ where
 
         // `SPLITBRAIN_REPLAY` replaces the whole search by one run.
         if let Ok(path) = std::env::var("SPLITBRAIN_REPLAY") {
-            return self.replay(&places, Path::new(&path));
+            return self.known(&places).replay(Path::new(&path));
         }
 
         // A test that expects a failure neither runs nor writes regressions.
         if self.is_meant {
             places.keeps = false;
         } else {
-            self.play_regressions(&places)?;
+            self.known(&places).play_regressions()?;
         }
 
         self.run_seeds(&places, &scenario, &text)
+    }
+
+    pub(super) fn known<'a>(&'a self, places: &'a Places) -> Known<'a> {
+        Known { reporter: Reporter { catalogue: self.catalogue, places }, bugs: &self.bugs }
     }
 
     /// Runs the seeds of the test, or those of `SPLITBRAIN_SEEDS`. The error is the story of the first failure.
@@ -334,9 +338,14 @@ where
         let store = FailureStore::new(runner, text, &places.failures);
         let watch = Watching { store: &store, felt: Mutex::default() };
         let results = campaign::run(&targets, self.search, &watch, &mut |_, _| ());
-        if let Some(find) = first_run(&store).into_iter().next() {
-            return Err(self.story(places, runner, &store, &find));
+
+        // A test that expects the failure needs only its story.
+        let reporter = Reporter { catalogue: self.catalogue, places };
+        if let Some(report) = if self.is_meant { stories(&store) } else { reporter.search(&store) }
+        {
+            return Err(report);
         }
+        warn_if_not_deterministic(&places.test, runner, targets[0].portion.seeds.start);
 
         // No run has failed, but the runs may have tested too little.
         let collected = &results[0].collected;
@@ -415,128 +424,6 @@ where
         }
         Ok(())
     }
-
-    /// The story of a reduced scenario, and its failure file.
-    fn reduced_run(
-        &self,
-        places: &Places,
-        first: &Failure,
-        text: &str,
-    ) -> Option<(String, PathBuf)> {
-        let scenario = format::read(text.as_bytes(), &first.name, &self.catalogue).ok()?;
-        let runner =
-            Runner::new(self.catalogue, &first.name, &scenario, &scenario.subjects[0], &self.bugs)
-                .ok()?;
-
-        // Run it, and find the same property among its failures.
-        let case = runner.case(scenario.own_seeds().start);
-        let outcome = runner.run_case(&case, Extras::default()).outcome;
-        let finding = runner
-            .failures(&outcome)
-            .into_iter()
-            .find(|finding| finding.property == first.verdict.property)?;
-
-        let mut failure = Failure::of(&runner, &case, text, &outcome, &finding);
-        let file =
-            write_alone(&mut failure, &places.failures.join("reduced"), "splitbrain").ok()?;
-        let violation = breach_of(&failure, case.seed);
-        let story = story::for_file(&runner, &violation, &story::trace(&runner, &failure));
-        Some((story, file))
-    }
-
-    /// The story of a failure, the small scenario that it is reduced to, and how to replay it.
-    fn story(
-        &self,
-        places: &Places,
-        runner: &Runner<'_>,
-        store: &FailureStore<'_>,
-        find: &Find,
-    ) -> String {
-        let failure = &find.failure;
-        let mut story = stories(store).unwrap_or_default();
-        // A test that expects the failure needs only its story.
-        if self.is_meant {
-            return story;
-        }
-
-        // If shrinking works, the story and the replay command are those of the reduced run.
-        let mut path = places.failures.join(format!("{}.json", failure.file_stem()));
-        if let Ok(text) = self.shrunk_scenario(runner, failure) {
-            if let Some((reduced, file)) = self.reduced_run(places, failure, &text) {
-                let Broke { property, why, .. } = &failure.verdict;
-                story = format!(
-                    "{property} failed in seed {}: {why}\n{}\n{reduced}",
-                    find.seed,
-                    later_failures(store)
-                );
-                path = file;
-            }
-
-            // Show the small scenario, and store it as a regression.
-            story.push_str(&format!("\nThe failure was shrunk to this scenario:\n\n{text}\n"));
-            let regression = places.regressions.join(format!("{}.toml", failure.file_stem()));
-            if places.keeps {
-                let written = write_whole(&regression, text.as_bytes());
-                if written.is_ok() {
-                    story.push_str(&format!(
-                        "Commit this regression test: {}\n",
-                        regression.display()
-                    ));
-                }
-            }
-        }
-
-        story.push_str(&format!("\nReplay it:  {}\n", places.replay_command(&path)));
-        story
-    }
-
-    /// Shrinks a failure, and returns the text of the small scenario. The text also records how the runs with similar
-    /// timing behave.
-    fn shrunk_scenario(&self, runner: &Runner<'_>, failure: &Failure) -> Result<String, String> {
-        let case = failure.case(runner);
-        let task = Task {
-            catalogue: self.catalogue,
-            course: runner,
-            case: &case,
-            property: &failure.verdict.property,
-            budget: 2_000,
-        };
-        let shrunk = shrink(&task, &AtomicBool::new(false), &|_, _| ())?;
-
-        let mut scenario = shrunk.scenario;
-        scenario.title = format!("{} fails", failure.verdict.property);
-        let steps = shrunk.outcome.steps;
-        let search = nearby::Search::new(self.catalogue, runner, &scenario, task.property, steps);
-        scenario.keys.regression = search.measure(super::known::number("SPLITBRAIN_NEARBY")?);
-        format::write(&scenario, &self.catalogue, std::slice::from_ref(&failure.verdict.why))
-    }
-}
-
-/// The failures of the lowest seed, the earliest first.
-fn first_run(store: &FailureStore<'_>) -> Vec<Find> {
-    let mut finds = Vec::from_iter(store.all().into_values());
-    let seed = finds.iter().map(|find| find.seed).min();
-    finds.retain(|find| Some(find.seed) == seed);
-    finds.sort_by_key(|Find { failure: Failure { verdict, .. }, .. }| {
-        (verdict.property != DETERMINISTIC, verdict.at.unwrap_or(Time::NEVER), verdict.step)
-    });
-    finds
-}
-
-/// The story of the first failure, and what else failed in its run.
-pub(super) fn stories(store: &FailureStore<'_>) -> Option<String> {
-    let first = first_run(store).into_iter().next()?;
-    Some(store.story_of(&breach_of(&first.failure, first.seed), &first) + &later_failures(store))
-}
-
-fn later_failures(store: &FailureStore<'_>) -> String {
-    let mut story = String::new();
-    for verdict in first_run(store).iter().skip(1).map(|find| &find.failure.verdict) {
-        let at = verdict.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
-        story +=
-            &format!("\nLater in the same run, {} failed{at}: {}\n", verdict.property, verdict.why);
-    }
-    story
 }
 
 fn only(entry: &'static dyn Entry) -> Catalogue {
@@ -560,33 +447,5 @@ fn read_options(entry: &dyn Entry, toml: &str) -> Options {
     match format::read_options(toml, &format!("[{}]", entry.name()), entry) {
         Ok(options) => options,
         Err(problems) => panic!("\n{problems}"),
-    }
-}
-
-/// The name of a protocol, from that of its type: `two_phase::MyProtocol<Kv>` is `my-protocol`.
-fn kebab(name: &str) -> String {
-    let plain = name.split('<').next().unwrap_or(name);
-    let last = plain.rsplit("::").next().unwrap_or(plain);
-    let mut out = String::new();
-    for c in last.chars().filter(|c| c.is_ascii_alphanumeric() || *c == '_') {
-        if (c.is_ascii_uppercase() || c == '_') && !out.is_empty() && !out.ends_with('-') {
-            out.push('-');
-        }
-        if c != '_' {
-            out.push(c.to_ascii_lowercase());
-        }
-    }
-    out
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn types_are_called_like_protocols() {
-        assert_eq!(kebab("a::b::MyProtocol<c::Kv>"), "my-protocol");
-        assert_eq!(kebab("Chain"), "chain");
-        assert_eq!(kebab("x::two_phase"), "two-phase");
     }
 }

@@ -1,16 +1,14 @@
 //! The known failures of a test: its regressions, and the file of `SPLITBRAIN_REPLAY`.
 #![allow(clippy::disallowed_methods)] // the environment says what a test replays
 
-use super::fuzz::{Fuzz, stories};
-use super::places::Places;
+use super::report::Reporter;
 use super::watching::objection;
 use crate::failures::{FailureStore, plants_others, story, write_alone};
-use protocols::Protocol;
 use protocols::run::DETERMINISTIC;
 use scenarios::failure::{Failure, Replayed};
-use scenarios::format;
+use scenarios::format::{self, other_name};
 use scenarios::nearby;
-use scenarios::run::{Extras, Runner};
+use scenarios::run::{Case, Extras, Runner};
 use sim_core::outcome::Verdict;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -25,39 +23,61 @@ pub(super) fn number<T: std::str::FromStr>(name: &str) -> Result<Option<T>, Stri
 }
 
 /// Not `eprintln!`: a test that passes would hide the text.
-fn note(text: &str) {
+pub(super) fn note(text: &str) {
     let _ = writeln!(std::io::stderr(), "{text}");
 }
 
-impl<P: Protocol> Fuzz<P>
-where
-    P::Config: Send + Sync,
-{
+/// Runs the known failures of a test.
+pub(super) struct Known<'a> {
+    pub reporter: Reporter<'a>,
+    /// The bugs that the test plants.
+    pub bugs: &'a [String],
+}
+
+impl Known<'_> {
     /// Runs the regression scenarios. One that plants another bug than this test documents that bug, and is left out.
-    pub(super) fn play_regressions(&self, places: &Places) -> Result<(), String> {
+    pub fn play_regressions(&self) -> Result<(), String> {
+        let Reporter { catalogue, places } = self.reporter;
         let entries = std::fs::read_dir(&places.regressions).into_iter().flatten().flatten();
         let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
-        files.retain(|path| path.extension().is_some_and(|ending| ending == "toml"));
+        files.retain(|path| is_scenario(path));
         files.sort();
 
         for path in files {
-            let text =
-                std::fs::read_to_string(&path).map_err(|e| format!("{}: {e}", path.display()))?;
             let name = path.display().to_string();
-            let scenario = format::read(text.as_bytes(), &name, &self.catalogue)
-                .map_err(|problems| problems.to_string())?;
+            let bytes = std::fs::read(&path).map_err(|e| format!("{name}: {e}"))?;
+            let (text, scenario) = self.read_scenario(&bytes, &name)?;
             for (scenario, subject) in scenario.members() {
-                let runner = Runner::new(self.catalogue, &name, scenario, subject, &self.bugs)?;
-                if plants_others(&runner, &self.bugs) {
-                    continue;
+                let runner = Runner::new(catalogue, &name, scenario, subject, self.bugs)?;
+                if !plants_others(&runner, self.bugs) {
+                    self.play_one(&runner, &text)?;
                 }
-                self.play_one(&runner, &text, places)?;
             }
         }
         Ok(())
     }
 
-    fn play_one(&self, runner: &Runner<'_>, text: &str, places: &Places) -> Result<(), String> {
+    /// Reads a scenario that a command may have stored, with its own name for the protocol. Also returns the text with
+    /// the name that this test uses.
+    fn read_scenario(
+        &self,
+        bytes: &[u8],
+        path: &str,
+    ) -> Result<(String, format::Scenario), String> {
+        let catalogue = &self.reporter.catalogue;
+        let own = catalogue.0[0].name();
+        let text = format::text_of(bytes);
+        let renamed =
+            other_name::protocol_in(&text).map(|name| other_name::renamed(&text, &name, own));
+
+        let bytes = renamed.as_ref().map_or(bytes, String::as_bytes);
+        let scenario =
+            format::read(bytes, path, catalogue).map_err(|problems| problems.to_string())?;
+        Ok((renamed.unwrap_or_else(|| text.into_owned()), scenario))
+    }
+
+    fn play_one(&self, runner: &Runner<'_>, text: &str) -> Result<(), String> {
+        let places = self.reporter.places;
         let store = FailureStore::new(runner, text, &places.failures);
         let seeds = runner.scenario.own_seeds();
         let summary = runner.run_all(seeds.clone(), &AtomicBool::new(false), &|case, outcome| {
@@ -65,13 +85,19 @@ where
         });
         let steps = store.steps_of(seeds.start).unwrap_or_default();
 
+        // Code that is not deterministic may have passed by chance.
+        let case = runner.case(seeds.start);
+        if store.all().is_empty() && !runner.is_repeatable(&case) {
+            run_into(&store, &case);
+        }
+
         let subject = format!("the regression {}", runner.name);
-        match (stories(&store), runner.regression()) {
-            (Some(story), _) => Err(format!("{subject} fails again\n\n{story}")),
+        match (self.reporter.as_found(&store), runner.regression()) {
+            (Some(report), _) => Err(format!("{subject} fails again\n\n{report}")),
             _ if summary.verdict() >= Verdict::Unknown => {
                 Err(format!("{subject}: {}", objection(&places.test, &summary).unwrap_or_default()))
             }
-            (None, Some(property)) => self.try_nearby(&subject, runner, property, steps, places),
+            (None, Some(property)) => self.try_nearby(&subject, runner, property, steps),
             (None, None) => Ok(()),
         }
     }
@@ -83,9 +109,9 @@ where
         runner: &Runner<'_>,
         property: &str,
         steps: u64,
-        places: &Places,
     ) -> Result<(), String> {
-        let search = nearby::Search::new(self.catalogue, runner, runner.scenario, property, steps);
+        let Reporter { catalogue, places } = self.reporter;
+        let search = nearby::Search::new(catalogue, runner, runner.scenario, property, steps);
         let found = search.check(number("SPLITBRAIN_NEARBY")?);
         let counts = found.counts(&runner.scenario.keys.regression);
         let Some(mut failure) = found.failure else {
@@ -96,58 +122,99 @@ where
         };
 
         let path = write_alone(&mut failure, &places.failures.join("nearby"), "splitbrain")?;
-        let story = self.replay(places, &path).err().unwrap_or_default();
-        let replay = places.replay_command(&path);
-        Err(format!(
-            "{subject} fails again: its own run passes, but {counts}\n\n{story}\n\
-             Replay it:  {replay}\n"
-        ))
+        let report = self.replay_failure(failure, &path).err().unwrap_or_default();
+        Err(format!("{subject} fails again: its own run passes, but {counts}\n\n{report}"))
     }
 
-    /// Replays one failure file.
-    pub(super) fn replay(&self, places: &Places, path: &Path) -> Result<(), String> {
-        // The file has its own scenario and planted bugs.
+    /// Replays a failure file or a shrunk scenario, which has its own settings and planted bugs.
+    pub fn replay(&self, path: &Path) -> Result<(), String> {
         let failed = |why: String| format!("SPLITBRAIN_REPLAY={}: {why}", path.display());
         let bytes = std::fs::read(path).map_err(|e| failed(e.to_string()))?;
-        let failure = Failure::read(&bytes).map_err(failed)?;
-        let scenario = format::read(failure.scenario.as_bytes(), &failure.name, &self.catalogue)
+
+        let result = if is_scenario(path) {
+            let name = path.display().to_string();
+            let (text, scenario) = self.read_scenario(&bytes, &name).map_err(failed)?;
+            let subject = &scenario.subjects[0];
+            let runner = Runner::new(self.reporter.catalogue, &name, &scenario, subject, &[])?;
+            self.replay_case(&runner, &runner.case(scenario.own_seeds().start), &text, None)
+        } else {
+            self.replay_failure(Failure::read(&bytes).map_err(failed)?, path)
+        };
+
+        if result.is_ok() {
+            note(
+                "The failure no longer occurs in this one run. To test a fix, run the test without SPLITBRAIN_REPLAY.",
+            );
+        }
+        result
+    }
+
+    fn replay_failure(&self, mut failure: Failure, path: &Path) -> Result<(), String> {
+        // A command may have stored the failure, with another name for the protocol, and built-in ones beside it.
+        let own = self.reporter.catalogue.0[0].name();
+        failure.rename_protocol(own);
+        let catalogue = self.reporter.catalogue.and(crate::all());
+
+        let failed = |why: String| format!("SPLITBRAIN_REPLAY={}: {why}", path.display());
+        let scenario = format::read(failure.scenario.as_bytes(), &failure.name, &catalogue)
             .map_err(|problems| failed(problems.to_string()))?;
         let (name, scenario) = scenario.called(&failure.name);
-        let bugs = &failure.overrides.bugs;
-        let runner = Runner::new(self.catalogue, name, &scenario, &scenario.subjects[0], bugs)?;
-        let case = failure.case(&runner);
+        let subject = scenario.subjects.iter().find(|subject| subject.protocol == own);
+        let subject =
+            subject.ok_or_else(|| failed(format!("its scenario does not run `{own}`")))?;
 
+        let runner = Runner::new(catalogue, name, &scenario, subject, &failure.overrides.bugs)?;
+        self.replay_case(&runner, &failure.case(&runner), &failure.scenario, Some(&failure))
+    }
+
+    /// Runs a case of the scenario with this text. The error is the report of its failure.
+    fn replay_case(
+        &self,
+        runner: &Runner<'_>,
+        case: &Case<'_>,
+        text: &str,
+        recorded: Option<&Failure>,
+    ) -> Result<(), String> {
         // With `SPLITBRAIN_STEP`, show the nodes before that step instead of a story.
         if let Some(step) = number("SPLITBRAIN_STEP")? {
             let (outcome, nodes) =
-                story::at_step(&runner, &case, step, reports::Colour::Never.into())
+                story::at_step(runner, case, step, reports::Colour::Never.into())
                     .map_err(|why| format!("SPLITBRAIN_STEP={step}: {why}"))?;
-            let verb = if failure.compare(&outcome) == Replayed::Same { "is" } else { "is not" };
+            let comparison = match recorded.map(|failure| failure.compare(&outcome)) {
+                Some(Replayed::Same) => "This is the recorded run. ",
+                Some(_) => "This is not the recorded run. ",
+                None => "",
+            };
             return Err(format!(
-                "{nodes}\n\
-                 This {verb} the recorded run. The test always fails while SPLITBRAIN_STEP is \
-                 set."
+                "{nodes}\n{comparison}The test always fails while SPLITBRAIN_STEP is set."
             ));
         }
 
         // Run the case. Fail if it has a recorded order of events that no longer fits the code.
-        let outcome = runner.run_case(&case, Extras::default()).outcome;
-        if failure.order.is_some()
+        let store = FailureStore::new(runner, text, &self.reporter.places.failures);
+        let outcome = run_into(&store, case);
+        if recorded.is_some_and(|failure| failure.order.is_some())
             && let Some(misfit) = outcome.finding(DETERMINISTIC)
         {
-            return Err(failed(format!("{}; run the test without this variable", misfit.why)));
+            return Err(format!("{}; run the test without SPLITBRAIN_REPLAY", misfit.why));
         }
 
-        // Return the story as the error, or pass if the run no longer fails.
-        let store = FailureStore::new(&runner, &failure.scenario, &places.failures);
-        store.see(&case, &outcome);
-        let Some(story) = stories(&store) else {
-            note(
-                "The failure no longer occurs in this one run. To test a fix, run the test without SPLITBRAIN_REPLAY.",
-            );
-            return Ok(());
-        };
-        Err(story
-            + "\nTo see the nodes before step N, or to stop a debugger there, add SPLITBRAIN_STEP=N.\n")
+        match self.reporter.as_found(&store) {
+            Some(report) => Err(report
+                + "To see the nodes before step N, or to stop a debugger there, add SPLITBRAIN_STEP=N.\n"),
+            None => Ok(()),
+        }
     }
+}
+
+/// Runs a case often enough to notice if it is not deterministic, and stores its failures.
+fn run_into(store: &FailureStore<'_>, case: &Case<'_>) -> sim_core::outcome::Outcome {
+    let mut outcome = store.runner.run_case(case, Extras::default()).outcome;
+    store.runner.check_determinism(case, &mut outcome);
+    store.see(case, &outcome);
+    outcome
+}
+
+fn is_scenario(path: &Path) -> bool {
+    path.extension().is_some_and(|ending| ending == "toml")
 }

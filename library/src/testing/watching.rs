@@ -1,11 +1,13 @@
 //! Follows the search of a test, ends it after a failure, and turns its judgement into the result of the test.
 
+use super::known::note;
 use crate::failures::FailureStore;
+use protocols::run::DETERMINISTIC;
 use scenarios::campaign::{Run, Watch};
+use scenarios::run::{Extras, Runner};
 use sim_core::judge::State;
-use sim_core::summary::Summary;
+use sim_core::summary::{PropertyTally, Summary};
 use std::collections::BTreeSet;
-use std::io::Write;
 use std::sync::Mutex;
 
 /// The number of seeds after which the search stops if one of them failed. Because batches are complete, the report
@@ -51,7 +53,7 @@ impl Watching<'_> {
     }
 }
 
-/// After runs without a failure file: why the test fails anyway. It warns of the claims that are open.
+/// After runs without a failure file: why the test fails anyway. It warns of the claims that are open in some or all runs.
 pub(super) fn objection(test: &str, summary: &Summary) -> Option<String> {
     for claim in summary.judgement().claims {
         let name = &claim.name;
@@ -64,15 +66,35 @@ pub(super) fn objection(test: &str, summary: &Summary) -> Option<String> {
             }
             State::Failed => return Some(format!("expectation not met: {name} ({why})")),
             State::Undecided => return Some(format!("`{name}` is undecided: {why}")),
-            // Not `eprintln!`: a test that passes would hide the text.
-            State::Open => {
-                _ = writeln!(
-                    std::io::stderr(),
-                    "warning: no run of `{test}` checked `{name}`: {why}"
-                )
-            }
+            State::Open => note(&format!("warning: no run of `{test}` checked `{name}`: {why}")),
             _ => {}
         }
     }
+
+    // A promise holds as soon as one run has checked it, so say how many could not. The reason is that of the first.
+    for tally in summary.properties.iter().filter(|tally| tally.promised && tally.held > 0) {
+        let PropertyTally { property, not_judged, why_not, .. } = tally;
+        if *not_judged > 0 {
+            let runs = summary.seeds.run;
+            note(&format!(
+                "note: `{test}` could not check `{property}` in {not_judged} of {runs} runs, first because {why_not}"
+            ));
+        }
+    }
     None
+}
+
+/// Warns if two runs of a seed differ although none has failed. The next failure could not be replayed.
+pub(super) fn warn_if_not_deterministic(test: &str, runner: &Runner<'_>, seed: u64) {
+    if runner.entry().is_foreign() {
+        return;
+    }
+
+    let case = runner.case(seed);
+    let mut outcome = runner.run_case(&case, Extras::default()).outcome;
+    if !runner.repeat(&case, &mut outcome, 1, &|_| true)
+        && let Some(finding) = outcome.finding(DETERMINISTIC)
+    {
+        note(&format!("warning: `{test}` is not deterministic. Seed {seed}: {}", finding.why));
+    }
 }

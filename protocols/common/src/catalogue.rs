@@ -36,6 +36,16 @@ pub trait Entry: Send + Sync {
     fn is_shipped(&self) -> bool {
         false
     }
+    /// The path of its Rust type.
+    #[doc(hidden)]
+    fn type_name(&self) -> &'static str {
+        ""
+    }
+    /// Whether it says when it can make progress.
+    #[doc(hidden)]
+    fn has_progress_condition(&self) -> bool {
+        false
+    }
     /// What the protocol is, in one sentence.
     fn about(&self) -> &'static str;
     /// The kinds of message that its nodes send to each other.

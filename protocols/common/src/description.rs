@@ -2,12 +2,13 @@
 //!
 //! | module | contents |
 //! |---|---|
-//! | `promises` `conduct` `cluster` `bugs` `adapter` | the methods that build it, by topic |
+//! | `promises` `conduct` `cluster` `clients` `bugs` `adapter` | the methods that build it, by topic |
 //! | `fixed` | the parts that do not depend on options; they are computed once |
 //! | `hooks` | the description of a protocol that has the older, single hooks |
 
 mod adapter;
 mod bugs;
+mod clients;
 mod cluster;
 mod conduct;
 mod fixed;
@@ -81,6 +82,7 @@ type Prepare<'a> = Box<dyn Fn() -> Option<Result<External, String>> + 'a>;
 ///   [`evidence_from`](Self::evidence_from), [`durable`](Self::durable).
 /// - The cluster: [`nodes`](Self::nodes), [`roles`](Self::roles), [`can_make_progress`](Self::can_make_progress),
 ///   [`byzantine_nodes`](Self::byzantine_nodes).
+/// - Clients: [`loads`](Self::loads), [`writes_sent_once`](Self::writes_sent_once).
 /// - Times: [`recovery_time`](Self::recovery_time), [`shortest_timer`](Self::shortest_timer).
 /// - Options: [`validate`](Self::validate), [`warnings`](Self::warnings).
 /// - Planted bugs: [`bugs`](Self::bugs), [`unmask`](Self::unmask), [`implied_by`](Self::implied_by).

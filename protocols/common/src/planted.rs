@@ -31,6 +31,21 @@ macro_rules! property_name {
     };
 }
 
+/// The names of a list of properties, which may have commas. The brackets collect the properties without them.
+#[macro_export]
+#[doc(hidden)]
+macro_rules! property_names {
+    ([$($property:tt)*]) => {
+        &[$($crate::property_name!($property)),*]
+    };
+    ([$($property:tt)*] , $($rest:tt)*) => {
+        $crate::property_names!([$($property)*] $($rest)*)
+    };
+    ([$($property:tt)*] $next:tt $($rest:tt)*) => {
+        $crate::property_names!([$($property)* $next] $($rest)*)
+    };
+}
+
 /// Declares the enum `Bug` of the bugs that can be planted in a protocol, and `Bugs`, a small set of them.
 ///
 /// Each line has the variant, its id in kebab case, the properties that the bug violates, the kinds of fault that it
@@ -41,7 +56,7 @@ macro_rules! property_name {
 /// const ONE_VOTE: Property = Property::safety("one-vote", "a node votes once in each term");
 ///
 /// planted_bugs! {
-///     ForgetsVote "forgets-vote" [ONE_VOTE] [Crash] "A node does not store its vote.", "a common mistake";
+///     ForgetsVote "forgets-vote" [ONE_VOTE] [Crash, Cut] "A node does not store its vote.", "a common mistake";
 /// }
 /// assert!(Bugs::of(&[Bug::ForgetsVote]).on(Bug::ForgetsVote));
 /// ```
@@ -50,7 +65,7 @@ macro_rules! property_name {
 #[macro_export]
 macro_rules! planted_bugs {
     ($(
-        $bug:ident $id:literal [$($breaks:tt)+] [$($needs:ident)*] $words:literal,
+        $bug:ident $id:literal [$($breaks:tt)+] [$($needs:ident $(,)?)*] $words:literal,
         $origin:literal;
     )+) => {
         /// A planted bug, which tests the checkers.
@@ -80,7 +95,7 @@ macro_rules! planted_bugs {
             pub const ABOUT: &'static [$crate::protocol::BugAbout] = &[$($crate::protocol::BugAbout {
                 id: $id,
                 origin: $origin,
-                breaks: &[$($crate::property_name!($breaks)),+],
+                breaks: $crate::property_names!([] $($breaks)+),
                 needs: &[$($crate::planted::for_macro::FaultKind::$needs),*],
                 about: $words,
             }),+];

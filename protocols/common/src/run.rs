@@ -28,14 +28,16 @@
 //! | `causes` | slow disks and links, which can explain why the cluster did not recover |
 //! | `ordered` `goals` | what `explore` needs |
 //! | `quorums` | with which nodes a protocol can go on |
+//! | `fatal_crashes` | the crashes from which it could never recover |
 //! | `panics` | where and why the code has panicked |
-//! | `again` | the second run that confirms a failure of foreign code |
+//! | `again` | the further runs that confirm a failure of a user's code |
 //! | `highlights` `warnings` | events for the story of the run; settings without an effect |
 
 mod again;
 mod causes;
 mod clients;
 mod ending;
+mod fatal_crashes;
 mod final_check;
 mod findings;
 mod flood;
@@ -54,6 +56,10 @@ mod warnings;
 
 pub use again::Simulate;
 pub(crate) use again::confirmed;
+#[doc(hidden)]
+pub use again::repeat;
+#[doc(hidden)]
+pub use fatal_crashes::fatal_crashes;
 #[doc(hidden)]
 pub use panics::{does_panic, place_of_panic, text_of_panic};
 #[doc(hidden)]
@@ -181,7 +187,7 @@ pub struct WrittenOut {
 /// The properties that are checked for all protocols.
 pub const GENERAL: [&str; 3] = ["live-again", "catch-up", "no-panic"];
 
-/// The property that a failure repeats. It exists for foreign code, and a run lists it only if it fails.
+/// The property that a failure repeats. It exists for a user's code, and a run lists it only if it fails.
 pub const DETERMINISTIC: &str = "deterministic";
 
 /// The property that membership changes end. It exists for protocols that support them.
@@ -341,8 +347,8 @@ pub fn handling_time(costs: &Costs) -> Span {
 
 /// Runs the world, judges it, and collects the results.
 fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
-    // Answer at once if the job only asks the protocol for its quorums.
-    if let Some(output) = quorums::answer(sim, job) {
+    // Answer at once if the job only asks the protocol a question.
+    if let Some(output) = quorums::answer(sim, job).or_else(|| fatal_crashes::answer(sim, job)) {
         return output;
     }
 

@@ -10,7 +10,7 @@
 //! opens the session again. For a request with this number or a lower one, the server cannot know whether it
 //! was executed.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use sim_core::{
     Context, Data, Fact, NodeId, Process, ReadPath, Request, RequestId, Service, VecMap,
 };
@@ -99,7 +99,7 @@ pub enum Known<'a, R> {
 }
 
 /// One client's session.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Session<R> {
     /// Requests below this number are answered, and their replies are deleted.
     oldest: u32,
@@ -126,7 +126,7 @@ impl<R> Session<R> {
 }
 
 /// The session table, by client.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Sessions<R> {
     open: VecMap<u32, Session<R>>,
     /// The highest request number that each expired session had executed.

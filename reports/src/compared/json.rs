@@ -133,38 +133,39 @@ fn ranking(
     compared: &Compared,
     output::Meaning { measure, better, .. }: &output::Meaning,
 ) -> output::Ranking {
-    // Only the contenders that have values take part.
-    let all =
+    // Only the contenders that have values take part. The output names them by their columns.
+    let series =
         Vec::from_iter(compared.contenders.iter().map(|contender| Series::of(contender, measure)));
-    let places = Vec::from_iter((0..all.len()).filter(|place| !all[*place].values.is_empty()));
+    let mut columns = Vec::from_iter(0..series.len());
+    columns.retain(|&column| !series[column].values.is_empty());
 
     // Find the gap from the best contender to the worst.
-    let lowest = places.iter().min_by_key(|place| all[**place].averages());
-    let highest = places.iter().max_by_key(|place| all[**place].averages());
-    let apart = match (lowest, highest) {
-        (Some(&low), Some(&high)) if *better == Some(Better::More) => clear_gap(&all, high, low),
-        (Some(&low), Some(&high)) => clear_gap(&all, low, high),
-        _ => None,
-    };
+    let average = |&column: &usize| series[column].averages();
+    let lowest = columns.iter().copied().min_by_key(average);
+    let highest = columns.iter().copied().max_by_key(average);
+    let (best_column, worst_column) =
+        if *better == Some(Better::More) { (highest, lowest) } else { (lowest, highest) };
+    let gap =
+        best_column.zip(worst_column).and_then(|(best, worst)| clear_gap(&series, best, worst));
 
     // A contender shares an end of the ranking if it clearly differs only from the opposite end.
     let mut best = Vec::new();
     let mut worst = Vec::new();
-    if let Some(ends) = &apart {
-        for &place in &places {
-            let differs_from_best = clear_gap(&all, ends.from, place).is_some();
-            let differs_from_worst = clear_gap(&all, ends.to, place).is_some();
+    if let Some(output::Gap { from: best_column, to: worst_column, .. }) = gap {
+        for &column in &columns {
+            let differs_from_best = clear_gap(&series, best_column, column).is_some();
+            let differs_from_worst = clear_gap(&series, worst_column, column).is_some();
             match (differs_from_best, differs_from_worst) {
-                (false, true) => best.push(place),
-                (true, false) => worst.push(place),
+                (false, true) => best.push(column),
+                (true, false) => worst.push(column),
                 _ => {}
             }
         }
     }
-    output::Ranking { measure: measure.clone(), among: places.len(), best, worst, apart }
+    output::Ranking { measure: measure.clone(), among: columns.len(), best, worst, apart: gap }
 }
 
-/// Returns the gap between the contenders at two places, if it is both significant and large.
+/// Returns the gap between the contenders in two columns, if it is both significant and large.
 fn clear_gap(all: &[Series<'_>], from: usize, to: usize) -> Option<output::Gap> {
     let gap = all[to].beside(&all[from])?;
     let is_clear = is_significant(&gap) && all[to].is_far_from(&all[from]);

@@ -1,10 +1,22 @@
 //! Rust's debug text in plain words. Most types of messages, timers and records have no other text.
 
+use crate::words::{cut, width};
 use std::borrow::Cow;
 
 /// `Vote { last_term: 4, granted: false }` becomes `vote (last term 4, not granted)`. Quoted text and JSON stay as they
 /// are, and so does text without the name of a type.
 pub(crate) fn plain(text: &str) -> Cow<'_, str> {
+    in_words(text, InnerNames::Kept)
+}
+
+/// Whether the structures inside a value keep the names of their types.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum InnerNames {
+    Kept,
+    Dropped,
+}
+
+fn in_words(text: &str, inner_names: InnerNames) -> Cow<'_, str> {
     if !text.contains(char::is_uppercase) || text.contains("{\"") {
         return text.into();
     }
@@ -28,13 +40,30 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
                 after
             }
 
+            // A request is known by its id: `c2#7`, and `c2#7 put (key 1, value 3)` with its operation.
+            _ if word == "RequestId" && request_id(rest).is_some() => {
+                let (id, after) = request_id(rest).unwrap_or_default();
+                out += &id;
+                after
+            }
+            _ if word == "Request" && request(after).is_some() => {
+                let (id, operation) = request(after).unwrap_or_default();
+                out += &format!("{id} ");
+                open.push(("", true));
+                operation
+            }
+
             // `Vote { ` becomes `vote (`.
             _ if is_type(word) && after.starts_with(" { ") => {
-                // Leave out the name of the type if it only repeats the name of its field.
+                // Leave out the name of the type if it only repeats that of its field or its variant.
                 let name = spaced(word) + " ";
-                let is_repeated =
-                    out.strip_suffix(&name).is_some_and(|rest| rest.ends_with([' ', '(']));
-                out += &format!("{}(", if in_fields && is_repeated { "" } else { &name });
+                let is_repeated = out
+                    .strip_suffix(&name)
+                    .is_some_and(|rest| rest.is_empty() || rest.ends_with([' ', '(']));
+                let is_operation = open.last() == Some(&("", true));
+                let is_dropped =
+                    inner_names == InnerNames::Dropped && !open.is_empty() && !is_operation;
+                out += &format!("{}(", if is_repeated || is_dropped { "" } else { &name });
                 open.push((")", true));
                 &after[3..]
             }
@@ -96,11 +125,76 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
     out.into()
 }
 
+/// Reads the `Debug` text of a `RequestId`. Returns its short form, and the text behind it.
+fn request_id(text: &str) -> Option<(String, &str)> {
+    let (fields, rest) = text.strip_prefix("RequestId { client: ")?.split_once(" }")?;
+    let (client, number) = fields.split_once(", number: ")?;
+    Some((format!("{client}#{number}"), rest))
+}
+
+/// Reads the fields of a `Request`. Returns its id, and the text from its operation on.
+fn request(fields: &str) -> Option<(String, &str)> {
+    let (id, rest) = request_id(fields.strip_prefix(" { id: ")?)?;
+    let (_, operation) = rest.strip_prefix(", oldest: ")?.split_once(", op: ")?;
+    Some((id, operation))
+}
+
+/// [`plain`] in at most this many columns.
+pub(crate) fn plain_within(text: &str, most: usize) -> String {
+    abridged(most, &|names| in_words(text, names).into_owned())
+}
+
+/// [`content`] in at most this many columns.
+pub(crate) fn content_within(kind: &str, text: &str, most: usize) -> String {
+    abridged(most, &|names| content_with(kind, text, names))
+}
+
+/// Shortens a value so that its fields survive. The names of inner types go first, then the older items of lists, and
+/// only then the end of the text.
+fn abridged(most: usize, words: &dyn Fn(InnerNames) -> String) -> String {
+    let whole = words(InnerNames::Kept);
+    if width(&whole) <= most {
+        return whole;
+    }
+
+    let mut text = words(InnerNames::Dropped);
+    let mut from = 0;
+    while width(&text) > most
+        && let Some(start) = text[from..].find('[')
+    {
+        from += start + 1;
+        if let Some(last_item) = last_item(&text[from..]) {
+            text.replace_range(from..from + last_item, "…");
+        }
+    }
+    cut(&text, most)
+}
+
+/// The offset of the comma before the last item of a list. `items` starts behind the opening bracket.
+fn last_item(items: &str) -> Option<usize> {
+    let mut comma = None;
+    let mut depth = 0;
+    for (offset, letter) in items.char_indices() {
+        match letter {
+            '(' | '[' | '{' => depth += 1,
+            ']' if depth == 0 => return comma,
+            ')' | ']' | '}' => depth -= 1,
+            ',' if depth == 0 => comma = Some(offset),
+            _ => {}
+        }
+    }
+    None
+}
+
 /// The content of a message, without its kind.
 pub(crate) fn content(kind: &str, text: &str) -> String {
+    content_with(kind, text, InnerNames::Kept)
+}
+
+fn content_with(kind: &str, text: &str, inner_names: InnerNames) -> String {
     // The bytes that a program has sent are no Rust value, unlike a variant `Data`.
     let is_bytes = kind == "data" && !text.starts_with("Data");
-    let text = if is_bytes { text.into() } else { plain(text) };
+    let text = if is_bytes { text.into() } else { in_words(text, inner_names) };
     let rest = text.strip_prefix(kind).or_else(|| text.strip_prefix(&kind.replace('-', " ")));
     let Some(rest) = rest.filter(|rest| rest.is_empty() || rest.starts_with([' ', ':'])) else {
         return text.into_owned();
@@ -119,7 +213,7 @@ fn is_type(word: &str) -> bool {
     let mut letters = word.chars();
     letters.next().is_some_and(|c| c.is_ascii_uppercase())
         && letters.next().is_some_and(|c| c.is_ascii_lowercase())
-        && letters.all(|c| c.is_ascii_alphabetic())
+        && letters.all(|c| c.is_ascii_alphanumeric())
 }
 
 /// `ViewChange` and `view_change` become `view change`.
@@ -155,11 +249,30 @@ mod tests {
             (r#"Put { key: "A \"Big\" { Key" }"#, r#"put (key "A \"Big\" { Key")"#),
             ("Keep { copy: Copy { epoch: 2 } }", "keep (copy (epoch 2))"),
             ("ViewChange", "view change"),
+            ("AppendEntries(AppendEntries { term: 2 })", "append entries (term 2)"),
+            ("Phase1b { id: RequestId { client: c2, number: 7 } }", "phase1b (id c2#7)"),
+            (
+                "[Request { id: RequestId { client: c1, number: 4 }, oldest: 4, op: Get { key: 1 } }, 5]",
+                "[c1#4 get (key 1), 5]",
+            ),
             ("SYN (3 bytes) é)}\"", "SYN (3 bytes) é)}\""),
             (r#"{"type":"Echo"}"#, r#"{"type":"Echo"}"#),
         ] {
             assert_eq!(plain(debug), words);
         }
+    }
+
+    #[test]
+    fn values_outlast_the_names_of_types_and_the_older_items_of_lists() {
+        let store = "Store { key: 1, new: TaggedValue { counter: 3, value: Some(7) } }";
+        assert_eq!(
+            content_within("store", store, 60),
+            "key 1, new tagged value (counter 3, value 7)"
+        );
+        assert_eq!(content_within("store", store, 35), "key 1, new (counter 3, value 7)");
+
+        let log = "StartView { log: [(1, [5, 6]), (1, [7, 8]), (2, [9, 10])], commit: 2 }";
+        assert_eq!(content_within("start-view", log, 35), "log […, (2, [9, 10])], commit 2");
     }
 
     #[test]

@@ -1,9 +1,8 @@
 //! The texts of a trace in the words of their protocol. Where it has none, they are quoted.
 
-use crate::steps::debug_text::plain;
+use crate::steps::debug_text::{content_within, plain, plain_within};
 use crate::steps::json_body;
-use crate::steps::sentences::{quote, quote_with_id};
-use crate::words::cut;
+use crate::steps::sentences::quote_with_id;
 use results::NodeId;
 use results::trace::{Topic, Trace};
 
@@ -22,7 +21,7 @@ pub(crate) fn is_narrated(trace: &Trace, node: NodeId) -> bool {
 pub(crate) fn content(trace: &Trace, kind: &str, text: &str) -> String {
     match trace.details.narration.phrase(Topic::Message, text) {
         Some(words) => words.to_owned(),
-        None => json_body::fields(text).unwrap_or_else(|| cut(&quote(kind, text), CONTENT)),
+        None => json_body::fields(text).unwrap_or_else(|| content_within(kind, text, CONTENT)),
     }
 }
 
@@ -32,7 +31,7 @@ pub(crate) fn timeout(trace: &Trace, timer: &str) -> Option<String> {
         Some("") => None,
         Some(words) => Some(words.to_owned()),
         None if timer == "()" => Some("times out".to_owned()),
-        None => Some(format!("times out ({})", cut(&plain(timer), QUOTED))),
+        None => Some(format!("times out ({})", plain_within(timer, QUOTED))),
     }
 }
 
@@ -40,7 +39,7 @@ pub(crate) fn timeout(trace: &Trace, timer: &str) -> Option<String> {
 pub(crate) fn record(trace: &Trace, text: &str) -> String {
     match trace.details.narration.phrase(Topic::Record, text) {
         Some(words) => words.to_owned(),
-        None => format!("`{}`", cut(&plain(text), QUOTED)),
+        None => format!("`{}`", plain_within(text, QUOTED)),
     }
 }
 

@@ -5,7 +5,7 @@ mod transactions;
 
 pub(crate) use transactions::transaction;
 
-use crate::steps::debug_text::{content, plain};
+use crate::steps::debug_text::{content_within, plain, plain_within};
 use crate::steps::node_states::{Lives, is_crash};
 use crate::steps::{fault_sentences, json_body};
 use crate::story::causal_past::{Row, facts};
@@ -331,7 +331,7 @@ fn writes(step: &TraceStep, has_synced: bool) -> Option<String> {
         TraceEffect::Write { text } => Some(text),
         _ => None,
     });
-    let first = cut(&plain(all.next()?), QUOTED);
+    let first = plain_within(all.next()?, QUOTED);
     let more = Some(all.count())
         .filter(|more| *more > 0)
         .map_or(String::new(), |more| format!(" and {more} more"));
@@ -457,7 +457,7 @@ fn sends(step: &TraceStep, to: NodeId, kind: &str) -> String {
 
 /// The content of a message in a few words.
 pub(crate) fn quote(kind: &str, text: &str) -> String {
-    json_body::fields(text).unwrap_or_else(|| cut(&content(kind, text), QUOTED))
+    json_body::fields(text).unwrap_or_else(|| content_within(kind, text, QUOTED))
 }
 
 /// Like [`quote`], for a text that starts with the name of a request.

@@ -140,11 +140,31 @@ fn share_a_word(text: &str, other: &str) -> bool {
 pub(crate) fn without_constants(state: &str, start: &str) -> String {
     let (Some(mut fields), Some(first)) = (json_fields(state, DEPTH), json_fields(start, DEPTH))
     else {
-        return in_words(state);
+        return without_constant_structures(state, start);
     };
 
     fields.retain(|field| !field.0.contains('.') || !first.contains(field));
     if fields.is_empty() { in_words(state) } else { list(&fields) }
+}
+
+/// The same for a state in Rust's debug text. Any other text stays whole.
+fn without_constant_structures(state: &str, start: &str) -> String {
+    if !is_struct(state) {
+        return in_words(state);
+    }
+
+    // The set of planted bugs is such a structure, too.
+    let first = parts(start);
+    let mut fields = parts(state);
+    fields.retain(|field| {
+        !first.contains(field) || !field.contains('(') && !field.starts_with("bugs ")
+    });
+    if fields.is_empty() { in_words(state) } else { fields.join(", ") }
+}
+
+/// Whether a state is the debug text of a structure with named fields.
+fn is_struct(state: &str) -> bool {
+    state.ends_with(" }") && state.split(' ').nth(1) == Some("{")
 }
 
 /// The names and values of a structure in JSON. The fields of inner structures get names such as `log.commit`.
@@ -183,9 +203,8 @@ fn in_words(state: &str) -> String {
 
     // The name of the node's type says nothing.
     let text = plain(state);
-    let is_struct = state.ends_with(" }") && state.split(' ').nth(1) == Some("{");
     let fields = text.split_once('(').and_then(|(_, rest)| rest.strip_suffix(')'));
-    fields.filter(|_| is_struct).unwrap_or(&text).to_owned()
+    fields.filter(|_| is_struct(state)).unwrap_or(&text).to_owned()
 }
 
 /// Divides a state at the commas and semicolons outside of brackets and quotes.

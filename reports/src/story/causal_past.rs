@@ -10,9 +10,11 @@ mod deciding;
 mod faults;
 mod ordered;
 mod relate;
+mod repeated_writes;
 mod suspects;
 
 pub(crate) use relate::{facts, involved, kept_operations, sends};
+pub(crate) use repeated_writes::repeated_write;
 
 use crate::steps::acts::Acts;
 use crate::steps::json_body;
@@ -141,6 +143,7 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     past.weigh_last_promises(&named);
     let requests = involved(trace, violation);
     past.weigh_operations(&requests);
+    past.weigh_repeated_writes(&violation.why, &requests);
     past.weigh_transactions(&violation.why);
     past.weigh_last_acts(&named, is_own_step);
     past.weigh_last_news(&named);

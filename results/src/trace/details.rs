@@ -31,6 +31,8 @@ pub struct Details {
     pub ordered_until: Option<Time>,
     /// The steps that refuse a request.
     pub refusals: BTreeSet<usize>,
+    /// The steps in which a write reaches a node, for protocols that do not describe their steps themselves.
+    pub write_arrivals: BTreeMap<usize, RequestId>,
     /// The changes of timers, in order: the step, the name, and the length unless the timer is cancelled.
     pub timers: Vec<(usize, String, Option<Span>)>,
     /// When the server of each node first started. Earlier log lines are those of its setup.

@@ -169,10 +169,15 @@ fn load(
         return Some(Some(load.get_ref().clone()));
     }
 
-    // Without a name in the file, use the default load of the first protocol, if all others have it too.
-    let default = protocols.first()?.loads().first()?.to_string();
-    let is_shared = protocols.iter().all(|entry| entry.loads().contains(&default.as_str()));
-    if is_shared { Some(Some(default)) } else { Some(None) }
+    // Without a name in the file, use the default load of the first protocol, if all others have it too. Protocols with
+    // one service may also share another one, because each can declare the loads that it serves.
+    let first = protocols.first()?;
+    let mut candidates = first.loads();
+    if protocols.iter().any(|entry| entry.service() != first.service()) {
+        candidates.truncate(1);
+    }
+    let is_shared = |load: &&str| protocols.iter().all(|entry| entry.loads().contains(load));
+    Some(candidates.into_iter().find(is_shared).map(str::to_owned))
 }
 
 /// Reads the options of the load for each protocol. After the first error, the others get none.

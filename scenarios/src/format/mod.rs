@@ -41,6 +41,8 @@ mod line;
 #[doc(hidden)]
 pub mod matrix;
 mod node_names;
+#[doc(hidden)]
+pub mod other_name;
 mod problem;
 mod regression;
 mod renamed;

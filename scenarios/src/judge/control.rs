@@ -79,15 +79,12 @@ pub(crate) fn refutations<'a>(
         }
 
         let mut all = controls(runner, case, outcome, property);
-        if *excuse == Excuse::NoRequests && go_on() && !is_same(&all[0], case) {
-            // Only a run with requests shows what else excuses the nodes, such as a fault that never heals.
-            let with_requests = outcome_of(runner, &all[0], &mut tried, go_on);
-            let is_further = |(excused, other): &(String, Excuse)| {
-                excused == property && *other != Excuse::NoRequests
-            };
-            if with_requests.excuses.iter().any(is_further) {
-                let further = controls(runner, &all[0], with_requests, property);
-                all.extend(further);
+        if *excuse == Excuse::NoRequests {
+            // The first control of this excuse is the same run with requests.
+            let with_requests = &all[0];
+            if go_on() && !is_same(with_requests, case) {
+                let outcome = outcome_of(runner, with_requests, &mut tried, go_on);
+                all.extend(further_controls(runner, with_requests, outcome, property));
             }
         }
 
@@ -107,6 +104,22 @@ pub(crate) fn refutations<'a>(
         }
     }
     found
+}
+
+/// Returns the controls for the excuses that only a run with requests has shown, such as a fault that never heals.
+fn further_controls<'a>(
+    runner: &Runner<'_>,
+    with_requests: &Case<'a>,
+    outcome: &Outcome,
+    property: &str,
+) -> Vec<Case<'a>> {
+    let is_further =
+        |(excused, excuse): &(String, Excuse)| excused == property && *excuse != Excuse::NoRequests;
+    if outcome.excuses.iter().any(is_further) {
+        controls(runner, with_requests, outcome, property)
+    } else {
+        Vec::new()
+    }
 }
 
 /// Returns the violation with which the outcome of a control refutes an excuse.

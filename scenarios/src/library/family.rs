@@ -131,6 +131,14 @@ impl Family {
         let mut title = self.title.to_owned();
         let mut table = set_up(self.scenario, &names);
 
+        // Leave the choice of the workload to the reader if a protocol does not serve that of the scenario.
+        if let Some(clients) = table.get_mut("clients").and_then(Value::as_table_mut)
+            && let Some(load) = clients.get("load").and_then(Value::as_str)
+            && protocols.iter().any(|entry| !entry.is_shipped() && !entry.loads().contains(&load))
+        {
+            clients.remove("load");
+        }
+
         match self.member {
             "raft" if names.contains(&"zab") => table.extend(parsed(ZAB)),
             "etcd" if names.contains(&"consul") => {

@@ -16,6 +16,10 @@ impl Runner<'_> {
     #[doc(hidden)]
     pub fn patterns(&self, case: &Case<'_>) -> Vec<(&'static str, &'static str)> {
         let (plan, patterns) = self.aimed(case);
+        let mut own_case = Case { plan, ..case.clone() };
+        self.avoid_fatal_crashes(&mut own_case);
+        let plan = own_case.plan;
+
         // A slow start has changed the times.
         let [drawn, own] = [&plan, &case.plan].map(|plan| {
             plan.strikes.iter().map(|planned| (&planned.fault, &planned.on, planned.lasts))

@@ -63,6 +63,10 @@ impl dyn Cluster + '_ {
         targets.compact_sort_by(Ord::cmp);
         targets.dedup();
 
+        if fault.kind().is_crash() && self.skips_crash(index, &targets) {
+            return self.cancel(index, "the cluster could never have recovered from it");
+        }
+
         // Remember the targets under the fault's name, for later faults. For a cut, the name means the first side.
         if let (Some(name), Some(first)) = (name, hit.first()) {
             self.env().faults.names.insert(name, first.clone());

@@ -74,6 +74,8 @@ pub(crate) trait Cluster {
     fn stop(&mut self, machine: Machine);
     /// Ends the process of a client. Its timers and its inbox are lost.
     fn stop_client(&mut self, client: NodeId);
+    /// Whether the crash with this index must not hit these nodes, because the cluster could never recover.
+    fn skips_crash(&mut self, index: u32, targets: &[NodeId]) -> bool;
     fn crash_disk(&mut self, node: NodeId, loss: DiskLoss, rng: &mut Rng);
     /// Starts a node or a client again.
     fn boot(&mut self, node: NodeId);

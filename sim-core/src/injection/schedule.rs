@@ -370,6 +370,14 @@ impl Schedule {
         Some(self.topology.as_ref()?.site_of(machine))
     }
 
+    /// Whether a crash that never heals has hit this node.
+    pub fn stays_down(&self, node: NodeId) -> bool {
+        self.active.iter().any(|active| {
+            let is_crash = self.get(active.index).fault.kind().is_crash();
+            active.is_permanent && is_crash && active.hit.iter().any(|(hit, _)| *hit == node)
+        })
+    }
+
     /// Begins or extends a time without faults. Returns the faults that must heal now.
     pub fn keep_quiet(&mut self, end: Time) -> Vec<u64> {
         self.quiet_until = self.quiet_until.max(end);

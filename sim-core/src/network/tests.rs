@@ -4,7 +4,7 @@ use super::*;
 use crate::settings::{Delay, NetworkSettings};
 
 fn sent(from: usize, to: usize, now: Time) -> Sent {
-    Sent { from, to, now, leaves: now, size: 100, kind: Some(0) }
+    Sent { from, to, now, leaves: now, size: 100, kind: Some(0), is_unique: false }
 }
 
 fn network(change: impl FnOnce(&mut NetworkSettings)) -> Network {
@@ -27,7 +27,7 @@ fn ordered_datagrams_keep_their_order_and_are_lost_in_a_cut() {
         }
         let arrival = |number: u64| {
             let (now, size, kind) = (Time(number * 1_000), 10, None);
-            let sent = Sent { from: 0, to: 1, now, leaves: now, size, kind };
+            let sent = Sent { from: 0, to: 1, now, leaves: now, size, kind, is_unique: false };
             match network.fate(sent, &mut Fired::default()) {
                 Fate::Arrives { at, .. } => Some(at),
                 Fate::Lost(_) => None,

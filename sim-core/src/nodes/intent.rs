@@ -50,10 +50,35 @@ impl<P: Process> Nodes<P> {
                 _ => {}
             }
         }
+        let rng = Rng::named(step.number, step.at.0);
+        self.boot_from(step.machine, &disk.into_all(), (step.at, rng), config)
+    }
+
+    /// The process that a machine would have if it restarted now, perhaps with an empty disk.
+    pub(crate) fn boot_copy(
+        &self,
+        machine: u32,
+        is_wiped: bool,
+        at: Time,
+        config: &P::Config,
+    ) -> P {
+        let extras = self.list[machine as usize].extras.as_ref().filter(|_| !is_wiped);
+        let records = extras.map_or(Vec::new(), |extras| extras.disk.read());
+        self.boot_from(machine, &records, (at, Rng::named(machine.into(), at.0)), config)
+    }
+
+    /// Starts a process outside of the world, so that its effects are dropped.
+    fn boot_from(
+        &self,
+        machine: u32,
+        records: &[P::Record],
+        (at, rng): (Time, Rng),
+        config: &P::Config,
+    ) -> P {
         let mut ctx = Context::new(self.len() as u32, &self.added);
-        (ctx.id, ctx.rng) = (step.node, Rng::named(step.number, step.at.0));
-        ctx.now = self.clock(step.machine, step.at);
-        ctx.wall = self.wall_clock(step.machine, step.at);
-        P::boot(config, &disk.into_all(), &mut ctx)
+        (ctx.id, ctx.rng) = (self.identity(machine), rng);
+        ctx.now = self.clock(machine, at);
+        ctx.wall = self.wall_clock(machine, at);
+        P::boot(config, records, &mut ctx)
     }
 }

@@ -11,6 +11,7 @@ use crate::network::{Fate, Network, Sent};
 use crate::nodes::{Alarm, Barrier, NodeExtras};
 use crate::observe::{Cause, Detail, Lost, Machine, Observer, Step};
 use crate::process::{NodeId, Process};
+use crate::service::Service;
 use crate::settings::Transport;
 use crate::time::{Span, Time};
 
@@ -20,7 +21,7 @@ const LASTING_TIMERS: usize = 8;
 impl<P: Process> World<P> {
     /// Takes the context back, shows the step to the observers, and carries out its effects in order.
     #[inline(always)]
-    pub(super) fn end(
+    pub(super) fn end_step(
         &mut self,
         machine: Machine,
         mut ctx: Box<Context<P>>,
@@ -483,7 +484,10 @@ impl<P: Process> World<P> {
             Event::Message { message, .. } => Some(kind_of::<P>(message)),
             _ => None,
         };
-        let sent = Sent { from: source, to: target, now: self.env.now, leaves, size, kind };
+        let is_unique = self.env.are_writes_sent_once
+            && matches!(&event, Event::Request { request, .. } if !P::Service::is_read(&request.op));
+        let now = self.env.now;
+        let sent = Sent { from: source, to: target, now, leaves, size, kind, is_unique };
         match self.env.network.fate(sent, &mut self.env.fired) {
             Fate::Arrives { at, again } => {
                 if let Some(again) = again {

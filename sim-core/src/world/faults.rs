@@ -199,6 +199,11 @@ impl<P: Process> Cluster for Observed<'_, P> {
         }
     }
 
+    fn skips_crash(&mut self, index: u32, targets: &[NodeId]) -> bool {
+        // Foreign code cannot be copied.
+        if const { is_foreign::<P>() } { false } else { self.0.skips_crash(index, targets) }
+    }
+
     fn crash_disk(&mut self, node: NodeId, loss: DiskLoss, rng: &mut Rng) {
         if let Some(extras) = &mut self.0.nodes.list[node.index()].extras {
             extras.disk.system.advance(self.0.env.now);

@@ -113,8 +113,8 @@ impl<P: Process> World<P> {
             }
         };
 
-        let is_handled = self.handle(machine, id, &event, observer);
-        is_handled.then_some(())
+        let delivery = self.deliver(machine, id, &event, observer);
+        (delivery == super::Delivery::Consumed).then_some(())
     }
 
     /// Lets the running timer with this hash expire, and takes its event from the queue.

@@ -160,7 +160,7 @@ fn show(
     // Run the case. A recorded failure may need only one execution, because its digest is known.
     let recorded = failure.and_then(|failure| failure.as_recorded(runner, case));
     let executed = recorded.as_ref().unwrap_or(case);
-    let RunOutput { outcome, trace, .. } = match &mut inspection {
+    let RunOutput { mut outcome, trace, .. } = match &mut inspection {
         Some(inspection) => {
             let expected_failure = if recorded.is_some() { failure } else { None };
             inspection.survey(runner, executed, views.extras(), expected_failure)
@@ -168,11 +168,12 @@ fn show(
         None => runner.run_case(executed, views.extras()),
     };
     let mut trace = trace.unwrap_or_default();
+    let is_repeatable = runner.check_determinism(case, &mut outcome);
 
     // Stop if the run differs from the recorded one for no good reason. Its trace helps to find the cause.
     let must_stop = match failure {
-        Some(failure) => departs(app, runner, case, failure, &outcome),
-        None => false,
+        Some(failure) if is_repeatable => departs(app, runner, case, failure, &outcome),
+        _ => false,
     };
     if must_stop {
         views.write_trace(&trace, &path)?;
@@ -183,7 +184,9 @@ fn show(
 
     // Choose the violation of the story, starting from the recorded one, and mark where planted bugs have acted.
     let summary = runner.sum_up_one(case, &outcome);
-    if let Some(failure) = failure {
+    if !is_repeatable {
+        trace.details.lead = Some(protocols::run::DETERMINISTIC.to_owned());
+    } else if let Some(failure) = failure {
         trace.details.lead = Some(failure.verdict.property.clone());
     }
     story::choose_lead(&outcome, &mut trace, &summary);

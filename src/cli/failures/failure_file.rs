@@ -9,7 +9,7 @@ use crate::cli::select::scenario_files::{self, Source};
 use crate::cli::select::{overrides, protocol_names};
 use crate::storage;
 use scenarios::failure::{Failure, LARGEST};
-use scenarios::format::Scenario;
+use scenarios::format::{Scenario, other_name};
 use scenarios::near;
 use scenarios::run::{Case, Runner};
 use sim_core::Time;
@@ -101,7 +101,11 @@ impl FailureFile {
     }
 
     /// Reads the scenario in a failure.
-    pub fn of(app: &App, path: PathBuf, failure: Failure) -> Result<FailureFile, Error> {
+    pub fn of(app: &App, path: PathBuf, mut failure: Failure) -> Result<FailureFile, Error> {
+        if let Some(entry) = other_name::own_protocol_for(&failure.protocol, &app.catalogue) {
+            failure.rename_protocol(entry.name());
+        }
+
         let text = failure.scenario.as_bytes();
         let Source { name, mut scenario, .. } =
             scenario_files::read(app.catalogue, &failure.name, text)?;

@@ -7,19 +7,17 @@ use crate::cli::output::overwrite_guard::is_stream;
 use crate::cli::output::{invocation, origin, page_events, terminal};
 use crate::cli::runs::user_programs;
 use crate::cli::select::overrides;
-use crate::failures::story::{about_property, is_huge};
+use crate::failures::story::is_huge;
 use reports::export::{self, Shown};
-use reports::page::{self, About};
-use reports::{Colour, Layout, story};
-use scenarios::format;
+use reports::page::Context;
+use reports::{Layout, story};
 use scenarios::run::{Case, Extras, Runner};
-use scenarios::tally;
-use sim_core::judge::Judgement;
-use sim_core::outcome::Outcome;
-use sim_core::summary::{PropertyTally, SeedViolation, Summary};
+use sim_core::summary::Summary;
 use sim_core::trace::Trace;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
+
+pub use crate::failures::page::{One, what_broke};
 
 /// The colours and the width of reports in the terminal.
 pub fn layout(app: &App) -> Layout {
@@ -153,7 +151,7 @@ impl Views {
 
         let violation = what_broke(outcome, trace, reproduce);
         if let Some(path) = &self.report.path {
-            write_whole(&name(path), run.page(app, origin, violation.as_ref()).as_bytes())?;
+            write_whole(&name(path), html(app, run, origin).as_bytes())?;
             page_events::shown(app, run, &name(path));
             let which = match trace.details.is_reduced {
                 true => String::new(),
@@ -197,81 +195,22 @@ impl<'a> Origin<'a> {
     }
 }
 
-/// A run, and where it comes from.
-#[derive(Clone, Copy)]
-pub struct One<'a> {
-    /// The scenario and the protocol.
-    pub runner: &'a Runner<'a>,
-    /// The input of the run.
-    pub case: &'a Case<'a>,
-    /// The result.
-    pub outcome: &'a Outcome,
-    /// That of the command which shows it.
-    pub judgement: &'a Judgement,
-    /// The properties that the command has checked.
-    pub properties: &'a [PropertyTally],
-    /// All steps.
-    pub trace: &'a Trace,
-    /// The command that repeats the run.
-    pub reproduce: &'a str,
-}
+/// Renders the HTML page of a run. Its first line names the algorithm and the search, and sets this run apart from the
+/// other ones.
+fn html(app: &App, run: &One<'_>, from: Origin<'_>) -> String {
+    let algorithm = origin::algorithm(run.runner);
+    let search = from.summary.map(origin::search).unwrap_or_default();
+    let size = origin::size(run.runner, run.case, run.trace, false);
+    let has_others = from.summary.is_some_and(|all| all.seeds.run > 1 && all.seeds.broken > 0);
+    let size = match (from.shrunk, has_others) {
+        (Some(shrunk), true) => format!("this one is {shrunk} {size}"),
+        (Some(shrunk), false) => format!("{shrunk} {size}"),
+        (None, true) => format!("this one has {size}"),
+        (None, false) => size,
+    };
 
-impl One<'_> {
-    /// Renders the HTML page of this run.
-    fn page(&self, app: &App, from: Origin<'_>, violation: Option<&SeedViolation>) -> String {
-        // The page quotes the scenario, and the story of the violation.
-        let settings = format::write(&self.case.scenario, &app.catalogue, &[]);
-        let settings: Vec<String> =
-            settings.unwrap_or_else(|why| why).lines().map(str::to_owned).collect();
-        let One { runner, case, outcome, trace, reproduce, judgement, properties } = *self;
-        let mut story = String::new();
-        if let Some(violation) = violation {
-            let about = about_property(runner, &violation.property);
-            story = story::story(violation, about, trace, Colour::Never);
-        }
-
-        let about = About {
-            scenario: &runner.name,
-            title: &runner.scenario.title,
-            protocol: runner.entry().name(),
-            planted: &runner.bugs(),
-            clients: case.scenario.clients.count.min(outcome.clients),
-            heal: case.plan.heal,
-            reproduce,
-            settings: &settings,
-            story: &story,
-            property: &|property| about_property(runner, property).to_owned(),
-        };
-
-        // Show a missed limit only if the command has judged it.
-        let mut outcome = outcome.clone();
-        runner.add_missed_limits(&mut outcome);
-        outcome.findings.retain(|finding| {
-            self.outcome.findings.contains(finding)
-                || judgement.claims.iter().any(|claim| claim.name == finding.property)
-        });
-
-        // The first line names the algorithm and the search, and sets this run apart from the other ones.
-        let algorithm = origin::algorithm(runner);
-        let search = from.summary.map(origin::search).unwrap_or_default();
-        let size = origin::size(runner, case, trace, false);
-        let has_others = from.summary.is_some_and(|all| all.seeds.run > 1 && all.seeds.broken > 0);
-        let size = match (from.shrunk, has_others) {
-            (Some(shrunk), true) => format!("this one is {shrunk} {size}"),
-            (Some(shrunk), false) => format!("{shrunk} {size}"),
-            (None, true) => format!("this one has {size}"),
-            (None, false) => size,
-        };
-
-        let context = page::Context::new(&size, properties).with_origin(&algorithm, &search);
-        page::in_context(&about, &outcome, trace, judgement, &context)
-    }
-}
-
-/// The violation with which each output of a run starts. None when nothing failed.
-pub fn what_broke(outcome: &Outcome, trace: &Trace, reproduce: &str) -> Option<SeedViolation> {
-    let first = story::lead(outcome, trace)?;
-    Some(SeedViolation { replay: reproduce.to_owned(), ..tally::breach(outcome, first) })
+    let context = Context::new(&size, run.properties).with_origin(&algorithm, &search);
+    run.page(&app.catalogue, &context)
 }
 
 /// The command that repeats the run of a seed.

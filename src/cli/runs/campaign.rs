@@ -122,7 +122,7 @@ fn swarm_readers(entry: &dyn protocols::Entry) -> &'static str {
     let load = entry.load_schema(&mut generator.into_generator()).to_value();
     let has = |keys: [&str; 2]| keys.iter().all(|key| load["properties"].get(key).is_some());
     match entry.loads().first().copied() {
-        Some("kv") if has(["keys", "gets"]) => {
+        Some("kv" | "register") if has(["keys", "gets"]) => {
             "clients = [{}, {}, {}, { count = 8, keys = 1, gets = 30 }]\n"
         }
         Some("decisions") if has(["rivals", "reads"]) => {

@@ -295,6 +295,12 @@ fn variant_of(catalogue: Catalogue, file: &str, variant: &str) -> Result<Source,
 pub fn read(catalogue: Catalogue, name: &str, bytes: &[u8]) -> Result<Source, Error> {
     let shown = if name == files::STANDARD { "standard input" } else { name };
     let text = format::text_of(bytes).into_owned();
+
+    // A test may have stored this scenario, with its own name for the protocol.
+    let renamed = format::other_name::shrunk_for(&text, &catalogue);
+    let bytes = renamed.as_ref().map_or(bytes, String::as_bytes);
+    let text = renamed.clone().unwrap_or(text);
+
     let scenario = format::read(bytes, shown, &catalogue).map_err(|problems| {
         match live::editor::protocol_of(&text).as_deref() {
             Some("program" | "server") if !cfg!(feature = "programs") => Error::Message(format!(

@@ -2,7 +2,7 @@
 
 use super::table;
 use crate::compared::row;
-use crate::room::Room;
+use crate::sandbox::Room;
 use splitbrain::sim_core::Rng;
 
 /// The protocols whose clients have a load.

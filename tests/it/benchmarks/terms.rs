@@ -2,7 +2,7 @@
 
 use super::{assert_near, table};
 use crate::compared::{compare, overview, row, texts};
-use crate::room::Room;
+use crate::sandbox::Room;
 
 const SITES: &str = "protocol = 'raft'\nnodes = 3\nduration = '8s'\ncosts.sync = '1us'
 network.sites = ['a', 'b', 'c']

@@ -1,7 +1,7 @@
 //! What the verdict of a search says, and what its stories show.
 
 use crate::conclusions::{has, says};
-use crate::room::Room;
+use crate::sandbox::Room;
 
 #[test]
 fn expectations_count_as_in_a_run() {

@@ -1,7 +1,7 @@
 //! Each excuse where it applies and where it must not, and each way in which a claim stays open.
 
 use super::{run_all, runners};
-use crate::room::Room;
+use crate::sandbox::Room;
 use splitbrain::scenarios::format;
 use splitbrain::scenarios::run::Runner;
 use splitbrain::sim_core::judge::Excuse;

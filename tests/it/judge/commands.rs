@@ -1,7 +1,7 @@
 //! All commands say the same about the same seeds. Only a process has an exit code, so this law starts the program.
 
 use super::{demand, for_all, generate, read};
-use crate::room::Room;
+use crate::sandbox::Room;
 use base64::Engine as _;
 use serde_json::Value;
 use std::io::Read;

@@ -2,7 +2,7 @@
 
 use super::generate::{self, Code, Faults};
 use super::{demand, for_all, run};
-use crate::room::Room;
+use crate::sandbox::Room;
 use serde_json::{Value, json};
 use splitbrain::reports::junit;
 use splitbrain::sim_core::outcome::Verdict;

@@ -1,6 +1,6 @@
 //! A percentile or a mean that decides a verdict is exact, or its limit stays open.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 use serde_json::Value;
 
 /// Nearly each request takes exactly 20 ms.

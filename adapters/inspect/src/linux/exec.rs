@@ -11,27 +11,60 @@ const MOST_OUTPUT: usize = 16 << 20;
 
 const SHELL: &str = "/bin/sh";
 
-struct Copy {
+/// The exit code of a program that does not exist, as in a shell.
+const NOT_FOUND: i32 = 127;
+
+/// A copy of a node, in which a command can do no harm.
+struct Sandbox {
     machine: Machine,
     disk: FileSystem,
     clocks: Clocks,
+    /// Whether the node was up. If not, this is a spare machine with its disk.
+    is_up: bool,
+}
+
+/// What a command has written, and how it has ended.
+struct Finished {
+    output: String,
+    ending: Ending,
+}
+
+enum Ending {
+    Exited(i32),
+    Crashed(String),
+    SandboxEnded,
+    TooMuchOutput,
+    TimedOut,
 }
 
 /// Runs a command on a copy of a node, and returns its output between a heading and its result.
 pub fn run(scene: &dyn Scene, node: NodeId, at: Time, command: &str) -> Result<String, String> {
-    let (mut copy, is_up) = Copy::of(scene, node, at)?;
+    let mut sandbox = Sandbox::of(scene, node, at)?;
+    let state = if sandbox.is_up { "" } else { " (it is down: the copy has only its disk)" };
     // Turn off the unusual behaviour that the kernel may choose, because the command is not under test.
-    copy.machine.choose(&[]);
+    sandbox.machine.choose(&[]);
 
-    // Run the command in a shell. If the image has none, split the command into words, and run it directly.
-    let mut start =
-        |words: &[String]| scene.spawn(node, &mut copy.machine, words).map(|job| copy.finish(job));
-    let (mut output, mut result) = start(&[SHELL, "-c", command].map(String::from))?;
-    if output.starts_with(&format!("error: the image has no program {SHELL:?}")) {
-        (output, result) = start(&Vec::from_iter(command.split_whitespace().map(String::from)))?;
+    let mut execute = |words: &[&str]| {
+        let words = Vec::from_iter(words.iter().map(|word| (*word).to_owned()));
+        scene.spawn(node, &mut sandbox.machine, &words).map(|job| sandbox.finish(job))
+    };
+
+    // Run the command in a shell. If even an empty command is not found, the image has no shell. Then split the command
+    // into words, and run it directly.
+    let is_not_found = |finished: &Finished| matches!(finished.ending, Ending::Exited(NOT_FOUND));
+    let mut finished = execute(&[SHELL, "-c", command])?;
+    if is_not_found(&finished) && is_not_found(&execute(&[SHELL, "-c", ":"])?) {
+        finished = execute(&Vec::from_iter(command.split_whitespace()))?;
     }
 
-    let state = if is_up { "" } else { " (it is down: the copy has only its disk)" };
+    let Finished { output, ending } = finished;
+    let result = match ending {
+        Ending::Exited(code) => format!("exited with code {code}"),
+        Ending::Crashed(why) => format!("ended, because {why}"),
+        Ending::SandboxEnded => "ended with the copy, which has exited or reached a limit".into(),
+        Ending::TooMuchOutput => format!("wrote more than {} MiB", MOST_OUTPUT >> 20),
+        Ending::TimedOut => format!("did not end within {LONGEST}. The copy reaches no other node"),
+    };
     let end = if output.is_empty() || output.ends_with('\n') { "" } else { "\n" };
     Ok(format!("--- {node} at {}{state}\n{output}{end}--- the command {result}\n", at.short()))
 }
@@ -42,9 +75,9 @@ fn printable(output: &[u8]) -> String {
     String::from_utf8_lossy(output).replace("\r\n", "\n").replace(is_hidden, "\u{fffd}")
 }
 
-impl Copy {
-    /// Copies a node as it is at this time. Also returns whether it is up. If not, a spare machine gets its disk.
-    fn of(scene: &dyn Scene, node: NodeId, at: Time) -> Result<(Copy, bool), String> {
+impl Sandbox {
+    /// Copies a node as it is at this time.
+    fn of(scene: &dyn Scene, node: NodeId, at: Time) -> Result<Sandbox, String> {
         let mut disk = scene.disk(node).cloned().unwrap_or_default();
         let Time(now) = scene.clock(node, at);
 
@@ -71,9 +104,9 @@ impl Copy {
             }
         };
 
-        let mut copy = Copy { machine, disk, clocks };
-        copy.wait_until(now);
-        Ok((copy, is_up))
+        let mut sandbox = Sandbox { machine, disk, clocks, is_up };
+        sandbox.wait_until(now);
+        Ok(sandbox)
     }
 
     fn wait_until(&mut self, time: u64) {
@@ -81,24 +114,20 @@ impl Copy {
         self.clocks = Clocks { now: self.clocks.now + waited, wall: self.clocks.wall + waited };
     }
 
-    /// Runs the copy until a job ends or reaches a limit. Returns its output, and the rest of a sentence about its end.
-    fn finish(&mut self, job: Job) -> (String, String) {
+    /// Runs the copy until a job ends or reaches a limit.
+    fn finish(&mut self, job: Job) -> Finished {
         let mut output = Vec::new();
         let deadline = self.clocks.now + LONGEST.0;
-        let result = loop {
+        let ending = loop {
             // Give the copy a turn, and stop if the job has ended.
             let mut turn = self.machine.turn(self.clocks, &mut self.disk);
             output.append(turn.logs.entry(job).or_default());
             let exit = turn.exits.iter().find(|(exited, _)| *exited == job);
             match exit.map(|(_, end)| end) {
-                Some(End::Exited(code)) => break format!("exited with code {code}"),
-                Some(End::Crashed(why)) => break format!("ended, because {why}"),
-                _ if turn.end.is_some() => {
-                    break "ended with the copy, which has exited or reached a limit".into();
-                }
-                _ if output.len() > MOST_OUTPUT => {
-                    break format!("wrote more than {} MiB", MOST_OUTPUT >> 20);
-                }
+                Some(End::Exited(code)) => break Ending::Exited(i32::from(*code)),
+                Some(End::Crashed(why)) => break Ending::Crashed(why.to_string()),
+                _ if turn.end.is_some() => break Ending::SandboxEnded,
+                _ if output.len() > MOST_OUTPUT => break Ending::TooMuchOutput,
                 _ => {}
             }
 
@@ -114,9 +143,9 @@ impl Copy {
             // Otherwise let the time pass until it wakes up.
             match turn.wake {
                 Some(time) if time < deadline => self.wait_until(time),
-                _ => break format!("did not end within {LONGEST}. The copy reaches no other node"),
+                _ => break Ending::TimedOut,
             }
         };
-        (printable(&output), result)
+        Finished { output: printable(&output), ending }
     }
 }

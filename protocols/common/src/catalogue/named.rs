@@ -203,6 +203,12 @@ where
     fn is_shipped(&self) -> bool {
         SHIPPED && !is_foreign::<P>()
     }
+    fn type_name(&self) -> &'static str {
+        std::any::type_name::<P>()
+    }
+    fn has_progress_condition(&self) -> bool {
+        with_default::<P, _>(|description| description.can_make_progress.is_some())
+    }
     fn about(&self) -> &'static str {
         self.form.as_ref().map_or_else(P::about, |form| form.about)
     }
@@ -379,7 +385,10 @@ where
         })
     }
     fn loads(&self) -> Vec<&'static str> {
-        ClientOf::<P>::loads().into_iter().map(|(name, _)| name).collect()
+        match &fixed::<P>().loads {
+            Some(declared) => declared.clone(),
+            None => ClientOf::<P>::loads().into_iter().map(|(name, _)| name).collect(),
+        }
     }
     fn default_options(&self) -> Options {
         Arc::new(self.first_values())

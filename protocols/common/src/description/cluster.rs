@@ -40,6 +40,9 @@ impl<'a, P: Protocol> Description<'a, P> {
 
     /// Whether the cluster can make progress with the correct nodes that are up. If not, liveness is not judged. A node
     /// that was ever Byzantine does not count. Default: a majority of the [members](Self::members) is up.
+    ///
+    /// In three of four seeds, random faults leave out a crash after which this would be false even when the crashed
+    /// nodes have restarted.
     pub fn can_make_progress(mut self, can: fn(&Nodes<P>) -> bool) -> Self {
         self.can_make_progress = Some(can);
         self

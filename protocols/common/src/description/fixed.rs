@@ -34,6 +34,9 @@ pub(crate) struct Fixed {
     pub added_kinds: &'static [&'static str],
     pub decides_in_order: bool,
     pub stores_any_key: bool,
+    /// The workloads that the protocol serves. None: all of its service.
+    pub loads: Option<Vec<&'static str>>,
+    pub are_writes_sent_once: bool,
     pub bugs: Vec<BugAbout>,
     pub adapter: Adapter,
     /// The older hook, which knows properties by their names.
@@ -57,6 +60,8 @@ impl Fixed {
             added_kinds: &[],
             decides_in_order: true,
             stores_any_key: false,
+            loads: None,
+            are_writes_sent_once: false,
             bugs: Vec::new(),
             adapter: Adapter::default(),
             causes_by_name: |_| &[],

@@ -1,6 +1,7 @@
-//! Runs a failure of foreign code again before it is reported. Such code can read what the seed does not decide.
+//! Runs a failure of a user's code again before it is reported. Such code can read what the seed does not decide.
 
 use super::{DETERMINISTIC, Job, RunOutput};
+use crate::catalogue::Entry;
 use crate::description::{Adapter, Recorded};
 use sim_core::Time;
 use sim_core::drive::replay::departure;
@@ -64,8 +65,64 @@ pub(crate) fn confirmed(
     }
 
     // Report that the runs differ. A third run helps to find the first step at which they do.
-    let (place, at, step) = difference(&output.outcome, &second, &run_again());
-    let finding = Finding {
+    let finding = not_deterministic(&output.outcome, &second, &run_again(), causes);
+    output.outcome.findings.insert(0, finding);
+    output
+}
+
+/// Runs the job of a `Process` again, up to this many times. If a run differs from the one with this outcome, fails the
+/// property `deterministic` in it, and returns false.
+pub fn repeat(
+    entry: &dyn Entry,
+    job: &Job<'_>,
+    outcome: &mut Outcome,
+    times: u64,
+    go_on: &dyn Fn(Time) -> bool,
+) -> bool {
+    const CAUSES: &str = "The usual causes are iteration over a `HashMap` or `HashSet` (use `BTreeMap` or \
+        `BTreeSet`), `std::time` or `rand` (use `ctx.now()` and `ctx.rng()`), and a `static` that outlives a run";
+
+    // A stopped run differs from any other, which proves nothing.
+    let run = |job: &Job<'_>| Some(entry.run_while(job, go_on)).filter(|_| go_on(Time::ZERO));
+    let plain = Job { trace: false, show: false, record: false, ..job.clone() };
+    let mut further_runs = (0..times).map_while(|_| run(&plain));
+    if further_runs.all(|again| again.outcome.digest == outcome.digest) {
+        return true;
+    }
+
+    // Record two different runs step by step, to find the first step at which they differ.
+    let recorded = Job { trace: true, record: true, ..plain.clone() };
+    let second = entry.run(&recorded);
+    let mut third = entry.run(&recorded);
+    for _ in 0..times {
+        if third.outcome.digest != second.outcome.digest {
+            break;
+        }
+        third = entry.run(&recorded);
+    }
+
+    // No replay could show the other violations of this run.
+    let mut finding = not_deterministic(outcome, &second, &third, CAUSES);
+    for other in outcome.findings.iter_mut().filter(|other| other.verdict == Verdict::Broken) {
+        other.verdict = Verdict::NotJudged;
+        other.why = "it failed in a run that cannot be repeated".to_owned();
+    }
+    if third.outcome.digest == second.outcome.digest && second.outcome.digest == outcome.digest {
+        finding.why = format!("two runs of this seed differ, but most are equal. {CAUSES}");
+    }
+    outcome.findings.insert(0, finding);
+    false
+}
+
+/// The violation of `deterministic` by three runs of one seed. `causes` is a sentence.
+fn not_deterministic(
+    first: &Outcome,
+    second: &RunOutput,
+    third: &RunOutput,
+    causes: &str,
+) -> Finding {
+    let (place, at, step) = difference(first, second, third);
+    Finding {
         property: DETERMINISTIC.to_owned(),
         verdict: Verdict::Broken,
         promised: true,
@@ -73,9 +130,7 @@ pub(crate) fn confirmed(
         at,
         step: Some(step),
         beyond: Vec::new(),
-    };
-    output.outcome.findings.insert(0, finding);
-    output
+    }
 }
 
 /// Where the runs first differ: in words, and its time and step. Only the later two have a digest for each step.

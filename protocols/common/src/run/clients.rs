@@ -3,12 +3,13 @@
 use super::Job;
 use super::simulation::{Rules, Simulation};
 use crate::catalogue::additions;
-use crate::description::with_default;
+use crate::description::{Fixed, fixed, with_default};
 use crate::protocol::Protocol;
 use checkers::client::{AnyKey, Backoff};
 use checkers::model::ClientsOf;
 use sim_core::CompactSort;
 use sim_core::judge::{Claim, Source};
+use sim_core::service::WritesSentOnce;
 use sim_core::{Added, Client, ClientSettings, Matching, Service, SettingWarning, Span, Time};
 
 /// Returns the settings of the clients, with the planted bugs, or `None` if there are no clients.
@@ -23,10 +24,8 @@ pub(super) fn settings<P: Protocol>(
 
     // Ask the protocol for the bugs of its service, and add what the clients must know about the cluster.
     let mut load = additions::base::<Load<P>>(&settings.load).clone();
-    let (bugs, stores_any_key) = with_default::<P, _>(|description| {
-        (description.planting.of_service(config), description.fixed.stores_any_key)
-    });
-    add_cluster(added, job, stores_any_key);
+    let bugs = with_default::<P, _>(|description| description.planting.of_service(config));
+    add_cluster(added, job, fixed::<P>());
 
     // Adapt the load to these bugs and to the limits of the servers.
     if let Some(bugs) = bugs {
@@ -49,9 +48,12 @@ pub(super) fn settings<P: Protocol>(
 }
 
 /// Adds what clients know about the cluster.
-fn add_cluster(added: &mut Added, job: &Job<'_>, stores_any_key: bool) {
-    if stores_any_key {
+fn add_cluster(added: &mut Added, job: &Job<'_>, fixed: &Fixed) {
+    if fixed.stores_any_key {
         *added = added.with(AnyKey::default());
+    }
+    if fixed.are_writes_sent_once {
+        *added = added.with(WritesSentOnce::default());
     }
     if let Some(sites) = sim_core::sites::Sites::of(&job.settings.network) {
         *added = added.with(sites);

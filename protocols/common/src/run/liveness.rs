@@ -35,6 +35,12 @@ impl Due {
         if !live.can_make_progress {
             let live = live.all.len();
             let nodes = job.settings.nodes;
+            if live == nodes as usize {
+                return Due::None(
+                    "all nodes were up at the end, but `can_make_progress` was false".into(),
+                );
+            }
+
             let has_byzantine = sim.environment().became_liars(Time::NEVER).count() > 0;
             let state = if has_byzantine { "up and not Byzantine" } else { "up" };
             return Due::None(format!("only {live} of {nodes} nodes were {state} at the end"));

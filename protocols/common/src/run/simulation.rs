@@ -13,7 +13,7 @@ use checkers::model::{ClientsOf, HistoryVerdict, Model, TimedViolation};
 use sim_core::drive::order::Order;
 use sim_core::drive::timed::{self, Stopped};
 use sim_core::environment::Environment;
-use sim_core::fault::FaultKind;
+use sim_core::fault::{FaultId, FaultKind};
 use sim_core::foreign::{describes_later, is_foreign};
 use sim_core::history::{History, Operation};
 use sim_core::measure::OwnMeasure;
@@ -76,6 +76,8 @@ pub(super) trait Simulation {
     fn catch_up_time(&self, slots: u64) -> Span;
     fn drift_bound(&self, property: &str) -> Option<u32>;
     fn start(&mut self);
+    fn skip_fatal_crashes(&mut self, first_fault: u32);
+    fn skipped_crashes(&self) -> Vec<FaultId>;
     fn follow(&mut self, order: &Order) -> bool;
     fn ask_again(&mut self, order: &Order, round: Option<u32>) -> Option<u32>;
     /// Runs until this time, for at most `limit` events.
@@ -256,6 +258,16 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         self.world.start(&mut self.observers);
         let voters = (self.observers.voters)(self.world.nodes());
         self.observers.general.voters.see(Time::ZERO, voters);
+    }
+
+    fn skip_fatal_crashes(&mut self, first_fault: u32) {
+        if let Some(can_make_progress) = self.description.can_make_progress {
+            self.world.skip_fatal_crashes(first_fault, can_make_progress);
+        }
+    }
+
+    fn skipped_crashes(&self) -> Vec<FaultId> {
+        self.world.skipped_crashes().to_vec()
     }
 
     fn follow(&mut self, order: &Order) -> bool {

@@ -7,6 +7,15 @@ use super::message::{Candidacy, Message, Timer};
 use super::{Raft, Role, words};
 use sim_core::{Context, Fact, NodeId, NodeSet, Service, Span, narrate};
 
+/// Why a server starts an election.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Trigger {
+    /// It has not heard from a leader.
+    Timeout,
+    /// The leader has asked it to take over, so voters need not stay with that leader.
+    Transfer,
+}
+
 impl<S: Service> Raft<S> {
     /// The timer that starts an election, and how long to wait for its result. There is none with leases, which rely on
     /// followers that do not time out early. The wait allows for two attempts, because voters can ignore the first one.
@@ -36,7 +45,7 @@ impl<S: Service> Raft<S> {
         let skips_pre_vote = !self.config.pre_vote
             || self.role == Role::PreCandidate && self.bugs.on(Bug::PrevoteGivenUp);
         if skips_pre_vote {
-            return self.campaign(false, ctx);
+            return self.campaign(Trigger::Timeout, ctx);
         }
 
         // With Pre-Vote, the server first asks whether it could win. It keeps its term, so a server that is cut off
@@ -48,7 +57,7 @@ impl<S: Service> Raft<S> {
 
         // A single voter has no other server to ask.
         if self.is_quorum(self.votes) {
-            return self.campaign(false, ctx);
+            return self.campaign(Trigger::Timeout, ctx);
         }
 
         narrate!(ctx, Routine, "asks whether it could win term {}", self.term + 1);
@@ -72,7 +81,7 @@ impl<S: Service> Raft<S> {
 
     /// Starts an election in the next term. The server gives itself its vote, restarts its timer and asks the other
     /// voters for theirs (Fig. 2).
-    pub(super) fn campaign(&mut self, transfer: bool, ctx: &mut Context<Self>) {
+    pub(super) fn campaign(&mut self, trigger: Trigger, ctx: &mut Context<Self>) {
         self.term += 1;
         self.voted_for = Some(self.id);
         self.role = Role::Candidate;
@@ -91,7 +100,7 @@ impl<S: Service> Raft<S> {
             return ctx.send(self.id, Message::Vote { term, granted });
         }
 
-        let candidacy = self.candidacy(self.term, transfer);
+        let candidacy = self.candidacy(self.term, trigger == Trigger::Transfer);
         self.ask_voters(Message::RequestVote(candidacy), ctx);
     }
 
@@ -164,7 +173,7 @@ impl<S: Service> Raft<S> {
 
         self.votes.insert(from);
         if self.is_quorum(self.votes) {
-            self.campaign(false, ctx);
+            self.campaign(Trigger::Timeout, ctx);
         }
     }
 

@@ -84,7 +84,7 @@ impl<S: Service> Raft<S> {
     /// Starts an election at once, without a Pre-Vote.
     pub(super) fn on_timeout_now(&mut self, term: Term, ctx: &mut Context<Self>) {
         if self.role != Role::Leader && term == self.term && self.may_campaign() {
-            self.campaign(true, ctx);
+            self.campaign(super::election::Trigger::Transfer, ctx);
         }
     }
 

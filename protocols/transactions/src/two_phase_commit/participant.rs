@@ -32,6 +32,11 @@ pub(super) struct Branch {
 }
 
 impl Branch {
+    /// Whether the participant has voted yes, and so must wait for the decision.
+    fn is_in_doubt(&self) -> bool {
+        matches!(self.stage, Stage::Prepared { .. })
+    }
+
     fn timer(&self) -> Timer {
         match self.stage {
             Stage::Waiting => Timer::Lock,
@@ -151,7 +156,7 @@ impl Participant {
         self.floor = floor;
 
         let passed = self.branches.range(..floor);
-        let unprepared = passed.filter(|(_, branch)| branch.timer() != Timer::Doubt);
+        let unprepared = passed.filter(|(_, branch)| !branch.is_in_doubt());
         let unprepared: Vec<Tx> = unprepared.map(|(tx, _)| *tx).collect();
         let frees = !unprepared.is_empty();
         unprepared.into_iter().for_each(|tx| self.refuse(tx, ctx));
@@ -202,9 +207,7 @@ impl Participant {
             let mut changed = false;
             for tx in self.locks.waiting() {
                 let branches = &self.branches;
-                let in_doubt = |holder: Tx| {
-                    branches.get(&holder).is_some_and(|branch| branch.timer() == Timer::Doubt)
-                };
+                let in_doubt = |holder: Tx| branches.get(&holder).is_some_and(Branch::is_in_doubt);
                 let verdict = self.locks.judge(tx, rule, in_doubt);
                 changed |= verdict != Verdict::Waits;
                 match verdict {
@@ -292,8 +295,7 @@ impl Participant {
     }
 
     fn on_rollback(&mut self, tx: Tx, ctx: &mut Ctx) {
-        let is_prepared =
-            self.branches.get(&tx).is_some_and(|branch| branch.timer() == Timer::Doubt);
+        let is_prepared = self.branches.get(&tx).is_some_and(Branch::is_in_doubt);
         if !is_prepared && tx >= self.floor {
             self.refuse(tx, ctx);
             self.grant(ctx);
@@ -408,7 +410,7 @@ impl Participant {
 
     /// Handles a decision of the coordinator, which may also be the answer to an inquiry.
     fn on_decision(&mut self, tx: Tx, commits: bool, ctx: &mut Ctx) {
-        if self.branches.get(&tx).is_some_and(|branch| branch.timer() == Timer::Doubt) {
+        if self.branches.get(&tx).is_some_and(Branch::is_in_doubt) {
             self.conclude(tx, commits, ctx);
         } else if !commits && tx >= self.floor {
             // This participant has not voted yes, and must never do so now.
@@ -460,7 +462,7 @@ impl Participant {
 
     /// The transactions that are in doubt here.
     pub fn in_doubt(&self) -> impl Iterator<Item = Tx> + '_ {
-        let doubts = self.branches.iter().filter(|(_, branch)| branch.timer() == Timer::Doubt);
+        let doubts = self.branches.iter().filter(|(_, branch)| branch.is_in_doubt());
         doubts.map(|(tx, _)| *tx)
     }
 

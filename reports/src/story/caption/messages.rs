@@ -5,7 +5,7 @@ use crate::steps::acts::{ANSWER, Delivery, REQUEST};
 use crate::steps::phrases::{self, content, id_of, is_narrated};
 use crate::steps::sentences::{in_brackets, names};
 use crate::story::arrows::{self, Fate, Level, is_received_by_row};
-use crate::story::causal_past::{Part, Row};
+use crate::story::causal_past::{Part, Row, repeated_write};
 use crate::words::brief;
 use results::fault::Trouble;
 use results::trace::{TraceCause, TraceEffect};
@@ -45,6 +45,11 @@ impl Captions<'_> {
                     "gets {whose} {how}{kind}{}",
                     in_brackets(if is_wanted { &content } else { "" })
                 )
+            }
+            TraceCause::Request { text, .. }
+                if repeated_write(trace, row, self.rows[..index].iter()).is_some() =>
+            {
+                format!("gets a second copy of request {}", phrases::request(trace, text))
             }
             TraceCause::Request { text, .. } if self.has_described(text, index) => {
                 format!("gets {how}request {}", id_of(text))

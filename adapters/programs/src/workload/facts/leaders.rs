@@ -337,7 +337,9 @@ impl Shard {
             return Some(format!("{last} led the last term, and has stopped"));
         }
 
-        // If no node ever says that it follows, a later epoch ends an earlier one, so two nodes may seem to lead.
+        // Two nodes may seem to lead if an old leader never says that it has stepped down, because only the later epoch
+        // ends its leadership. That is no excuse if some node has said that it follows (`has_followers`), if the
+        // patterns have only such lines (`OnlyFollowers`), or if no epochs show which leader is the later one.
         let lacks_epochs = self.epochs.0.is_empty() && election == Election::Complete;
         let must_step_down =
             self.has_followers || election == Election::OnlyFollowers || lacks_epochs;

@@ -1,7 +1,7 @@
 //! The first lines of a report have what a reader needs most: the table of a comparison, and the headline of a run.
 
 use crate::compared::{compare, overview, row};
-use crate::room::Room;
+use crate::sandbox::Room;
 use crate::verdicts::flat;
 use serde_json::Value;
 

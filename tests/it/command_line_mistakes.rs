@@ -1,6 +1,6 @@
 //! Obvious slips: the command accepts them if only one meaning is possible, or shows the correct command line.
 
-use crate::room::{Room, SMALL, SPLITBRAIN, Said};
+use crate::sandbox::{Room, SMALL, SPLITBRAIN, Said};
 use std::io::Write as _;
 use std::path::Path;
 use std::process::{Command, Stdio};

@@ -1,6 +1,6 @@
 //! The tree of ZooKeeper: what the scenarios show.
 
-use crate::room::Room;
+use crate::sandbox::Room;
 
 #[test]
 fn only_the_naive_lock_wakes_the_herd() {

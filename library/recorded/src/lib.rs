@@ -1,7 +1,7 @@
 //! Record what the clients of a real system see, and check that history.
 //!
 //! ```
-//! # use splitbrain_lib as splitbrain;
+//! # mod splitbrain { pub use ::recorded::{self, Recorder, check}; }
 //! use splitbrain::Recorder;
 //! use std::sync::atomic::{AtomicI64, Ordering::SeqCst};
 //!

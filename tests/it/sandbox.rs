@@ -1,4 +1,4 @@
-//! Runs the program in a temporary directory of its own.
+//! Runs the program in a temporary directory of its own, a `Room`.
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // tests may look at the real clock
 

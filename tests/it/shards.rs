@@ -1,7 +1,7 @@
 //! `fuzz --shard` and `merge`: the shares of a search give the result of one machine, and hide nothing.
 
 use crate::fuzz::{BUGGY, REGRESSION, SWARM, contents, with_swarm};
-use crate::room::Room;
+use crate::sandbox::Room;
 use serde_json::Value;
 
 fn share(room: &Room, file: &str) -> Value {
@@ -73,7 +73,7 @@ fn a_share_that_a_signal_ended_says_so_and_its_merge_does_not_pass() {
     let room = with_swarm();
     let words = "fuzz swarm.toml --bug ack-client-before-commit --max-time 1h --json s.json";
     let mut child = crate::fuzz::that_has_found(&room, words, Stdio::null());
-    crate::room::signal(&child, "TERM");
+    crate::sandbox::signal(&child, "TERM");
     child.wait().expect("over");
     // `splitbrain-slurm` looks for this text.
     assert!(room.read("s.json").contains("\"interrupted\":true"));
@@ -99,7 +99,7 @@ fn the_second_scenario_does_not_wait_for_500_runs_of_the_first() {
     );
     let words = "fuzz slow.toml broken.toml --max-time 1h --format json";
     let mut child = crate::fuzz::that_has_found(&room, words, std::process::Stdio::piped());
-    crate::room::signal(&child, "TERM");
+    crate::sandbox::signal(&child, "TERM");
     let out = std::io::read_to_string(child.stdout.take().expect("a pipe")).expect("text");
     child.wait().expect("over");
     let slow: Value = serde_json::from_str(out.lines().next().expect("a line")).expect("JSON");

@@ -1,0 +1,184 @@
+//! What a failed test prints and stores: the counterexample, the shrunk scenario, the HTML report and the replay command.
+
+#![allow(clippy::disallowed_methods)] // the environment sets the number of nearby runs
+
+use super::known::number;
+use super::places::Places;
+use crate::failures::file::write_whole;
+use crate::failures::page::One;
+use crate::failures::{FailureStore, Find, breach_of, story, write_alone};
+use protocols::Catalogue;
+use protocols::run::DETERMINISTIC;
+use reports::page::Context;
+use scenarios::failure::{Broke, Failure};
+use scenarios::run::{Extras, Runner};
+use scenarios::shrink::{Task, shrink};
+use scenarios::{format, nearby};
+use sim_core::Time;
+use std::path::Path;
+use std::sync::atomic::AtomicBool;
+
+/// Writes the reports of one test. It has no type parameter, so a user's crate need not compile it.
+#[derive(Clone, Copy)]
+pub(super) struct Reporter<'a> {
+    pub catalogue: Catalogue,
+    pub places: &'a Places,
+}
+
+impl Reporter<'_> {
+    /// The report of the first failure of a search: its story, the small scenario that it is shrunk to, and the next
+    /// steps. None if no run has failed.
+    pub fn search(self, store: &FailureStore<'_>) -> Option<String> {
+        let Find { seed, failure } = first_run(store).into_iter().next()?;
+        let Broke { property, why, .. } = &failure.verdict;
+
+        // If shrinking works, the story and the next steps are those of the shrunk run.
+        let shrunk = self.shrunk_scenario(store.runner, &failure).ok();
+        let Some((text, (story, next_steps))) = shrunk
+            .and_then(|text| Some((text.clone(), self.shrunk_run(store.runner, &failure, &text)?)))
+        else {
+            return self.as_found(store);
+        };
+        let mut report = format!(
+            "{property} failed in seed {seed}: {why}\n{}\n{story}\n\
+             The failure was shrunk to this scenario:\n\n{text}\n",
+            later_failures(store)
+        );
+
+        let regression = self.places.regressions.join(format!("{}.toml", failure.file_stem()));
+        if self.places.keeps && write_whole(&regression, text.as_bytes()).is_ok() {
+            report += &format!("Commit this regression test: {}\n", regression.display());
+        }
+        Some(report + &next_steps)
+    }
+
+    /// The report of the first failure of a store, without shrinking.
+    pub fn as_found(self, store: &FailureStore<'_>) -> Option<String> {
+        let failure = first_run(store).into_iter().next()?.failure;
+        let file = self.places.failures.join(format!("{}.json", failure.file_stem()));
+        Some(stories(store)? + &self.next_steps(store.runner, &failure, &file))
+    }
+
+    /// Writes the HTML report beside the file of a failure. Returns the lines that name it and the replay command.
+    pub fn next_steps(self, runner: &Runner<'_>, failure: &Failure, file: &Path) -> String {
+        let replay = self.places.replay_command(file);
+        let path = file.with_extension("html");
+        let page = self.page(runner, failure, &replay);
+        match page.filter(|page| write_whole(&path, page.as_bytes()).is_ok()) {
+            Some(_) => format!("\nHTML report:  {}\nReplay it:  {replay}\n", path.display()),
+            None => format!("\nReplay it:  {replay}\n"),
+        }
+    }
+
+    /// Runs a failure again, and renders its page. None if the run is too large, or does not have the violation.
+    fn page(self, runner: &Runner<'_>, failure: &Failure, replay: &str) -> Option<String> {
+        let case = failure.case(runner);
+        if story::is_huge(&case) {
+            return None;
+        }
+        let show = story::shows_states(runner, failure.steps);
+        let ran = runner.run_case(&case, Extras { trace: true, show, ..Extras::default() });
+        let (mut outcome, mut trace) = (ran.outcome, ran.trace?);
+
+        let property = &failure.verdict.property;
+        if property == DETERMINISTIC {
+            runner.check_determinism(&case, &mut outcome);
+        }
+        runner.failures(&outcome).iter().find(|finding| finding.property == *property)?;
+
+        trace.details.lead = Some(property.clone());
+        runner.mark_bugs(&case, &outcome, &mut trace);
+        let summary = runner.sum_up_one(&case, &outcome);
+        let run = One {
+            runner,
+            case: &case,
+            outcome: &outcome,
+            judgement: &summary.judgement(),
+            properties: &summary.properties,
+            trace: &trace,
+            reproduce: replay,
+        };
+
+        let size = runner.size(&case, &trace);
+        let context = Context::new(&size, run.properties).with_origin(runner.entry().name(), "");
+        Some(run.page(&self.catalogue, &context))
+    }
+
+    /// Shrinks a failure, and returns the text of the small scenario. The text also records how the runs with similar
+    /// timing behave.
+    fn shrunk_scenario(self, runner: &Runner<'_>, failure: &Failure) -> Result<String, String> {
+        let case = failure.case(runner);
+        let task = Task {
+            catalogue: self.catalogue,
+            course: runner,
+            case: &case,
+            property: &failure.verdict.property,
+            budget: 2_000,
+        };
+        let shrunk = shrink(&task, &AtomicBool::new(false), &|_, _| ())?;
+
+        let mut scenario = shrunk.scenario;
+        scenario.title = format!("{} fails", failure.verdict.property);
+        let steps = shrunk.outcome.steps;
+        let search = nearby::Search::new(self.catalogue, runner, &scenario, task.property, steps);
+        scenario.keys.regression = search.measure(number("SPLITBRAIN_NEARBY")?);
+        format::write(&scenario, &self.catalogue, std::slice::from_ref(&failure.verdict.why))
+    }
+
+    /// Runs a shrunk scenario, and stores its failure. Returns its story, and the next steps.
+    fn shrunk_run(
+        self,
+        original: &Runner<'_>,
+        first: &Failure,
+        text: &str,
+    ) -> Option<(String, String)> {
+        let scenario = format::read(text.as_bytes(), &first.name, &self.catalogue).ok()?;
+        let subject = &scenario.subjects[0];
+        let runner =
+            Runner::new(self.catalogue, &first.name, &scenario, subject, &original.planted).ok()?;
+
+        // Run it, and find the same property among its failures.
+        let case = runner.case(scenario.own_seeds().start);
+        let outcome = runner.run_case(&case, Extras::default()).outcome;
+        let failures = runner.failures(&outcome);
+        let finding = failures.iter().find(|finding| finding.property == first.verdict.property)?;
+
+        let mut failure = Failure::of(&runner, &case, text, &outcome, finding);
+        let folder = self.places.failures.join("reduced");
+        let file = write_alone(&mut failure, &folder, "splitbrain").ok()?;
+        let violation = breach_of(&failure, case.seed);
+        let story = story::for_file(&runner, &violation, &story::trace(&runner, &failure));
+        Some((story, self.next_steps(&runner, &failure, &file)))
+    }
+}
+
+/// The failures of one run, the earliest first. It is the run with the lowest seed, unless one was not deterministic.
+fn first_run(store: &FailureStore<'_>) -> Vec<Find> {
+    let mut finds = Vec::from_iter(store.all().into_values());
+    let is_deterministic = |find: &Find| find.failure.verdict.property != DETERMINISTIC;
+    let first = finds.iter().min_by_key(|find| (is_deterministic(find), find.seed));
+    let seed = first.map(|find| find.seed);
+
+    finds.retain(|find| Some(find.seed) == seed);
+    finds.sort_by_key(|find| {
+        let Broke { at, step, .. } = find.failure.verdict;
+        (is_deterministic(find), at.unwrap_or(Time::NEVER), step)
+    });
+    finds
+}
+
+/// The story of the first failure, and what else failed in its run.
+pub(super) fn stories(store: &FailureStore<'_>) -> Option<String> {
+    let first = first_run(store).into_iter().next()?;
+    Some(store.story_of(&breach_of(&first.failure, first.seed), &first) + &later_failures(store))
+}
+
+fn later_failures(store: &FailureStore<'_>) -> String {
+    let mut story = String::new();
+    for verdict in first_run(store).iter().skip(1).map(|find| &find.failure.verdict) {
+        let at = verdict.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
+        story +=
+            &format!("\nLater in the same run, {} failed{at}: {}\n", verdict.property, verdict.why);
+    }
+    story
+}
