@@ -18,9 +18,9 @@ use crate::layout::Layout;
 use crate::steps::debug_text::{message, plain};
 use crate::words::{count, width, wrap};
 use anstyle::Style;
+use results::sorted::VecMap;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{Fact, NodeId, Span, Time};
-use std::collections::BTreeMap;
 use std::fmt::Write;
 
 /// Where the text of a step starts, behind the time, the number and the node.
@@ -174,7 +174,7 @@ pub(crate) fn describe(step: &TraceStep, timers: &[(usize, String, Option<Span>)
     }
 
     // Only the last change of each timer counts.
-    let last: BTreeMap<_, _> = tree(timers.iter().map(|(_, name, length)| (plain(name), length)));
+    let last: VecMap<_, _> = tree(timers.iter().map(|(_, name, length)| (plain(name), length)));
     let cancelled = last.iter().filter(|(_, length)| length.is_none());
     let cancelled = Vec::from_iter(cancelled.map(|(name, _)| name.to_string()));
     if !cancelled.is_empty() {

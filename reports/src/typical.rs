@@ -267,7 +267,7 @@ fn in_all(outcome: &Outcome, events: &[Event], trace: &Trace) -> String {
     }
 
     // Count the events that the checks have highlighted, by their kind.
-    let mut subjects = BTreeMap::<&str, u64>::new();
+    let mut subjects = VecMap::<&str, u64>::new();
     for kind in events.iter().filter_map(|event| event.subject) {
         *subjects.entry(kind).or_default() += 1;
     }

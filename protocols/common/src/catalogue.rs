@@ -18,7 +18,7 @@ use crate::protocol::{BugAbout, ClosedForm, External};
 use crate::run::{Job, Options, RunOutput};
 use schemars::{Schema, SchemaGenerator};
 use serde_json::Value;
-use sim_core::fault::{FaultKind, Target};
+use sim_core::fault::{FaultId, FaultKind, Target};
 use sim_core::measure::{self, Measure, OwnMeasure};
 use sim_core::{NodeId, Settings, Span, Time};
 use std::ops::RangeInclusive;
@@ -45,6 +45,12 @@ pub trait Entry: Send + Sync {
     #[doc(hidden)]
     fn has_progress_condition(&self) -> bool {
         false
+    }
+    /// The crashes, from the fault with this number on, that a job must leave out so that its cluster can recover. Only
+    /// a user's own `Process` is asked.
+    #[doc(hidden)]
+    fn fatal_crashes(&self, _job: &Job<'_>, _first_fault: u32) -> Vec<FaultId> {
+        Vec::new()
     }
     /// What the protocol is, in one sentence.
     fn about(&self) -> &'static str;

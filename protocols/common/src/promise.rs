@@ -75,13 +75,21 @@ pub const SYNCHRONOUS: &[FaultKind] = &[
 /// The promises of a protocol and of its service. What a service promises holds under the faults under which the log is
 /// linearizable, except those that the service names.
 pub(crate) fn all<S: Model>(terms: &Terms<'_>, added: &Added) -> Vec<Promise> {
-    let remaining = S::promises_with(added);
-    let mut all =
-        with_service(weakened(terms.promises.clone(), S::promises(), &remaining), &remaining);
+    combined(terms, S::promises(), &S::promises_with(added), crate::run::final_properties::<S>())
+}
+
+/// Implements [`all`] once for all services. `remaining` are the promises `of_service` that the options leave.
+fn combined(
+    terms: &Terms<'_>,
+    of_service: &[ServicePromise],
+    remaining: &[ServicePromise],
+    final_properties: &[Property],
+) -> Vec<Promise> {
+    let mut all = with_service(weakened(terms.promises.clone(), of_service, remaining), remaining);
     let mut conduct = terms.promises_of_conduct();
     conduct.retain(|promise| all.iter().all(|known| known.property != promise.property));
     all.append(&mut conduct);
-    add_final(&mut all, terms, crate::run::final_properties::<S>());
+    add_final(&mut all, terms, final_properties);
     all
 }
 

@@ -58,8 +58,7 @@ pub use again::Simulate;
 pub(crate) use again::confirmed;
 #[doc(hidden)]
 pub use again::repeat;
-#[doc(hidden)]
-pub use fatal_crashes::fatal_crashes;
+pub(crate) use fatal_crashes::fatal_crashes;
 #[doc(hidden)]
 pub use panics::{does_panic, place_of_panic, text_of_panic};
 #[doc(hidden)]
@@ -210,17 +209,39 @@ fn unique(mut properties: Vec<&'static str>, of_service: &[ServicePromise]) -> V
 
 /// The names of all properties that are checked. `own` are those that only the description names.
 pub(crate) fn properties<P: Protocol>(own: &[&'static str]) -> Vec<&'static str> {
-    let mut properties = safety::<P>();
-    properties.extend(P::Service::judged().property());
-    if let Judged::ByLoad(names) = P::Service::JUDGED {
-        properties.extend(names);
-    }
+    let by_load = if let Judged::ByLoad(names) = P::Service::JUDGED { names } else { &[] };
+    let of_history = [P::Service::judged().property().as_slice(), by_load].concat();
+    let further = Further {
+        all_end: does_transactions::<P>(),
+        change_over: P::CHANGES_MEMBERS,
+        deterministic: is_foreign::<P>(),
+        of_final_check: final_properties::<P::Service>(),
+    };
+    all_properties(safety::<P>(), &of_history, own, further)
+}
+
+/// The properties that only some protocols have.
+struct Further {
+    all_end: bool,
+    change_over: bool,
+    deterministic: bool,
+    of_final_check: &'static [Property],
+}
+
+/// Implements [`properties`] once for all protocols.
+fn all_properties(
+    mut properties: Vec<&'static str>,
+    of_history: &[&'static str],
+    own: &[&'static str],
+    further: Further,
+) -> Vec<&'static str> {
+    properties.extend(of_history);
     properties.extend(GENERAL);
-    properties.extend(does_transactions::<P>().then_some(ALL_END));
+    properties.extend(further.all_end.then_some(ALL_END));
     add_own(&mut properties, own);
-    properties.extend(P::CHANGES_MEMBERS.then_some(CHANGE_OVER));
-    properties.extend(is_foreign::<P>().then_some(DETERMINISTIC));
-    with_new(properties, final_properties::<P::Service>())
+    properties.extend(further.change_over.then_some(CHANGE_OVER));
+    properties.extend(further.deterministic.then_some(DETERMINISTIC));
+    with_new(properties, further.of_final_check)
 }
 
 fn add_own(properties: &mut Vec<&'static str>, own: &[&'static str]) {
@@ -248,10 +269,13 @@ fn with_new(mut names: Vec<&'static str>, more: &[Property]) -> Vec<&'static str
 
 /// The promises that no invariant, deadline or service checks.
 pub(crate) fn unchecked<P: Protocol>(description: &Description<'_, P>) -> Vec<&'static str> {
-    // A log promises this for any service, and the service decides how its history is checked.
-    let checked = [properties::<P>(&description.fixed.own()), vec![LINEARIZABLE.name]].concat();
-    let promised = description.promised().iter().map(|promise| promise.property);
-    promised.filter(|property| !checked.contains(property)).collect()
+    not_among(description.promised(), &properties::<P>(&description.fixed.own()))
+}
+
+fn not_among(promises: &[crate::Promise], checked: &[&str]) -> Vec<&'static str> {
+    // A log promises `linearizable` for any service, and the service decides how its history is checked.
+    let promised = promises.iter().map(|promise| promise.property);
+    promised.filter(|name| *name != LINEARIZABLE.name && !checked.contains(name)).collect()
 }
 
 /// The measures that a protocol and its service declare.
@@ -317,7 +341,7 @@ fn run_once<P: Protocol>(
     run_with::<P>(job, trace, go_on, None)
 }
 
-/// Builds the world and its observers with the protocol's own types, and simulates it.
+/// Builds the world and its observers, and simulates it.
 #[inline(never)]
 fn run_with<P: Protocol>(
     job: &Job<'_>,
@@ -325,6 +349,19 @@ fn run_with<P: Protocol>(
     go_on: &dyn Fn(Time) -> bool,
     follow: Option<Follow<P>>,
 ) -> RunOutput {
+    with_world::<P, _>(job, trace, |typed| {
+        typed.follow = follow;
+        simulate(typed, job, go_on)
+    })
+}
+
+/// Builds the world of a job and its observers, with the protocol's own types.
+#[inline(always)]
+fn with_world<P: Protocol, T>(
+    job: &Job<'_>,
+    trace: Option<Trace>,
+    run: impl FnOnce(&mut Typed<'_, P>) -> T,
+) -> T {
     let config = additions::base::<P::Config>(job.options);
     let mut added = job.added();
     let mut own = config.clone();
@@ -333,9 +370,7 @@ fn run_with<P: Protocol>(
 
     // The description comes after the clients, because the servers may have limited their added options.
     let description = P::describe(Configured::new(config, &added));
-    let mut typed = Typed::new((job, trace), (description, &added), own, clients, limits);
-    typed.follow = follow;
-    simulate(&mut typed, job, go_on)
+    run(&mut Typed::new((job, trace), (description, &added), own, clients, limits))
 }
 
 /// What a slow processor adds to the delay of a message, which may wait for three others. A protocol's limit for
@@ -347,8 +382,8 @@ pub fn handling_time(costs: &Costs) -> Span {
 
 /// Runs the world, judges it, and collects the results.
 fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
-    // Answer at once if the job only asks the protocol a question.
-    if let Some(output) = quorums::answer(sim, job).or_else(|| fatal_crashes::answer(sim, job)) {
+    // Answer at once if the job only asks the protocol for its quorums.
+    if let Some(output) = quorums::answer(sim, job) {
         return output;
     }
 

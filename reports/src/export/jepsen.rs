@@ -12,6 +12,7 @@
 use super::Shown;
 use crate::collect_btree::tree;
 use results::Time;
+use results::sorted::VecMap;
 use results::trace::{TraceEffect, TraceOperation};
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -110,7 +111,7 @@ fn events(shown: &Shown<'_>) -> Vec<Event> {
     let clients = last_client.unwrap_or(0) as u64 + 1;
 
     // Each client starts as the process with its own number.
-    let mut processes: BTreeMap<usize, u64> = BTreeMap::new();
+    let mut processes: VecMap<usize, u64> = VecMap::new();
     let mut events = Vec::new();
     for step in &shown.trace.steps {
         for effect in &step.effects {

@@ -11,10 +11,10 @@ use crate::typical::{self, Sentence};
 use results::Fact;
 use results::fault::FaultKind;
 use results::outcome::Outcome;
+use results::sorted::VecMap;
 use results::trace::{Tone, Trace, TraceCause};
 use serde::Serialize;
 use serde_json::Value;
-use std::collections::BTreeMap;
 
 /// The page without a scenario.
 const TEMPLATE: &str = include_str!("../../web/play.html");
@@ -188,7 +188,7 @@ impl Timer {
 fn timers(trace: &Trace) -> Vec<Timer> {
     let mut found: Vec<Timer> = Vec::new();
     // For each lane and name, the place in `found` of the timer that is still set.
-    let mut pending = BTreeMap::<(usize, &str), usize>::new();
+    let mut pending = VecMap::<(usize, &str), usize>::new();
     for (place, step) in trace.steps.iter().enumerate() {
         let Some(node) = step.node.filter(|node| !node.is_client()) else { continue };
         let lane = node.index();

@@ -5,10 +5,10 @@ use crate::collect_btree::tree;
 use crate::steps::sentences::value_name;
 use crate::story::causal_past::facts;
 use crate::story::outline::Outline;
+use results::sorted::VecSet;
 use results::trace::{LogEntry, TraceCause};
 use results::{Fact, NodeId};
 use serde::Serialize;
-use std::collections::BTreeSet;
 
 /// The label of an entry that a snapshot has replaced.
 const SNAPSHOT: &str = "S";
@@ -52,7 +52,7 @@ impl Logs {
         }
 
         // Make columns of the highest indexes only. The trace keeps the end of each log, so a gap there is a real one.
-        let indexes: BTreeSet<u64> =
+        let indexes: VecSet<u64> =
             tree(logs.iter().flat_map(|(_, log)| log).map(|entry| entry.index));
         let mut columns = Vec::from_iter(indexes);
         columns.drain(..columns.len().saturating_sub(LogEntry::KEPT));

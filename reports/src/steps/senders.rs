@@ -1,5 +1,6 @@
 //! The step that caused another one: through a message, a timer or a sync.
 
+use results::sorted::VecMap;
 use results::trace::{Trace, TraceCause, TraceEffect};
 use results::{Fact, NodeId};
 use std::collections::BTreeMap;
@@ -7,7 +8,7 @@ use std::collections::BTreeMap;
 /// The steps of each node, in a trace or in the beginning of one.
 pub(crate) struct Senders<'a> {
     trace: &'a Trace,
-    of_node: BTreeMap<NodeId, Vec<usize>>,
+    of_node: VecMap<NodeId, Vec<usize>>,
     /// See [`Trace::origins`].
     origins: BTreeMap<usize, Vec<usize>>,
 }
@@ -15,7 +16,7 @@ pub(crate) struct Senders<'a> {
 impl<'a> Senders<'a> {
     /// The senders in the first `count` steps.
     pub(crate) fn of(trace: &'a Trace, count: usize) -> Senders<'a> {
-        let mut of_node: BTreeMap<NodeId, Vec<usize>> = BTreeMap::new();
+        let mut of_node: VecMap<NodeId, Vec<usize>> = VecMap::new();
         for (place, step) in trace.steps[..count].iter().enumerate() {
             if let Some(node) = step.node {
                 of_node.entry(node).or_default().push(place);

@@ -19,6 +19,7 @@ pub(crate) use repeated_writes::repeated_write;
 use crate::steps::acts::Acts;
 use crate::steps::json_body;
 use relate::{contradict, is_of};
+use results::sorted::VecMap;
 use results::stored_text;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
@@ -196,11 +197,11 @@ struct Past<'a> {
     trace: &'a Trace,
     end: usize,
     /// The last step of each node that could influence the violation.
-    known: BTreeMap<NodeId, usize>,
+    known: VecMap<NodeId, usize>,
     acts: &'a Acts<'a>,
     /// The keys of both tables are acts.
     weights: BTreeMap<usize, Weight>,
-    arrows: BTreeMap<usize, (NodeId, String)>,
+    arrows: VecMap<usize, (NodeId, String)>,
     /// The nodes that the story is about, in the order in which they were found.
     about: Vec<NodeId>,
     /// The acts whose results a restart has lost.
@@ -212,10 +213,10 @@ impl<'a> Past<'a> {
         Past {
             trace: acts.trace,
             end: acts.end,
-            known: BTreeMap::new(),
+            known: VecMap::new(),
             acts,
             weights: BTreeMap::new(),
-            arrows: BTreeMap::new(),
+            arrows: VecMap::new(),
             about: Vec::new(),
             undone: Vec::new(),
         }

@@ -262,7 +262,7 @@ fn last_seen(why: &str, steps: &[TraceStep]) -> Option<Time> {
 
 /// The highlights of the wanted kinds until this time. Those with the same text are one row.
 fn highlights(trace: &Trace, end: Time, is_wanted: &dyn Fn(&str) -> bool) -> Vec<Row> {
-    let mut equal = BTreeMap::<&String, Vec<&Highlight>>::new();
+    let mut equal = VecMap::<&String, Vec<&Highlight>>::new();
     for event in fault_sentences::other_highlights(trace) {
         if event.at <= end && is_wanted(event.kind) {
             equal.entry(&event.text).or_default().push(event);

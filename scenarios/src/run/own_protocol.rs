@@ -5,7 +5,7 @@
 
 use super::{Case, Extras, Runner};
 use crate::plan;
-use common::run::{fatal_crashes, repeat};
+use common::run::repeat;
 use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, PlannedFault, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{Span, Time};
@@ -107,7 +107,7 @@ impl Runner<'_> {
                 && (is_final || !self.survives_restarts())
         };
         if case.plan.strikes.iter().any(may_be_fatal) {
-            let fatal = fatal_crashes(self.entry, &case.job(Extras::default()), first_random);
+            let fatal = self.entry.fatal_crashes(&case.job(Extras::default()), first_random);
             case.plan.strikes.retain(|planned| !fatal.contains(&planned.id));
         }
     }
@@ -125,7 +125,7 @@ impl Runner<'_> {
                 lasts: Lasts::UntilHealed,
                 name: None,
             }];
-            fatal_crashes(self.entry, &case.job(Extras::default()), 1).is_empty()
+            self.entry.fatal_crashes(&case.job(Extras::default()), 1).is_empty()
         })
     }
 }

@@ -16,6 +16,8 @@ pub(super) struct CrashGuard<P: Process> {
     first_fault: u32,
     can_make_progress: fn(&Nodes<P>) -> bool,
     skipped: Vec<FaultId>,
+    /// [`World::is_fatal`]. As a pointer, it is compiled only for the protocols that use it.
+    is_fatal: fn(&World<P>, u32, &[NodeId]) -> bool,
 }
 
 impl<P: Process> World<P> {
@@ -24,7 +26,12 @@ impl<P: Process> World<P> {
     #[doc(hidden)]
     pub fn skip_fatal_crashes(&mut self, first_fault: u32, can: fn(&Nodes<P>) -> bool) {
         let skipped = Vec::new();
-        self.crash_guard = Some(CrashGuard { first_fault, can_make_progress: can, skipped });
+        self.crash_guard = Some(CrashGuard {
+            first_fault,
+            can_make_progress: can,
+            skipped,
+            is_fatal: World::is_fatal,
+        });
     }
 
     /// The crashes that were skipped for this reason.
@@ -34,8 +41,16 @@ impl<P: Process> World<P> {
     }
 
     /// Decides whether to skip the crash with this index in the plan, which is about to hit these nodes.
-    #[inline(never)]
     pub(super) fn skips_crash(&mut self, index: u32, targets: &[NodeId]) -> bool {
+        let is_fatal =
+            self.crash_guard.as_ref().is_some_and(|guard| (guard.is_fatal)(self, index, targets));
+        if is_fatal && let Some(guard) = &mut self.crash_guard {
+            guard.skipped.push(self.env.faults.get(index).id);
+        }
+        is_fatal
+    }
+
+    fn is_fatal(&self, index: u32, targets: &[NodeId]) -> bool {
         let planned = self.env.faults.get(index);
         let Some(guard) = &self.crash_guard else { return false };
         if planned.id.fault < guard.first_fault {
@@ -61,10 +76,6 @@ impl<P: Process> World<P> {
             };
         }
 
-        let is_fatal = !(guard.can_make_progress)(&nodes);
-        if is_fatal && let Some(guard) = &mut self.crash_guard {
-            guard.skipped.push(planned.id);
-        }
-        is_fatal
+        !(guard.can_make_progress)(&nodes)
     }
 }

@@ -12,7 +12,7 @@ use checkers::model::{Model, ServicePromise};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use sim_core::fault::{FaultKind, Target};
+use sim_core::fault::{FaultId, FaultKind, Target};
 use sim_core::foreign::is_foreign;
 use sim_core::measure::OwnMeasure;
 use sim_core::outcome::Outcome;
@@ -208,6 +208,13 @@ where
     }
     fn has_progress_condition(&self) -> bool {
         with_default::<P, _>(|description| description.can_make_progress.is_some())
+    }
+    fn fatal_crashes(&self, job: &Job<'_>, first_fault: u32) -> Vec<FaultId> {
+        if const { SHIPPED || is_foreign::<P>() } {
+            Vec::new()
+        } else {
+            run::fatal_crashes::<P>(job, first_fault)
+        }
     }
     fn about(&self) -> &'static str {
         self.form.as_ref().map_or_else(P::about, |form| form.about)

@@ -1,42 +1,27 @@
-//! Asks a protocol after which crashes of a plan it could never make progress again.
+//! Finds the crashes of a plan after which a protocol could never make progress again.
 
 use super::simulation::Simulation;
-use super::{Job, RunOutput, panics};
-use crate::catalogue::{Entry, additions};
+use super::{Job, panics, with_world};
+use crate::protocol::Protocol;
 use sim_core::fault::FaultId;
-use std::sync::{Arc, OnceLock};
 
-struct Question {
-    first_fault: u32,
-    answer: Arc<OnceLock<Vec<FaultId>>>,
-}
-
-/// Returns the crashes, from the fault with this number on, that a job must leave out so that its cluster can recover.
-/// This runs the job until its faults have healed, because the answer depends on the state of the nodes at each crash.
-pub fn fatal_crashes(entry: &dyn Entry, job: &Job<'_>, first_fault: u32) -> Vec<FaultId> {
-    let answer = Arc::new(OnceLock::new());
-    let added =
-        additions::added(job.options).with(Question { first_fault, answer: answer.clone() });
-    let options = &additions::join(additions::plain(job.options), added);
-    entry.run(&Job { options, digest: false, ..job.clone() });
-    answer.get().cloned().unwrap_or_default()
-}
-
-/// None if the job is an ordinary run.
-pub(super) fn answer(sim: &mut dyn Simulation, job: &Job<'_>) -> Option<RunOutput> {
-    let added = additions::added(job.options);
-    let Question { first_fault, answer } = added.find()?;
-
-    // The real run will report a panic or a flood of messages.
-    sim.skip_fatal_crashes(*first_fault);
-    panics::catch(&mut || {
-        sim.start();
-        sim.advance(job.plan.heal, job.limit.min(MOST_EVENTS));
-    });
-
-    answer.get_or_init(|| sim.skipped_crashes());
-    Some(RunOutput { outcome: Default::default(), trace: None, recording: None, written: None })
-}
-
-/// Later crashes stay in the plan.
+/// Crashes after this many events stay in the plan.
 const MOST_EVENTS: u64 = 5_000_000;
+
+/// See [`Entry::fatal_crashes`](crate::Entry::fatal_crashes). This runs the job until its faults have healed, because
+/// the answer depends on the state of the nodes at each crash.
+pub(crate) fn fatal_crashes<P: Protocol>(job: &Job<'_>, first_fault: u32) -> Vec<FaultId> {
+    with_world::<P, _>(&Job { digest: false, ..job.clone() }, None, |typed| {
+        let Some(can_make_progress) = typed.description.can_make_progress else {
+            return Vec::new();
+        };
+        typed.world.skip_fatal_crashes(first_fault, can_make_progress);
+
+        // The real run will report a panic or a flood of messages.
+        panics::catch(&mut || {
+            typed.start();
+            typed.advance(job.plan.heal, job.limit.min(MOST_EVENTS));
+        });
+        typed.world.skipped_crashes().to_vec()
+    })
+}

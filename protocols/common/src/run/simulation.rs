@@ -13,7 +13,7 @@ use checkers::model::{ClientsOf, HistoryVerdict, Model, TimedViolation};
 use sim_core::drive::order::Order;
 use sim_core::drive::timed::{self, Stopped};
 use sim_core::environment::Environment;
-use sim_core::fault::{FaultId, FaultKind};
+use sim_core::fault::FaultKind;
 use sim_core::foreign::{describes_later, is_foreign};
 use sim_core::history::{History, Operation};
 use sim_core::measure::OwnMeasure;
@@ -76,8 +76,6 @@ pub(super) trait Simulation {
     fn catch_up_time(&self, slots: u64) -> Span;
     fn drift_bound(&self, property: &str) -> Option<u32>;
     fn start(&mut self);
-    fn skip_fatal_crashes(&mut self, first_fault: u32);
-    fn skipped_crashes(&self) -> Vec<FaultId>;
     fn follow(&mut self, order: &Order) -> bool;
     fn ask_again(&mut self, order: &Order, round: Option<u32>) -> Option<u32>;
     /// Runs until this time, for at most `limit` events.
@@ -127,11 +125,11 @@ pub(super) type Follow<P> = (
 pub(super) struct Typed<'a, P: Protocol> {
     pub follow: Option<Follow<P>>,
     config: &'a P::Config,
-    description: Description<'a, P>,
+    pub description: Description<'a, P>,
     clients: Option<ClientsOf<P::Service>>,
     /// What the servers do not grant as the clients ask for it.
     limits: Vec<SettingWarning>,
-    world: World<P>,
+    pub world: World<P>,
     observers: Observers<P>,
 }
 
@@ -258,16 +256,6 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         self.world.start(&mut self.observers);
         let voters = (self.observers.voters)(self.world.nodes());
         self.observers.general.voters.see(Time::ZERO, voters);
-    }
-
-    fn skip_fatal_crashes(&mut self, first_fault: u32) {
-        if let Some(can_make_progress) = self.description.can_make_progress {
-            self.world.skip_fatal_crashes(first_fault, can_make_progress);
-        }
-    }
-
-    fn skipped_crashes(&self) -> Vec<FaultId> {
-        self.world.skipped_crashes().to_vec()
     }
 
     fn follow(&mut self, order: &Order) -> bool {

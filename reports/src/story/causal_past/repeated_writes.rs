@@ -2,9 +2,9 @@
 //! message leads from the second arrival to the violation.
 
 use super::{Past, Row, Weight, facts};
+use results::sorted::VecMap;
 use results::trace::{Trace, TraceCause};
 use results::{CompactSort, Fact, RequestId, stored_text};
-use std::collections::BTreeMap;
 
 /// How many repeated writes a counterexample shows.
 const MAX_WRITES: usize = 2;
@@ -22,7 +22,7 @@ impl Past<'_> {
             return;
         }
 
-        let mut arrivals: BTreeMap<RequestId, Vec<usize>> = BTreeMap::new();
+        let mut arrivals: VecMap<RequestId, Vec<usize>> = VecMap::new();
         for (index, id) in details.write_arrivals.range(..=self.end) {
             if !details.refusals.contains(index) {
                 arrivals.entry(*id).or_default().push(*index);

@@ -4,10 +4,10 @@ use super::relate::transaction_of;
 use super::{Past, Weight, facts};
 use crate::collect_btree::tree;
 use results::fact::Number;
+use results::sorted::VecSet;
 use results::stored_text;
 use results::trace::{TraceCause, TraceEffect, TraceStep};
 use results::{Fact, NodeId};
-use std::collections::BTreeSet;
 
 /// How many steps of a node are searched for the messages that it may have counted.
 const MAX_RECENT: usize = 40;
@@ -186,7 +186,7 @@ impl Past<'_> {
         }
 
         // Take all transactions of a reduced run if they are few. Otherwise take those that the violation names.
-        let mut wanted: BTreeSet<_> =
+        let mut wanted: VecSet<_> =
             tree(claims.iter().filter_map(|(_, fact)| transaction_of(fact)));
         if !self.trace.details.is_reduced || wanted.len() > MAX_KEPT {
             let words = Vec::from_iter(stored_text::words(why));

@@ -3,6 +3,7 @@
 use super::items::{Item, Kind};
 use super::naming::is_distinct;
 use results::logs::{self, Weight};
+use results::sorted::VecMap;
 use results::trace::programs::Subject;
 use results::{CompactSort, NodeId, Span, Time};
 use std::collections::BTreeMap;
@@ -57,7 +58,7 @@ pub(super) fn mark_key_facts(items: &mut [Item], subject: &Subject, end: Time) -
     // An election goes on for ever, so only its last lines count. Otherwise, all lines of a node do, except those that
     // it repeats. The last repetition can be the violation.
     let is_election = subject.title.is_empty();
-    let mut stated = BTreeMap::<NodeId, Vec<usize>>::new();
+    let mut stated = VecMap::<NodeId, Vec<usize>>::new();
     for (place, item) in items.iter().enumerate().filter(|(_, item)| item.is_fact) {
         stated.entry(item.node).or_default().push(place);
     }
@@ -141,11 +142,11 @@ pub(super) fn choose(mut items: Vec<Item>, focus: &Focus<'_>, mut room: usize) -
 }
 
 /// For each node: when it has written or received any name, and whether that was the name of the subject.
-struct Mentions(BTreeMap<NodeId, Vec<(Time, bool)>>);
+struct Mentions(VecMap<NodeId, Vec<(Time, bool)>>);
 
 impl Mentions {
     fn of(items: &[Item]) -> Mentions {
-        let mut all = BTreeMap::<NodeId, Vec<(Time, bool)>>::new();
+        let mut all = VecMap::<NodeId, Vec<(Time, bool)>>::new();
         for item in items.iter().filter(|item| item.is_named || item.names_other) {
             all.entry(item.node).or_default().push((item.at, item.is_named));
             for receiver in &item.receivers {
@@ -271,7 +272,7 @@ fn rank_last_values(items: &[Item], ranks: &mut [Rank], subject: &Subject) {
         return;
     }
     for value in subject.values.iter().filter(|value| is_distinct(value)) {
-        let mut last = BTreeMap::new();
+        let mut last = VecMap::new();
         for (place, item) in items.iter().enumerate() {
             if item.kind == Kind::Message && item.is_named && logs::has_value(&item.text, value) {
                 last.insert(item.node, place);

@@ -6,8 +6,9 @@
 use super::items::{Item, Kind};
 use results::NodeId;
 use results::logs::has_value;
+use results::sorted::{VecMap, VecSet};
 use results::trace::programs::Subject;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// A number with this many digits is not there by chance.
 const DISTINCT: usize = 5;
@@ -35,7 +36,7 @@ pub(super) fn mark(items: &mut [Item], subject: &Subject) {
 
     // A line like those of the facts is about another subject, even if its kind is too rare to show where the name is.
     let facts = items.iter().filter(|item| item.is_fact && !subject.name.is_empty());
-    let shapes = BTreeSet::from_iter(facts.map(|item| item.shape.clone()));
+    let shapes = VecSet::from_iter(facts.map(|item| item.shape.clone()));
     for item in items.iter_mut().filter(|item| item.kind == Kind::Line && !item.is_named) {
         item.names_other |= shapes.contains(&item.shape);
     }
@@ -63,7 +64,7 @@ pub(super) fn mark(items: &mut [Item], subject: &Subject) {
 
 /// Says for each item whether it has the name of the subject, and whether it has any name of that kind.
 fn find_names(items: &[Item], subject: &Subject) -> Vec<(bool, bool)> {
-    let names = BTreeSet::from_iter(subject.all_names.iter().map(String::as_str));
+    let names = VecSet::from_iter(subject.all_names.iter().map(String::as_str));
 
     // The facts show whether letters belong in front of the number, as in `T3`. Otherwise `v3` is something else.
     let mut prefixes = vec![""];
@@ -139,12 +140,12 @@ fn numbers<'a>(text: &'a str, prefixes: &[&str]) -> Vec<&'a str> {
 
 fn places_of_names<'a>(
     items: &'a [Item],
-    names: &BTreeSet<&str>,
+    names: &VecSet<&str>,
     prefixes: &[&str],
-) -> BTreeMap<Source<'a>, Places> {
+) -> VecMap<Source<'a>, Places> {
     // Collect the numbers at each place, for each source and for all that a node writes.
-    let mut of_sources = BTreeMap::<Source<'a>, [BTreeSet<&str>; MAX_PLACES]>::new();
-    let mut of_nodes = BTreeMap::<(NodeId, &Kind), [BTreeSet<&str>; MAX_PLACES]>::new();
+    let mut of_sources = VecMap::<Source<'a>, [BTreeSet<&str>; MAX_PLACES]>::new();
+    let mut of_nodes = VecMap::<(NodeId, &Kind), [BTreeSet<&str>; MAX_PLACES]>::new();
     for item in items {
         let of_source = of_sources.entry((item.node, &item.kind, &item.shape)).or_default();
         let of_node = of_nodes.entry((item.node, &item.kind)).or_default();
@@ -154,7 +155,7 @@ fn places_of_names<'a>(
         }
     }
 
-    let mut all = BTreeMap::new();
+    let mut all = VecMap::new();
     for (source, found) in of_sources {
         // A number that a node has at the same place of everything is its own name.
         let of_node = &of_nodes[&(source.0, source.1)];

@@ -1,6 +1,7 @@
 //! What the live nodes do while a promise is overdue: what they keep sending and logging, or when they fell silent.
 
 use super::items::{Item, Kind};
+use results::sorted::VecMap;
 use results::trace::{Trace, TraceCause};
 use results::{CompactSort, NodeId, Span, Time};
 use std::cmp::Reverse;
@@ -51,7 +52,7 @@ pub(super) fn routines(items: &mut [Item], since: Time) -> Vec<(usize, Item)> {
     // Let each node have its most frequent kind before any has its second one.
     let mut kinds = Vec::from_iter(kinds.into_values().filter(|places| places.len() > 1));
     kinds.compact_sort_by_key(|places| Reverse(places.len()));
-    let mut turns = BTreeMap::<NodeId, usize>::new();
+    let mut turns = VecMap::<NodeId, usize>::new();
     let mut ranked = Vec::new();
     for places in kinds {
         let turn = turns.entry(items[places[0]].node).or_default();
