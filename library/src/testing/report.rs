@@ -30,7 +30,7 @@ impl Reporter<'_> {
     /// steps. None if no run has failed.
     pub fn search(self, store: &FailureStore<'_>) -> Option<String> {
         let Find { seed, failure } = first_run(store).into_iter().next()?;
-        let Broke { property, why, .. } = &failure.verdict;
+        let property = &failure.verdict.property;
 
         // If shrinking works, the story and the next steps are those of the shrunk run.
         let shrunk = self.shrunk_scenario(store.runner, &failure).ok();
@@ -40,7 +40,7 @@ impl Reporter<'_> {
             return self.as_found(store);
         };
         let mut report = format!(
-            "{property} failed in seed {seed}: {why}\n{}\n{story}\n\
+            "{property} failed in seed {seed}. Below is a shrunk run with the same violation.\n{}\n{story}\n\
              The failure was shrunk to this scenario:\n\n{text}\n",
             later_failures(store)
         );
@@ -122,7 +122,9 @@ impl Reporter<'_> {
         let steps = shrunk.outcome.steps;
         let search = nearby::Search::new(self.catalogue, runner, &scenario, task.property, steps);
         scenario.keys.regression = search.measure(number("SPLITBRAIN_NEARBY")?);
-        format::write(&scenario, &self.catalogue, std::slice::from_ref(&failure.verdict.why))
+        let violation = shrunk.outcome.finding(task.property);
+        let why = violation.map_or(&failure.verdict.why, |finding| &finding.why);
+        format::write(&scenario, &self.catalogue, std::slice::from_ref(why))
     }
 
     /// Runs a shrunk scenario, and stores its failure. Returns its story, and the next steps.

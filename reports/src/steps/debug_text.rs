@@ -89,7 +89,7 @@ fn in_words(text: &str, inner_names: InnerNames) -> Cow<'_, str> {
                     out += &name;
                     after
                 } else if let Some(after) = after.strip_prefix(": false") {
-                    out += &format!("not {name}");
+                    out += &format!("not {}", name.strip_prefix("is ").unwrap_or(&name));
                     after
                 } else {
                     out += &format!("{name} ");

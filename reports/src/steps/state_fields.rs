@@ -9,6 +9,8 @@ use std::collections::BTreeMap;
 
 /// A state has at most this many parts. The last one takes the rest.
 const MOST_PARTS: usize = 40;
+/// The same for the items of a map or a list.
+const MOST_ITEMS: usize = 1_000;
 /// How many levels of a state in JSON are divided into fields, and the length from which a value stands last.
 const DEPTH: usize = 3;
 const LONG_VALUE: usize = 60;
@@ -60,6 +62,8 @@ impl Field {
             (_, true) => format!("drops `{before}`"),
             _ => {
                 let (before, after) = without_long_end(before, after);
+                let (before, after) =
+                    (without_shared(before, after), without_shared(after, before));
                 format!("{name} {before} → {after}").trim_start().to_owned()
             }
         }
@@ -74,6 +78,30 @@ fn without_long_end<'a>(before: &'a str, after: &'a str) -> (&'a str, &'a str) {
         }
         _ => (before, after),
     }
+}
+
+/// A long map or list with `…` in the place of the items that the other one has too. A caption has no room for them.
+fn without_shared(value: &str, other: &str) -> String {
+    let (Some(own), Some(others)) = (items(value), items(other)) else { return value.to_owned() };
+    if value.len().max(other.len()) <= LONG_VALUE {
+        return value.to_owned();
+    }
+
+    // Lists that differ only in their order or in repetitions must stay whole.
+    let is_shared = |item: &String| own.contains(item) && others.contains(item);
+    if own.iter().chain(&others).all(is_shared) {
+        return value.to_owned();
+    }
+
+    let mut shown = Vec::from_iter(own.iter().map(|item| if is_shared(item) { "…" } else { item }));
+    shown.dedup();
+    format!("{}{}{}", &value[..1], shown.join(", "), &value[value.len() - 1..])
+}
+
+/// The items of a map, a set or a list.
+fn items(value: &str) -> Option<Vec<String>> {
+    let inside = |open: char, close: char| value.strip_prefix(open)?.strip_suffix(close);
+    Some(split(inside('{', '}').or(inside('[', ']'))?, MOST_ITEMS))
 }
 
 /// The parts of two states, side by side.
@@ -209,8 +237,11 @@ fn in_words(state: &str) -> String {
 
 /// Divides a state at the commas and semicolons outside of brackets and quotes.
 fn parts(state: &str) -> Vec<String> {
-    let text = in_words(state);
+    split(&in_words(state), MOST_PARTS)
+}
 
+/// Divides a text in the same way, into at most this many parts. The last one takes the rest.
+fn split(text: &str, most: usize) -> Vec<String> {
     let mut parts = Vec::new();
     let mut start = 0;
     let mut depth = 0_usize;
@@ -221,7 +252,7 @@ fn parts(state: &str) -> Vec<String> {
             _ if is_quoted => {}
             '(' | '[' | '{' => depth += 1,
             ')' | ']' | '}' => depth = depth.saturating_sub(1),
-            ',' | ';' if depth == 0 && parts.len() + 1 < MOST_PARTS => {
+            ',' | ';' if depth == 0 && parts.len() + 1 < most => {
                 parts.push(text[start..at].trim().to_owned());
                 start = at + 1;
             }
@@ -262,6 +293,15 @@ mod tests {
         let later = r#"{"log":{"commit":3},"options":{"beat":5},"vote":null}"#;
         assert_eq!(changes(start, later), ["log.commit 0 → 3"]);
         assert_eq!(without_constants(later, start), "log.commit 3, vote null");
+    }
+
+    #[test]
+    fn a_long_map_shows_only_the_entries_that_differ() {
+        let state = |last: u32| {
+            let entries = Vec::from_iter((0..20).map(|key| format!("{key}: {}", key.max(last))));
+            format!("Node {{ data: {{{}}} }}", entries.join(", "))
+        };
+        assert_eq!(changes(&state(0), &state(1)), ["data {0: 0, …} → {0: 1, …}"]);
     }
 
     #[test]

@@ -75,7 +75,7 @@ impl<'a> Captions<'a> {
         clauses.splice(place..place, sends);
         clauses.extend(self.operations(row));
 
-        let changes = self.changes(node, row, has_result);
+        let changes = self.changes(node, row, has_result, !clauses.is_empty());
         if clauses.is_empty() && changes.is_empty() {
             clauses.extend(self.inaction(row));
         }
@@ -233,7 +233,7 @@ impl<'a> Captions<'a> {
     }
 
     /// Returns the changes of the state that the rest of the caption does not explain.
-    fn changes(&self, node: NodeId, row: &Row, has_result: bool) -> Vec<String> {
+    fn changes(&self, node: NodeId, row: &Row, has_result: bool, has_clauses: bool) -> Vec<String> {
         let is_restart = row.whole.cause == TraceCause::Boot;
         let writes = !self.written(row.origin).is_empty();
 
@@ -242,7 +242,9 @@ impl<'a> Captions<'a> {
         let is_news = |change: &variables::Change| match is_narrated(self.acts.trace, node) {
             true if is_restart => change.is_persistent,
             true => !has_result || change.is_persistent && !writes,
-            false => is_restart || !has_result,
+            false if is_restart => true,
+            // A changed structure is mostly the record of a request or of the messages that the caption has named.
+            false => !(has_result || has_clauses && change.words.contains('(')),
         };
         let changes = variables::changes(self.acts, node, row.origin).into_iter().filter(is_news);
         changes.take(MOST_CHANGES).map(|change| cut(&change.words, QUOTED)).collect()

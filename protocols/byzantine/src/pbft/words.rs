@@ -17,7 +17,7 @@ pub(super) const fn phrases<S: Service>() -> Phrases<Pbft<S>> {
     Phrases { message, timer, record, variables }
 }
 
-/// The batch for which a digest stands: `c1#2`, or `c1#2 with 3 more requests`.
+/// The batch for which a digest stands: `c1#2`, or `c1#2 + 3 more`.
 impl Display for Digest {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         if self.true_bits != self.hash as u16 {
@@ -26,7 +26,7 @@ impl Display for Digest {
         match (self.name, self.further) {
             (None, _) => f.write_str("the null request"),
             (Some(name), 0) => write!(f, "{name}"),
-            (Some(name), further) => write!(f, "{name} with {further} more"),
+            (Some(name), further) => write!(f, "{name} + {further} more"),
         }
     }
 }
