@@ -397,6 +397,7 @@ impl<'a> Runner<'a> {
     fn case_while(&self, seed: u64, go_on: &dyn Fn(Time) -> bool) -> Case<'a> {
         let mut case = self.drawn(seed);
         self.aim(&mut case);
+        self.replace_leader(&mut case);
         self.avoid_fatal_crashes(&mut case);
         let start = self.start_of(&case, go_on);
         self.move_behind_start(&mut case, start);

@@ -1,5 +1,6 @@
 //! The checks of a service apply to a user's own protocol, even if it does not name them.
 
+mod assumptions;
 mod bully;
 mod tpc;
 

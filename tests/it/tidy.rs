@@ -514,15 +514,18 @@ fn the_guide_for_tokio_shows_a_test_that_runs() {
 }
 
 #[test]
-fn the_guide_for_own_protocols_shows_parts_of_an_example_that_runs() {
+fn the_guides_for_own_protocols_show_parts_of_examples_that_run() {
     let read = |path: &str| fs::read_to_string(root().join(path)).expect("readable");
     let words = |text: &str| Vec::from_iter(text.split_whitespace()).join(" ");
-    let (guide, example) =
-        (read("docs/guides/own-protocol.md"), words(&read("examples/election.rs")));
-    let blocks =
-        Vec::from_iter(guide.split("```rust").skip(1).filter_map(|rest| rest.split("```").next()));
-    assert!(blocks.len() > 5);
-    blocks.iter().for_each(|block| assert!(example.contains(&words(block)), "{block}"));
+    for (guide, example) in [("own-protocol", "abd"), ("own-checks", "election")] {
+        let guide = read(&format!("docs/guides/{guide}.md"));
+        let example = words(&read(&format!("examples/{example}.rs")));
+
+        // A block with a name is a first attempt, which `.ci/thorough tutorial` runs.
+        let blocks = guide.split("```rust\n").skip(1).filter_map(|rest| rest.split("```").next());
+        assert!(blocks.clone().count() > 5);
+        blocks.for_each(|block| assert!(example.contains(&words(block)), "{block}"));
+    }
 }
 
 #[test]

@@ -7,7 +7,7 @@ use scenarios::campaign::{Run, Watch};
 use scenarios::run::{Extras, Runner};
 use sim_core::judge::State;
 use sim_core::summary::{PropertyTally, Summary};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
 /// The number of seeds after which the search stops if one of them failed. Because batches are complete, the report
@@ -72,14 +72,17 @@ pub(super) fn objection(test: &str, summary: &Summary) -> Option<String> {
     }
 
     // A promise holds as soon as one run has checked it, so say how many could not. The reason is that of the first.
-    for tally in summary.properties.iter().filter(|tally| tally.promised && tally.held > 0) {
-        let PropertyTally { property, not_judged, why_not, .. } = tally;
-        if *not_judged > 0 {
-            let runs = summary.seeds.run;
-            note(&format!(
-                "note: `{test}` could not check `{property}` in {not_judged} of {runs} runs, first because {why_not}"
-            ));
+    let mut unchecked: BTreeMap<(u64, &str), Vec<String>> = BTreeMap::new();
+    for PropertyTally { property, promised, held, not_judged, why_not, .. } in &summary.properties {
+        if *promised && *held > 0 && *not_judged > 0 {
+            unchecked.entry((*not_judged, why_not)).or_default().push(format!("`{property}`"));
         }
+    }
+    for ((runs, why), properties) in unchecked {
+        let (properties, all) = (reports::words::join(&properties), summary.seeds.run);
+        note(&format!(
+            "note: {runs} of {all} runs of `{test}` were not judged on {properties}. In the first, {why}."
+        ));
     }
     None
 }

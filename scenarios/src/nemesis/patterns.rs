@@ -91,6 +91,39 @@ impl Draft<'_> {
         }
     }
 
+    /// A change of leader has most of its mistakes in its first moments, which faults at random times rarely meet.
+    pub(super) fn short_reigns(&mut self, rng: &mut Rng) {
+        self.clear();
+        let longest_reign = Span::millis([20, 100, 100, 250][rng.index(4)]);
+        let mut at = Time::ZERO;
+        while at.0 < self.cluster.duration.0 {
+            // Cut the leader off, so that there is an election.
+            at = at + rng.within(Span::millis(100), Span::millis(400));
+            let absence = self.nemesis.lasts.draw(rng).max(Span::millis(400));
+            self.add(at, None, cut(vec![self.leader()], false), Lasts::For(absence));
+
+            // One follower, or each of them, misses the first messages of the winner.
+            if rng.below(4) > 0 {
+                let before = Moment { before: true, ..moment("leads") };
+                let receivers = [Target::A(Role::Follower), Target::Rest][rng.index(2)].clone();
+                let groups = vec![vec![Target::Doer], vec![receivers]];
+                let deaf = Fault::Cut { sides: Sides { groups, one_way: true } };
+                self.add(
+                    at,
+                    Some(before),
+                    deaf,
+                    Lasts::For(rng.within(Span::millis(1), Span(longest_reign.0 / 2))),
+                );
+            }
+
+            // The winner is cut off before all nodes have caught up with it.
+            let soon = Moment { after: rng.within(Span::ZERO, longest_reign), ..moment("leads") };
+            let lasts = Lasts::For(self.nemesis.lasts.draw(rng));
+            self.add(at, Some(soon), cut(vec![Target::Doer], false), lasts);
+            at = at + absence;
+        }
+    }
+
     pub(super) fn earlier_lives(&mut self, rng: &mut Rng) {
         let node = self.node(rng);
         let longest = [30, 150, 600][rng.index(3)];

@@ -10,6 +10,7 @@ use Seeds::{AllButOneIn, OfTen, OneIn};
 use common::{Services, Textbook};
 use sim_core::Rng;
 use sim_core::fault::FaultKind::{self, *};
+use sim_core::fault::{Role, Target};
 
 pub(super) struct Pattern<Share> {
     pub name: &'static str,
@@ -273,6 +274,14 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
                 unmodified programs.",
         applies: |setup| swarm_with(setup, 2, &[Cut]) && !setup.has_servers(),
         generate: |draft, rng| draft.long_absence(rng),
+    },
+    Pattern {
+        name: "short-reigns",
+        share: Added { seeds: OneIn(4), to: MIXED, stream: 55 },
+        about: "For your own `Process` with a leader: each new leader is cut off soon after its \
+                election, and followers miss its first messages. This replaces the earlier faults.",
+        applies: |setup| swarm_with(setup, 3, &[Cut, OneWayCut]) && is_own_with_leader(setup),
+        generate: |draft, rng| draft.short_reigns(rng),
     },
     Pattern {
         name: "lost-clients",
@@ -542,6 +551,12 @@ fn can_lose_node(setup: &Setup<'_>) -> bool {
     let is_allowed = setup.scenario.is_none_or(|scenario| scenario.keys.forever != Some(false));
     let has_equal_nodes = services.labels.is_empty() && replicates || services.algorithm.is_some();
     is_allowed && has_equal_nodes && !services.needs_all_nodes && setup.has_default_times()
+}
+
+/// A built-in protocol names its kinds of message, so its nemeses already aim at the steps of an election.
+fn is_own_with_leader(Setup { cluster, .. }: &Setup<'_>) -> bool {
+    let has_leader = cluster.roles().iter().any(|(_, role)| *role == Target::The(Role::Leader));
+    has_leader && !cluster.words.is_shipped() && !cluster.words.is_foreign()
 }
 
 fn has_events(setup: &Setup<'_>) -> bool {

@@ -17,6 +17,7 @@ impl Runner<'_> {
     pub fn patterns(&self, case: &Case<'_>) -> Vec<(&'static str, &'static str)> {
         let (plan, patterns) = self.aimed(case);
         let mut own_case = Case { plan, ..case.clone() };
+        self.replace_leader(&mut own_case);
         self.avoid_fatal_crashes(&mut own_case);
         let plan = own_case.plan;
 

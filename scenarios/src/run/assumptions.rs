@@ -6,6 +6,10 @@ use sim_core::fault::{FaultKind, Lasts};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 
 pub(super) fn add_notes(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) {
+    if runner.replaces_leader(case) {
+        outcome.notes.add("it has no leader, so a fault of the leader hits a random node", None);
+    }
+
     let has_model = runner.entry().is_shipped() || common::Textbook::of(&case.options).is_some();
     if !has_model && outcome.verdict() == Verdict::Broken {
         timely_messages(runner, case, outcome);

@@ -1,14 +1,16 @@
 //! What only a user's own `Process` needs. Our own protocols and foreign code are checked in other ways.
 //!
 //! Such a protocol may not be deterministic, so its failures are repeated before they are reported. And the random
-//! faults, which know nothing about the protocol, may stop it for ever, so most seeds leave out those crashes.
+//! faults, which know nothing about the protocol, may stop it for ever, so most seeds leave out those crashes. In a
+//! comparison, it may also lack the leader that the faults of the other protocols hit.
 
 use super::{Case, Extras, Runner};
 use crate::plan;
 use common::run::repeat;
-use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, PlannedFault, Target};
+use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, PlannedFault, Role, Target};
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::{Span, Time};
+use sim_core::trace::TraceEffect;
+use sim_core::{Fact, Span, Time};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -28,6 +30,8 @@ pub(super) struct Known {
     has_repeated_failure: AtomicBool,
     /// Whether the cluster can make progress after all nodes have restarted at once.
     survives_restarts: OnceLock<bool>,
+    /// Whether a node claims to lead in a run without faults.
+    has_leader: OnceLock<bool>,
 }
 
 impl Runner<'_> {
@@ -110,6 +114,40 @@ impl Runner<'_> {
             let fatal = self.entry.fatal_crashes(&case.job(Extras::default()), first_random);
             case.plan.strikes.retain(|planned| !fatal.contains(&planned.id));
         }
+    }
+
+    /// Whether the written faults of a comparison hit a random node in the place of the leader. Otherwise a protocol
+    /// without a leader would get fewer faults than the others.
+    pub(super) fn replaces_leader(&self, case: &Case<'_>) -> bool {
+        let is_compared = case.scenario.subjects.len() > 1;
+        is_compared && self.is_own_process() && !self.entry.claims_roles() && !self.has_leader()
+    }
+
+    pub(super) fn replace_leader(&self, case: &mut Case<'_>) {
+        if !self.replaces_leader(case) {
+            return;
+        }
+        for planned in &mut case.plan.strikes {
+            planned.fault.each_targets(&mut |targets| {
+                for target in
+                    targets.iter_mut().filter(|target| **target == Target::The(Role::Leader))
+                {
+                    *target = Target::Random;
+                }
+            });
+        }
+    }
+
+    fn has_leader(&self) -> bool {
+        *self.own_protocol.has_leader.get_or_init(|| {
+            let mut case = self.drawn(0);
+            case.plan.strikes.clear();
+            let trace = self.entry.run_outlined(&case.job(Extras::default()), &|_| true).trace;
+
+            let mut effects =
+                trace.iter().flat_map(|trace| &trace.steps).flat_map(|step| &step.effects);
+            effects.any(|effect| matches!(effect, TraceEffect::Claim { fact: Fact::Leads { .. } }))
+        })
     }
 
     fn survives_restarts(&self) -> bool {
