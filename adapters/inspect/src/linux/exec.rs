@@ -124,7 +124,7 @@ impl Sandbox {
             output.append(turn.logs.entry(job).or_default());
             let exit = turn.exits.iter().find(|(exited, _)| *exited == job);
             match exit.map(|(_, end)| end) {
-                Some(End::Exited(code)) => break Ending::Exited(i32::from(*code)),
+                Some(End::Exited(code)) => break Ending::Exited(*code),
                 Some(End::Crashed(why)) => break Ending::Crashed(why.to_string()),
                 _ if turn.end.is_some() => break Ending::SandboxEnded,
                 _ if output.len() > MOST_OUTPUT => break Ending::TooMuchOutput,
