@@ -107,7 +107,9 @@ pub fn text(
         }
     }
 
-    out += &repeated_write_note(&outline, layout);
+    if trace.details.needs_repeated_write.contains(&violation.property) {
+        out += &repeated_write_note(&outline, layout);
+    }
 
     // The states that matter follow: those of the clients, and those of the nodes.
     out += &operations_text(violation, trace, layout);
@@ -130,8 +132,8 @@ fn repeated_write_note(outline: &Outline<'_>, layout: Layout) -> String {
     let Some(write) = repeated else { return String::new() };
 
     let note = format!(
-        "The write {write} arrived twice: clients repeat a request after a timeout, and networks duplicate \
-         messages. A protocol that cannot recognise a repeated write must declare `writes_sent_once`."
+        "The write {write} arrived twice, and the same run passes if each write arrives only once. A protocol must \
+         recognise a repeated write, or declare `writes_sent_once`."
     );
     String::from_iter(wrap(&note, layout.width - 4).iter().map(|line| format!("  {line}\n")))
 }

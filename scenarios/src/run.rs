@@ -598,7 +598,7 @@ impl<'a> Runner<'a> {
         }
 
         if !was_stopped.get() && !extras.brief {
-            self.confirm_failure(case, &mut output.outcome, &go_on);
+            self.confirm(case, &mut output.outcome, &go_on);
         }
 
         // Decide which violations count, and add the notes and measures of the scenario.

@@ -25,7 +25,7 @@ use super::known::Known;
 use super::places::Places;
 use super::report::{Reporter, stories};
 use super::seeds::Seeds;
-use super::watching::{Watching, objection, warn_if_not_deterministic};
+use super::watching::{Watching, objection};
 use crate::failures::FailureStore;
 use crate::strict;
 use protocols::catalogue::Named;
@@ -345,7 +345,6 @@ where
         {
             return Err(report);
         }
-        warn_if_not_deterministic(&places.test, runner, targets[0].portion.seeds.start);
 
         // No run has failed, but the runs may have tested too little.
         let collected = &results[0].collected;

@@ -152,6 +152,12 @@ impl Known<'_> {
     fn replay_failure(&self, mut failure: Failure, path: &Path) -> Result<(), String> {
         // A command may have stored the failure, with another name for the protocol, and built-in ones beside it.
         let own = self.reporter.catalogue.0[0].name();
+        if failure.protocol != own {
+            let (file, stored) = (path.display(), &failure.protocol);
+            note(&format!(
+                "note: {file} is a failure of `{stored}`, and this test replays it with `{own}`"
+            ));
+        }
         failure.rename_protocol(own);
         let catalogue = self.reporter.catalogue.and(crate::all());
 

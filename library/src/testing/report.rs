@@ -6,7 +6,7 @@ use super::known::number;
 use super::places::Places;
 use crate::failures::file::write_whole;
 use crate::failures::page::One;
-use crate::failures::{FailureStore, Find, breach_of, story, write_alone};
+use crate::failures::{FailureStore, Find, breach_of, story};
 use protocols::Catalogue;
 use protocols::run::DETERMINISTIC;
 use reports::page::Context;
@@ -25,6 +25,13 @@ pub(super) struct Reporter<'a> {
     pub places: &'a Places,
 }
 
+/// The two parts of the report of one run.
+struct Shown {
+    story: String,
+    /// The lines that name the HTML report and the replay command.
+    next_steps: String,
+}
+
 impl Reporter<'_> {
     /// The report of the first failure of a search: its story, the small scenario that it is shrunk to, and the next
     /// steps. None if no run has failed.
@@ -32,17 +39,26 @@ impl Reporter<'_> {
         let Find { seed, failure } = first_run(store).into_iter().next()?;
         let property = &failure.verdict.property;
 
+        let notes = notes(store.runner, &failure);
+
         // If shrinking works, the story and the next steps are those of the shrunk run.
-        let shrunk = self.shrunk_scenario(store.runner, &failure).ok();
-        let Some((text, (story, next_steps))) = shrunk
-            .and_then(|text| Some((text.clone(), self.shrunk_run(store.runner, &failure, &text)?)))
-        else {
-            return self.as_found(store);
+        let shrunk = self.shrunk_scenario(store.runner, &failure).and_then(|text| {
+            let run = self.shrunk_run(store.runner, &failure, &text);
+            Ok((text, run.ok_or("its shrunk scenario does not fail")?))
+        });
+        let (text, Shown { story, next_steps }) = match shrunk {
+            Ok(shrunk) => shrunk,
+            Err(_) if property == DETERMINISTIC => return self.as_found(store),
+            Err(why) => {
+                let Shown { story, next_steps } = self.show(store)?;
+                return Some(format!(
+                    "{story}{notes}\nThe failure was not shrunk: {why}\n{next_steps}"
+                ));
+            }
         };
         let mut report = format!(
-            "{property} failed in seed {seed}. Below is a shrunk run with the same violation.\n{}\n{story}\n\
-             The failure was shrunk to this scenario:\n\n{text}\n",
-            later_failures(store)
+            "{property} failed in seed {seed}. Below is a shrunk run with the same violation.\n\n{story}{notes}\n\
+             The failure was shrunk to this scenario:\n\n{text}\n"
         );
 
         let regression = self.places.regressions.join(format!("{}.toml", failure.file_stem()));
@@ -54,9 +70,14 @@ impl Reporter<'_> {
 
     /// The report of the first failure of a store, without shrinking.
     pub fn as_found(self, store: &FailureStore<'_>) -> Option<String> {
-        let failure = first_run(store).into_iter().next()?.failure;
-        let file = self.places.failures.join(format!("{}.json", failure.file_stem()));
-        Some(stories(store)? + &self.next_steps(store.runner, &failure, &file))
+        self.show(store).map(|Shown { story, next_steps }| story + &next_steps)
+    }
+
+    fn show(self, store: &FailureStore<'_>) -> Option<Shown> {
+        let Find { seed, failure } = first_run(store).into_iter().next()?;
+        let file = store.file_of(&breach_of(&failure, seed));
+        let next_steps = file.map(|file| self.next_steps(store.runner, &failure, &file));
+        Some(Shown { story: stories(store)?, next_steps: next_steps.unwrap_or_default() })
     }
 
     /// Writes the HTML report beside the file of a failure. Returns the lines that name it and the replay command.
@@ -127,31 +148,32 @@ impl Reporter<'_> {
         format::write(&scenario, &self.catalogue, std::slice::from_ref(why))
     }
 
-    /// Runs a shrunk scenario, and stores its failure. Returns its story, and the next steps.
-    fn shrunk_run(
-        self,
-        original: &Runner<'_>,
-        first: &Failure,
-        text: &str,
-    ) -> Option<(String, String)> {
+    /// Runs a shrunk scenario, and stores its failures. It is shown by its earliest violation, which can be the cause of
+    /// the one for which it was shrunk. None if it lacks the latter.
+    fn shrunk_run(self, original: &Runner<'_>, first: &Failure, text: &str) -> Option<Shown> {
         let scenario = format::read(text.as_bytes(), &first.name, &self.catalogue).ok()?;
         let subject = &scenario.subjects[0];
         let runner =
             Runner::new(self.catalogue, &first.name, &scenario, subject, &original.planted).ok()?;
 
-        // Run it, and find the same property among its failures.
         let case = runner.case(scenario.own_seeds().start);
         let outcome = runner.run_case(&case, Extras::default()).outcome;
-        let failures = runner.failures(&outcome);
-        let finding = failures.iter().find(|finding| finding.property == first.verdict.property)?;
+        runner
+            .failures(&outcome)
+            .iter()
+            .find(|finding| finding.property == first.verdict.property)?;
 
-        let mut failure = Failure::of(&runner, &case, text, &outcome, finding);
         let folder = self.places.failures.join("reduced");
-        let file = write_alone(&mut failure, &folder, "splitbrain").ok()?;
-        let violation = breach_of(&failure, case.seed);
-        let story = story::for_file(&runner, &violation, &story::trace(&runner, &failure));
-        Some((story, self.next_steps(&runner, &failure, &file)))
+        let store = FailureStore::new(&runner, text, &folder);
+        store.see(&case, &outcome);
+        self.show(&store)
     }
+}
+
+/// The notes on the run of a failure, such as an assumption that the protocol may have to declare.
+fn notes(runner: &Runner<'_>, failure: &Failure) -> String {
+    let outcome = runner.run_case(&failure.case(runner), Extras::default()).outcome;
+    String::from_iter(outcome.notes.sentences().iter().map(|note| format!("\nNote: {note}.\n")))
 }
 
 /// The failures of one run, the earliest first. It is the run with the lowest seed, unless one was not deterministic.

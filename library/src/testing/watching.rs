@@ -2,9 +2,7 @@
 
 use super::known::note;
 use crate::failures::FailureStore;
-use protocols::run::DETERMINISTIC;
 use scenarios::campaign::{Run, Watch};
-use scenarios::run::{Extras, Runner};
 use sim_core::judge::State;
 use sim_core::summary::{PropertyTally, Summary};
 use std::collections::{BTreeMap, BTreeSet};
@@ -85,19 +83,4 @@ pub(super) fn objection(test: &str, summary: &Summary) -> Option<String> {
         ));
     }
     None
-}
-
-/// Warns if two runs of a seed differ although none has failed. The next failure could not be replayed.
-pub(super) fn warn_if_not_deterministic(test: &str, runner: &Runner<'_>, seed: u64) {
-    if runner.entry().is_foreign() {
-        return;
-    }
-
-    let case = runner.case(seed);
-    let mut outcome = runner.run_case(&case, Extras::default()).outcome;
-    if !runner.repeat(&case, &mut outcome, 1, &|_| true)
-        && let Some(finding) = outcome.finding(DETERMINISTIC)
-    {
-        note(&format!("warning: `{test}` is not deterministic. Seed {seed}: {}", finding.why));
-    }
 }

@@ -158,6 +158,13 @@ pub fn with_breakpoint(options: &Options, step: u64) -> Options {
     )
 }
 
+/// These options with clients that send each write once.
+#[doc(hidden)]
+pub fn with_writes_sent_once(options: &Options) -> Options {
+    let added = additions::added(options).with(sim_core::service::WritesSentOnce::default());
+    additions::join(additions::plain(options), added)
+}
+
 /// The result of a run and its records.
 #[derive(Clone, Debug)]
 pub struct RunOutput {

@@ -33,6 +33,8 @@ pub struct Details {
     pub refusals: BTreeSet<usize>,
     /// The steps in which a write reaches a node, for protocols that do not describe their steps themselves.
     pub write_arrivals: BTreeMap<usize, RequestId>,
+    /// The safety properties that have failed, but hold in the same run if clients send each write once.
+    pub needs_repeated_write: Vec<String>,
     /// The changes of timers, in order: the step, the name, and the length unless the timer is cancelled.
     pub timers: Vec<(usize, String, Option<Span>)>,
     /// When the server of each node first started. Earlier log lines are those of its setup.

@@ -1,9 +1,12 @@
 //! Points to a declaration that may be missing, if a user's code fails where it may assume more than it has said.
 
-use super::{Case, Runner};
+use super::{Case, Extras, Runner};
 use crate::plan::first_random;
+use common::Job;
 use sim_core::fault::{FaultKind, Lasts};
 use sim_core::outcome::{Finding, Outcome, Verdict};
+use sim_core::trace::Trace;
+use std::collections::BTreeSet;
 
 pub(super) fn add_notes(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) {
     if runner.replaces_leader(case) {
@@ -13,12 +16,40 @@ pub(super) fn add_notes(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outc
     let has_model = runner.entry().is_shipped() || common::Textbook::of(&case.options).is_some();
     if !has_model && outcome.verdict() == Verdict::Broken {
         timely_messages(runner, case, outcome);
-        all_nodes(case, outcome);
+        all_nodes(runner, case, outcome);
     }
 }
 
+/// Finds the violations that need a repeated write, by a control run in which clients send each write once. Most
+/// protocols recognise a repeated write, so its second arrival alone says nothing.
+pub(super) fn needs_repeated_write(
+    runner: &Runner<'_>,
+    case: &Case<'_>,
+    outcome: &Outcome,
+    trace: &Trace,
+) -> Vec<String> {
+    let entry = runner.entry();
+    let mut violated = runner.failures(outcome);
+    violated.retain(|finding| {
+        finding.verdict == Verdict::Broken && !entry.endings().contains(&finding.property.as_str())
+    });
+
+    let arrivals = &trace.details.write_arrivals;
+    let has_repetition = BTreeSet::from_iter(arrivals.values()).len() < arrivals.len();
+    if entry.is_shipped() || violated.is_empty() || !has_repetition {
+        return Vec::new();
+    }
+
+    let options = &common::run::with_writes_sent_once(&case.options);
+    let control = entry.run(&Job { options, ..case.job(Extras::default()) }).outcome;
+    violated.retain(|finding| {
+        control.finding(&finding.property).is_some_and(|same| same.verdict == Verdict::Holds)
+    });
+    violated.into_iter().map(|finding| finding.property).collect()
+}
+
 /// Adds a note if a run only failed to recover, and a random crash lasted for ever.
-fn all_nodes(case: &Case<'_>, outcome: &mut Outcome) {
+fn all_nodes(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) {
     let first = first_random(&case.scenario);
     let mut random = case.plan.strikes.iter().filter(|planned| planned.id.fault >= first);
 
@@ -27,9 +58,16 @@ fn all_nodes(case: &Case<'_>, outcome: &mut Outcome) {
     if random.any(|planned| planned.lasts == Lasts::Forever && planned.fault.kind().is_crash())
         && outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken).all(is_late)
     {
-        let note = "a run did not recover after the swarm had crashed one node forever. If the system \
-             needs all its nodes, write `forever = false` in [nemesis]";
-        outcome.notes.add(note, None);
+        let remedy = if runner.external().is_some() {
+            "write `forever = false` in [nemesis]"
+        } else {
+            "say so with `Description::can_make_progress`"
+        };
+        let note = format!(
+            "a run did not recover after the swarm had crashed one node forever. If the system needs all its nodes, \
+             {remedy}"
+        );
+        outcome.notes.add(&note, None);
     }
 }
 

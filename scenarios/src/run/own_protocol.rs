@@ -20,6 +20,9 @@ const THOROUGH_STEPS: u64 = 300_000;
 const FEWEST_REPETITIONS: u64 = 2;
 const MOST_REPETITIONS: u64 = 200;
 
+/// One of this many seeds is repeated although it has passed.
+const REPEATS_EVERY: u64 = 32;
+
 /// One of this many seeds keeps all its crashes, because safety must hold after any of them.
 const KEEPS_CRASHES: u64 = 4;
 
@@ -54,8 +57,7 @@ impl Runner<'_> {
     }
 
     /// Like [`check_determinism`](Self::check_determinism), with this many repetitions.
-    #[doc(hidden)]
-    pub fn repeat(
+    fn repeat(
         &self,
         case: &Case<'_>,
         outcome: &mut Outcome,
@@ -70,15 +72,21 @@ impl Runner<'_> {
         repeat(self.entry, &case.job(Extras::default()), outcome, times, go_on)
     }
 
-    /// Repeats a run of a search if it has failed.
-    pub(super) fn confirm_failure(
+    /// Repeats a run of a search if it has failed, and some runs that have not. A search that passes would otherwise hide
+    /// that its seeds prove nothing about the next execution.
+    pub(super) fn confirm(
         &self,
         case: &Case<'_>,
         outcome: &mut Outcome,
         go_on: &dyn Fn(Time) -> bool,
     ) {
-        let has_failed = || self.failures(outcome).iter().any(|it| it.verdict == Verdict::Broken);
-        if !self.is_own_process() || !has_failed() {
+        if !self.is_own_process() {
+            return;
+        }
+        if self.failures(outcome).iter().all(|finding| finding.verdict != Verdict::Broken) {
+            if case.seed.is_multiple_of(REPEATS_EVERY) {
+                self.repeat(case, outcome, 1, go_on);
+            }
             return;
         }
 

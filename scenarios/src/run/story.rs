@@ -17,6 +17,9 @@ pub(super) fn add_details(
     outcome: &Outcome,
     trace: &mut Trace,
 ) {
+    trace.details.needs_repeated_write =
+        super::assumptions::needs_repeated_write(runner, case, outcome, trace);
+
     let details = &mut trace.details;
     details.is_reduced = runner.regression().is_some()
         && runner.scenario.seed == Some(case.seed)

@@ -13,10 +13,12 @@ use splitbrain::sim_core::fault::Fault;
 use splitbrain::sim_core::outcome::Verdict;
 use splitbrain::testing::{Extras, Failure, Runner, Scenario, read};
 use std::collections::HashSet;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 planted_bugs! {
     NoSync "no-sync" [LINEARIZABLE, LIVE_AGAIN] [Crash, Pause] "It responds before its fsync.", "a test";
     HashOrder "hash-order" [LINEARIZABLE] [] "Its first read depends on the order of a hash set.", "a test";
+    CountsRuns "counts-runs" [NO_PANIC] [] "Its timer depends on a static counter.", "a test";
     NeverRecovers "never-recovers" [LIVE_AGAIN] [Crash] "It serves no client after a restart.", "a test";
     WildFacts "wild-facts" [NO_PANIC] [] "It claims facts with huge numbers.", "a test";
 }
@@ -48,8 +50,13 @@ impl<const IS_SENT_ONCE: bool> Process for Register<IS_SENT_ONCE> {
     type Service = Kv;
     type Config = Options;
 
-    fn boot(options: &Options, disk: &[KvOp], _: &mut Context<Self>) -> Self {
+    fn boot(options: &Options, disk: &[KvOp], ctx: &mut Context<Self>) -> Self {
+        static STARTS: AtomicU64 = AtomicU64::new(1);
         let bugs = Bugs::of(&options.bugs);
+        if bugs.on(Bug::CountsRuns) {
+            ctx.set_timer((), Span::millis(STARTS.fetch_add(1, Ordering::Relaxed)));
+        }
+
         let mut store = Kv::default();
         disk.iter().for_each(|op| drop(store.apply(op)));
         let is_stuck = bugs.on(Bug::NeverRecovers) && !disk.is_empty();
@@ -259,10 +266,20 @@ fn the_order_of_a_hash_set_is_named_and_never_counts_as_a_fix() {
 }
 
 #[test]
+fn a_search_without_a_violation_also_notices_that_runs_differ() {
+    let room = Room::new();
+    let search = fuzz::<Register<true>>().without_nemesis().duration(Span::millis(200));
+    let search = search.bugs(&["counts-runs"]).seeds(0..1).regressions(room.path("kept"));
+    assert!(panic_of(|| search.check()).contains("deterministic failed"));
+}
+
+#[test]
 fn a_command_reads_the_files_of_a_test() {
     let room = Room::new();
     let search = fuzz::<Register<true>>().nemesis(Nemesis::swarm()).bugs(&["no-sync"]);
     let report = panic_of(|| search.regressions(room.path("kept")).check());
+
+    assert!(!report.contains("writes_sent_once"), "{report}");
 
     let shrunk = std::fs::read_to_string(after(&report, "Commit this regression test:")).unwrap();
     let renamed = other_name::shrunk_for(&shrunk, &catalogue()).expect("another name");
