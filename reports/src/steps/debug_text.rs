@@ -154,7 +154,7 @@ pub(crate) fn content_within(kind: &str, text: &str, most: usize) -> String {
 fn abridged(most: usize, words: &dyn Fn(InnerNames) -> String) -> String {
     let whole = words(InnerNames::Kept);
     if width(&whole) <= most {
-        return whole;
+        return cut(&whole, most);
     }
 
     let mut text = words(InnerNames::Dropped);
