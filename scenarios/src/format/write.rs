@@ -45,7 +45,9 @@ pub fn write(
 
     // The keys of the top level must come before all sections.
     let mut out = String::new();
-    for line in comment {
+    for line in comment.iter().flat_map(|text| text.split('\n')) {
+        // A comment may quote a violation, and TOML allows no control characters in it.
+        let line = line.replace(char::is_control, " ");
         let _ = writeln!(out, "{}", format!("# {line}").trim_end());
     }
     out.push_str(&head(scenario)?);

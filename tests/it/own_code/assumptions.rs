@@ -305,6 +305,13 @@ fn a_command_reads_the_files_of_a_test() {
 }
 
 #[test]
+fn a_shrunk_scenario_can_quote_a_reason_with_several_lines() {
+    let reason = ["T1 came before T2;\r\nbut T2 \u{7} came before T1".to_owned()];
+    let text = splitbrain::testing::write(&scenario(""), &catalogue(), &reason).unwrap();
+    assert!(read(text.as_bytes(), "own", &catalogue()).is_ok(), "{text}");
+}
+
+#[test]
 fn no_fact_makes_a_checker_or_a_report_allocate_by_its_value() {
     let room = Room::new();
     let search = fuzz::<Register<true>>().duration(Span::secs(2)).bugs(&["wild-facts", "no-sync"]);
