@@ -1,5 +1,5 @@
-//! ABD (Attiya, Bar-Noy and Dolev, 1995, with the several writers of Lynch and Shvartsman, 1997): linearizable registers
-//! on majorities, without a leader. `docs/guides/own-protocol.md` explains each part.
+//! ABD (Attiya, Bar-Noy and Dolev, 1995, with the several writers of Lynch and Shvartsman, 1997): linearizable
+//! registers on majorities, without a leader. `docs/guides/own-protocol.md` explains each part.
 use serde::Serialize;
 use splitbrain::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};

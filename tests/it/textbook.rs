@@ -296,7 +296,7 @@ fn the_report_says_how_each_node_ends_and_why() {
         (
             "raft",
             asks("put x 1 @ n1") + stale,
-            "n2 refuses n3, because its own log is more up to date",
+            "n2 refuses n3, because its own log ends with entry 2 of term 1, which is more up to date",
         ),
         ("bully", split.to_owned(), "while n3 still believes that it leads"),
     ];

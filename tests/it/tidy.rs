@@ -339,7 +339,9 @@ const OUTSIDE: [&str; 15] = [
 ];
 
 /// Exceptions to [`OUTSIDE`], each with the reason.
-const INSIDE: [(&str, &str, &str); 2] = [
+const INSIDE: [(&str, &str, &str); 4] = [
+    ("protocols/common/src/run/again.rs", "HashMap", "a message names it as a cause"),
+    ("protocols/common/src/run/again.rs", "HashSet", "a message names it as a cause"),
     ("examples/failover/src/main.rs", "std::process", "the command returns an exit code"),
     ("examples/tikv-raft/src/main.rs", "std::process", "the command returns an exit code"),
 ];

@@ -1,4 +1,4 @@
-//! What a failed test prints and stores: the counterexample, the shrunk scenario, the HTML report and the replay command.
+//! What a failed test prints and stores: counterexample, shrunk scenario, HTML report and replay command.
 
 #![allow(clippy::disallowed_methods)] // the environment sets the number of nearby runs
 
@@ -148,8 +148,8 @@ impl Reporter<'_> {
         format::write(&scenario, &self.catalogue, std::slice::from_ref(why))
     }
 
-    /// Runs a shrunk scenario, and stores its failures. It is shown by its earliest violation, which can be the cause of
-    /// the one for which it was shrunk. None if it lacks the latter.
+    /// Runs a shrunk scenario, and stores its failures. It is shown by its earliest violation, which can be the cause
+    /// of the one for which it was shrunk. None if it lacks the latter.
     fn shrunk_run(self, original: &Runner<'_>, first: &Failure, text: &str) -> Option<Shown> {
         let scenario = format::read(text.as_bytes(), &first.name, &self.catalogue).ok()?;
         let subject = &scenario.subjects[0];

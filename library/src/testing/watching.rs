@@ -51,7 +51,7 @@ impl Watching<'_> {
     }
 }
 
-/// After runs without a failure file: why the test fails anyway. It warns of the claims that are open in some or all runs.
+/// After runs without a failure file: why the test fails anyway. It warns of claims that some runs leave open.
 pub(super) fn objection(test: &str, summary: &Summary) -> Option<String> {
     for claim in summary.judgement().claims {
         let name = &claim.name;

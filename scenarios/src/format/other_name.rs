@@ -1,7 +1,7 @@
 //! Stored files that have another name for a user's protocol.
 //!
-//! A test names its protocol after the type, and a program after its entry in the catalogue. Each must read the failures
-//! and the shrunk scenarios of the other.
+//! A test names its protocol after the type, and a program after its entry in the catalogue. Each must read the
+//! failures and the shrunk scenarios of the other.
 
 use common::{Catalogue, Entry};
 use sim_core::stored_text;

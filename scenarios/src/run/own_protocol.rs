@@ -72,8 +72,8 @@ impl Runner<'_> {
         repeat(self.entry, &case.job(Extras::default()), outcome, times, go_on)
     }
 
-    /// Repeats a run of a search if it has failed, and some runs that have not. A search that passes would otherwise hide
-    /// that its seeds prove nothing about the next execution.
+    /// Repeats a run of a search if it has failed, and some runs that have not. A search that passes would otherwise
+    /// hide that its seeds prove nothing about the next execution.
     pub(super) fn confirm(
         &self,
         case: &Case<'_>,

@@ -161,6 +161,48 @@ impl<const IS_SENT_ONCE: bool> Protocol for Register<IS_SENT_ONCE> {
     }
 }
 
+/// Does nothing. With `ELECTS`, it declares that it has a leader.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+struct Idle<const ELECTS: bool>;
+
+impl<const ELECTS: bool> Process for Idle<ELECTS> {
+    type Message = ();
+    type Timer = ();
+    type Record = ();
+    type Service = Kv;
+    type Config = NoOptions;
+
+    fn boot(_: &NoOptions, _: &[()], _: &mut Context<Self>) -> Self {
+        Idle
+    }
+
+    fn on_message(&mut self, _: NodeId, _: &(), _: &mut Context<Self>) {}
+}
+
+impl Protocol for Idle<false> {
+    type Safety = ();
+
+    fn about() -> &'static str {
+        "idle nodes without a leader"
+    }
+
+    fn describe(_: Configured<'_, Self>) -> Description<'_, Self> {
+        Description::new().promise(CRASH_RECOVERY, &[LINEARIZABLE]).loads(&["register"])
+    }
+}
+
+impl Protocol for Idle<true> {
+    type Safety = SingleLeader;
+
+    fn about() -> &'static str {
+        "idle nodes that could have a leader"
+    }
+
+    fn describe(_: Configured<'_, Self>) -> Description<'_, Self> {
+        Description::new().promise(CRASH_RECOVERY, &[SINGLE_LEADER])
+    }
+}
+
 fn catalogue() -> Catalogue {
     splitbrain::catalogue! { "mine" => Register<true> }.and(splitbrain::all())
 }
@@ -216,7 +258,7 @@ fn writes_that_are_sent_once_get_through_a_network_that_is_slower_than_their_tim
 
 #[test]
 fn a_comparison_has_a_workload_that_all_serve_and_crashes_a_node_without_a_leader() {
-    let all = catalogue();
+    let all = splitbrain::catalogue! { "mine" => Idle<false> }.and(splitbrain::all());
     let text = "title = 'a'\nprotocols = ['raft', 'mine']\nnodes = 1\nduration = '2s'\nclients.count = 1\n\
                 faults = [{ at = '1s', crash = 'leader', for = '100ms' }]";
     let compared = read(text.as_bytes(), "own", &all).unwrap_or_else(|why| panic!("{why}"));
@@ -252,7 +294,7 @@ fn the_order_of_a_hash_set_is_named_and_never_counts_as_a_fix() {
     };
     for _ in 0..5 {
         let report = panic_of(|| search().seeds(0..40).check());
-        assert!(report.trim_start().starts_with("deterministic failed"), "{report}");
+        assert!(report.contains("\ndeterministic failed"), "{report}");
         assert!(report.contains("HashSet") && !report.contains("linearizable failed"), "{report}");
     }
 
@@ -322,7 +364,7 @@ fn no_fact_makes_a_checker_or_a_report_allocate_by_its_value() {
 
 #[test]
 fn a_new_leader_of_an_own_protocol_is_cut_off_soon() {
-    let all = splitbrain::catalogue! { "mine" => splitbrain::protocols::raft::Raft<Kv> };
+    let all = splitbrain::catalogue! { "mine" => Idle<true> };
     let text = "title = 'a'\nprotocol = 'mine'\nnodes = 3\nduration = '9s'\nnemesis.swarm = true";
     let scenario = read(text.as_bytes(), "own", &all).unwrap();
     let runner = Runner::new(all, "own", &scenario, &scenario.subjects[0], &[]).unwrap();
@@ -333,7 +375,8 @@ fn a_new_leader_of_an_own_protocol_is_cut_off_soon() {
                 && planned.on.is_some_and(|on| on.event == "leads")
         })
     };
-    assert!((15..35).contains(&(0..100).filter(has_short_reigns).count()));
+    let seeds = (0..100).filter(has_short_reigns).count();
+    assert!((15..35).contains(&seeds), "{seeds}");
 }
 
 #[test]

@@ -17,7 +17,8 @@ pub(super) const fn phrases<S: Service>() -> Phrases<Pbft<S>> {
     Phrases { message, timer, record, variables }
 }
 
-/// The batch for which a digest stands: `c1#2`, or `c1#2 + 3 more`.
+/// The batch of a digest: `c1#2`, or `c1#2 (+3)` with three more requests. A word for those would give the same
+/// violation another fingerprint, and the shrinker could not remove them.
 impl Display for Digest {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         if self.true_bits != self.hash as u16 {
@@ -26,7 +27,7 @@ impl Display for Digest {
         match (self.name, self.further) {
             (None, _) => f.write_str("the null request"),
             (Some(name), 0) => write!(f, "{name}"),
-            (Some(name), further) => write!(f, "{name} + {further} more"),
+            (Some(name), further) => write!(f, "{name} (+{further})"),
         }
     }
 }
