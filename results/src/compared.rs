@@ -157,15 +157,38 @@ impl Contender {
         Vec::from_iter(words).join(" ")
     }
 
-    /// Totals say nothing if the durations differ.
+    /// Totals say nothing if the durations differ, and no measure does if only one of the two has had a fault.
     #[doc(hidden)]
     pub fn compares_with(&self, other: &Contender, measure: &str) -> bool {
+        if self.has_escaped_a_fault_of(other) || other.has_escaped_a_fault_of(self) {
+            return false;
+        }
         self.summary.duration == other.summary.duration
             || !self.summary.within_duration.contains_key(measure)
             || self
                 .summary
                 .measure(measure)
                 .is_some_and(|measured| measured.unit == Unit::Ratio.name())
+    }
+
+    /// Whether a written fault had no effect in any of its runs, but had one on another protocol of its scenario.
+    fn has_escaped_a_fault_of(&self, other: &Contender) -> bool {
+        let (own, others) = (&self.summary, &other.summary);
+        let is_rival = own.protocol != others.protocol && own.scenario == others.scenario;
+        let never_hit = |summary: &Summary, fault: u32| {
+            let missed = summary.no_effect.iter().filter(|idle| idle.fault == Some(fault));
+            missed.map(|idle| idle.seeds).sum::<u64>() >= summary.seeds.run
+        };
+
+        // A fault that repeats can miss in each run and still hit, so no fault of its kind may have occurred.
+        is_rival
+            && own.no_effect.iter().any(|idle| {
+                let has_kind =
+                    |summary: &Summary| summary.fired.iter().any(|fired| fired.kind == idle.kind);
+                idle.fault.is_some_and(|fault| never_hit(own, fault))
+                    && !has_kind(own)
+                    && has_kind(others)
+            })
     }
 }
 
@@ -182,6 +205,8 @@ pub struct Declared {
     /// The timeouts that are shorter than `round_trip`, each with its key.
     pub short_timeouts: Vec<(String, Span)>,
     pub round_trip: Span,
+    /// The faults and the bounds that its promises tolerate: the label of each row, and its cell.
+    pub fault_model: Vec<(&'static str, String)>,
 }
 
 /// The value of a formula beside the measured one. Ratios are plain numbers here, not thousandths.

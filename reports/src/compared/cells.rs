@@ -34,7 +34,9 @@ pub(super) fn row(
 
     // The source decides the unit. A measure may also declare whether more or less is better.
     let (unit, better) = match source {
-        Source::Verdict | Source::Guarantee(_) | Source::Setting(_) => ("", None),
+        Source::Verdict | Source::Guarantee(_) | Source::Setting(_) | Source::Tolerates(_) => {
+            ("", None)
+        }
         Source::Timeout => ("time", None),
         Source::Measure(name) | Source::Pooled(name) => {
             row.measure = name.to_owned();
@@ -60,6 +62,10 @@ pub(super) fn row(
             Source::Timeout => declared(contender.declared.timeout.map(|time| time.0), "time", ""),
             Source::Nodes => {
                 plain(&either(&Vec::from_iter(contender.summary.nodes.iter().map(u32::to_string))))
+            }
+            Source::Tolerates(label) => {
+                let row = contender.declared.fault_model.iter().find(|(own, _)| *own == label);
+                plain(row.map_or(DASH, |(_, cell)| cell))
             }
             Source::Setting(key) => {
                 let setting = contender.settings.iter().find(|(own, _)| own == key);
@@ -325,7 +331,7 @@ fn add_ratio(cell: &mut Cell, own: &Series<'_>, first: &Series<'_>, better: Opti
 
     // With too few pairs of seeds, a difference stays open: it is shown, but with a question mark.
     let is_open = gap.pairs < FEWEST && own.averages() != first.averages();
-    if !is_open && !is_significant(&gap) {
+    if !is_open && !is_significant(&gap) || own.is_about_equal_to(first) {
         cell.ratio = "~".to_owned();
         return;
     }

@@ -79,12 +79,36 @@ fn setup(compared: &Compared) -> Option<String> {
         parts.push(format!("The {}", clients.join("; ")));
     }
     parts.extend(common("faults tried").map(|kinds| format!("Injected faults: {kinds}")));
+    parts.extend(starters(&compared.contenders));
 
     let varying = varying_settings(compared);
     if !varying.is_empty() {
         parts.push(format!("The runs differ in their {}", join(&varying)));
     }
     (!parts.is_empty()).then(|| format!("Set-up: {}.", parts.join(". ")))
+}
+
+/// Says how many nodes start the first election after the start-up, because its cost depends on that.
+fn starters(contenders: &[Contender]) -> Option<String> {
+    let mut counts = Vec::new();
+    let mut seed = 0;
+    for Contender { name, summary, .. } in contenders {
+        let run = summary.small.as_ref()?;
+        let election = run.elections.iter().find(|election| !election.is_start_up)?;
+        counts.push((counted(election.started_by.len() as u64, "node"), name.clone()));
+        seed = run.seed;
+    }
+
+    let counts = grouped(counts.into_iter());
+    let mut parts = Vec::new();
+    for (nodes, names) in &counts {
+        parts.push(if counts.len() == 1 {
+            nodes.clone()
+        } else {
+            format!("{nodes} in {}", crate::verdict::listed(names))
+        });
+    }
+    Some(format!("In seed {seed}, the first re-election is started by {}", parts.join(", and by ")))
 }
 
 /// Returns the value of a setting if all contenders share it. A setting that varies has a line for each value.

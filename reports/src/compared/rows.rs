@@ -20,11 +20,14 @@ pub(super) enum Source<'a> {
     /// A statistic of the values of all runs together.
     Pooled(&'a str),
     Setting(&'a str),
+    /// A row of the fault model, by its label.
+    Tolerates(&'a str),
 }
 use Source::{ByzantineNodes, Crashes, Measure, Nodes, Timeout};
 
 pub(super) const GUARANTEES: &str = "Guarantees";
 pub(super) const SETTINGS: &str = "Settings";
+pub(super) const COST: &str = "Cost";
 pub(super) const OTHERS: &str = "All others";
 pub(super) const PROMISES: &str = "promises in this scenario";
 pub(super) const BYZANTINE: &str = "Byzantine nodes tolerated";
@@ -80,6 +83,17 @@ pub(super) const RELEASED_TIMEOUT: &str = "timeout for a silent node";
 /// The costs of written operations replace the rates.
 const SMALL: [&str; 3] = ["request-messages", "request-syncs", "request-delays"];
 
+/// The costs of one request or election, with the labels under which people find them among the other costs.
+pub(super) const TEXTBOOK_COSTS: [(&str, &str); 7] = [
+    ("request-messages.p50", "messages of one request"),
+    ("request-delays.p50", "message delays of one request"),
+    ("request-syncs.p50", "fsyncs of one request"),
+    ("election-messages.p50", "messages of one election"),
+    ("election-messages.max", "messages of the costliest election"),
+    ("election-delays.p50", "message delays of one election"),
+    ("election-syncs.p50", "fsyncs of one election"),
+];
+
 /// The group, the label and the source of each fixed row.
 pub(super) fn fixed(compared: &Compared) -> Vec<(&str, &str, Source<'_>)> {
     let services = Service::all_of(&compared.contenders);
@@ -107,7 +121,25 @@ pub(super) fn fixed(compared: &Compared) -> Vec<(&str, &str, Source<'_>)> {
             all.push((group, label, *source));
         }
     }
+
+    // The guarantees end with the differences between the fault models.
+    for label in different_faults(&compared.contenders) {
+        let end = all.iter().take_while(|(group, ..)| *group == GUARANTEES).count();
+        all.insert(end, (GUARANTEES, label, Source::Tolerates(label)));
+    }
     all
+}
+
+/// The labels of the rows of the fault model in which some contenders differ.
+fn different_faults(contenders: &[Contender]) -> Vec<&'static str> {
+    let mut labels = Vec::new();
+    let all = || contenders.iter().flat_map(|contender| &contender.declared.fault_model);
+    for (label, cell) in all() {
+        if !labels.contains(label) && all().any(|other| other.0 == *label && other.1 != *cell) {
+            labels.push(*label);
+        }
+    }
+    labels
 }
 
 /// The measures that `--show` names, and then those that the scenario is about.
@@ -204,7 +236,9 @@ fn is_main(declared: &OwnMeasure, contenders: &[Contender]) -> bool {
     let misleads = |contender: &Contender| {
         measure_ranking::misleads("messages-per-election", &contender.summary)
     };
-    if name == "election-messages" && contenders.iter().any(misleads) {
+    if ["election-messages", "election-delays", "election-syncs"].contains(&name)
+        && contenders.iter().any(misleads)
+    {
         return true;
     }
 

@@ -155,6 +155,12 @@ impl<'a> Series<'a> {
         both.any(|(own, base)| own.max(base) * 10 > own.min(base) * 11)
     }
 
+    /// Whether its median and its mean are both within 3 % of those of the first.
+    pub fn is_about_equal_to(&self, first: &Series<'_>) -> bool {
+        let mut both = self.averages().into_iter().zip(first.averages());
+        both.all(|(own, base)| own.max(base) * 100 <= own.min(base) * 103)
+    }
+
     /// The median, and the mean in thousandths.
     pub fn averages(&self) -> [u128; 2] {
         let sum: u128 = self.values.values().map(|value| u128::from(*value)).sum();

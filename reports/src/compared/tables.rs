@@ -26,7 +26,8 @@ pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
     // All tables have the same sources of rows. The latencies by site go before the costs, and added measures go last.
     let mut sources = rows::fixed(compared);
     for (label, measure) in &by_site {
-        let end = sources.iter().position(|(group, ..)| *group == "Cost").unwrap_or(sources.len());
+        let end =
+            sources.iter().position(|(group, ..)| *group == rows::COST).unwrap_or(sources.len());
         sources.insert(end, ("Speed", label, Source::Measure(measure)));
     }
     for (group, name) in &added {
@@ -106,9 +107,13 @@ fn head(contender: &Contender) -> String {
 
 /// Removes the rows and the ratios that say nothing. A measure that `--show` names stays.
 pub(super) fn shorten(table: &mut Table, chosen: &[String]) {
-    // "0 less" would read as "no difference".
+    move_textbook_costs(table);
+
+    // "0 less" would read as "no difference", and "more?" says nothing that the values do not.
     for cell in table.rows.iter_mut().flat_map(|row| &mut row.cells) {
-        if cell.ratio.starts_with(LESS) && cell.values.is_some_and(|values| values[0] == 0) {
+        let is_zero = cell.values.is_some_and(|values| values[0] == 0);
+        let is_guess = cell.times.is_none() && cell.ratio.ends_with('?');
+        if cell.ratio.starts_with(LESS) && is_zero || is_guess {
             cell.ratio.clear();
         }
     }
@@ -146,10 +151,27 @@ pub(super) fn shorten(table: &mut Table, chosen: &[String]) {
             _ if row.cells.iter().map(|cell| &cell.text).eq(&table.heads) => false,
             _ if row.label == rows::BYZANTINE => !is_zero,
             "refusal-rate" => !is_zero,
+            // The total has the heartbeats and the start-up, so it can rank elections the wrong way round.
+            "messages" => row.group != rows::COST,
             "write-outage" => outage.as_ref().is_none_or(|outage| exceeds(row, outage)),
             _ => true,
         }
     });
+}
+
+/// Moves the costs of one request or election to the other costs, with plain names. Scripts still find them where they
+/// were released.
+fn move_textbook_costs(table: &mut Table) {
+    for (measure, label) in rows::TEXTBOOK_COSTS {
+        let Some(index) = table.rows.iter().position(|row| row.measure == measure) else {
+            continue;
+        };
+        let mut row = table.rows.remove(index);
+        (row.group, row.label) = (rows::COST.to_owned(), label.to_owned());
+
+        let last_cost = table.rows.iter().rposition(|row| row.group == rows::COST);
+        table.rows.insert(last_cost.map_or(index, |last| last + 1), row);
+    }
 }
 
 /// Whether a median or a maximum is more than a fifth above that of the other row.

@@ -115,6 +115,7 @@ fn spares_a_client(outage: &Outage, outcome: &Outcome, usual: Span) -> bool {
 pub(super) fn declared(runner: &Runner<'_>, sizes: &[u32], times: &[(String, String)]) -> Declared {
     let entry = runner.entry();
     let mut declared = Declared::default();
+    declared.fault_model = super::fault_model::of(runner);
     if let Some(&nodes) =
         sizes.first().filter(|_| !entry.is_foreign() && runner.scenario.swarm.draw(0).is_empty())
     {

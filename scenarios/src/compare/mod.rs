@@ -7,6 +7,7 @@
 
 mod availability;
 mod axes;
+mod fault_model;
 mod growth;
 mod guarantees;
 mod matrix;

@@ -1,0 +1,59 @@
+//! What a contender's promises say about faults and assumptions. A comparison shows the rows in which they differ.
+
+use crate::run::Runner;
+use sim_core::fault::FaultKind::{self, *};
+
+/// The classes of fault, each with its kinds. Crashes and Byzantine nodes have rows with numbers instead.
+const CLASSES: [(&str, &[FaultKind]); 7] = [
+    ("tolerates partitions", &[Cut, OneWayCut]),
+    ("tolerates lost messages", &[Loss, Corrupt]),
+    ("tolerates late messages", &[Delay, Reorder]),
+    ("tolerates duplicates", &[Duplicate]),
+    ("tolerates pauses", &[Pause, SlowNode]),
+    ("tolerates clock jumps", &[ClockJump]),
+    ("tolerates lost disks", &[WipedCrash, LyingSync, BitRot]),
+];
+
+/// A protocol with this bound tolerates any drift.
+const ANY_DRIFT: u32 = 1_000_000;
+
+/// Returns the label and the cell of each row. There are none if the protocol promises nothing of its own.
+pub(super) fn of(runner: &Runner<'_>) -> Vec<(&'static str, String)> {
+    let entry = runner.entry();
+    let options = runner.options();
+    let promises = entry.promises(options);
+    if runner.external().is_some() || promises.iter().all(|promise| promise.property == "no-panic")
+    {
+        return Vec::new();
+    }
+
+    // A fault is tolerated if all promises hold under it.
+    let tolerated = entry.survives(options);
+    let mut rows = Vec::new();
+    for (label, kinds) in CLASSES {
+        let names = Vec::from_iter(
+            kinds.iter().filter(|kind| tolerated.contains(kind)).map(ToString::to_string),
+        );
+        let cell = match names.len() {
+            0 => "no".to_owned(),
+            some if some < kinds.len() => format!("only {}", names.join(", ")),
+            _ => "yes".to_owned(),
+        };
+        rows.push((label, cell));
+    }
+
+    let drift = match entry.drift_bound(options) {
+        _ if !tolerated.contains(&ClockDrift) => "none".to_owned(),
+        ANY_DRIFT.. => "any".to_owned(),
+        ppm => format!("up to {}%", f64::from(ppm) / 10_000.0),
+    };
+    rows.push(("clock drift tolerated", drift));
+
+    let delay = match entry.delay_bound(options) {
+        Some((bound, _)) => format!("up to {}", bound.short()),
+        None if tolerated.contains(&Delay) => "any".to_owned(),
+        None => "not declared".to_owned(),
+    };
+    rows.push(("message delay tolerated", delay));
+    rows
+}
