@@ -5,7 +5,7 @@
 //!
 //! An [`Invariant`] must hold after every step. It either compares the events that nodes report ([`Fact`]), or inspects
 //! their state ([`Nodes`]). [`linearizable`] and [`serializable`] check the history that clients observed, which can
-//! also come from another tool ([`recorded`](crate::recorded)).
+//! also come from another tool (`recorded`).
 
 #[doc(inline)]
 pub use checkers::safety::{

@@ -192,6 +192,14 @@ impl Contender {
     }
 }
 
+/// The key of the setting for the most requests in one message.
+#[doc(hidden)]
+pub const PER_MESSAGE: &str = "requests per message";
+
+/// The key of the setting for the most requests that are sent but not yet committed.
+#[doc(hidden)]
+pub const IN_FLIGHT: &str = "requests in flight";
+
 /// What is known about a contender without a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]

@@ -5,7 +5,7 @@ mod expected;
 mod files;
 mod known_failures;
 mod no_effect;
-mod slow_network;
+pub(crate) mod slow_network;
 mod unpromised;
 pub(crate) mod values;
 mod violations;

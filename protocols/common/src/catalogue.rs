@@ -12,7 +12,7 @@ pub use additions::{
     added as added_options, base as base_options, join as joined_options, options_as,
 };
 
-use crate::description::TimeoutInTrips;
+use crate::description::{Pipeline, TimeoutInTrips};
 use crate::promise::Promise;
 use crate::protocol::{BugAbout, ClosedForm, External};
 use crate::run::{Job, Options, RunOutput};
@@ -176,6 +176,11 @@ pub trait Entry: Send + Sync {
     #[doc(hidden)]
     fn timeouts_in_trips(&self, _options: &Options) -> &'static [TimeoutInTrips] {
         &[]
+    }
+    /// How many requests its leader replicates at once, if it says so.
+    #[doc(hidden)]
+    fn pipeline(&self, _options: &Options) -> Option<Pipeline> {
+        None
     }
     /// The services that faults can name, each with its node.
     #[doc(hidden)]

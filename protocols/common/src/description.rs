@@ -66,6 +66,18 @@ type Start<P> =
     fn(&mut sim_core::World<P>, &mut sim_core::history::History<<P as sim_core::Process>::Service>);
 /// An option, and the range of round trips that it should last.
 pub(crate) type TimeoutInTrips = (&'static str, std::ops::RangeInclusive<u64>);
+
+/// How many requests a leader replicates at once. This decides its throughput under a high load.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct Pipeline {
+    /// The most requests in one message.
+    pub per_message: u64,
+    /// The most requests that are sent but not yet committed.
+    pub in_flight: u64,
+    /// The option that raises `in_flight`.
+    pub option: &'static str,
+}
 type Hosts<'a> = Box<dyn Fn(u32) -> Vec<(String, sim_core::NodeId)> + 'a>;
 type Objection<'a> = Box<dyn Fn(&str) -> Option<String> + 'a>;
 type Timing<'a> = Box<dyn Fn(&Settings) -> Span + 'a>;
@@ -131,6 +143,7 @@ pub(crate) struct Terms<'a> {
     pub objection: Objection<'a>,
     pub timeouts: Vec<(&'static str, Span)>,
     pub timeouts_in_trips: &'static [TimeoutInTrips],
+    pub pipeline: Option<Pipeline>,
     pub hosts: Hosts<'a>,
     pub byzantine_nodes: Box<dyn Fn(u32) -> u32 + 'a>,
     pub matching: Box<dyn Fn(u32) -> Matching + 'a>,
@@ -155,6 +168,7 @@ impl Terms<'_> {
             shortest_timer: Span::millis(1),
             timeouts: Vec::new(),
             timeouts_in_trips: &[],
+            pipeline: None,
             hosts: Box::new(|_| Vec::new()),
             given_nodes: None,
             objection: Box::new(|_| None),

@@ -58,6 +58,8 @@ pub use again::Simulate;
 pub(crate) use again::confirmed;
 #[doc(hidden)]
 pub use again::repeat;
+#[doc(hidden)]
+pub use causes::median_round_trip;
 pub(crate) use fatal_crashes::fatal_crashes;
 #[doc(hidden)]
 pub use panics::{does_panic, place_of_panic, text_of_panic};

@@ -32,7 +32,7 @@ fn undisturbed(config: Config, nodes: u32, reads: u64) -> (Costs, u64, World<Ser
 #[test]
 fn a_command_costs_a_round_trip_to_each_acceptor_and_nothing_else() {
     for nodes in [1, 2, 3, 5, 7] {
-        let config = Config { reads: Reads::Log, ..Config::default() };
+        let config = Config { reads: Reads::Log, batch: 1, ..Config::default() };
         let (costs, _, world) = undisturbed(config, nodes, 50);
         let slots = world.nodes().live().map(|(_, server)| server.executed()).max().unwrap_or(0);
         assert!(slots > 500, "{slots} slots");

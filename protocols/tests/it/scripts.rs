@@ -183,6 +183,7 @@ pub const NOTICED: &[(&str, &str)] = &[
     ("multi-paxos/phase_one_once_for_all_slots", "accept-strictly-greater"),
     ("multi-paxos/promise_waits_for_disk", "acceptor-forgets-promise"),
     ("multi-paxos/vote_waits_for_disk", "acceptor-forgets-vote"),
+    ("multi-paxos/requests_of_a_busy_leader_share_a_message", "batch-stores-first-vote"),
     ("multi-paxos/promise_binds_votes", "accept-without-promise-check"),
     ("multi-paxos/own_promise_admits_own_proposal", "accept-strictly-greater"),
     ("multi-paxos/highest_vote_is_proposed", "value-from-first-promise"),

@@ -5,6 +5,7 @@ use super::overview::{Detail, grouped};
 use super::rows::{self, OTHERS, RELEASED, SETTINGS, Source};
 use results::compared::table::{Row, Table};
 use results::compared::{Compared, Contender};
+use results::compared::{IN_FLIGHT, PER_MESSAGE};
 use results::outage::Cause;
 
 const KNOWN_CAUSES: [Cause; 7] = [
@@ -108,6 +109,11 @@ fn head(contender: &Contender) -> String {
 /// Removes the rows and the ratios that say nothing. A measure that `--show` names stays.
 pub(super) fn shorten(table: &mut Table, chosen: &[String]) {
     move_textbook_costs(table);
+
+    // These options mean something else in each protocol, so the rows of their effects replace them.
+    if table.rows.iter().any(|row| [PER_MESSAGE, IN_FLIGHT].contains(&&*row.label)) {
+        table.rows.retain(|row| !["batch", "in-flight"].contains(&&*row.label));
+    }
 
     // "0 less" would read as "no difference", and "more?" says nothing that the values do not.
     for cell in table.rows.iter_mut().flat_map(|row| &mut row.cells) {

@@ -8,6 +8,7 @@ use sim_core::fault::FaultKind;
 use sim_core::outage::{Cause, End, Outage};
 use sim_core::outcome::Outcome;
 use sim_core::requests::Fate;
+use sim_core::summary::Summary;
 use sim_core::{NodeId, Span, SpanRange};
 
 /// If the cluster has its quorum and its leader, it also lasts this long: under a fault, and without one.
@@ -110,14 +111,20 @@ fn spares_a_client(outage: &Outage, outcome: &Outcome, usual: Span) -> bool {
     during.all(|call| call.fate == Fate::Succeeded && call.ended - call.called <= usual)
 }
 
-/// What a contender tolerates by design, and its timeouts that are shorter than a round trip. `sizes` are those that
-/// the seeds have drawn, and `times` the options that are times.
-pub(super) fn declared(runner: &Runner<'_>, sizes: &[u32], times: &[(String, String)]) -> Declared {
+/// What a contender tolerates by design, and its timeouts that are shorter than a round trip. `times` are the
+/// options that are times.
+pub(super) fn declared(
+    runner: &Runner<'_>,
+    summary: &Summary,
+    times: &[(String, String)],
+) -> Declared {
     let entry = runner.entry();
     let mut declared = Declared::default();
     declared.fault_model = super::fault_model::of(runner);
-    if let Some(&nodes) =
-        sizes.first().filter(|_| !entry.is_foreign() && runner.scenario.swarm.draw(0).is_empty())
+    if let Some(&nodes) = summary
+        .nodes
+        .first()
+        .filter(|_| !entry.is_foreign() && runner.scenario.swarm.draw(0).is_empty())
     {
         declared.crashes = crashes(runner, nodes);
         declared.byzantine_nodes = Some(entry.liars(runner.options(), nodes));
@@ -127,6 +134,10 @@ pub(super) fn declared(runner: &Runner<'_>, sizes: &[u32], times: &[(String, Str
         entry.timeouts(runner.options()).into_iter().map(|(key, time)| (key.to_owned(), time)),
     );
     declared.timeout = timeouts.first().map(|timeout| timeout.1);
+    if crate::tally::slow_network::advice(runner, summary).is_some() {
+        // The notes of the summary already name the timeout.
+        timeouts.clear();
+    }
     for (key, text) in times {
         if key == "clients.timeout" || key.ends_with("timeout") && !entry.is_shipped() {
             timeouts.extend(text.parse().map(|range: SpanRange| (key.clone(), range.from)));

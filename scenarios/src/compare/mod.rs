@@ -205,7 +205,7 @@ fn contender(
         routes: terms::routes(routes, &summary),
         settings: terms::settings(runner, &timeouts),
         sites: sim_core::sites::Sites::of(&runner.scenario.network).unwrap_or_default().names,
-        declared: availability::declared(runner, &summary.nodes, &timeouts),
+        declared: availability::declared(runner, &summary, &timeouts),
         timeouts,
         caveats,
 

@@ -4,6 +4,7 @@ use crate::run::Runner;
 use checkers::model::bank::BankLoad;
 use checkers::model::kv::Kv;
 use sim_core::compared::service::Service;
+use sim_core::compared::{IN_FLIGHT, PER_MESSAGE};
 use sim_core::outage::{Cause, Outage};
 use sim_core::requests::Route;
 use sim_core::summary::Summary;
@@ -32,6 +33,12 @@ pub(super) fn settings(runner: &Runner<'_>, times: &[(String, String)]) -> Vec<(
 
     let clients = &runner.scenario.clients;
     if clients.count > 0 {
+        // The options of two protocols can have the same name and different meanings, so compare their effects.
+        if let Some(pipeline) = entry.pipeline(runner.options()) {
+            all.push((PER_MESSAGE.to_owned(), pipeline.per_message.to_string()));
+            all.push((IN_FLIGHT.to_owned(), pipeline.in_flight.to_string()));
+        }
+
         let patience = crate::benchmark::Habits::of(entry, clients).patience;
         all.push(("clients.patience".to_owned(), patience.to_string()));
     }
@@ -101,6 +108,18 @@ pub(super) fn caveats(
              \"bank\"`"
                 .to_owned(),
         );
+    }
+
+    // Warn if requests may wait for an option of the protocol, and not for the network or the disks.
+    let clients = u64::from(summary.most_clients());
+    if let Some(pipeline) = entry.pipeline(runner.options()).filter(|it| it.in_flight < clients) {
+        all.push(format!(
+            "only {} of the {clients} clients can have a request in flight, which may limit its speed; \
+             raise `{}.{}`",
+            pipeline.in_flight,
+            entry.name(),
+            pipeline.option
+        ));
     }
 
     // Warn if the cluster of a Byzantine protocol is too small to tolerate a fault.

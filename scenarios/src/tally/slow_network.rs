@@ -1,27 +1,43 @@
-//! The timeouts with which a protocol works on a network that is too slow for those of its scenario.
+//! Names a timeout that is too short for the network, and suggests values that fit.
 
 use crate::format::What;
 use crate::run::Runner;
 use sim_core::fault::Fault;
+use sim_core::sites::Sites;
 use sim_core::summary::Summary;
-use sim_core::{Span, SpanRange};
+use sim_core::{NodeId, Span, SpanRange};
+use std::collections::BTreeSet;
 
 /// A request goes to the leader, and from there to a majority, perhaps after an earlier one.
 const CLIENT_TIMEOUT_IN_TRIPS: u64 = 4;
 /// A client should outlast an election.
 const CLIENT_PATIENCE_IN_TRIPS: u64 = 20;
 
-/// Returns a note that suggests timeouts. None if the network is fast enough, or if the protocol suggests none.
-pub(super) fn advice(runner: &Runner<'_>, summary: &Summary) -> Option<String> {
+/// Returns a note on the timeouts, or None if the network is fast enough for them.
+pub(crate) fn advice(runner: &Runner<'_>, summary: &Summary) -> Option<String> {
     let entry = runner.entry();
     let timeouts = entry.timeouts_in_trips(runner.options());
-    if timeouts.is_empty() {
+    let delay = longest_delay(runner, summary);
+    let is_stopped = !timeouts.is_empty() && is_too_slow(runner, summary, delay);
+    if !is_stopped && !is_slowed_down(runner, summary) {
         return None;
     }
 
-    let delay = longest_delay(runner, summary);
-    if !is_too_slow(runner, summary, delay) {
-        return None;
+    let longest_trip = (delay * 2).short();
+    let mut declared = entry.timeouts(runner.options()).into_iter();
+    let problem = match declared.find(|(_, timeout)| *timeout < delay * 2) {
+        Some((key, timeout)) => {
+            format!(
+                "`{key}` ({}) is shorter than a round trip (up to {longest_trip})",
+                timeout.short()
+            )
+        }
+        None => {
+            format!("a round trip takes up to {longest_trip}, which is too long for the timeouts")
+        }
+    };
+    if timeouts.is_empty() {
+        return Some(format!("{problem}, so it expires although nothing has failed; raise it"));
     }
 
     // The protocol states its timeouts in round trips.
@@ -43,11 +59,8 @@ pub(super) fn advice(runner: &Runner<'_>, summary: &Summary) -> Option<String> {
         }
     }
 
-    Some(format!(
-        "a round trip takes up to {}, which is too long for the timeouts. Add `--set {}`",
-        (delay * 2).short(),
-        settings.join(" --set ")
-    ))
+    let harm = if is_stopped { "" } else { ", so most elections fail and are repeated" };
+    Some(format!("{problem}{harm}. Add `--set {}`", settings.join(" --set ")))
 }
 
 /// A written delay is meant to make timeouts expire, so it counts only if runs have flooded.
@@ -77,6 +90,38 @@ fn is_too_slow(runner: &Runner<'_>, summary: &Summary, delay: Span) -> bool {
     let timeouts = entry.timeouts(runner.options());
     let expires = timeouts.first().is_some_and(|(_, timeout)| delay * 2 > *timeout);
     expires && (has_stalled || has_no_leader)
+}
+
+/// Whether the protocol works, but its first timeout expires before the usual response of some node can arrive.
+fn is_slowed_down(runner: &Runner<'_>, summary: &Summary) -> bool {
+    let entry = runner.entry();
+    let Some(&(_, timeout)) = entry.timeouts(runner.options()).first() else { return false };
+    let has_fixed_settings = runner.scenario.swarm.draw(0).is_empty();
+    if !has_fixed_settings || entry.delay_bound(runner.options()).is_some() {
+        return false;
+    }
+
+    // An election needs only a majority, which may be near, so the runs must show that most campaigns have failed.
+    let total = |name| summary.measure(name).map_or(0, |measure| measure.total);
+    let has_elections = !entry.timeouts_in_trips(runner.options()).is_empty();
+    let is_harmed = !has_elections || total("campaigns") > 2 * total("elections");
+    is_harmed && timeout < usual_round_trip(runner, summary)
+}
+
+/// The usual round trip between the two nodes that are farthest apart.
+fn usual_round_trip(runner: &Runner<'_>, summary: &Summary) -> Span {
+    let network = &runner.scenario.network;
+    let Some(sites) = Sites::of(network) else { return common::run::median_round_trip(network) };
+
+    let nodes = summary.nodes.iter().copied().max().unwrap_or(0);
+    let places = BTreeSet::from_iter((0..nodes).map(|node| sites.place_of(NodeId(node))));
+    let mut longest = Span::ZERO;
+    for &here in &places {
+        for &there in &places {
+            longest = longest.max(sites.delay(here, there).from + sites.delay(there, here).from);
+        }
+    }
+    longest
 }
 
 /// A round time that is at least a tenth longer: 5s for 4s, and 200ms for 140ms.

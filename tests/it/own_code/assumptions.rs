@@ -192,7 +192,7 @@ impl Protocol for Idle<false> {
 }
 
 impl Protocol for Idle<true> {
-    type Safety = SingleLeader;
+    type Safety = (SingleLeader,);
 
     fn about() -> &'static str {
         "idle nodes that could have a leader"

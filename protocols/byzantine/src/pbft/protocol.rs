@@ -123,6 +123,11 @@ impl<S: Model> Protocol for Pbft<S> {
                 settle(config, settings.nodes, delay, settings.costs.sync.to).in_tenths()
             })
             .timeouts(&[("timeout", config.timeout)])
+            .pipeline(
+                config.batch.into(),
+                config.in_flight.saturating_mul(config.batch.into()),
+                "batch",
+            )
             .shortest_timer(config.status.min(config.timeout))
             // The options and the planted bugs.
             .validate(|options| options.complaint())

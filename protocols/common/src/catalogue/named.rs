@@ -2,8 +2,8 @@
 
 use super::additions::{self, AddedOptions, Additions, LIKE, Product, added, base, join, table};
 use super::{Entry, Section};
-use crate::description::TimeoutInTrips;
 use crate::description::{Configured, Terms, fixed, with_default};
+use crate::description::{Pipeline, TimeoutInTrips};
 use crate::promise::{self, Promise};
 use crate::protocol::{BugAbout, ClosedForm, External, Protocol};
 use crate::run::ordered::{Explorable, order_of};
@@ -369,6 +369,9 @@ where
     }
     fn timeouts_in_trips(&self, options: &Options) -> &'static [TimeoutInTrips] {
         Self::terms(options, |terms| terms.timeouts_in_trips)
+    }
+    fn pipeline(&self, options: &Options) -> Option<Pipeline> {
+        Self::terms(options, |terms| terms.pipeline)
     }
     fn hosts(&self, options: &Options, nodes: u32) -> Vec<(String, sim_core::NodeId)> {
         Self::terms(options, |terms| (terms.hosts)(nodes))

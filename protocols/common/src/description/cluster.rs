@@ -1,6 +1,6 @@
 //! The methods of a description that say how large the cluster is, what it needs, and how long it may take.
 
-use super::{Description, Members, TimeoutInTrips};
+use super::{Description, Members, Pipeline, TimeoutInTrips};
 use crate::protocol::Protocol;
 use sim_core::fault::Target;
 use sim_core::{Matching, NodeId, NodeSet, Nodes, Settings, Span};
@@ -141,6 +141,13 @@ impl<'a, P: Protocol> Description<'a, P> {
     #[doc(hidden)]
     pub fn timeouts_in_trips(mut self, all: &'static [TimeoutInTrips]) -> Self {
         self.terms.timeouts_in_trips = all;
+        self
+    }
+
+    /// The most requests in one message and in flight, and the option that raises the latter. A comparison shows them.
+    #[doc(hidden)]
+    pub fn pipeline(mut self, per_message: u64, in_flight: u64, option: &'static str) -> Self {
+        self.terms.pipeline = Some(Pipeline { per_message, in_flight, option });
         self
     }
 

@@ -5,6 +5,7 @@ use super::simulation::Simulation;
 use sim_core::CompactSort;
 use sim_core::environment::Holdup;
 use sim_core::foreign::Delays;
+use sim_core::settings::NetworkSettings;
 use sim_core::{Highlight, Rng, Span, SpanRange};
 
 /// The shortest timeout of a run, with its key.
@@ -64,12 +65,17 @@ pub(super) fn holdups(sim: &dyn Simulation, job: &Job<'_>, after_faults: bool) -
 
 /// The median time of a message and its answer.
 fn round_trip(job: &Job<'_>) -> Span {
+    median_round_trip(&job.settings.network) + job.settings.costs.message
+}
+
+/// The median time that a message and its answer spend in a network without sites.
+pub fn median_round_trip(network: &NetworkSettings) -> Span {
     // Not every distribution has a formula for its median.
-    let delays = Delays::of(&job.settings.network);
+    let delays = Delays::of(network);
     let mut rng = Rng::at(0);
     let mut trips = [0; 101].map(|_| (delays.draw(&mut rng) + delays.draw(&mut rng)).0);
     trips.compact_sort_by(Ord::cmp);
-    Span(trips[trips.len() / 2]) + job.settings.costs.message
+    Span(trips[trips.len() / 2])
 }
 
 /// Says so if clients repeat their requests before an answer can arrive.

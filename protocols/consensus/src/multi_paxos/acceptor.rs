@@ -71,17 +71,17 @@ impl<S: Service> MultiPaxos<S> {
         self.promise(ballot, ctx);
     }
 
-    /// Phase 2b: the acceptor votes for a proposal if its ballot is at least the promised one. Vote and promise have
-    /// separate numbers, because the promise may be higher.
+    /// Phase 2b: the acceptor votes for the proposals in the slots from `first` on, if their ballot is at least the
+    /// promised one. Vote and promise have separate numbers, because the promise may be higher.
     pub(super) fn on_accept(
         &mut self,
         from: NodeId,
         ballot: Ballot,
-        slot: Slot,
-        value: &Value<S>,
+        first: Slot,
+        values: &[Value<S>],
         ctx: &mut Context<Self>,
     ) {
-        if ballot < self.bound_at(slot) || self.bugs.demands_more(ballot, self.promised) {
+        if ballot < self.bound_at(first) || self.bugs.demands_more(ballot, self.promised) {
             return self.refuse(from, ballot, ctx);
         }
 
@@ -90,21 +90,20 @@ impl<S: Service> MultiPaxos<S> {
             self.follow_ballot(ballot, ctx);
         }
         if from != self.id {
-            narrate!(
-                ctx,
-                Routine,
-                "accepts {} for slot {slot} in ballot {ballot}",
-                words::value(value)
-            );
+            narrate!(ctx, Routine, "accepts {} in ballot {ballot}", words::slots(first, values));
             self.hear(from, ctx);
         }
 
-        // The vote must be on disk before the answer leaves. A repeated proposal needs no second record.
-        let is_news = self.log.vote(slot).is_none_or(|vote| vote.ballot != ballot);
-        if is_news && slot > self.log.base() {
-            let vote = Vote { ballot, value: value.clone() };
-            ctx.append(Record::Voted { slot, vote: vote.clone() });
-            self.log.cast(slot, vote);
+        // The votes must be on disk before the answer leaves. A repeated proposal needs no second record.
+        for (slot, value) in (first..).zip(values) {
+            let is_news = self.log.vote(slot).is_none_or(|vote| vote.ballot != ballot);
+            if is_news && slot > self.log.base() {
+                let vote = Vote { ballot, value: value.clone() };
+                if slot == first || !self.bugs.on(Bug::BatchStoresFirstVote) {
+                    ctx.append(Record::Voted { slot, vote: vote.clone() });
+                }
+                self.log.cast(slot, vote);
+            }
         }
         if !self.bugs.on(Bug::AcceptorForgetsVote) {
             ctx.sync();
@@ -112,7 +111,8 @@ impl<S: Service> MultiPaxos<S> {
 
         // A compacted slot is chosen, and no other value can be proposed for it. The acceptor may therefore
         // acknowledge it once the snapshot is on disk.
-        ctx.send(from, Message::Accepted { ballot, slot });
+        let last = first + values.len() as u64 - 1;
+        ctx.send(from, Message::accepted(ballot, first, last));
     }
 
     /// The ballot below which the acceptor accepts nothing at a slot.

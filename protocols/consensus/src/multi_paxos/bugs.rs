@@ -114,6 +114,10 @@ planted_bugs! {
     LeaseWithoutDrift "lease-without-drift" [LEASE_DISJOINTNESS LINEARIZABLE] [ClockDrift]
         "A leader uses its lease for as long as acceptors ignore other proposers, without a margin for clock drift.",
         "breaks the rule in section 5.2 of \"Paxos Made Live\"";
+
+    BatchStoresFirstVote "batch-stores-first-vote" [PROMISE_INTEGRITY AGREEMENT] [Crash]
+        "An acceptor acknowledges all slots of a batch, but writes only its vote for the first slot to its disk.",
+        "breaks the rule in section 2.5 of \"Paxos Made Simple\"";
 }
 
 impl Bug {

@@ -30,7 +30,8 @@ pub struct Config {
     /// How many slots a leader may propose beyond the last executed one (alpha in "Paxos Made Simple"). A change of
     /// acceptors takes effect this many slots later.
     pub window: u64 = 32,
-    /// Maximum number of slots in one message to a server that is behind.
+    /// Maximum number of slots in one message, which either proposes their values or brings them to a server that is
+    /// behind. With 1, each proposal is sent at once, in a message of its own.
     pub batch: u64 = 256,
     /// Number of executed slots after which a server takes a snapshot. 0: never.
     pub snapshot_after: u64 = 500,

@@ -1,11 +1,12 @@
 //! Messages, records on disk, and timers.
 
-use super::log::{Slot, Value, Vote};
+use super::log::{Command, Slot, Value, Vote};
 use super::snapshot::Snapshot;
 use common::ballot::Ballot;
 use common::piece::Piece;
 use serde::Serialize;
 use sim_core::{Purpose, Service};
+use std::ops::Range;
 use std::sync::Arc;
 
 /// A message between servers. Each server is a proposer, an acceptor and a learner.
@@ -121,6 +122,28 @@ pub enum Message<S: Service> {
         /// The highest slot that the acceptor has voted in or executed.
         slot: Slot,
     },
+    /// Phase 2a, for several consecutive slots. It means the same as one Accept for each.
+    #[non_exhaustive]
+    AcceptBatch {
+        /// The ballot.
+        ballot: Ballot,
+        /// The slot of the first value.
+        first: Slot,
+        /// The proposed values of this slot and the following ones.
+        values: Arc<[Value<S>]>,
+        /// The leader knows the chosen values up to this slot.
+        chosen: Slot,
+    },
+    /// Phase 2b, for several consecutive slots.
+    #[non_exhaustive]
+    AcceptedBatch {
+        /// The ballot.
+        ballot: Ballot,
+        /// The first slot.
+        first: Slot,
+        /// The last slot.
+        last: Slot,
+    },
 }
 
 /// Size in bytes of a value on the network, also together with its vote. It is the same on every platform, whatever
@@ -156,14 +179,54 @@ pub enum Record<S: Service> {
 }
 
 impl<S: Service> Message<S> {
+    /// Phase 2a for the slots from `first` on: an Accept, or a batch if there are several values.
+    pub(super) fn accept(ballot: Ballot, first: Slot, values: &[Value<S>], chosen: Slot) -> Self {
+        match values {
+            [value] => Message::Accept { ballot, slot: first, value: value.clone(), chosen },
+            _ => Message::AcceptBatch { ballot, first, values: values.into(), chosen },
+        }
+    }
+
+    /// Phase 2b for these slots.
+    pub(super) fn accepted(ballot: Ballot, first: Slot, last: Slot) -> Self {
+        if first == last {
+            Message::Accepted { ballot, slot: first }
+        } else {
+            Message::AcceptedBatch { ballot, first, last }
+        }
+    }
+
+    /// The first slot and the values that this message proposes. It has no values unless it belongs to phase 2a.
+    pub(super) fn proposals(&self) -> (Slot, &[Value<S>]) {
+        match self {
+            Message::Accept { slot, value, .. } => (*slot, std::slice::from_ref(value)),
+            Message::AcceptBatch { first, values, .. } => (*first, values),
+            _ => (0, &[]),
+        }
+    }
+
+    /// The slots for which this message votes. It has none unless it belongs to phase 2b.
+    pub(super) fn voted_slots(&self) -> Range<Slot> {
+        match *self {
+            Message::Accepted { slot, .. } => slot..slot + 1,
+            Message::AcceptedBatch { first, last, .. } => first..last + 1,
+            _ => 0..0,
+        }
+    }
+
     /// What it is for, in the costs of a small run.
     pub(super) fn purpose(&self) -> Purpose {
         match self {
             Message::Prepare { .. } | Message::Promise { .. } => Purpose::Election,
-            Message::Accept { value, .. } => match &value.command {
-                super::log::Command::Request(request) => Purpose::Requests(vec![request.id]),
-                _ => Purpose::Inherited,
-            },
+            Message::Accept { .. } | Message::AcceptBatch { .. } => {
+                let mut requests = Vec::new();
+                for value in self.proposals().1 {
+                    if let Command::Request(request) = &value.command {
+                        requests.push(request.id);
+                    }
+                }
+                if requests.is_empty() { Purpose::Inherited } else { Purpose::Requests(requests) }
+            }
             _ => Purpose::Inherited,
         }
     }
@@ -172,8 +235,8 @@ impl<S: Service> Message<S> {
         Message::Prepare { .. } => "prepare",
         Message::Promise { .. } => "promise",
         Message::Nack { .. } => "nack",
-        Message::Accept { .. } => "accept",
-        Message::Accepted { .. } => "accepted",
+        Message::Accept { .. } | Message::AcceptBatch { .. } => "accept",
+        Message::Accepted { .. } | Message::AcceptedBatch { .. } => "accepted",
         Message::Heartbeat { .. } => "heartbeat",
         Message::Alive { .. } => "alive",
         Message::CatchUp { .. } => "catch-up",
@@ -190,7 +253,9 @@ impl<S: Service> Message<S> {
         let carried = match self {
             Message::Promise { votes, .. } => votes.len() * VOTE_SIZE,
             Message::Accept { .. } => VALUE_SIZE,
-            Message::Learn { values, .. } => values.len() * VALUE_SIZE,
+            Message::AcceptBatch { values, .. } | Message::Learn { values, .. } => {
+                values.len() * VALUE_SIZE
+            }
             Message::Install { data, .. } => data.size(),
             _ => 0,
         };

@@ -19,6 +19,9 @@
 //! chosen, so the new leader proposes the value of the highest reported vote again. It fills the gaps between these
 //! slots with no-ops, because learners cannot skip a slot. New requests go into the slots after them.
 //!
+//! **Batches.** A busy leader proposes the values of several consecutive slots in one message, as Raft does with the
+//! entries of its log. Each slot is still chosen on its own, so a batch only saves messages and syncs.
+//!
 //! **Reading order.** Start with [`MultiPaxos`] and `on_message` in this file, and with the messages in `message.rs`.
 //! Then read the three roles: `acceptor.rs`, `proposer.rs`, and the learner in `replica.rs`. Each of `snapshot.rs`,
 //! `members.rs` and `reads.rs` adds one feature. `invariants/` checks the properties. On a first reading, take every
@@ -194,12 +197,16 @@ impl<S: Service> Process for MultiPaxos<S> {
             }
             Message::Nack { ballot, promised } => self.on_nack(from, *ballot, *promised, ctx),
 
-            // Phase 2 chooses the value of one slot.
-            Message::Accept { ballot, slot, value, chosen } => {
-                self.on_accept(from, *ballot, *slot, value, ctx);
+            // Phase 2 chooses the value of one slot, or of each slot in a batch.
+            Message::Accept { ballot, chosen, .. }
+            | Message::AcceptBatch { ballot, chosen, .. } => {
+                let (first, values) = message.proposals();
+                self.on_accept(from, *ballot, first, values, ctx);
                 self.learn_from_votes(*ballot, *chosen, ctx);
             }
-            Message::Accepted { ballot, slot } => self.on_accepted(from, *ballot, *slot, ctx),
+            Message::Accepted { ballot, .. } | Message::AcceptedBatch { ballot, .. } => {
+                self.on_accepted(from, *ballot, message.voted_slots(), ctx);
+            }
 
             // Heartbeats keep the leader in place.
             Message::Heartbeat { ballot, round, chosen } => {

@@ -1,7 +1,8 @@
 //! The proposer: ballots, and the leader's stream of proposals.
 //!
 //! A leader runs phase 1 once, for all slots that it does not know to be chosen ("Paxos Made Simple", section 3).
-//! After that it needs only phase 2, for one slot after another, and does not wait for earlier slots.
+//! After that it needs only phase 2, for one slot after another, and does not wait for earlier slots. While several
+//! messages of phase 2 are in flight, new requests wait, and then travel together as one batch.
 
 use super::bugs::{Bug, Bugs, Noted};
 use super::log::{Command, Slot, Value, Vote};
@@ -10,6 +11,7 @@ use super::{MultiPaxos, Role, words};
 use common::ballot::Ballot;
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, NodeSet, Service, Span, SpanRange, VecMap, narrate};
+use std::ops::Range;
 use std::sync::Arc;
 
 /// The promises for a ballot, and the votes that they report.
@@ -66,7 +68,18 @@ pub struct Open<S: Service> {
     accepted: NodeSet,
     /// Number of heartbeats since the proposal was sent.
     idle: u32,
+    /// Whether it is the first proposal of its message.
+    pub(super) starts_batch: bool,
 }
+
+/// The values of consecutive slots that have the same acceptors, and so can travel in one message.
+struct Batch<S: Service> {
+    first: Slot,
+    values: Vec<Value<S>>,
+}
+
+/// With this many batches in flight, the leader sends only full ones. Raft's default `window` has as many messages.
+pub(super) const BATCHES_IN_FLIGHT: usize = 4;
 
 /// Number of heartbeats after which an Accept message counts as lost.
 const LOST_AFTER: u32 = 2;
@@ -211,24 +224,53 @@ impl<S: Service> MultiPaxos<S> {
         }
 
         self.next_slot = self.next_slot.max(self.executed + 1);
-        while self.role == Role::Leader && self.next_slot <= self.executed + self.config.window {
+        if self.waits_for_batch() {
+            return;
+        }
+
+        let mut batches = Vec::new();
+        while self.next_slot <= self.executed + self.config.window {
             let slot = self.next_slot;
             if self.log.chosen(slot).is_none() {
                 // Without the votes of a majority, the leader cannot know which value is safe.
                 if !self.is_reported(slot) && !self.bugs.on(Bug::NewcomersUnprepared) {
-                    return;
+                    break;
                 }
 
                 // Stop when neither an old vote nor a request is left.
-                let value = self.value_for(slot);
-                if value.is_none() && slot > self.promises.last {
-                    return;
+                match self.value_for(slot) {
+                    Some(value) => self.add_to_batches(&mut batches, slot, value),
+                    None if slot > self.promises.last => break,
+                    None => {}
                 }
-                self.next_slot = slot + 1;
-                value.into_iter().for_each(|value| self.propose_at(slot, value, ctx));
             }
-            self.next_slot = self.next_slot.max(slot + 1);
+            self.next_slot = slot + 1;
         }
+
+        for batch in batches {
+            self.propose_batch(&batch, ctx);
+        }
+    }
+
+    /// Whether new requests should wait, so that they can share a message. A leader that is not busy never waits, and
+    /// neither do the slots of earlier ballots.
+    fn waits_for_batch(&self) -> bool {
+        let mut in_flight = self.open.values().filter(|open| open.starts_batch);
+        self.next_slot > self.promises.last
+            && (self.queue.len() as u64) < self.config.batch
+            && in_flight.nth(BATCHES_IN_FLIGHT - 1).is_some()
+    }
+
+    /// Adds the value of a slot to the last batch if it fits there, and otherwise starts a new batch.
+    fn add_to_batches(&self, batches: &mut Vec<Batch<S>>, slot: Slot, value: Value<S>) {
+        if let Some(Batch { first, values }) = batches.last_mut()
+            && slot == *first + values.len() as u64
+            && (values.len() as u64) < self.config.batch
+            && self.acceptors_of(slot) == self.acceptors_of(*first)
+        {
+            return values.push(value);
+        }
+        batches.push(Batch { first: slot, values: vec![value] });
     }
 
     /// P2c: if the promises report votes for a slot, the leader must propose the value of the one with the highest
@@ -246,25 +288,26 @@ impl<S: Service> MultiPaxos<S> {
         }
     }
 
-    /// Proposes a value for one slot, and votes for it if this server is an acceptor there.
-    fn propose_at(&mut self, slot: Slot, value: Value<S>, ctx: &mut Context<Self>) {
-        narrate!(ctx, Routine, "proposes {} for slot {slot}", words::value(&value));
-        let accepted = self.promises.noted.voters(slot, &value);
-        self.open.insert(slot, Open { value: value.clone(), accepted, idle: 0 });
-        self.send_accept(slot, &value, ctx);
-        if self.acceptors_of(slot).contains(self.id) {
+    /// Proposes the values of a batch, and votes for them if this server is an acceptor of their slots.
+    fn propose_batch(&mut self, batch: &Batch<S>, ctx: &mut Context<Self>) {
+        let Batch { first, values } = batch;
+        narrate!(ctx, Routine, "proposes {}", words::slots(*first, values));
+        for (slot, value) in (*first..).zip(values) {
+            let accepted = self.promises.noted.voters(slot, value);
+            let starts_batch = slot == *first;
+            self.open.insert(slot, Open { value: value.clone(), accepted, idle: 0, starts_batch });
+        }
+
+        self.send_accept(batch, ctx);
+        if self.acceptors_of(*first).contains(self.id) {
             // The other acceptors write to their disks while this server writes to its own.
-            let ballot = self.ballot;
-            self.on_accept(self.id, ballot, slot, &value, ctx);
+            self.on_accept(self.id, self.ballot, *first, values, ctx);
         }
     }
 
-    fn send_accept(&self, slot: Slot, value: &Value<S>, ctx: &mut Context<Self>) {
-        let ballot = self.ballot;
-        let chosen = self.executed;
-        let value = value.clone();
-        let message = Message::Accept { ballot, slot, value, chosen };
-        let acceptors = self.acceptors_of(slot);
+    fn send_accept(&self, batch: &Batch<S>, ctx: &mut Context<Self>) {
+        let message = Message::accept(self.ballot, batch.first, &batch.values, self.executed);
+        let acceptors = self.acceptors_of(batch.first);
         if acceptors.len() == self.peers.len() {
             return ctx.broadcast(message);
         }
@@ -273,12 +316,12 @@ impl<S: Service> MultiPaxos<S> {
         }
     }
 
-    /// Handles a vote. A value is chosen when a majority has voted for it in one ballot.
+    /// Handles the votes of an acceptor. A value is chosen when a majority has voted for it in one ballot.
     pub(super) fn on_accepted(
         &mut self,
         from: NodeId,
         ballot: Ballot,
-        slot: Slot,
+        slots: Range<Slot>,
         ctx: &mut Context<Self>,
     ) {
         // Votes of different ballots must not be added up.
@@ -287,25 +330,40 @@ impl<S: Service> MultiPaxos<S> {
             return;
         }
 
-        // Count the vote. Only the acceptors of this slot form its majority.
-        let Some(open) = self.open.get_mut(&slot) else { return };
-        open.accepted.insert(self.bugs.voter(from, &open.accepted));
-        let acceptors = self.acceptors_of(slot);
-        let quorum = self.bugs.quorum(acceptors.len());
-        let votes = self.open.get(&slot).map_or(0, |open| acceptors.and(open.accepted).len());
-        narrate!(ctx, Routine, "counts {votes} of {} acceptors for slot {slot}", acceptors.len());
-        if votes < quorum {
-            return;
+        let mut has_chosen = false;
+        for slot in slots.clone() {
+            // Count the vote. Only the acceptors of this slot form its majority.
+            let Some(open) = self.open.get_mut(&slot) else { continue };
+            open.accepted.insert(self.bugs.voter(from, &open.accepted));
+            let voters = open.accepted;
+            let acceptors = self.acceptors_of(slot);
+            let (votes, all) = (acceptors.and(voters).len(), acceptors.len());
+            if slot == slots.start {
+                narrate!(
+                    ctx,
+                    Routine,
+                    "counts {votes} of {all} acceptors for {}",
+                    words::range(&slots)
+                );
+            }
+
+            // Record the chosen value. It is executed once all earlier slots are.
+            if votes >= self.bugs.quorum(all)
+                && let Some(open) = self.open.remove(&slot)
+            {
+                if slot > self.executed + 1 {
+                    ctx.claim(Fact::Overtakes { slot });
+                }
+                self.log.choose(slot, open.value);
+                self.execute(ctx);
+                has_chosen = true;
+            }
         }
 
-        // Record the chosen value. It is executed once all earlier slots are, which makes room for more proposals.
-        let Some(open) = self.open.remove(&slot) else { return };
-        if slot > self.executed + 1 {
-            ctx.claim(Fact::Overtakes { slot });
+        // A chosen value makes room for more proposals.
+        if has_chosen {
+            self.propose(ctx);
         }
-        self.log.choose(slot, open.value);
-        self.execute(ctx);
-        self.propose(ctx);
     }
 
     /// Handles a refusal: an acceptor has promised a higher number, so this ballot has failed. Before the next
@@ -427,8 +485,13 @@ impl<S: Service> MultiPaxos<S> {
                 late.push((*slot, open.value.clone()));
             }
         }
+
+        let mut batches = Vec::new();
         for (slot, value) in late {
-            self.send_accept(slot, &value, ctx);
+            self.add_to_batches(&mut batches, slot, value);
+        }
+        for batch in batches {
+            self.send_accept(&batch, ctx);
         }
     }
 }

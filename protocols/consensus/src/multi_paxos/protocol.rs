@@ -105,6 +105,12 @@ impl<S: Model> Protocol for MultiPaxos<S> {
                 bring_up(config, longest_trip(settings), settings.costs.sync.to, slots).in_tenths()
             })
             .timeouts(&[("election-timeout", config.election_timeout.from)])
+            .timeouts_in_trips(&[
+                ("election-timeout", 3..=6),
+                ("heartbeat", 1..=1),
+                ("back-off", 1..=1),
+            ])
+            .pipeline(config.batch.min(config.window), config.window, "window")
             .shortest_timer(config.heartbeat.min(config.election_timeout.from))
             // These check the options, and connect them to the planted bugs.
             .validate(|options| options.complaint())

@@ -73,6 +73,13 @@ impl<S: Service> Debug for Message<S> {
                 write!(f, "{slot}@{ballot}{value:?}, chosen ..{chosen}")
             }
             Message::Accepted { ballot, slot } => write!(f, "{slot}@{ballot}"),
+            Message::AcceptBatch { ballot, first, values, chosen } => {
+                for (slot, value) in (*first..).zip(values.iter()) {
+                    write!(f, "{slot}@{ballot}{value:?}, ")?;
+                }
+                write!(f, "chosen ..{chosen}")
+            }
+            Message::AcceptedBatch { ballot, first, last } => write!(f, "{first}..{last}@{ballot}"),
             Message::Heartbeat { ballot, round, chosen } => {
                 write!(f, "{ballot}, round {round}, chosen ..{chosen}")
             }

@@ -5,6 +5,10 @@ use super::log::{Command, Slot, Value, Vote};
 use super::message::{Message, Record, Timer};
 use sim_core::trace::{LogEntry, Variable};
 use sim_core::{Phrases, Service};
+use std::ops::Range;
+
+/// A batch names each of its values if it has at most this many.
+const NAMED_VALUES: usize = 3;
 
 /// A state shows the votes in this many slots, the highest ones.
 const SLOTS: u64 = 3;
@@ -34,10 +38,13 @@ fn message<S: Service>(message: &Message<S>) -> String {
             format!("refuses ballot {ballot}, has promised {promised}")
         }
 
-        Message::Accept { ballot, slot, value: proposed, .. } => {
-            format!("{} for slot {slot} in ballot {ballot}", value(proposed))
+        Message::Accept { ballot, .. } | Message::AcceptBatch { ballot, .. } => {
+            let (first, values) = message.proposals();
+            format!("{} in ballot {ballot}", slots(first, values))
         }
-        Message::Accepted { ballot, slot } => format!("slot {slot} in ballot {ballot}"),
+        Message::Accepted { ballot, .. } | Message::AcceptedBatch { ballot, .. } => {
+            format!("{} in ballot {ballot}", range(&message.voted_slots()))
+        }
         Message::Heartbeat { ballot, chosen: 0, .. } | Message::Alive { ballot, .. } => {
             format!("ballot {ballot}")
         }
@@ -98,6 +105,26 @@ fn variables<S: Service>(server: &MultiPaxos<S>) -> Vec<Variable> {
 
 fn accepted<S: Service>(vote: &Vote<S>) -> String {
     format!("accepted {} in {}", value(&vote.value), vote.ballot)
+}
+
+/// The values of the slots from `first` on. A long batch names only its first value.
+pub(super) fn slots<S: Service>(first: Slot, values: &[Value<S>]) -> String {
+    let mut words = String::new();
+    for (slot, proposed) in (first..).zip(values) {
+        if slot > first && values.len() > NAMED_VALUES {
+            let rest = slot..first + values.len() as u64;
+            return format!("{words} and values for {}", range(&rest));
+        }
+        let separator = if slot == first { "" } else { " and " };
+        words += &format!("{separator}{} for slot {slot}", value(proposed));
+    }
+    words
+}
+
+/// `slot 4`, or `slots 4 to 6`.
+pub(super) fn range(slots: &Range<Slot>) -> String {
+    let (first, last) = (slots.start, slots.end - 1);
+    if first == last { format!("slot {first}") } else { format!("slots {first} to {last}") }
 }
 
 /// The command of a slot.

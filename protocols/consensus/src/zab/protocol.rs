@@ -97,6 +97,7 @@ impl<S: Model> Protocol for Zab<S> {
             // The leader sends everything that a follower lacks at once.
             .catch_up_time(|settings, slots| (settings.costs.message * 2 * slots).in_tenths())
             .timeouts(&[("tick × sync-limit", config.patience())])
+            .pipeline(1, config.outstanding.into(), "outstanding")
             .shortest_timer(config.ping().min(config.finalize_wait))
             // These check the options, and connect them to the planted bugs.
             .validate(|options| {

@@ -30,7 +30,9 @@ impl Sent {
         // Find the ballot to which this answer binds the acceptor. It may never go below that ballot again.
         let (action, ballot) = match message {
             Message::Promise { ballot, .. } => ("promised", *ballot),
-            Message::Accepted { ballot, .. } => ("voted in", *ballot),
+            Message::Accepted { ballot, .. } | Message::AcceptedBatch { ballot, .. } => {
+                ("voted in", *ballot)
+            }
             Message::Alive { ballot, .. } => ("followed", *ballot),
             Message::Nack { promised, .. } => {
                 self.promised = self.promised.max(*promised);
@@ -47,10 +49,12 @@ impl Sent {
         self.promised = ballot;
 
         match message {
-            // Remember the vote, because later promises must report it.
-            Message::Accepted { slot, .. } => {
-                if let Some(vote) = self.votes.at(*slot) {
-                    *vote = ballot;
+            // Remember the votes, because later promises must report them.
+            Message::Accepted { .. } | Message::AcceptedBatch { .. } => {
+                for slot in message.voted_slots() {
+                    if let Some(vote) = self.votes.at(slot) {
+                        *vote = ballot;
+                    }
                 }
                 None
             }

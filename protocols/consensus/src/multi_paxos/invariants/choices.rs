@@ -299,8 +299,10 @@ impl Choices {
         }
 
         match message {
-            Message::Accepted { slot, .. } => {
-                self.check_counted_votes(ballot, *slot, leader.votes_counted(*slot)?)
+            Message::Accepted { .. } | Message::AcceptedBatch { .. } => {
+                message.voted_slots().find_map(|slot| {
+                    self.check_counted_votes(ballot, slot, leader.votes_counted(slot)?)
+                })
             }
             Message::Learn { first, values } => (*first..)
                 .zip(values.iter())
@@ -398,21 +400,28 @@ impl Choices {
             }
 
             // Phase 2: a proposal must follow the rules, and a vote may choose it.
-            Message::Accept { ballot, slot, value, .. } => {
-                self.propose(node, (*ballot, *slot), value)
-            }
-            Message::Accepted { ballot, slot } => {
-                // Check a leader's own proposal here, because a leader that is the only acceptor never sends it.
-                let mut of_proposal = None;
-                if ballot.proposer == node
-                    && let Some(server) = nodes.process(step.machine)
-                    && let Some(vote) = server.log().vote(*slot)
-                    && vote.ballot == *ballot
-                {
-                    of_proposal = self.propose(node, (*ballot, *slot), &vote.value);
+            Message::Accept { ballot, .. } | Message::AcceptBatch { ballot, .. } => {
+                let (first, values) = message.proposals();
+                let mut found = None;
+                for (slot, value) in (first..).zip(values) {
+                    found = found.or(self.propose(node, (*ballot, slot), value));
                 }
-                let of_vote = self.vote(node, *ballot, *slot);
-                of_proposal.or(of_vote)
+                found
+            }
+            Message::Accepted { ballot, .. } | Message::AcceptedBatch { ballot, .. } => {
+                let mut found = None;
+                for slot in message.voted_slots() {
+                    // Check a leader's own proposal here, because a leader that is the only acceptor never sends it.
+                    if ballot.proposer == node
+                        && let Some(server) = nodes.process(step.machine)
+                        && let Some(vote) = server.log().vote(slot)
+                        && vote.ballot == *ballot
+                    {
+                        found = found.or(self.propose(node, (*ballot, slot), &vote.value));
+                    }
+                    found = found.or(self.vote(node, *ballot, slot));
+                }
+                found
             }
             _ => None,
         }

@@ -3,6 +3,7 @@
 use super::super::config::Reads;
 use super::super::log::Slot;
 use super::super::message::{Message, Timer};
+use super::super::proposer::BATCHES_IN_FLIGHT;
 use super::super::{MultiPaxos, Role};
 use common::ballot::Ballot;
 use common::conduct::{self, Due, must};
@@ -102,6 +103,7 @@ impl Duties {
         let asked = match *message {
             Message::Prepare { ballot, .. }
             | Message::Accept { ballot, .. }
+            | Message::AcceptBatch { ballot, .. }
             | Message::Heartbeat { ballot, .. } => ballot,
             Message::Query { ticket } => {
                 let answer =
@@ -210,15 +212,17 @@ impl Duties {
             }
 
             // A proposal stays open only while it lacks a majority. An executed slot makes room in the window.
-            Message::Accepted { ballot, slot } if is_running(ballot) => {
-                match server.votes_counted(slot) {
-                    Some(votes) => must(
+            Message::Accepted { ballot, .. } | Message::AcceptedBatch { ballot, .. }
+                if is_running(ballot) =>
+            {
+                for slot in message.voted_slots() {
+                    let Some(votes) = server.votes_counted(slot) else { continue };
+                    must(
                         "count the vote, and choose at a majority",
                         votes.contains(from) && !server.memberships.of(slot).has_majority_in(votes),
-                    ),
-                    None if server.executed > self.executed => propose(turn),
-                    None => Ok(()),
+                    )?;
                 }
+                if server.executed > self.executed { propose(turn) } else { Ok(()) }
             }
 
             // A reader may wait for a slot with an old vote, so the leader must decide that slot.
@@ -283,8 +287,10 @@ impl Duties {
     fn check_repeats<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let server = turn.node;
         let is_repeated = |open: Slot| {
-            let is_accept =
-                |sent: &_| matches!(sent, Message::Accept { slot, .. } if *slot == open);
+            let is_accept = |sent: &Message<S>| {
+                let (first, values) = sent.proposals();
+                (first..first + values.len() as u64).contains(&open)
+            };
             server.memberships.of(open).iter().all(|to| to == turn.me || turn.sends(to, &is_accept))
         };
 
@@ -309,7 +315,9 @@ impl Duties {
         match *message {
             // The leader reports what is chosen. The server knows a value from its own vote in that ballot, and asks
             // for the values that it still lacks one heartbeat later.
-            Message::Accept { ballot, chosen, .. } | Message::Heartbeat { ballot, chosen, .. }
+            Message::Accept { ballot, chosen, .. }
+            | Message::AcceptBatch { ballot, chosen, .. }
+            | Message::Heartbeat { ballot, chosen, .. }
                 if ballot >= self.promised =>
             {
                 let knows_next =
@@ -394,12 +402,18 @@ fn answers<S: Service>(
         (Message::Prepare { .. }, Message::Promise { ballot, base, executed, .. }) => {
             (*ballot, *base, *executed) == (asked, server.log.base(), server.executed)
         }
-        (Message::Accept { slot, value, .. }, Message::Accepted { ballot, slot: voted }) => {
-            let has_vote = server
-                .log
-                .vote(*slot)
-                .is_some_and(|vote| (vote.ballot, vote.value.checksum) == (asked, value.checksum));
-            (*ballot, voted) == (asked, slot) && (has_vote || *slot <= server.log.base())
+        (
+            Message::Accept { .. } | Message::AcceptBatch { .. },
+            Message::Accepted { ballot, .. } | Message::AcceptedBatch { ballot, .. },
+        ) => {
+            let (first, values) = request.proposals();
+            let has_votes = (first..).zip(values).all(|(slot, value)| {
+                let vote = server.log.vote(slot).map(|vote| (vote.ballot, vote.value.checksum));
+                vote == Some((asked, value.checksum)) || slot <= server.log.base()
+            });
+            *ballot == asked
+                && sent.voted_slots() == (first..first + values.len() as u64)
+                && has_votes
         }
         (Message::Heartbeat { round, .. }, Message::Alive { round: answered, .. }) => {
             round == answered
@@ -413,13 +427,18 @@ fn catches_up<S: Service>(with: NodeId, turn: &Turn<'_, S>) -> bool {
     turn.sends(with, &|sent| *sent == Message::CatchUp { from: turn.node.executed + 1 })
 }
 
-/// A leader leaves no slot free for which it has a value, room in the window and a majority of promises.
+/// A leader leaves no slot free for which it has a value, room in the window and a majority of promises. Only new
+/// requests may wait, while they do not fill a batch and enough batches are in flight.
 fn propose<S: Service>(turn: &Turn<'_, S>) -> Due {
     let server = turn.node;
     let promises = &turn.node.promises;
     let slot = server.next_slot.max(server.executed + 1);
+    let may_wait = || {
+        let in_flight = server.open.values().filter(|open| open.starts_batch).count();
+        in_flight >= BATCHES_IN_FLIGHT && (server.queue.len() as u64) < server.config.batch
+    };
     let is_due = server.role == Role::Leader
-        && (slot <= promises.last || !server.queue.is_empty())
+        && (slot <= promises.last || !server.queue.is_empty() && !may_wait())
         && (promises.base + 1..=server.executed + server.config.window).contains(&slot)
         && server.memberships.of(slot).has_majority_in(promises.from);
     must("propose until the window is full", !is_due)
