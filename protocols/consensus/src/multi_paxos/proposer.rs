@@ -78,8 +78,9 @@ struct Batch<S: Service> {
     values: Vec<Value<S>>,
 }
 
-/// With this many batches in flight, the leader sends only full ones. Raft's default `window` has as many messages.
-pub(super) const BATCHES_IN_FLIGHT: usize = 4;
+/// With this many batches in flight, the leader sends only full ones. With more, a request waits less, but the leader
+/// handles more messages. This value gives about the same balance as Raft's default `window`.
+pub(super) const BATCHES_IN_FLIGHT: usize = 5;
 
 /// Number of heartbeats after which an Accept message counts as lost.
 const LOST_AFTER: u32 = 2;

@@ -38,6 +38,9 @@ pub struct Progress<S: Service> {
 /// Number of heartbeats without progress after which an append counts as lost.
 const LOST_AFTER: u32 = 2;
 
+/// A leader waits for at most this many syncs of its own disk. Further entries share the next one.
+pub(super) const OWN_SYNCS: usize = 4;
+
 impl<S: Service> Progress<S> {
     pub(super) fn new(next_index: Index, now: Time) -> Self {
         Progress {
@@ -134,8 +137,7 @@ impl<S: Service> Raft<S> {
     }
 
     /// Adds a client's command to the leader's log. The client gets its reply only when the entry has been applied
-    /// (Fig. 2). The leader writes to its disk while the followers write to theirs (thesis, section 10.2.1). It may
-    /// count itself only after its own sync, so it sends itself a message, which waits for the sync like all others.
+    /// (Fig. 2). The leader writes to its disk while the followers write to theirs (thesis, section 10.2.1).
     pub(super) fn propose(&mut self, payload: Payload<S>, ctx: &mut Context<Self>) {
         if let Payload::Request(request) = &payload
             && self.bugs.on(Bug::AckClientBeforeCommit)
@@ -159,12 +161,24 @@ impl<S: Service> Raft<S> {
 
         // Send the entry before the sync, so that the followers need not wait for the leader's disk.
         self.replicate(ctx);
+        self.sync_own_log(ctx);
+    }
 
-        let own = Message::OwnSync { term: self.term, index: self.log.last_index() };
+    /// Syncs the leader's new entries. It may count itself only after the sync, so it sends itself a message, which
+    /// waits for the sync like all others. A busy leader syncs in batches, just as it sends to a follower. Entries that
+    /// still wait when it is deposed are synced with its next term, before it answers another leader.
+    fn sync_own_log(&mut self, ctx: &mut Context<Self>) {
+        let index = self.log.last_index();
+        let own = &mut self.progress[self.id.index()];
+        if own.next_index > index || own.in_flight.len() >= OWN_SYNCS {
+            return;
+        }
+
+        own.sent(index);
         if !self.bugs.on(Bug::LeaderSelfCountUnsynced) {
             ctx.sync();
         }
-        ctx.send(self.id, own);
+        ctx.send(self.id, Message::OwnSync { term: self.term, index });
     }
 
     /// The leader's own disk has the log up to this index.
@@ -175,6 +189,11 @@ impl<S: Service> Raft<S> {
         narrate!(ctx, Routine, "counts its own copy of entry {index}");
         self.progress[self.id.index()].matched(index, self.reads.round);
         self.advance_commit(ctx);
+
+        // A committed change of the members may have ended its leadership.
+        if self.role == Role::Leader {
+            self.sync_own_log(ctx);
+        }
     }
 
     /// Sends each follower the entries that it needs, as far as its window allows.
@@ -297,11 +316,12 @@ impl<S: Service> Raft<S> {
         self.config.check_quorum && (!self.is_quorum(heard) || needs_all && misses_a_voter)
     }
 
-    /// Counts a heartbeat for each server. If one has made no progress for too long, its piece of the snapshot is sent
-    /// again, or its entries are marked for `replicate` to send again.
+    /// Counts a heartbeat for each follower. If one has made no progress for too long, its piece of the snapshot is
+    /// sent again, or its entries are marked for `replicate` to send again.
     #[inline]
     fn retry_lost_messages(&mut self, ctx: &mut Context<Self>) {
-        for server in 0..self.progress.len() {
+        let me = self.id.index();
+        for server in (0..self.progress.len()).filter(|server| *server != me) {
             let progress = &mut self.progress[server];
             progress.idle += 1;
 

@@ -5,6 +5,7 @@ use crate::raft::Role;
 use crate::raft::config::{Learners, Reads};
 use crate::raft::log::Index;
 use crate::raft::message::{AppendResult, Message, Timer};
+use crate::raft::replication::OWN_SYNCS;
 use common::conduct::{Due, must};
 use sim_core::{Cause, NodeId, NodeSet, Service, Time};
 
@@ -14,6 +15,8 @@ pub struct Leading {
     /// The first entry of its term.
     first: Index,
     last: Index,
+    /// The last entry for which it has started a sync.
+    syncs: Index,
     commit: Index,
     peers: NodeSet,
     voters: NodeSet,
@@ -87,9 +90,7 @@ impl Leading {
     #[inline]
     fn after_append<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let raft = turn.node;
-        let is_sync =
-            |sent: &_| matches!(sent, Message::OwnSync { index, .. } if *index == self.last);
-        must("wait for its own disk", turn.sends(turn.me, &is_sync))?;
+        self.sync(turn)?;
 
         // The entry may be a configuration that adds voters (thesis, section 4.2.1).
         let before = std::mem::replace(&mut self.voters, raft.members.newest().1.everybody());
@@ -101,6 +102,18 @@ impl Leading {
             self.replicate(follower, turn)?;
         }
         Ok(())
+    }
+
+    /// A leader syncs its whole log, unless it already waits for enough syncs.
+    fn sync<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let last = turn.node.log.last_index();
+        let is_sync = |sent: &_| matches!(sent, Message::OwnSync { index, .. } if *index == last);
+        if turn.sends(turn.me, &is_sync) {
+            self.syncs = last;
+        }
+
+        let is_busy = turn.node.progress[turn.me.index()].in_flight.len() == OWN_SYNCS;
+        must("wait for its own disk", self.syncs == last || is_busy)
     }
 
     /// A leader continues everything that has waited for a commit.
@@ -188,7 +201,7 @@ impl Leading {
             must("ask its successor to start an election", has_asked)?;
         }
 
-        if from == turn.me { Ok(()) } else { self.replicate(from, turn) }
+        if from == turn.me { self.sync(turn) } else { self.replicate(from, turn) }
     }
 
     /// Checks that the leader acts when an answer completes a majority for an entry or for a round of heartbeats.
