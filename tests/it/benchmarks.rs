@@ -2,6 +2,7 @@
 
 mod closed_forms;
 mod laws;
+mod published;
 mod terms;
 
 use crate::compared::{overview, row};

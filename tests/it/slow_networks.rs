@@ -23,7 +23,7 @@ fn suggested(summary: &Value) -> Option<&str> {
 
 #[test]
 fn the_suggested_timeouts_work() {
-    for protocol in ["raft", "bully", "ring"] {
+    for protocol in ["raft", "multi-paxos", "bully", "ring"] {
         for delay in ["2s", "200ms..400ms"] {
             let room = room(protocol, &format!("network.delay = '{delay}'"));
             let slow = run(&room, "");
@@ -35,6 +35,21 @@ fn the_suggested_timeouts_work() {
             assert_eq!(suggested(&cured), None);
         }
     }
+}
+
+#[test]
+fn a_timeout_that_only_slows_the_elections_down_is_named_too() {
+    let faults = "faults = [{ at = '5s', crash = 'leader', for = 'forever' }]";
+    let far = room("raft", &format!("network.topology = 'five-continents'\n{faults}"));
+    let slow = run(&far, "--seeds 5");
+    assert_eq!(slow["verdict"], "holds");
+
+    let options = suggested(&slow).expect("a suggestion");
+    assert_eq!(suggested(&run(&far, &format!("{options} --seeds 5"))), None);
+
+    // Some late messages, or faults that make elections fail, are no reason for a note.
+    let near = "network.delay = { median = '2ms', p99 = '200ms' }\nnemesis.kinds = ['cut']";
+    assert_eq!(suggested(&run(&room("raft", near), "--seeds 5")), None);
 }
 
 #[test]

@@ -79,7 +79,7 @@ fn setup(compared: &Compared) -> Option<String> {
         parts.push(format!("The {}", clients.join("; ")));
     }
     parts.extend(common("faults tried").map(|kinds| format!("Injected faults: {kinds}")));
-    parts.extend(starters(&compared.contenders));
+    parts.extend(starters(&compared.contenders).or_else(|| usual_starters(&compared.contenders)));
 
     let varying = varying_settings(compared);
     if !varying.is_empty() {
@@ -109,6 +109,21 @@ fn starters(contenders: &[Contender]) -> Option<String> {
         });
     }
     Some(format!("In seed {seed}, the first re-election is started by {}", parts.join(", and by ")))
+}
+
+/// The same for runs of an election that are too long to be followed step by step: the campaigns for each election.
+fn usual_starters(contenders: &[Contender]) -> Option<String> {
+    let mut parts = Vec::new();
+    for Contender { name, summary, .. } in contenders {
+        let total = |name| summary.measure(name).map(|measure| measure.total);
+        let elections = total("elections").filter(|_| Service::of(summary) == Service::Election)?;
+        let starts = (total("campaigns")? + elections / 2).checked_div(elections)?;
+        parts.push(format!("{} in {name}", counted(starts, "time")));
+    }
+    Some(format!(
+        "Each node that misses the leader starts an election, which happens about {} for each elected leader",
+        join(&parts)
+    ))
 }
 
 /// Returns the value of a setting if all contenders share it. A setting that varies has a line for each value.

@@ -37,6 +37,8 @@ pub(super) fn of(runner: &Runner<'_>) -> Vec<(&'static str, String)> {
         let cell = match names.len() {
             0 => "no".to_owned(),
             some if some < kinds.len() => format!("only {}", names.join(", ")),
+            // Such a node counts against the limit for Byzantine nodes.
+            _ if kinds.iter().all(|kind| entry.makes_liars(*kind)) => "as Byzantine".to_owned(),
             _ => "yes".to_owned(),
         };
         rows.push((label, cell));

@@ -77,7 +77,13 @@ fn untried_faults(compared: &Compared) -> String {
     let untried = FAMILIES
         .iter()
         .filter(|(_, includes)| !fired().any(|fault| fault.times > 0 && includes(fault.kind)));
-    Vec::from_iter(untried.map(|(name, _)| *name)).join(", ")
+    let names = Vec::from_iter(untried.map(|(name, _)| *name)).join(", ");
+
+    let mut guarantees = compared.guarantees.iter().flat_map(|row| &row.results);
+    if !names.is_empty() && guarantees.any(|cell| cell.runs > 0) {
+        return format!("{names} (apart from the extra runs that test the guarantees)");
+    }
+    names
 }
 
 /// Lists the timeouts of a contender with their values.

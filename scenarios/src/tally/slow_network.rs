@@ -37,7 +37,7 @@ pub(crate) fn advice(runner: &Runner<'_>, summary: &Summary) -> Option<String> {
         }
     };
     if timeouts.is_empty() {
-        return Some(format!("{problem}, so it expires although nothing has failed; raise it"));
+        return Some(format!("{problem}, so it can expire although nothing has failed; raise it"));
     }
 
     // The protocol states its timeouts in round trips.
@@ -103,8 +103,8 @@ fn is_slowed_down(runner: &Runner<'_>, summary: &Summary) -> bool {
 
     // An election needs only a majority, which may be near, so the runs must show that most campaigns have failed.
     let total = |name| summary.measure(name).map_or(0, |measure| measure.total);
-    let has_elections = !entry.timeouts_in_trips(runner.options()).is_empty();
-    let is_harmed = !has_elections || total("campaigns") > 2 * total("elections");
+    let campaigns = total("campaigns");
+    let is_harmed = campaigns == 0 || campaigns > 2 * total("elections");
     is_harmed && timeout < usual_round_trip(runner, summary)
 }
 
