@@ -172,23 +172,12 @@ impl Contender {
     }
 
     /// Whether a written fault had no effect in any of its runs, but had one on another protocol of its scenario.
-    fn has_escaped_a_fault_of(&self, other: &Contender) -> bool {
+    #[doc(hidden)]
+    pub fn has_escaped_a_fault_of(&self, other: &Contender) -> bool {
         let (own, others) = (&self.summary, &other.summary);
         let is_rival = own.protocol != others.protocol && own.scenario == others.scenario;
-        let never_hit = |summary: &Summary, fault: u32| {
-            let missed = summary.no_effect.iter().filter(|idle| idle.fault == Some(fault));
-            missed.map(|idle| idle.seeds).sum::<u64>() >= summary.seeds.run
-        };
-
-        // A fault that repeats can miss in each run and still hit, so no fault of its kind may have occurred.
         is_rival
-            && own.no_effect.iter().any(|idle| {
-                let has_kind =
-                    |summary: &Summary| summary.fired.iter().any(|fired| fired.kind == idle.kind);
-                idle.fault.is_some_and(|fault| never_hit(own, fault))
-                    && !has_kind(own)
-                    && has_kind(others)
-            })
+            && self.declared.escaped.iter().any(|fault| !other.declared.escaped.contains(fault))
     }
 }
 
@@ -215,6 +204,10 @@ pub struct Declared {
     pub round_trip: Span,
     /// The faults and the bounds that its promises tolerate: the label of each row, and its cell.
     pub fault_model: Vec<(&'static str, String)>,
+    /// The numbers of the written faults that had no effect in any run.
+    pub escaped: Vec<u32>,
+    /// Whether it has enough clients to fill a message of its leader.
+    pub fills_pipeline: bool,
 }
 
 /// The value of a formula beside the measured one. Ratios are plain numbers here, not thousandths.

@@ -26,6 +26,12 @@ pub fn texts<'a>(overview: &'a Overview, name: &str) -> Vec<&'a str> {
     row(overview, name).iter().map(|cell| &*cell.text).collect()
 }
 
+/// The length of a report. The rows of the fault model do not count, because the protocols decide their number.
+pub fn lines_without_fault_model(report: &str) -> usize {
+    let labels = ["  tolerates ", "  clock drift tolerated", "  message delay tolerated"];
+    report.lines().filter(|line| !labels.iter().any(|label| line.starts_with(label))).count()
+}
+
 /// The result of `compare` with these arguments.
 #[track_caller]
 pub fn compare(arguments: &str) -> Overview {
@@ -145,7 +151,7 @@ fn long_protocols_with_the_same_service_are_compared_by_their_names() {
     let room = Room::new();
     for names in ["raft PBFT multi-paxos", "raft bully zookeeper", "zookeeper etcd consul"] {
         let text = room.run(&format!("compare {names} --seeds 6")).ended(0).out;
-        assert!(text.lines().count() <= 45, "{text}");
+        assert!(lines_without_fault_model(&text) <= 45, "{text}");
     }
     for names in [
         "zab unreplicated",

@@ -82,7 +82,10 @@ pub(super) fn row(
                 // Add the ratio to the first column.
                 if place != places[0] {
                     let first = series_of(&compared.contenders[places[0]], name).without_gaps();
-                    add_ratio(&mut cell, &own, &first, better);
+                    let is_late = |series: &Series<'_>| starts_too_late(&series.contender.summary);
+                    if !(own.is_outage() && (is_late(&own) || is_late(&first))) {
+                        add_ratio(&mut cell, &own, &first, better);
+                    }
                 }
                 cell
             }
@@ -193,7 +196,10 @@ fn measured(series: &Series<'_>, unit: &str) -> Cell {
 
     // Write the median. It is only a lower bound if the wait had not ended with the run.
     let mut cell = plain(if series.is_open(median) { "≥" } else { "" });
-    if series.is_outage() && most == 0 {
+    if series.is_outage() && median == 0 && starts_too_late(&series.contender.summary) {
+        // An outage begins with a response, so a cluster that never starts has none.
+        return plain("no service");
+    } else if series.is_outage() && most == 0 {
         cell.text += "none";
     } else {
         cell.text += &format_value(series, unit, median);
@@ -213,6 +219,11 @@ fn measured(series: &Series<'_>, unit: &str) -> Cell {
     cell.spread = format_spread(series, unit, values);
     cell.notes = explain_median(series, unit, median);
     cell
+}
+
+/// Whether the first response of most runs came only after `duration`.
+fn starts_too_late(summary: &Summary) -> bool {
+    summary.measure("start-up").is_some_and(|start| start.p50 >= summary.duration.0)
 }
 
 /// Formats one value of a measure: a share as a percentage, and any other in its unit.
@@ -331,7 +342,8 @@ fn add_ratio(cell: &mut Cell, own: &Series<'_>, first: &Series<'_>, better: Opti
 
     // With too few pairs of seeds, a difference stays open: it is shown, but with a question mark.
     let is_open = gap.pairs < FEWEST && own.averages() != first.averages();
-    if !is_open && !is_significant(&gap) || own.is_about_equal_to(first) {
+    let is_about_equal = own.has_median_of(first) && !own.is_far_from(first);
+    if !is_open && !is_significant(&gap) || is_about_equal {
         cell.ratio = "~".to_owned();
         return;
     }
@@ -345,10 +357,10 @@ fn add_ratio(cell: &mut Cell, own: &Series<'_>, first: &Series<'_>, better: Opti
 
     // Drop a factor that contradicts the direction. Equal medians can hide a difference in a minority of the seeds.
     let fits_direction = |times: &f64| *times != 1.0 && (*times > 1.0) == is_more;
-    cell.times = gap.times.filter(fits_direction);
+    cell.times = gap.times.filter(fits_direction).filter(|_| !own.has_median_of(first));
     cell.ratio = match cell.times {
-        Some(times @ 10.0..) => format!("{times:.0}×"),
-        Some(times @ 2.0..) => format!("{times:.1}×"),
+        Some(times @ 9.95..) => format!("{times:.0}×"),
+        Some(times @ 1.995..) => format!("{times:.1}×"),
         Some(times @ 0.01..) => format!("{times:.2}×"),
         Some(_) => "<0.01×".to_owned(),
         None => if is_more { MORE } else { LESS }.to_owned(),

@@ -55,6 +55,14 @@ fn group_caveats(contenders: &[Contender]) -> Vec<String> {
         }
     }
 
+    for contender in contenders {
+        if contenders.iter().any(|other| contender.has_escaped_a_fault_of(other)) {
+            let caveat =
+                "a fault hit only other columns, so the table has no ratios between these and them";
+            named_caveats.push((caveat.to_owned(), contender.name.clone()));
+        }
+    }
+
     let mut notes = Vec::new();
     for (caveat, names) in grouped(named_caveats.into_iter()) {
         let who =
@@ -108,7 +116,7 @@ fn starters(contenders: &[Contender]) -> Option<String> {
             format!("{nodes} in {}", crate::verdict::listed(names))
         });
     }
-    Some(format!("In seed {seed}, the first re-election is started by {}", parts.join(", and by ")))
+    Some(format!("In seed {seed}, the first re-election is started by {}", parts.join("; ")))
 }
 
 /// The same for runs of an election that are too long to be followed step by step: the campaigns for each election.

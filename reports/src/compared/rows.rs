@@ -4,6 +4,7 @@ use super::series::{Series, main_value};
 use crate::text::measure_ranking;
 use results::compared::service::Service::{self, Election, Lock, Other, Store, Transactions};
 use results::compared::{Compared, Contender, Guarantee, own_measures};
+use results::compared::{IN_FLIGHT, PER_MESSAGE};
 use results::latency::KINDS;
 use results::measure::{OwnMeasure, Stake};
 
@@ -304,10 +305,14 @@ pub(super) fn settings<'a>(contenders: &[&'a Contender]) -> Vec<&'a str> {
     let axis = contenders[0].axes.first().map_or("", |(key, _)| key);
     let axis = axis.strip_prefix(&format!("{}.", contenders[0].summary.protocol)).unwrap_or(axis);
 
+    // The limits of a leader make no difference while no column has enough clients to reach one.
+    let is_busy = contenders.iter().any(|contender| contender.declared.fills_pipeline);
+
     let mut keys = Vec::new();
     for (key, value) in all() {
         let differs = all().any(|other| other.0 == *key && other.1 != *value);
-        if differs && key != axis && !keys.contains(&key.as_str()) {
+        let is_idle_limit = [PER_MESSAGE, IN_FLIGHT].contains(&key.as_str()) && !is_busy;
+        if differs && !is_idle_limit && key != axis && !keys.contains(&key.as_str()) {
             keys.push(key.as_str());
         }
     }

@@ -155,10 +155,10 @@ impl<'a> Series<'a> {
         both.any(|(own, base)| own.max(base) * 10 > own.min(base) * 11)
     }
 
-    /// Whether its median and its mean are both within 3 % of those of the first.
-    pub fn is_about_equal_to(&self, first: &Series<'_>) -> bool {
-        let mut both = self.averages().into_iter().zip(first.averages());
-        both.all(|(own, base)| own.max(base) * 100 <= own.min(base) * 103)
+    /// Whether its median is within 3 % of that of the first.
+    pub fn has_median_of(&self, first: &Series<'_>) -> bool {
+        let (own, base) = (self.averages()[0], first.averages()[0]);
+        own.max(base) * 100 <= own.min(base) * 103
     }
 
     /// The median, and the mean in thousandths.

@@ -121,6 +121,10 @@ pub(super) fn declared(
     let entry = runner.entry();
     let mut declared = Declared::default();
     declared.fault_model = super::fault_model::of(runner);
+    declared.escaped = escaped_faults(runner, summary);
+    let clients = u64::from(summary.most_clients());
+    declared.fills_pipeline =
+        entry.pipeline(runner.options()).is_some_and(|pipeline| pipeline.per_message <= clients);
     if let Some(&nodes) = summary
         .nodes
         .first()
@@ -148,6 +152,23 @@ pub(super) fn declared(
     timeouts.retain(|timeout| timeout.1 < declared.round_trip);
     declared.short_timeouts = timeouts;
     declared
+}
+
+/// The numbers of the written faults that had no effect in any run.
+fn escaped_faults(runner: &Runner<'_>, summary: &Summary) -> Vec<u32> {
+    let mut escaped = Vec::new();
+    for line in &runner.scenario.faults {
+        let misses = || summary.no_effect.iter().filter(|idle| idle.fault == Some(line.id));
+        let has_always_missed = misses().map(|idle| idle.seeds).sum::<u64>() >= summary.seeds.run;
+
+        // A fault that repeats can miss in each run and still hit, so no fault of its kind may have occurred.
+        let has_kind =
+            misses().any(|idle| summary.fired.iter().any(|fired| fired.kind == idle.kind));
+        if has_always_missed && (line.repeat.is_none() || !has_kind) {
+            escaped.push(line.id);
+        }
+    }
+    escaped
 }
 
 /// One less than the fewest crashes that leave no quorum.

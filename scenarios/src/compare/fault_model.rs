@@ -3,11 +3,10 @@
 use crate::run::Runner;
 use sim_core::fault::FaultKind::{self, *};
 
-/// The classes of fault, each with its kinds. Crashes and Byzantine nodes have rows with numbers instead.
-const CLASSES: [(&str, &[FaultKind]); 7] = [
+/// The classes of fault, each with its kinds. Crashes, Byzantine nodes, drift and delay have rows with numbers instead.
+const CLASSES: [(&str, &[FaultKind]); 6] = [
     ("tolerates partitions", &[Cut, OneWayCut]),
     ("tolerates lost messages", &[Loss, Corrupt]),
-    ("tolerates late messages", &[Delay, Reorder]),
     ("tolerates duplicates", &[Duplicate]),
     ("tolerates pauses", &[Pause, SlowNode]),
     ("tolerates clock jumps", &[ClockJump]),
@@ -54,7 +53,7 @@ pub(super) fn of(runner: &Runner<'_>) -> Vec<(&'static str, String)> {
     let delay = match entry.delay_bound(options) {
         Some((bound, _)) => format!("up to {}", bound.short()),
         None if tolerated.contains(&Delay) => "any".to_owned(),
-        None => "not declared".to_owned(),
+        None => "not promised".to_owned(),
     };
     rows.push(("message delay tolerated", delay));
     rows

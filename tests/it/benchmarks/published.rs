@@ -98,3 +98,22 @@ fn a_fault_that_hits_only_one_protocol_leaves_no_ratio() {
     assert_ne!(ratios("{ at = '1s', crash = 'n1', for = '100ms' }"), "");
     assert_eq!(ratios("{ on = 'leads', crash = 'n1', for = '100ms' }"), "");
 }
+
+#[test]
+fn a_fault_that_occurs_in_all_columns_but_harms_only_one_leaves_no_ratio() {
+    let text = "protocols = ['bully', 'ring', 'raft-election']\nnodes = 3\nduration = '3s'
+        faults = [{ at = '1s', slow-disk = 'all', for = '2s' }, { at = '1100ms', crash = 'leader' }]";
+    let table = table(text, "");
+    let has_ratio = row(&table, "time without a leader").iter().map(|cell| !cell.ratio.is_empty());
+    assert_eq!(Vec::from_iter(has_ratio), [false, true, false]);
+}
+
+#[test]
+fn a_cluster_that_never_starts_is_not_free_of_outages() {
+    let text =
+        "protocols = ['raft', 'pbft']\nnodes = 5\nduration = '2s'\nnetwork.delay = '100ms..200ms'";
+    let room = Room::new();
+    room.write("s.toml", format!("title = 'T'\nseeds = 5\n{text}"));
+    let report = crate::verdicts::flat(&room.run("compare s.toml").out);
+    assert!(report.contains("longest outage no service"), "{report}");
+}

@@ -74,7 +74,7 @@ impl<S: Model> Protocol for Raft<S> {
             })
             .timeouts(&[("election-timeout", config.election_timeout.from)])
             .timeouts_in_trips(&[("election-timeout", 3..=6), ("heartbeat", 1..=1)])
-            .pipeline(config.batch, config.batch.saturating_mul(config.window.into()), "window")
+            .pipeline(config.batch, config.batch.saturating_mul(config.window.into()), "batch")
             .shortest_timer(config.heartbeat.min(config.election_timeout.from))
             // These check the options, and connect them to the planted bugs.
             .validate(|options| {
