@@ -201,6 +201,9 @@ pub enum Fault {
     Freeze {
         /// The nodes.
         nodes: Targets,
+        /// If set, only the processes that run the program or script with this file name get the signal.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        process: Option<String>,
     },
     /// The nodes of an unmodified program stop and start again, one after the other.
     #[non_exhaustive]

@@ -134,7 +134,7 @@ pub struct Kernel {
     /// The commands of the container that the next turn loads.
     unloaded: Vec<(Id, crate::Exec)>,
     /// The signals for the next turn.
-    pub job_signals: Vec<(Id, Signal)>,
+    pub job_signals: Vec<(Id, Signal, Option<String>)>,
     last_id: Id,
     pub timers: VecMap<TimerKey, Timer>,
     pub locks: Vec<Lock>,
@@ -281,8 +281,8 @@ impl Kernel {
         self.rules.start_turn();
         self.read_news();
         self.load_commands();
-        for (job, signal) in std::mem::take(&mut self.job_signals) {
-            self.signal_job(job, signal);
+        for (job, signal, name) in std::mem::take(&mut self.job_signals) {
+            self.signal_job(job, signal, name);
         }
 
         let wake = self.schedule(world);
@@ -373,6 +373,14 @@ impl Kernel {
     pub fn refuse(&mut self, what: String, error: Error) -> Error {
         self.report(format!("{what}, and got {error}"));
         error
+    }
+
+    /// Refuses what Linux allows only to root. Other users get the same error there, so they need no report.
+    pub fn refuse_root(&mut self, what: &str) -> Error {
+        if !self.process().user.is_privileged() {
+            return EPERM;
+        }
+        self.refuse(format!("{what}, which is not simulated"), EPERM)
     }
 
     /// Reports a difference from Linux, once.

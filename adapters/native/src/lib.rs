@@ -88,6 +88,27 @@ pub const MOST_CALL_LOG: usize = 8 << 20;
 #[doc(hidden)]
 pub const LONGEST_RULE: usize = 1 << 20;
 
+/// How the machines of a thread learn the status of the host's files.
+#[derive(Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub enum HostFiles {
+    /// They ask the host each time. This is the default.
+    Ask,
+    /// They ask only once for each path, and also use the answers of earlier machines.
+    Remember,
+    /// The same, but without the answers of earlier machines.
+    RememberAnew,
+}
+
+/// An interpreter looks at the same thousands of files at each restart, and guests cannot change them. So a caller
+/// that knows that the host does not change them either can save these calls.
+#[doc(hidden)]
+pub fn remember_host_files(_how: HostFiles) {
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    kernel::lower::remember(_how);
+}
+
 /// Gets the name of a machine, and its busiest thread.
 type SpinWatcher = Box<dyn Fn(&str, &ThreadReport) + Send + Sync>;
 
@@ -184,6 +205,9 @@ pub struct Turn {
     /// The same point as a value.
     #[doc(hidden)]
     pub point: Option<Point>,
+    /// The names for which `stop_processes` has found no process.
+    #[doc(hidden)]
+    pub missing_processes: Vec<String>,
     /// The jobs of `exits` that have died of SIGSEGV.
     #[doc(hidden)]
     pub segfaults: Vec<Job>,

@@ -190,7 +190,13 @@ impl Machine {
     /// Sends a signal to a job at the start of the next turn.
     #[doc(hidden)]
     pub fn signal(&mut self, job: Job, signal: Signal) {
-        self.0.job_signals.push((job, signal));
+        self.0.job_signals.push((job, signal, None));
+    }
+
+    /// Like [`Signal::Stop`], but only for the processes that run the program or script with this file name.
+    #[doc(hidden)]
+    pub fn stop_processes(&mut self, job: Job, name: &str) {
+        self.0.job_signals.push((job, Signal::Stop, Some(name.to_owned())));
     }
 
     /// Adds a read-only file to [`PROVIDED`](crate::PROVIDED).

@@ -100,6 +100,9 @@ impl Machine {
     pub fn name_hosts(&mut self, _: &[(String, NodeId)]) {}
     #[doc(hidden)]
     pub fn signal(&mut self, _: Job, _: Signal) {}
+
+    #[doc(hidden)]
+    pub fn stop_processes(&mut self, _: Job, _: &str) {}
     #[doc(hidden)]
     pub fn provide(&mut self, _: &'static str, _: &'static str) {}
     #[doc(hidden)]

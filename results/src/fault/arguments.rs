@@ -217,6 +217,11 @@ pub(super) fn pattern(files: &mut Option<String>) -> Argument<'_> {
     argument("files", about, ArgumentValue::Text(files, &[]))
 }
 
+pub(super) fn program(process: &mut Option<String>) -> Argument<'_> {
+    let about = "The file name of a program or script, such as `patroni`. Default: all processes of the server.";
+    argument("process", about, ArgumentValue::Text(process, &[]))
+}
+
 pub(super) fn manner(how: &mut Option<String>) -> Argument<'_> {
     let about = "`flip` changes a bit, `zero` clears a sector, and `truncate` shortens the file. Default: `\"flip\"`.";
     argument("how", about, ArgumentValue::Text(how, &["flip", "zero", "truncate"]))

@@ -3,7 +3,7 @@
 
 use super::arguments::{
     action, between, drift, jump, kept, later, lying, manner, messages, named, on_links, one,
-    overtime, patience, pattern, rejected, several, share, spoiled, time, times, version,
+    overtime, patience, pattern, program, rejected, several, share, spoiled, time, times, version,
 };
 use super::kind::{Declaration, Disturbs, Random};
 use super::{About, Argument, DiskLoss, Fault, Lie, Links, Messages, Sides};
@@ -481,15 +481,15 @@ kinds! {
     Freeze {
         name: "freeze",
         about: "an unmodified program gets SIGSTOP, while its kernel still accepts connections and data",
-        text: "freeze {nodes} with SIGSTOP",
+        text: "freeze {process}{nodes} with SIGSTOP",
         disturbs: Disturbs::Process,
         lasts: true,
         takes_down: true,
         random: Random::Repeated,
         example: "freeze = \"leader\"",
-        default: Fault::Freeze { nodes: Vec::new() },
+        default: Fault::Freeze { nodes: Vec::new(), process: None },
     }
-    Fault::Freeze { nodes } => [several(nodes)];
+    Fault::Freeze { nodes, process } => [several(nodes), program(process)];
 
     Upgrade {
         name: "upgrade",

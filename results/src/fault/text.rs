@@ -9,6 +9,7 @@ use crate::words::join;
 pub fn words(fault: &Fault, hit: &[Vec<NodeId>]) -> String {
     let mut fault = fault.clone();
     let template = super::Verb::of(&fault).0.text;
+    let process = if let Fault::Freeze { process, .. } = &fault { process.clone() } else { None };
     let mut arguments = fault.arguments();
     let mut text = String::new();
     for (place, part) in template.split(['{', '}']).enumerate() {
@@ -16,6 +17,8 @@ pub fn words(fault: &Fault, hit: &[Vec<NodeId>]) -> String {
             text.push_str(part);
         } else if part == "disks" {
             text.push_str(if are_several(hit) { "disks" } else { "disk" });
+        } else if let ("process", Some(name)) = (part, &process) {
+            text.push_str(&format!("`{name}` on "));
         } else if let Some(found) = arguments.iter_mut().find(|argument| argument.key == part) {
             text.push_str(&value(&found.value, hit));
         } else {

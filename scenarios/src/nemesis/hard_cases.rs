@@ -96,8 +96,12 @@ impl Draft<'_> {
         let at = self.time(30, 40, rng);
         self.add(at, None, fault_of(Crash, vec![leader]), Lasts::Forever);
 
-        let nth = 1 + (self.seed / 10 % 4) as u32;
-        let on = Moment { nth, after: Span::millis(5), ..moment("receives data") };
+        // Two of ten seeds have this pattern, and the other nodes take turns. The highest node usually leads, so its
+        // successor comes first.
+        let others = Vec::from_iter(self.targets().into_iter().rev().skip(1));
+        let turn = self.seed / 5 % others.len().max(1) as u64;
+        let by = Vec::from_iter(others.get(turn as usize).cloned());
+        let on = Moment { by, after: Span::millis(2 << rng.below(7)), ..moment("receives data") };
         self.add(at + self.part(1), Some(on), fault_of(Crash, vec![Target::Doer]), Lasts::Forever);
     }
 }

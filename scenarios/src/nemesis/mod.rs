@@ -13,7 +13,7 @@
 //! | this file, `style` `arguments` `sides` `liars` | the nemeses, whose faults are independent of each other |
 //! | `patterns` `holds` `partitions` | the generators for all protocols |
 //! | `aimed` `bursts` | those for programs that exchange JSON |
-//! | `servers` `crash_points` `requests` `late` `facts` `hard_cases` `actions` | those for real servers |
+//! | `servers` `outages` `crash_points` `requests` `late` `facts` `hard_cases` `actions` | those for real servers |
 //! | `long` `spare` `no_disk` | the times for slow protocols; the nodes without faults; those without restarts |
 
 mod actions;
@@ -29,6 +29,7 @@ pub(crate) mod late;
 mod liars;
 pub(crate) mod long;
 pub(crate) mod no_disk;
+mod outages;
 mod partitions;
 mod patterns;
 mod profile;

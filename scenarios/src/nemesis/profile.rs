@@ -3,7 +3,8 @@
 use super::crash_points::CrashPoints;
 use super::draft::{Draft, Setup, fault_of};
 use super::late::{self, Place};
-use super::table::{ADDITIONS, ANY, Added, Dealt, LATE_WORK, MAIN, Pattern, Seeds};
+use super::outages;
+use super::table::{ADDITIONS, ANY, Added, Dealt, LATE_WORK, MAIN, OUTAGES, Pattern, Seeds};
 use sim_core::Span;
 use sim_core::drive::replay::text_hash;
 use sim_core::fault::FaultKind::{
@@ -14,7 +15,7 @@ use sim_core::random::{Rng, Stream, key};
 
 /// Each block of this many seeds has the exact shares of the main patterns. Many users stop after the first one.
 pub(super) const BLOCK: u64 = 16;
-/// The places of the first seeds among the shares. Crashes and outages find the most, so they come early.
+/// The places of the first seeds among the shares. Crashes find the most, so they come early.
 const FIRST_BLOCK: [u64; BLOCK as usize] = [6, 7, 2, 9, 0, 13, 12, 15, 10, 3, 8, 5, 4, 11, 14, 1];
 /// The faults that also affect an idle server. Those without a restart are first, because it can hide a failure.
 const SURE: [FaultKind; 8] = [Freeze, Pause, Cut, OneWayCut, Kill, Stop, Crash, TornCrash];
@@ -28,11 +29,21 @@ pub(crate) struct Profile<'a> {
 }
 
 impl<'a> Profile<'a> {
-    pub(crate) fn of(setup: &'a Setup<'a>, seed: u64) -> Profile<'a> {
-        let (main, turn) = main_pattern(setup, seed);
+    pub(crate) fn of(setup: &'a Setup<'a>, seed_of_run: u64) -> Profile<'a> {
+        // The other patterns count only the seeds that the outages leave over.
         let mut additions = Vec::new();
+        let seed = match outages::place(seed_of_run) {
+            _ if !(OUTAGES.applies)(setup) => seed_of_run,
+            outages::Place::Other(place) => place,
+            outages::Place::Outage(turn) => {
+                return Profile { setup, seed: seed_of_run, main: &OUTAGES, turn, additions };
+            }
+        };
+
+        let (main, turn) = main_pattern(setup, seed);
         for pattern in ADDITIONS.iter().filter(|pattern| pattern.share.fits(main)) {
-            let (is_drawn, rng) = pattern.share.draw(seed);
+            let counts_all = matches!(pattern.share.seeds, Seeds::OfAllTen(_));
+            let (is_drawn, rng) = pattern.share.draw(if counts_all { seed_of_run } else { seed });
             let is_due = is_drawn || seed < BLOCK && pattern.share.stand_in(setup) == Some(seed);
             if is_due && (pattern.applies)(setup) {
                 additions.push((pattern, rng));
@@ -123,7 +134,7 @@ impl Added {
         let is_drawn = match self.seeds {
             Seeds::OneIn(all) => rng.below(all) == 0,
             Seeds::AllButOneIn(all) => rng.below(all) > 0,
-            Seeds::OfTen(digits) => digits.contains(&(seed % 10)),
+            Seeds::OfTen(digits) | Seeds::OfAllTen(digits) => digits.contains(&(seed % 10)),
         };
         (is_drawn, rng)
     }

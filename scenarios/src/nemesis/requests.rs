@@ -109,19 +109,6 @@ impl Draft<'_> {
         }
     }
 
-    /// They come late, so that the first outages meet a service that runs.
-    pub(super) fn lost_answers(&mut self, rng: &mut Rng) {
-        let first = self.faults.len();
-        let by = self.victim();
-        for start in [40, 50, 60, 70] {
-            let pick = Pick::InTurn { round: self.turn as u32, times: 1 };
-            self.at_request(Time::ZERO + self.part(start), (Kill, BeforeAnswer), pick, rng);
-        }
-        for on in self.faults[first..].iter_mut().flat_map(|planned| &mut planned.on) {
-            on.by.clone_from(&by);
-        }
-    }
-
     pub(super) fn repeated_failures(&mut self, rng: &mut Rng) {
         self.series(FAILURES, self.turn, 1, REPETITIONS[(self.turn % 4) as usize], rng);
     }

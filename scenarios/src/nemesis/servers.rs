@@ -2,14 +2,11 @@
 
 use super::draft::{Draft, Setup, fault_of, moment};
 use super::{ClusterInfo, MOST, allowed, between};
-use sim_core::fault::FaultKind::{
-    self, Crash, Cut, Freeze, FullDisk, IoError, Kill, OneWayCut, Stop,
-};
+use sim_core::fault::FaultKind::{self, Crash, Cut, Freeze, FullDisk, IoError, Kill, OneWayCut};
 use sim_core::fault::{Fault, Lasts, Links, Moment, Sides, Target};
 use sim_core::foreign::CRASH_POINT;
 use sim_core::{Chance, NodeId, Rng, Span, SpanRange, Time};
 
-pub(super) const OUTAGES: [FaultKind; 7] = [Kill, Kill, Crash, Stop, Freeze, Freeze, Cut];
 pub(super) const TROUBLES: [FaultKind; 3] = [IoError, FullDisk, Freeze];
 /// The maximum number of parts of a run with an unsteady network. Further services share a part.
 const MOST_PARTS: usize = 4;
@@ -33,22 +30,14 @@ impl Draft<'_> {
         Vec::from_iter(all.get((self.turn % all.len().max(1) as u64) as usize).cloned())
     }
 
-    pub(super) fn outages(&mut self, rng: &mut Rng) {
-        let kinds = self.allowed_of(&OUTAGES);
+    /// Requests pile up and then run at the same time, or their responses come after a timeout.
+    pub(super) fn hiccups(&mut self, rng: &mut Rng) {
         let usual = self.nemesis.lasts;
-        let mut at = self.time(10, 30, rng);
-        for is_long in [false, true, false, false] {
-            let lasts = match is_long && self.has_default_times() {
-                true => rng.within(self.part(20), self.part(50)).max(usual.from),
-                false => usual.draw(rng),
-            };
-            self.add(
-                at,
-                None,
-                fault_of(kinds[rng.index(kinds.len())], self.victim()),
-                Lasts::For(lasts),
-            );
-            at = at + lasts + rng.within(self.part(10), self.part(20));
+        let mut at = Time::ZERO + self.part(10);
+        while at.0 < self.cluster.duration.0 {
+            let lasts = Span(usual.draw(rng).0 >> rng.below(4)).max(usual.from);
+            self.add(at, None, fault_of(Freeze, self.victim()), Lasts::For(lasts));
+            at = at + lasts + rng.within(self.part(1), self.part(3));
         }
     }
 

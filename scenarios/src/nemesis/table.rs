@@ -4,9 +4,9 @@
 
 use super::crash_points::{self, CrashPoints};
 use super::draft::{Draft, Setup};
-use super::servers::{OUTAGES, TROUBLES};
-use super::{NAMED, UNBOUNDED, aimed, bursts, facts, moments, requests};
-use Seeds::{AllButOneIn, OfTen, OneIn};
+use super::servers::TROUBLES;
+use super::{NAMED, UNBOUNDED, aimed, bursts, facts, moments, outages, requests};
+use Seeds::{AllButOneIn, OfAllTen, OfTen, OneIn};
 use common::{Services, Textbook};
 use sim_core::Rng;
 use sim_core::fault::FaultKind::{self, *};
@@ -40,6 +40,8 @@ pub(super) enum Seeds {
     AllButOneIn(u64),
     /// By their last digits.
     OfTen(&'static [u64]),
+    /// The same, but seeds with `outages` count too, because the machines must agree on these seeds.
+    OfAllTen(&'static [u64]),
 }
 
 const MIXED: &[&str] = &["mixed", "mixed-crash-points"];
@@ -102,14 +104,12 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
         generate: |draft, rng| draft.troubled_machine(rng),
     },
     Pattern {
-        name: "outages",
+        name: "hiccups",
         share: Dealt { applications: 1, servers: 2 },
-        about: "Only one node has faults. With the default of `nemesis.for`, one fault lasts up to \
-                half of `duration`.",
-        applies: |setup| {
-            is_free(setup) && !needs_points(setup) && !setup.allowed_of(&OUTAGES).is_empty()
-        },
-        generate: |draft, rng| draft.outages(rng),
+        about: "One node stalls often and briefly, so that requests pile up and then run at once. \
+                Nothing restarts.",
+        applies: |setup| is_free(setup) && !needs_points(setup) && setup.allows(&[Freeze]),
+        generate: |draft, rng| draft.hiccups(rng),
     },
     Pattern {
         name: "long-lives",
@@ -191,14 +191,31 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
         generate: |draft, rng| draft.failed_recovery(rng),
     },
     LATE_WORK,
+    OUTAGES,
 ];
+
+/// It has seeds of its own among all others, and no additions. Servers that name their algorithm have `successions`.
+pub(super) const OUTAGES: Pattern<Dealt> = Pattern {
+    name: "outages",
+    share: Dealt { applications: 0, servers: 0 },
+    about: "One node is cut off, killed or frozen for the longest time of `nemesis.for`, or by default for 70% of \
+            `duration`, and nothing else happens. Several nodes use this schedule in seeds 1 and 2 of every 8.",
+    applies: |setup| {
+        is_free(setup)
+            && setup.cluster.nodes > 1
+            && !needs_points(setup)
+            && !has_algorithm(setup, &[Cut])
+            && !setup.allowed_of(&outages::KINDS).is_empty()
+    },
+    generate: |draft, rng| draft.outages(rng),
+};
 
 /// It has seeds of its own between the blocks.
 pub(super) const LATE_WORK: Pattern<Dealt> = Pattern {
     name: "late-work",
     share: Dealt { applications: 0, servers: 0 },
     about: "The faults wait for the first full minute, to hit the periodic jobs that are due then. \
-         Applications use this schedule in seeds 16 to 27, and then in 4 of every 20.",
+         Applications use this schedule in 12 seeds after the first 16, and then in 4 of every 20.",
     applies: |setup| is_free(setup) && has_points(setup) && setup.can_have_late_work(),
     generate: |draft, rng| draft.late_work(rng),
 };
@@ -333,13 +350,6 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         generate: |draft, rng| draft.two_series(requests::HOLDS, draft.turn + 2, rng),
     },
     Pattern {
-        name: "lost-answers",
-        share: Added { seeds: OneIn(1), to: &["outages"], stream: 29 },
-        about: "The service that has the outages is also killed just before some of its responses.",
-        applies: |setup| setup.is_application && has_points(setup) && setup.allows(&[Kill]),
-        generate: |draft, rng| draft.lost_answers(rng),
-    },
-    Pattern {
         name: "crashes-at-files",
         share: Added { seeds: OneIn(1), to: &["senders-end"], stream: 30 },
         about: "Services also crash as they change their files.",
@@ -348,7 +358,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     },
     Pattern {
         name: "failed-answers",
-        share: Added { seeds: OneIn(1), to: &["peers-fail", "outages"], stream: 31 },
+        share: Added { seeds: OneIn(1), to: &["peers-fail", "hiccups"], stream: 31 },
         about: "Servers outside an application lose some requests and responses in a connection \
                 reset, or respond after a timeout.",
         applies: |setup| !setup.is_application && can_try(setup, requests::ANSWERS),
@@ -465,7 +475,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     },
     Pattern {
         name: "first-start",
-        share: Added { seeds: OfTen(Services::FIRST_START_SEEDS), to: ANY, stream: 53 },
+        share: Added { seeds: OfAllTen(Services::FIRST_START_SEEDS), to: ANY, stream: 53 },
         about: "An early power loss destroys the files that servers did not fsync at their first \
                 start. In other seeds, these files are safe.",
         applies: |setup| {
@@ -592,7 +602,7 @@ mod tests {
                 OneIn(1) => "all".to_owned(),
                 OneIn(all) => format!("1 in {all}"),
                 AllButOneIn(all) => format!("{} in {all}", all - 1),
-                OfTen(digits) => format!("{} in 10", digits.len()),
+                OfTen(digits) | OfAllTen(digits) => format!("{} in 10", digits.len()),
             };
             let to = match share.to {
                 ANY => "any schedule".to_owned(),

@@ -65,9 +65,14 @@ impl Kernel {
             Some(Entry::Disk(id)) if self.kind_of(id) == S_IFIFO && !has(O_PATH) => {
                 return self.open_named_pipe(id, flags & !ONLY_AT_OPEN);
             }
-            Some(Entry::Descriptor(open_file)) => {
-                return Ok(self.install(fd, open_file, has(O_CLOEXEC)));
-            }
+            // A file without a name is opened anew, so it gets a position of its own.
+            Some(Entry::Descriptor(open_file)) => match open_file.file() {
+                Some(NamedFile { source: Source::Disk(id), path, .. }) => {
+                    found.path.clone_from(path);
+                    self.open_entry(Entry::Disk(*id), path, flags)?
+                }
+                _ => return Ok(self.install(fd, open_file, has(O_CLOEXEC))),
+            },
             Some(entry) => self.open_entry(entry, &found.path, flags)?,
         };
 

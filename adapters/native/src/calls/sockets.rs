@@ -50,7 +50,10 @@ impl Kernel {
             (AF_NETLINK, SOCK_RAW | SOCK_DGRAM, NETLINK_ROUTE | NETLINK_SOCK_DIAG) => {
                 Role::Mailbox(Rc::default())
             }
-            (AF_INET | AF_INET6, SOCK_RAW, _) | (AF_PACKET, ..) => return Err(EPERM),
+            // Linux gives such a socket only to root.
+            (AF_INET | AF_INET6, SOCK_RAW, _) | (AF_PACKET, ..) => {
+                return Err(self.refuse_root("asked for a raw socket"));
+            }
             (AF_INET | AF_INET6 | AF_UNIX | AF_NETLINK, ..) => return Err(EPROTONOSUPPORT),
             _ => return Err(EAFNOSUPPORT),
         };

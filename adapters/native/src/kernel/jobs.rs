@@ -125,8 +125,15 @@ impl Kernel {
         own.map(|(pid, _)| *pid).collect()
     }
 
-    pub(super) fn signal_job(&mut self, job: Id, signal: Signal) {
+    pub(super) fn signal_job(&mut self, job: Id, signal: Signal, name: Option<String>) {
         let mut targets = self.processes_of(job);
+        if let Some(name) = name {
+            targets.retain(|pid| self.processes[pid].runs(&name));
+            if targets.is_empty() {
+                self.turn.missing_processes.push(name);
+            }
+        }
+
         let number = match signal {
             Signal::Terminate if targets.contains(&job) => {
                 targets = vec![job];

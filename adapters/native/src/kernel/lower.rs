@@ -5,9 +5,11 @@ use super::checkout::in_checkout;
 use super::disk::errno;
 use super::paths::{Entry, host_error, is_within};
 use crate::abi::*;
-use crate::{Container, Content, ImageFile, Mount};
+use crate::{Container, Content, HostFiles, ImageFile, Mount};
 use sim_core::drive::replay::stable_hash;
 use sim_core::files::path::{self, Tree};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt as _;
 
 /// The devices of files that have none on the host.
@@ -37,21 +39,71 @@ pub fn empty_directory(path: &str, mode: mode_t) -> Entry {
     Entry::Lower(LowerFile { path: path.into(), device: INVENTED, data, is_of_user: false })
 }
 
+/// What the host has at a path.
+#[derive(Clone)]
+enum OnHost {
+    /// Its target, if that is text.
+    Link(Option<String>),
+    Other(std::fs::Metadata),
+}
+
+/// A thread remembers at most this many paths. A program that makes up names would otherwise fill the memory.
+const MOST_KNOWN_PATHS: usize = 20_000;
+
+/// What a thread has found on the host.
+#[derive(Default)]
+struct Known {
+    is_on: bool,
+    /// By the hash of each path, because paths have long common prefixes. Each entry also has its path.
+    paths: BTreeMap<u64, (String, Result<OnHost>)>,
+}
+
+thread_local!(static KNOWN: RefCell<Known> = RefCell::default());
+
+/// See [`crate::remember_host_files`].
+pub fn remember(memory: HostFiles) {
+    KNOWN.with_borrow_mut(|known| {
+        known.is_on = memory != HostFiles::Ask;
+        if memory == HostFiles::RememberAnew {
+            known.paths.clear();
+        }
+    });
+}
+
+fn status_on_host(real: &str) -> Result<OnHost> {
+    KNOWN.with_borrow_mut(|known| {
+        let hash = stable_hash(&real);
+        if let Some((path, status)) = known.paths.get(&hash).filter(|_| known.is_on)
+            && path == real
+        {
+            return status.clone();
+        }
+
+        let status = match std::fs::symlink_metadata(real) {
+            Ok(metadata) if metadata.is_symlink() => std::fs::read_link(real)
+                .map(|target| OnHost::Link(target.to_str().map(str::to_owned))),
+            other => other.map(OnHost::Other),
+        };
+        let status = status.map_err(host_error);
+        if known.is_on && known.paths.len() < MOST_KNOWN_PATHS {
+            known.paths.insert(hash, (real.to_owned(), status.clone()));
+        }
+        status
+    })
+}
+
 /// Returns the entry at `real`, which guests see at `path`. `owner` translates its ids, which differ between hosts.
 pub fn on_host(
     real: &str,
     path: &str,
     owner: &dyn Fn([u32; 2]) -> [u32; 2],
 ) -> Result<Option<Entry>> {
-    let metadata = match std::fs::symlink_metadata(real).map_err(host_error) {
-        Ok(metadata) => metadata,
+    let metadata = match status_on_host(real) {
+        Ok(OnHost::Link(target)) => return Ok(target.map(Entry::Link)),
+        Ok(OnHost::Other(metadata)) => metadata,
         Err(ENOENT | ENOTDIR) => return Ok(None),
         Err(error) => return Err(error),
     };
-    if metadata.is_symlink() {
-        let target = std::fs::read_link(real).map_err(host_error)?;
-        return Ok(target.to_str().map(|target| Entry::Link(target.to_owned())));
-    }
 
     // Hide a socket, a pipe or a device, because it would lead out of the simulation.
     if !metadata.is_file() && !metadata.is_dir() {

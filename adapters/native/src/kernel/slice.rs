@@ -135,7 +135,8 @@ impl Kernel {
         let is_first = self.current == self.pid();
 
         // Check that a first thread is alive, because Linux would not report its death before that of all others.
-        if is_first && self.threads.len() > 1 && real.unexpected_stop().is_some() {
+        let has_other_threads = || self.threads_of(self.current).nth(1).is_some();
+        if is_first && has_other_threads() && real.unexpected_stop().is_some() {
             self.lose();
             return SliceEnd::Machine;
         }

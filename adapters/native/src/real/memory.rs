@@ -132,6 +132,13 @@ impl Memory {
 
     /// A path, which ends with a zero byte.
     pub fn path(self, at: Address) -> Result<String> {
+        // Most paths are short, and a longer read makes the host pin a second page.
+        let mut start = [0; 256];
+        let count = self.read_some(at, &mut start);
+        if let Some(length) = memchr::memchr(0, &start[..count]) {
+            return Ok(text_of(&start[..length]));
+        }
+
         let mut bytes = [0; PATH_MAX as usize];
         let count = self.read_some(at, &mut bytes);
         match bytes[..count].iter().position(|byte| *byte == 0) {

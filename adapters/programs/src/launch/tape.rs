@@ -12,15 +12,15 @@ pub use copies::{Purpose, free_copies};
 pub use machine::Taped;
 pub use store::keep_last;
 
-use crate::session::SESSION;
+use crate::session::{SESSION, worker};
 use copies::Copied;
-use native::{Edits, Job, Machine, Turn, Unwritten};
+use native::{Edits, HostFiles, Job, Machine, Turn, Unwritten};
 use sim_core::NodeId;
-use sim_core::drive::replay::Fold;
+use sim_core::drive::replay::{Fold, hash_of};
 use sim_core::sorted::{VecMap, VecSet};
 use sockets::Packet;
 use sockets::tcp::Tcp;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -106,7 +106,17 @@ pub fn around<T>(key: &impl Hash, is_cold: bool, run: impl Fn() -> T) -> T {
         let state = if is_cold { cold() } else { State::Playing(Arc::default(), VecSet::new()) };
         PLAYER.set(Player::new(state, limit));
         mark(key);
+
+        // Like a tape, the status of host files is valid for the runs of one scenario.
+        let scenario = hash_of(key);
+        let is_known = worker().tapes.scenario.replace(scenario) == scenario && !is_cold;
+        native::remember_host_files(if is_known {
+            HostFiles::Remember
+        } else {
+            HostFiles::RememberAnew
+        });
         let result = run();
+        native::remember_host_files(HostFiles::Ask);
 
         let Player { state, last_copy, .. } = PLAYER.replace(Player::new(cold(), 0));
         if let State::Live(..) = state {
@@ -143,6 +153,8 @@ pub struct OwnTapes {
     /// The one that was used last is last.
     copies: RefCell<Vec<Rc<Copied>>>,
     last: RefCell<std::sync::Weak<Tape>>,
+    /// The hash of the key of the last run.
+    scenario: Cell<u64>,
 }
 
 /// Since the last call: how many runs have executed programs from the beginning, and how many from a copy.

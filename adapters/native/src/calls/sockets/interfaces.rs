@@ -118,11 +118,17 @@ impl Kernel {
 
         // Refuse any other protocol, as Linux does without the modules of sock_diag(7). `ss` then reads `/proc/net`.
         let [protocol, _] = socket.option(SOL_SOCKET, SO_PROTOCOL);
-        let answer = if protocol as c_int == NETLINK_ROUTE {
+        let error = |code: c_int| {
+            message(NLMSG_ERROR as u16, &[&(-code).to_le_bytes(), &request[..HEADER]].concat())
+        };
+        let answer = if protocol as c_int != NETLINK_ROUTE {
+            error(libc::ENOENT)
+        } else if kind % 4 == RTM_GETLINK % 4 {
             [list.concat(), message(NLMSG_DONE as u16, &[0; 4])].concat()
         } else {
-            let error = [&(-libc::ENOENT).to_le_bytes(), &request[..HEADER]].concat();
-            message(NLMSG_ERROR as u16, &error)
+            // Each object has four kinds of request, and the other three change it.
+            self.refuse_root("tried to change an address, an interface or a route");
+            error(libc::EPERM)
         };
 
         // Put the answer into the socket's own queue, as a datagram from the kernel.

@@ -2,7 +2,7 @@
 
 use crate::abi::*;
 use crate::kernel::clock::SECOND;
-use crate::kernel::descriptor::{Object, OpenFile};
+use crate::kernel::descriptor::{NamedFile, Object, OpenFile, Source};
 use crate::kernel::paths::Entry;
 use crate::kernel::process::Process;
 use crate::kernel::thread::State;
@@ -18,9 +18,10 @@ const FILES: &str = "cgroup cmdline comm cwd environ exe fd fdinfo io limits map
                      mountinfo mounts net root stat statm status";
 
 impl OpenFile {
-    /// Where its link in `/proc` leads, if it is no file.
+    /// Where its link in `/proc` leads, if it is no file with a name.
     pub fn name_in_proc(&self) -> String {
         match self.object {
+            Object::File(ref file) => format!("{} (deleted)", file.path),
             Object::Socket(_) => format!("socket:[{}]", self.inode()),
             Object::Epoll(_) => "anon_inode:[eventpoll]".into(),
             Object::Counter(_) => "anon_inode:[eventfd]".into(),
@@ -59,13 +60,26 @@ impl Process {
         self.bytes_between(start, env_end).into_iter().take_while(|byte| *byte != 0).collect()
     }
 
+    /// Whether it runs the program or script with this file name. An interpreter has its script as the first argument
+    /// that is no option.
+    pub fn runs(&self, name: &str) -> bool {
+        let line = self.command_line();
+        let arguments = line.split(|byte| *byte == 0).filter(|word| !word.starts_with(b"-"));
+        let mut paths = arguments.take(2).chain([self.executable.as_bytes()]);
+        paths.any(|path| path.rsplit(|byte| *byte == b'/').next() == Some(name.as_bytes()))
+    }
+
     /// Returns the entry for a name such as `fd/3` or `fdinfo/3`, if this descriptor is open.
-    fn entry_of_descriptor(&self, name: &str) -> Option<Entry> {
+    fn entry_of_descriptor(
+        &self,
+        name: &str,
+        has_lost_name: &dyn Fn(&NamedFile) -> bool,
+    ) -> Option<Entry> {
         let (directory, number) = name.split_once('/')?;
         let open_file = &self.descriptors.get(&Fd(number.parse().ok()?))?.open_file;
         match (directory, open_file.file()) {
-            ("fd", Some(file)) => Some(Entry::Link(file.path.clone())),
-            ("fd", None) => Some(Entry::Descriptor(open_file.clone())),
+            ("fd", Some(file)) if !has_lost_name(file) => Some(Entry::Link(file.path.clone())),
+            ("fd", _) => Some(Entry::Descriptor(open_file.clone())),
             ("fdinfo", file) => {
                 let position = file.map_or(0, |file| file.position.get());
                 let text = format!("pos:\t{position}\nflags:\t0{:o}\n", open_file.flags.get());
@@ -77,6 +91,11 @@ impl Process {
 }
 
 impl Kernel {
+    /// Whether an open file was removed or renamed, or never had a name. `/proc/PID/fd` still leads to it.
+    fn has_lost_name(&self, file: &NamedFile) -> bool {
+        matches!(file.source, Source::Disk(id) if self.files.find(&file.path).ok() != Some(id))
+    }
+
     /// The process and the thread that a path describes, and the rest of the path.
     pub fn process_at<'a>(&self, path: &'a str) -> Option<(Id, Id, &'a str)> {
         let (pid, rest) = numbered(path.strip_prefix("/proc/")?)
@@ -129,7 +148,7 @@ impl Kernel {
             }
 
             // The rest are the entries of a descriptor, and the files with figures.
-            _ => match process.entry_of_descriptor(name) {
+            _ => match process.entry_of_descriptor(name, &|file| self.has_lost_name(file)) {
                 Some(entry) => entry,
                 None => Entry::Text((self.figures_of_process(pid, id, name)? + "\n").into()),
             },

@@ -100,6 +100,10 @@ impl Taped {
         self.tell(("signal", job, signal), |machine| machine.signal(job, signal));
     }
 
+    pub fn stop_processes(&self, job: Job, name: &str) {
+        self.tell(("stop", job, name), |machine| machine.stop_processes(job, name));
+    }
+
     pub fn prefer_hosts(&self, nodes: &[NodeId]) {
         self.tell(("prefer", nodes), |machine| machine.prefer_hosts(nodes));
     }

@@ -20,7 +20,7 @@ use native::{
 };
 use sim_core::fault::FaultKind;
 use sim_core::{Highlight, NodeId, Rng, Span, Time};
-use sockets::Packet;
+use sockets::{Body, Packet, Segment};
 
 /// The module that makes a client in Python short, and states rules.
 const PYTHON_MODULE: &str = include_str!("../../../client/splitbrain.py");
@@ -340,8 +340,11 @@ impl Computer {
     pub fn arrive(&mut self, from: NodeId, packet: &Packet, ctx: &mut Ctx<'_>) {
         match ctx.shared.connections.arrive([from, self.id], packet, ctx.true_now()) {
             Fate::Arrives => self.receive(from, packet, ctx),
-            Fate::Waits => {}
-            Fate::Held(id) => ctx.shared.note_packet((id, FaultKind::HoldConnection), packet),
+            Fate::Waits => self.receive_acknowledgement(from, packet, ctx),
+            Fate::Held(id) => {
+                ctx.shared.note_packet((id, FaultKind::HoldConnection), packet);
+                self.receive_acknowledgement(from, packet, ctx);
+            }
             Fate::Reset(id, reset) => {
                 ctx.shared.note_packet((id, FaultKind::Reset), packet);
                 let text =
@@ -351,6 +354,17 @@ impl Computer {
                 self.receive(from, &reset, ctx);
                 self.send(Vec::from_iter(packet.reset().map(|reset| (from, reset))), ctx);
             }
+        }
+    }
+
+    /// Lets the ACK of a held response pass, as if the server were only slow. Without it, Nagle's algorithm would keep
+    /// the caller from sending its next request, so no late response could ever meet that request.
+    fn receive_acknowledgement(&self, from: NodeId, packet: &Packet, ctx: &mut Ctx<'_>) {
+        if let Packet::Tcp(segment) = packet
+            && segment.is_reply
+            && segment.body != Body::Reset
+        {
+            self.receive(from, &Packet::Tcp(Segment { body: Body::Ack, ..*segment }), ctx);
         }
     }
 
@@ -523,6 +537,11 @@ impl Computer {
 
         self.obstacle =
             turn.obstacle.take().map(|why| format!("{} {why}", self.id)).or(self.obstacle.take());
+        for name in &turn.missing_processes {
+            for id in ctx.shared.operator.freezes_of(self.id, name) {
+                ctx.shared.connections.unfelt.push((id, FaultKind::Freeze));
+            }
+        }
         for refusal in &turn.refusals {
             ctx.shared.evidence.refusals.push((self.id, refusal.clone()));
             ctx.run.notes.add(refusal, [ctx.id().to_string()]);

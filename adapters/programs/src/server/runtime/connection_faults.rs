@@ -72,7 +72,7 @@ pub struct Connections {
     healed: Time,
     traps: Vec<Trap>,
     holds: Vec<Hold>,
-    /// The faults that have occurred, but have met no message.
+    /// The faults that have occurred, but have met no message, or no process of their name.
     pub unfelt: Vec<(FaultId, FaultKind)>,
 }
 

@@ -14,9 +14,17 @@ pub type Grace = Option<SpanRange>;
 #[derive(Default)]
 pub struct Operator {
     stops: Vec<(FaultId, NodeId, Grace)>,
-    freezes: Vec<(FaultId, NodeId)>,
+    /// Each has the name of the processes that it hits, unless it hits all.
+    freezes: Vec<(FaultId, NodeId, Option<String>)>,
     actions: Vec<(NodeId, String)>,
     upgrades: Vec<Upgrade>,
+}
+
+/// The processes of a server that must be stopped.
+#[derive(PartialEq, Eq)]
+pub enum Frozen {
+    All,
+    Named(Vec<String>),
 }
 
 #[derive(Clone, Default, PartialEq, Eq)]
@@ -45,12 +53,14 @@ impl Operator {
             id != step.id && !(strikes && step.kind.is_crash() && step.hit.contains(&node))
         };
         self.stops.retain(|(id, node, _)| lasts(*id, *node));
-        self.freezes.retain(|(id, node)| lasts(*id, *node));
+        self.freezes.retain(|(id, node, _)| lasts(*id, *node));
         let hit = step.hit.iter().copied();
         match fault {
             _ if !strikes => {}
             Fault::Stop { grace, .. } => self.stops.extend(hit.map(|node| (step.id, node, *grace))),
-            Fault::Freeze { .. } => self.freezes.extend(hit.map(|node| (step.id, node))),
+            Fault::Freeze { process, .. } => {
+                self.freezes.extend(hit.map(|node| (step.id, node, process.clone())))
+            }
             Fault::Command { run, .. } => self.actions.extend(hit.map(|node| (node, run.clone()))),
             Fault::Upgrade { to, grace, .. } => {
                 let to = to.clone();
@@ -66,8 +76,21 @@ impl Operator {
         self.stops.iter().find(|stop| stop.1 == node).map(|stop| stop.2)
     }
 
-    pub fn is_frozen(&self, node: NodeId) -> bool {
-        self.freezes.iter().any(|freeze| freeze.1 == node)
+    pub fn frozen(&self, node: NodeId) -> Frozen {
+        let mut names = Vec::new();
+        for (.., process) in self.freezes.iter().filter(|freeze| freeze.1 == node) {
+            let Some(name) = process else { return Frozen::All };
+            names.push(name.clone());
+        }
+        Frozen::Named(names)
+    }
+
+    /// The faults that freeze the processes of a node that have this name.
+    pub fn freezes_of(&self, node: NodeId, name: &str) -> Vec<FaultId> {
+        let hits = |freeze: &&(_, NodeId, Option<String>)| {
+            freeze.1 == node && freeze.2.as_deref() == Some(name)
+        };
+        self.freezes.iter().filter(hits).map(|freeze| freeze.0).collect()
     }
 
     pub fn next_action(&mut self, node: NodeId) -> Option<String> {

@@ -279,10 +279,12 @@ impl Aim {
     ) -> bool {
         let stage = request.stage as usize;
         let mut ring = Vec::from_iter(kinds.all.iter());
+        let reads_wait = series.has_untried_write(request.stage, kinds);
         ring.retain(|(key, kind)| {
             let may_not_return =
                 kind.passes[stage] == 0 || kind.is_new && self.is_rare(kind, request.stage, at);
-            **key == request.kind || !may_not_return && !series.skips(kind)
+            let waits = series.skips(kind) || kind.is_read && reads_wait;
+            **key == request.kind || !may_not_return && !waits
         });
 
         // With reversed bits, the rounds start at 0, 1/2, 1/4, 3/4 and so on. Each action has its own origin.
@@ -313,6 +315,10 @@ impl Series {
             return true;
         }
 
+        if kind.is_read && self.has_untried_write(request.stage, kinds) {
+            return true;
+        }
+
         let is_worth_waiting_for =
             |other: &Kind| !self.skips(other) && other.passes[request.stage as usize] > 2;
         if self.skips(kind) && kinds.all.values().any(is_worth_waiting_for) {
@@ -321,6 +327,15 @@ impl Series {
 
         // Spare some at random. Otherwise all seeds would hit the same round of a loop, and the same rare kind.
         rng.below(if kind.is_midway { 2 } else { 6 }) == 0
+    }
+
+    /// Whether reads and logins must still wait. A restart takes much of a run, and most mistakes need work that is
+    /// half done, so such faults first try each frequent request that may change data.
+    fn has_untried_write(&self, stage: Stage, kinds: &Kinds) -> bool {
+        let is_untried_write = |(key, kind): (&u64, &Kind)| {
+            !kind.is_read && kind.passes[stage as usize] > 2 && self.tries_of(*key) == 0
+        };
+        self.fault.takes_down() && kinds.all.iter().any(is_untried_write)
     }
 
     /// A run has time for few stalls and holds. A late read does little harm, and neither does a late answer to a test.

@@ -5,6 +5,7 @@
 //! middle of a message or of a loop. Reports show them together.
 
 use super::late::{LateWork, Work};
+use super::sql::PREPARED;
 use super::traffic::Current;
 use native::Transfer;
 use sim_core::drive::replay::text_hash;
@@ -145,7 +146,7 @@ impl Kinds {
             sender: text_hash(sender.service),
             link: text_hash(&link),
             is_write: WRITES.contains(&verb),
-            is_read: READS.contains(&verb),
+            is_read: READS.contains(&verb) && !name.private.ends_with(PREPARED),
             is_new: self.has_faults,
             is_midway: *is_midway,
             is_sender_tested: sender.is_under_test,

@@ -6,6 +6,8 @@ use sim_core::sorted::VecMap;
 const MOST_PREPARED: usize = 1_000;
 /// The statements that a table can follow.
 const VERBS: [&str; 6] = ["SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "REPLACE"];
+/// The second word of the statements that end the second phase of a two-phase commit.
+pub const PREPARED: &str = "PREPARED";
 
 /// The names of the prepared statements of a connection.
 pub type Prepared = VecMap<String, Label>;
@@ -87,7 +89,14 @@ fn skip_delimited(text: &str) -> Option<&str> {
 fn statement(text: &[u8], dialect: Dialect) -> String {
     let words = words(text, dialect);
     let Some(verb) = find_verb(&words) else {
-        return words.first().map_or("empty query".into(), |word| without_id(word));
+        return match &words[..] {
+            [] => "empty query".into(),
+            // The steps of a two-phase commit differ only in their second word.
+            [first, second, ..] if second == PREPARED || first == "XA" => {
+                format!("{first} {}", without_id(second))
+            }
+            [first, ..] => without_id(first),
+        };
     };
 
     // Without a table, take the name of a function, which says the most.

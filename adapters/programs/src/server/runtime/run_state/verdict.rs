@@ -122,6 +122,7 @@ impl RunState {
             let why = match kind {
                 FaultKind::IoError => "no such file was synced with new bytes",
                 FaultKind::FullDisk => "no system call needed more disk space",
+                FaultKind::Freeze => "no process ran a program or script with this file name",
                 _ => "the node sent nothing on the connection",
             };
             outcome.idle.push(id.to_string());

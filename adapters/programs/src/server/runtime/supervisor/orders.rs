@@ -4,7 +4,7 @@ use super::{POLL, START, Supervisor};
 use crate::server::runtime::computer::{Computer, highlight};
 use crate::server::runtime::deadlines::Deadlines;
 use crate::server::runtime::life_cycle::{Action, Event, State};
-use crate::server::runtime::operator::{GRACE, Grace};
+use crate::server::runtime::operator::{Frozen, GRACE, Grace};
 use crate::server::runtime::process::{Ctx, Step};
 use native::{Job, Signal};
 use sim_core::{Span, Time};
@@ -13,26 +13,45 @@ use sim_core::{Span, Time};
 pub struct Orders {
     /// If the server has got SIGTERM: when it is killed.
     kill_at: Time,
-    frozen: Option<Job>,
+    frozen: Option<(Job, Frozen)>,
 }
 
 impl Supervisor {
     /// Sends the signals that are due.
     pub(super) fn obey(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
         let id = self.id;
-        let frozen = self.service.job.filter(|_| ctx.shared.operator.is_frozen(id));
-        match (std::mem::replace(&mut self.orders.frozen, frozen), frozen) {
-            (before, Some(job)) if before != frozen => computer.machine.signal(job, Signal::Stop),
-            (Some(job), None) if self.service.job == Some(job) => {
-                computer.machine.signal(job, Signal::Continue)
-            }
-            _ => {}
-        }
+        self.freeze(computer, ctx);
         let grace = self.upgrade(computer, ctx)?.or(ctx.shared.operator.stop(id));
         if let Some(job) = self.service.job {
             self.terminate(job, grace, computer, ctx);
         }
         Ok(())
+    }
+
+    /// Stops the processes that a fault freezes, and continues the others.
+    fn freeze(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) {
+        let wanted = ctx.shared.operator.frozen(self.id);
+        let job = self.service.job.filter(|_| wanted != Frozen::Named(Vec::new()));
+        let wanted = job.map(|job| (job, wanted));
+        if wanted == self.orders.frozen {
+            return;
+        }
+
+        let before = std::mem::replace(&mut self.orders.frozen, wanted);
+        if let Some((job, _)) = before.filter(|(job, _)| self.service.job == Some(*job)) {
+            computer.machine.signal(job, Signal::Continue);
+        }
+        match &self.orders.frozen {
+            None => {}
+            Some((job, Frozen::All)) => computer.machine.signal(*job, Signal::Stop),
+            Some((job, Frozen::Named(names))) => {
+                for name in names {
+                    let text = format!("on {}, the SIGSTOP is only for `{name}`", self.id);
+                    highlight("frozen processes", text, ctx);
+                    computer.machine.stop_processes(*job, name);
+                }
+            }
+        }
     }
 
     /// Sends SIGTERM to a server that is ordered to stop, and SIGKILL when its time to exit is over.
