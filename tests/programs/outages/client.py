@@ -4,6 +4,7 @@
 import os
 
 import splitbrain
+
 from wire import Link, ask
 
 
