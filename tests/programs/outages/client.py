@@ -10,7 +10,7 @@ from wire import Link, ask
 
 class Client:
     def __init__(self, node):
-        self.link = Link(node)
+        self.node, self.link = node, Link(node)
 
     def echo(self, text):
         return bytes.fromhex(self.link.ask("QUOTE " + text.encode().hex())).decode()
@@ -19,8 +19,8 @@ class Client:
         self.link.ask(f"ADD {element}")
 
     def write(self, key, value):
-        if "WRITE_TO" in os.environ:
-            ask(os.environ["WRITE_TO"], f"PUT {key} {value}")
+        if self.node == "mirror":
+            ask("source", f"PUT {key} {value}")
         else:
             self.link.ask(f"PUT {key} {value}")
 

@@ -20,11 +20,11 @@ if ROLE == "leases":
                     holder, token = name, journal.add(f"lease {name}")
                 renewed = now()
                 return token
-            if command == "RENEW" or name != holder or int(own) != token:
-                return "unavailable"
-            if command == "PUT":
+            if command == "GET":
+                return dict(map(str.split, journal.lines)).get(words[0], "")
+            if command == "PUT" and name == holder and int(own) == token:
                 return journal.add(" ".join(words))
-            return dict(map(str.split, journal.lines)).get(words[0], "")
+            return "unavailable"
 
 else:
     token, valid_until, cache = 0, 0, {}
@@ -47,7 +47,8 @@ else:
         global token
         with lock:
             if not token or RIGHT and now() > valid_until:
-                return "unavailable"
+                cache.clear()
+                return ask("leases", f"GET {ROLE} 0 {key}") if command == "GET" else "unavailable"
             if command == "GET":
                 if key not in cache:
                     cache[key] = ask("leases", f"GET {ROLE} {token} {key}")
