@@ -1,4 +1,4 @@
-"""Two replicas compete for a lease, and its holder serves reads from its cache. This is the classic split brain: the
+"""Two replicas compete for a lease, and its holder serves reads from its copy. This is the classic split brain: the
 wrong holder goes on while it cannot reach the lease service."""
 
 import time
@@ -12,56 +12,65 @@ if ROLE == "leases":
     # The journal has each write, and a line for each new lease. The number of that line is the token of the lease.
     journal, holder, token, renewed = Journal(), None, 0, now()
 
-    def handle(command, name, own, *words):
+    def handle(command, *words):
         global holder, token, renewed
         with lock:
-            if command == "RENEW" and (name == holder or now() - renewed > LEASE):
-                if name != holder or int(own) != token:
-                    holder, token = name, journal.add(f"lease {name}")
-                renewed = now()
-                return token
             if command == "GET":
                 return dict(map(str.split, journal.lines)).get(words[0], "")
-            if command == "PUT" and name == holder and int(own) == token:
-                return journal.add(" ".join(words))
-            return "unavailable"
+            name, has_token = words[0], (words[0], int(words[1])) == (holder, token)
+            if command == "PUT":
+                return journal.add(" ".join(words[2:])) if has_token else "unavailable"
+            if name != holder and now() - renewed <= LEASE:
+                return "unavailable"
+            renewed = now()
+            if has_token:
+                return token
+            holder, token = name, journal.add(f"lease {name}")
+            return ",".join([str(token), *journal.lines])
 
 else:
-    token, valid_until, cache = 0, 0, {}
+    # A key leaves the copy while a write of it may be under way.
+    token, valid_until, copy, doubted = 0, 0, {}, set()
+    # The tokens under which a write has failed. It may still arrive, so the holder asks for a new token and copy.
+    lost_writes = set()
 
     def renew():
-        global token, valid_until
+        global token, valid_until, copy, doubted
         while True:
-            with lock:
-                try:
-                    asked = now()
-                    granted = int(ask("leases", f"RENEW {ROLE} {token}"))
-                    if granted != token:
-                        cache.clear()
-                    token, valid_until = granted, asked + LEASE / 2
-                except OSError:
-                    pass
-            time.sleep(0.6)
+            try:
+                asked = now()
+                granted, *lines = ask("leases", f"RENEW {ROLE} {0 if token in lost_writes else token}").split(",")
+                with lock:
+                    if lines:
+                        copy, doubted = dict(map(str.split, lines)), set()
+                    token, valid_until = int(granted), asked + LEASE / 2
+            except OSError:
+                pass
+            time.sleep(0.3)
 
     def handle(command, key, value=None):
-        global token
         with lock:
-            if not token or RIGHT and now() > valid_until:
-                cache.clear()
-                return ask("leases", f"GET {ROLE} 0 {key}") if command == "GET" else "unavailable"
-            if command == "GET":
-                if key not in cache:
-                    cache[key] = ask("leases", f"GET {ROLE} {token} {key}")
-                return cache[key]
-            try:
-                ask("leases", f"PUT {ROLE} {token} {key} {value}")
-            except OSError:
-                # The write may still arrive. A new token makes the lease service refuse it.
-                cache.pop(key, None)
-                token = 0 if RIGHT else token
-                raise
-            cache[key] = value
-            return "ok"
+            holds = token and (now() < valid_until or not RIGHT)
+            if command == "GET" and holds and key not in doubted:
+                return copy.get(key, "")
+            own = token
+            if command == "PUT":
+                if not holds or key in doubted:
+                    return "unavailable"
+                doubted.add(key)
+        if command == "GET":
+            return ask("leases", f"GET {key}")
+
+        try:
+            ask("leases", f"PUT {ROLE} {own} {key} {value}")
+        except OSError:
+            lost_writes.add(own)
+            raise
+        with lock:
+            if own == token:
+                copy[key] = value
+                doubted.discard(key)
+        return "ok"
 
     background(renew)
 serve(handle)
