@@ -14,7 +14,6 @@ use results::sorted::VecMap;
 use results::trace::Trace;
 use results::{CompactSort, Fact, Time};
 use serde::Serialize;
-use std::collections::BTreeMap;
 
 /// The most events in the timeline of a replay or a verbose report, of a default report, and of a brief one.
 const MOST: usize = 12;
@@ -58,7 +57,7 @@ impl Candidate {
 /// The seed of the typical run: among the runs with the most frequent numbers of violations and of leaders, the one
 /// with the median longest outage. The order of the candidates does not matter.
 pub fn choose(candidates: &[Candidate]) -> Option<u64> {
-    let mut frequent = BTreeMap::<(u64, u64), u64>::new();
+    let mut frequent = VecMap::<(u64, u64), u64>::new();
     for candidate in candidates {
         *frequent.entry((candidate.violations, candidate.elections)).or_default() += 1;
     }

@@ -20,7 +20,6 @@ use results::trace::{Highlight, Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
 use std::borrow::Cow;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 /// The maximum numbers of events and of log lines, and the length of one.
 const MAX_EVENTS: usize = 24;
@@ -516,7 +515,7 @@ fn log_lines(
     // Rank the lines: the named ones first, then by their weight, then by their distance from the cause. A `gap` is the
     // space between two events.
     let mut ranked = Vec::new();
-    let mut alike = BTreeMap::<String, u64>::new();
+    let mut alike = VecMap::<String, u64>::new();
     for (place, line) in all.iter().enumerate() {
         let (at, _, text) = line;
         if !is_event(text) {

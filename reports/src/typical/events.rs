@@ -12,7 +12,6 @@ use results::sorted::{VecMap, VecSet};
 use results::stored_text;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
-use std::collections::BTreeSet;
 
 /// Something that a reader wants to know of.
 #[derive(Clone, Debug)]
@@ -83,7 +82,7 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         faults_of_nodes: Vec::new(),
         heard: VecMap::new(),
         holders: VecMap::new(),
-        told: BTreeSet::new(),
+        told: VecSet::new(),
     };
 
     for place in 0..trace.steps.len() {
@@ -133,7 +132,7 @@ struct Collector<'a> {
     /// The clients that believe that they hold a lock: since when, and with which token.
     holders: VecMap<NodeId, (Time, u64)>,
     /// What each node has reported about transactions so far.
-    told: BTreeSet<(NodeId, Fact)>,
+    told: VecSet<(NodeId, Fact)>,
 }
 
 impl Collector<'_> {

@@ -23,18 +23,21 @@ macro_rules! examples {
     };
 }
 
-pub const ALL: [Example; 12] = examples! {
+pub const ALL: [Example; 15] = examples! {
     "bully": "bully.toml" "node.py" allow "python3";
     "consul": "swarm.toml" "client.py" allow "consul client.py";
     "etcd": "swarm.toml" "client.py" allow "etcd client.py";
     "mongodb": "swarm.toml" "client.py" allow "mongod client.py sh";
     "nats": "swarm.toml" "client.py" allow "nats-server client.py sh";
+    "patroni": "swarm.toml" "client.py" allow "etcd patroni client.py";
     "postgres": "swarm.toml" "client.py" allow "postgres client.py sh";
     "redis": "swarm.toml" "client.py" allow "redis-server client.py sh";
     "seats": "seats.toml" "seats.c" allow "./seats sh";
     "shop": "shop.toml" "base.py" "books.py" "customer.sh" "orders.py" "payments.py" "schema.sql"
         "compose.toml" "compose.yaml" "Dockerfile" "database.sh" allow "postgres orders.py payments.py sh";
     "sqlite": "swarm.toml" "crash-points.toml" "client.py" "store.py" allow "store.py client.py sh";
+    "temporal": "saga.toml" "audit.py" "ledger.py" "worker.py" allow "temporal ledger.py worker.py sh";
+    "two-phase-commit": "swarm.toml" "audit.py" "bank.py" allow "postgres bank.py sh";
     "valkey": "swarm.toml" "client.py" allow "valkey-server client.py sh";
     "zookeeper": "swarm.toml" "client.py" allow "java client.py";
 };

@@ -21,7 +21,7 @@ if ROLE == "leases":
             if command == "PUT":
                 return journal.add(" ".join(words[2:])) if has_token else "unavailable"
             if name != holder and now() - renewed <= LEASE:
-                return "unavailable"
+                return 0
             renewed = now()
             if has_token:
                 return token
@@ -50,8 +50,9 @@ else:
 
     def handle(command, key, value=None):
         with lock:
-            holds = token and (now() < valid_until or not RIGHT)
-            if command == "GET" and holds and key not in doubted:
+            holds = token and now() < valid_until
+            goes_on = token and now() > valid_until + LEASE and not RIGHT
+            if command == "GET" and (holds and key not in doubted or goes_on):
                 return copy.get(key, "")
             own = token
             if command == "PUT":

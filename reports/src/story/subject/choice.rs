@@ -6,7 +6,6 @@ use results::logs::{self, Weight};
 use results::sorted::VecMap;
 use results::trace::programs::Subject;
 use results::{CompactSort, NodeId, Span, Time};
-use std::collections::BTreeMap;
 
 /// A node reacts to a message within this time, which allows for a sync of its disk.
 const REACTION: Span = Span::millis(50);
@@ -105,7 +104,7 @@ pub(super) fn choose(mut items: Vec<Item>, focus: &Focus<'_>, mut room: usize) -
 
     // Prefer variety, because a further item of the same code says less than the first. But each message about a
     // transaction is a step of it, so show all if there is room.
-    let mut seen = BTreeMap::<(NodeId, &Kind, &str), Rank>::new();
+    let mut seen = VecMap::<(NodeId, &Kind, &str), Rank>::new();
     for &place in &order {
         let Item { node, kind, shape, is_named, .. } = &items[place];
         let earlier = seen.entry((*node, kind, shape)).or_default();
@@ -284,7 +283,7 @@ fn rank_last_values(items: &[Item], ranks: &mut [Rank], subject: &Subject) {
 
 /// Makes one item of those that are equal, unless a fault or a key line is between them.
 fn fold(items: &mut [Item], ranks: &mut [Rank], focus: &Focus<'_>) {
-    let mut first = BTreeMap::<(usize, NodeId, String), usize>::new();
+    let mut first = VecMap::<(usize, NodeId, String), usize>::new();
     for place in 0..items.len() {
         if ranks[place] > CONTEXT || items[place].is_key {
             continue;

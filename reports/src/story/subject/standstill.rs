@@ -5,7 +5,6 @@ use results::sorted::VecMap;
 use results::trace::{Trace, TraceCause};
 use results::{CompactSort, NodeId, Span, Time};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 /// The most kinds of item that are listed for one node, and for all.
 const MAX_OF_NODE: usize = 4;
@@ -39,7 +38,7 @@ pub(super) fn silence(items: &mut [Item], node: NodeId, since: Time) -> Option<S
 
 /// Finds and marks what the nodes repeat after this time. Returns an example of each kind, with their number.
 pub(super) fn routines(items: &mut [Item], since: Time) -> Vec<(usize, Item)> {
-    let mut kinds = BTreeMap::<(NodeId, Kind, String, String), Vec<usize>>::new();
+    let mut kinds = VecMap::<(NodeId, Kind, String, String), Vec<usize>>::new();
     for (place, item) in items.iter().enumerate() {
         let is_progress = item.kind == Kind::Line && (item.is_fact || item.names_other);
         if item.at >= since && item.kind != Kind::Typed && !is_progress {

@@ -67,11 +67,12 @@ impl SharedStart {
             && first_nodes().all(|role| role.setup.is_some());
 
         // Find the family: the seeds that share this start. Families begin small if the start decides something, such
-        // as a leader or a first command. Other starts of several nodes cost the most, and decide little.
+        // as the first election of an algorithm, or a first command. Other starts of several nodes cost the most, and
+        // decide little.
         let services = groups::services(options);
         let start_matters = job.settings.nodes == 1 && !services.is_application()
             || services.has_terminals
-            || options.has_leaders()
+            || services.algorithm.is_some()
             || roles.test.as_ref().is_some_and(|test| test.template.is_some());
         let family = family(job.seed, most, start_matters);
 

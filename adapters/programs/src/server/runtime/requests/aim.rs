@@ -15,6 +15,8 @@ const RARE: u64 = 8;
 /// pass. The others may follow only from a request that succeeds.
 const PATIENCE: u64 = 7;
 const PASSES: u32 = 4;
+/// Reads wait this long for the first write, and for one that may come again.
+const RECENT: u64 = 20;
 /// After this time without a request, services probably send none.
 const NO_SENDERS: u64 = 30;
 
@@ -200,7 +202,9 @@ impl Aim {
                 if !tries.is_multiple_of(times) {
                     return true;
                 }
-                if series.lets_pass(request, kinds, rng) {
+                let must_wait =
+                    kind.is_read && self.reads_must_wait(series, request.stage, kinds, at);
+                if must_wait || series.lets_pass(request, kinds, rng) {
                     return false;
                 }
 
@@ -263,6 +267,19 @@ impl Aim {
         is_due
     }
 
+    /// Whether reads and logins must still wait. A restart takes much of a run, and most mistakes need work that is
+    /// half done. So a fault of a process first tries each recent request that may change data.
+    fn reads_must_wait(&self, series: &Series, stage: Stage, kinds: &Kinds, at: Time) -> bool {
+        let recent = self.hundredth * RECENT;
+        let is_untried_write = |(key, kind): (&u64, &Kind)| {
+            let is_recent =
+                kind.passes[stage as usize] > 0 && at.since(kind.last[stage as usize]) < recent;
+            !kind.is_read && is_recent && series.tries_of(*key) == 0
+        };
+        series.fault.takes_down()
+            && (at.since(self.start) < recent || kinds.all.iter().any(is_untried_write))
+    }
+
     fn is_rare(&self, kind: &Kind, stage: Stage, at: Time) -> bool {
         let passes = u64::from(kind.passes[stage as usize]);
         kind.is_new && passes <= 2 || at.since(self.start) > self.hundredth * RARE * passes
@@ -279,7 +296,7 @@ impl Aim {
     ) -> bool {
         let stage = request.stage as usize;
         let mut ring = Vec::from_iter(kinds.all.iter());
-        let reads_wait = series.has_untried_write(request.stage, kinds);
+        let reads_wait = self.reads_must_wait(series, request.stage, kinds, at);
         ring.retain(|(key, kind)| {
             let may_not_return =
                 kind.passes[stage] == 0 || kind.is_new && self.is_rare(kind, request.stage, at);
@@ -315,10 +332,6 @@ impl Series {
             return true;
         }
 
-        if kind.is_read && self.has_untried_write(request.stage, kinds) {
-            return true;
-        }
-
         let is_worth_waiting_for =
             |other: &Kind| !self.skips(other) && other.passes[request.stage as usize] > 2;
         if self.skips(kind) && kinds.all.values().any(is_worth_waiting_for) {
@@ -327,15 +340,6 @@ impl Series {
 
         // Spare some at random. Otherwise all seeds would hit the same round of a loop, and the same rare kind.
         rng.below(if kind.is_midway { 2 } else { 6 }) == 0
-    }
-
-    /// Whether reads and logins must still wait. A restart takes much of a run, and most mistakes need work that is
-    /// half done, so such faults first try each frequent request that may change data.
-    fn has_untried_write(&self, stage: Stage, kinds: &Kinds) -> bool {
-        let is_untried_write = |(key, kind): (&u64, &Kind)| {
-            !kind.is_read && kind.passes[stage as usize] > 2 && self.tries_of(*key) == 0
-        };
-        self.fault.takes_down() && kinds.all.iter().any(is_untried_write)
     }
 
     /// A run has time for few stalls and holds. A late read does little harm, and neither does a late answer to a test.

@@ -73,7 +73,7 @@ pub struct Kind {
     first: Time,
     /// By stage: how often it was passed, and when last.
     pub passes: [u32; STAGES],
-    last: [Time; STAGES],
+    pub last: [Time; STAGES],
     pub is_sender_tested: bool,
     is_peer_tested: bool,
     /// Its failures in a row, and `passes` at the last one.
