@@ -64,6 +64,7 @@ mod maintenance;
 mod mistakes;
 mod native;
 mod operation;
+mod outages;
 mod patterns;
 mod phases;
 mod python;
@@ -226,6 +227,7 @@ fn main() -> ExitCode {
         collection::all(),
         applications::all(),
         operation::all(),
+        outages::all(),
         maintenance::all(),
         known_failures::all(),
         compose::all(),

@@ -11,6 +11,8 @@ pub fn all() -> Vec<Test> {
         Native long_an_action_runs_on_the_leader_and_must_succeed_once,
         Native a_fault_at_a_log_line_comes_before_the_next_call,
         Native long_a_frozen_server_still_accepts_connections,
+        Native a_freeze_can_hit_one_process,
+        Collection long_root_is_told_what_the_network_lacks,
         Native long_a_holder_of_a_lock_can_die,
         Native long_the_swarm_draws_new_kinds_and_spares_a_service,
     ]
@@ -88,6 +90,43 @@ fn long_a_frozen_server_still_accepts_connections() {
         ];
         has(&servers::run(&room, "", &changes).ended(3).out, &[times]);
     }
+}
+
+fn a_freeze_can_hit_one_process() {
+    let room = Room::new();
+    for name in ["agent", "database"] {
+        room.write(&format!("{name}.sh"), format!("sleep 2; echo say {name} at $(date +%S)"));
+    }
+    let service = "test $1 = db && for name in agent database; do sh ${0%/*}/$name.sh & done";
+    let freeze = |process: &str| {
+        format!(
+            "faults = [{{ at = '1s', freeze = {{ nodes = 'db', process = '{process}' }}, for = '2s' }}]"
+        )
+    };
+    assert_eq!(said(&room, service, &[&freeze("agent.sh")]), "database at 02, agent at 03");
+
+    // A wrong name must not pass for a fault that the server has survived.
+    write(&room, service, &[&freeze("agnet.sh")]);
+    has(
+        &room.run("--allow sh run s.toml --seed 0 --strict").ended(1).out,
+        &["no process ran a program"],
+    );
+}
+
+fn long_root_is_told_what_the_network_lacks() {
+    let room = Room::new();
+    room.write(
+        "root.py",
+        "import os, socket, struct
+os.setuid(0)
+try: socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
+except PermissionError: pass
+link = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW)
+link.send(struct.pack('IHHIIQ', 24, 20, 5, 1, 0, 2))
+print('say', struct.unpack_from('i', link.recv(99), 16)[0], flush=True)",
+    );
+    assert_eq!(said(&room, "test $1 = db && /usr/bin/python3 -S ${0%/*}/root.py", &[]), "-1");
+    has(&room.run("--allow sh run s.toml --seed 0").out, &["a raw socket", "to change an address"]);
 }
 
 fn long_a_holder_of_a_lock_can_die() {

@@ -23,6 +23,9 @@ pub fn all() -> Vec<Test> {
     ]
 }
 
+/// These seeds have the first 16 shares of the main patterns, and the outages among them.
+const FIRST_BLOCK: u64 = 22;
+
 /// `db` answers a request with the number of times that it has seen it. The code of `web-1` follows.
 const PROGRAM: &str = r#"
 import os, select, signal, socket, sys, time
@@ -67,8 +70,9 @@ fn profile(room: &Room, seed: u64) -> (Vec<String>, Vec<String>) {
 
 /// Runs the first seed with this pattern.
 fn run(room: &Room, pattern: &str) -> Said {
-    let seed =
-        (0..16).find(|seed| profile(room, *seed).0.iter().any(|it| it == pattern)).expect(pattern);
+    let seed = (0..FIRST_BLOCK)
+        .find(|seed| profile(room, *seed).0.iter().any(|it| it == pattern))
+        .expect(pattern);
     room.run(&format!("--allow sh run s.toml --seed {seed}"))
 }
 
@@ -84,17 +88,19 @@ fn idle_room() -> Room {
 
 fn the_first_seeds_have_each_pattern_of_the_manual() {
     let room = idle_room();
-    let seen = Vec::from_iter((0..16).flat_map(|seed| profile(&room, seed).0));
+    let seen = Vec::from_iter((0..FIRST_BLOCK).flat_map(|seed| profile(&room, seed).0));
     let manual = std::fs::read_to_string(root().join("docs/catalogue/swarm.md")).unwrap();
     let mut seeds = 0;
     for row in manual.lines().filter(|line| line.starts_with("| `")) {
         let cells = Vec::from_iter(row.split('|').map(|cell| cell.trim_matches([' ', '`'])));
-        if let Ok(share) = cells[2].parse::<usize>() {
+        if let Ok(share) = cells[2].parse::<usize>()
+            && cells[1] != "outages"
+        {
             assert_eq!(seen.iter().filter(|it| *it == cells[1]).count(), share, "{row}");
             seeds += share;
         }
     }
-    assert_eq!(seeds, 16);
+    assert_eq!((seeds, seen.iter().filter(|it| *it == "outages").count()), (16, 6));
     let additions = [
         "chains-of-crashes",
         "outcast",
@@ -119,8 +125,8 @@ fn long_each_pattern_meets_each_choice_of_the_machines() {
             BTreeSet::from_iter(own.map(|it| it.0.iter().chain(&it.1).any(|it| it == choice))).len()
                 == 2
         };
-        // These seeds have two blocks, and those with late work between them.
-        assert!(both(44, "ext4") && both(512, "slow-disks"), "{pattern}");
+        // These seeds have two blocks, and those with late work and outages among them. Outages have no additions.
+        assert!(both(60, "ext4") && (both(512, "slow-disks") || pattern == "outages"), "{pattern}");
         for choice in &choices {
             assert!(both(512, choice), "{pattern} and {choice}");
         }

@@ -18,7 +18,7 @@ ALWAYS_REFUNDS = os.environ["REFUND"] != "if-charged"
 SECOND = timedelta(seconds=1)
 
 
-@activity.defn  # type: ignore[untyped-decorator, unused-ignore]
+@activity.defn
 async def call(path: str) -> None:
     reader, writer = await asyncio.wait_for(asyncio.open_connection("ledger", 80), 1)
     try:
@@ -37,7 +37,7 @@ async def step(path: str, attempts: int) -> None:
 
 @workflow.defn
 class Order:
-    @workflow.run  # type: ignore[untyped-decorator, unused-ignore]
+    @workflow.run
     async def run(self, order: str) -> None:
         try:
             await step(f"charge/{order}", attempts=2)

@@ -10,7 +10,9 @@ lock = Lock()
 
 if ROLE == "leases":
     # The journal has each write, and a line for each new lease. The number of that line is the token of the lease.
-    journal, holder, token, renewed = Journal(), None, 0, now()
+    journal, holder, token = Journal(), None, 0
+    # After a restart, an earlier lease may still be valid.
+    renewed = now() if journal.lines else now() - LEASE
 
     def handle(command, *words):
         global holder, token, renewed
@@ -51,7 +53,7 @@ else:
     def handle(command, key, value=None):
         with lock:
             holds = token and now() < valid_until
-            goes_on = token and now() > valid_until + LEASE and not RIGHT
+            goes_on = token and now() > valid_until + LEASE / 2 and not RIGHT
             if command == "GET" and (holds and key not in doubted or goes_on):
                 return copy.get(key, "")
             own = token

@@ -67,6 +67,11 @@ sequences!(
         in_child(|| store(map(1, READ_WRITE, MAP_SHARED, fd), "child"));
         get(fd, 6);
         see!(status(fd).st_nlink, status(fd).st_size);
+
+        // Its link in `/proc` opens it anew, with a position of its own.
+        let link = std::ffi::CString::new(format!("/proc/self/fd/{fd}")).unwrap();
+        get(must!(SYS_open, link.as_c_str(), O_RDONLY), 6);
+
         check!(SYS_memfd_create, c"name", 0x100);
         check!(SYS_memfd_create, UNMAPPED, 0);
     }

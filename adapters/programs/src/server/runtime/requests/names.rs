@@ -376,6 +376,8 @@ mod tests {
             ("SELECT 1", "SELECT"),
             ("select extract(year from now()) from orders", "SELECT orders"),
             ("commit", "COMMIT"),
+            ("commit prepared 'a1'", "COMMIT PREPARED"),
+            ("ROLLBACK PREPARED 'a1'", "ROLLBACK PREPARED"),
         ] {
             assert_eq!(name(db, &message(b'Q', query)), expected);
         }
