@@ -4,6 +4,7 @@ use crate::benchmark::{fastest, stall_limit};
 use crate::run::{Case, Extras, Runner};
 use common::run::are_quorums;
 use sim_core::compared::Declared;
+use sim_core::compared::service::Service;
 use sim_core::fault::FaultKind;
 use sim_core::outage::{Cause, End, Outage};
 use sim_core::outcome::Outcome;
@@ -122,9 +123,11 @@ pub(super) fn declared(
     let mut declared = Declared::default();
     declared.fault_model = super::fault_model::of(runner);
     declared.escaped = escaped_faults(runner, summary);
+
+    // The clients of a lock take turns, so their requests do not pile up.
     let clients = u64::from(summary.most_clients());
-    declared.fills_pipeline =
-        entry.pipeline(runner.options()).is_some_and(|pipeline| pipeline.per_message <= clients);
+    declared.fills_pipeline = Service::of(summary) != Service::Lock
+        && entry.pipeline(runner.options()).is_some_and(|limits| limits.per_message <= clients);
     if let Some(&nodes) = summary
         .nodes
         .first()

@@ -30,12 +30,9 @@ pub(super) fn of(runner: &Runner<'_>) -> Vec<(&'static str, String)> {
     let tolerated = entry.survives(options);
     let mut rows = Vec::new();
     for (label, kinds) in CLASSES {
-        let names = Vec::from_iter(
-            kinds.iter().filter(|kind| tolerated.contains(kind)).map(ToString::to_string),
-        );
-        let cell = match names.len() {
+        let cell = match kinds.iter().filter(|kind| tolerated.contains(kind)).count() {
             0 => "no".to_owned(),
-            some if some < kinds.len() => format!("only {}", names.join(", ")),
+            some if some < kinds.len() => "partly".to_owned(),
             // Such a node counts against the limit for Byzantine nodes.
             _ if kinds.iter().all(|kind| entry.makes_liars(*kind)) => "as Byzantine".to_owned(),
             _ => "yes".to_owned(),

@@ -102,7 +102,10 @@ fn a_fault_that_hits_only_one_protocol_leaves_no_ratio() {
 #[test]
 fn a_fault_that_occurs_in_all_columns_but_harms_only_one_leaves_no_ratio() {
     let text = "protocols = ['bully', 'ring', 'raft-election']\nnodes = 3\nduration = '3s'
-        faults = [{ at = '1s', slow-disk = 'all', for = '2s' }, { at = '1100ms', crash = 'leader' }]";
+        faults = [
+            { at = '1s', slow-disk = { nodes = 'all', factor = 10 }, for = '2s' },
+            { at = '1100ms', crash = 'leader' },
+        ]";
     let table = table(text, "");
     let has_ratio = row(&table, "time without a leader").iter().map(|cell| !cell.ratio.is_empty());
     assert_eq!(Vec::from_iter(has_ratio), [false, true, false]);
