@@ -61,7 +61,8 @@ fn long_a_wait_on_a_lost_connection_is_named() {
 
 fn long_a_short_shrink_ties_the_fault_to_its_request() {
     let room = worker("joins-once", SWARM);
-    room.run(&format!("{WORKER} run s.toml")).ended(1);
+    // These seeds have no outages, which find it without a fault at a request.
+    room.run(&format!("{WORKER} run s.toml --seeds 11..17")).ended(1);
     room.run(&format!("{WORKER} shrink last --runs 20 -o small.toml")).ended(0);
     let small = room.read("small.toml");
     assert!(small.contains("JOIN") && !small.contains("sesame"), "{small}");

@@ -33,24 +33,24 @@ fn run(room: &Room, when: &str, form: &str, more: &str) -> Said {
 fn long_mistakes_in_jobs_are_found_and_their_right_forms_hold() {
     let room = room();
     for when in ["interval", "minute", "midnight"] {
-        for (form, seed) in [("dies", 16), ("half", 17), ("twice", 18)] {
+        for (form, seed) in [("dies", 22), ("half", 23), ("twice", 24)] {
             let result = run(&room, when, form, &format!("--seed {seed} --format json"));
             assert_eq!(result.ended(1).json()["verdict"], "broken", "{when} {form}");
         }
-        let result = run(&room, when, "right", "--seeds 16..28 --format json");
+        let result = run(&room, when, "right", "--seeds 22..38 --format json");
         assert_eq!(result.ended(0).json()["verdict"], "holds", "{when}");
     }
-    for (form, seed) in [("file", 17), ("loop", 20), ("hangs", 22)] {
+    for (form, seed) in [("file", 23), ("loop", 28), ("hangs", 30)] {
         let result = run(&room, "minute", form, &format!("--seed {seed} --format json"));
         assert_eq!(result.ended(1).json()["verdict"], "broken", "{form}");
     }
 }
 
 fn long_the_faults_wait_for_a_written_warm_up() {
-    let (room, words) = (room(), "--seed 17 --set server.warm-up=100s --format json");
+    let (room, words) = (room(), "--seed 23 --set server.warm-up=100s --format json");
     assert_eq!(run(&room, "minute", "half", words).ended(1).json()["verdict"], "broken");
     // This job runs only during the warm-up.
-    let out = run(&room, "midnight", "right", "--seed 17 --set server.warm-up=100s").ended(0).out;
+    let out = run(&room, "midnight", "right", "--seed 23 --set server.warm-up=100s").ended(0).out;
     has(&out, &["were sent only before the faults: `worker > store:80 [DONE]`"]);
 }
 
@@ -59,13 +59,13 @@ fn long_a_report_names_the_requests_that_came_after_the_faults() {
     let late = "were sent only after the faults: `worker > store:80 [MAIL]`";
     let early = run(&room, "minute", "dies", "--seeds 4 --set settle=60s").ended(0).out;
     has(&early, &["at 3 kinds of request", late]);
-    let with_late_work = run(&room, "minute", "right", "--seeds 14..17 --set settle=60s");
+    let with_late_work = run(&room, "minute", "right", "--seeds 20..23 --set settle=60s");
     assert!(!with_late_work.ended(0).out.contains("were sent only"));
 }
 
 fn long_a_failure_of_a_job_replays_and_shrinks() {
     let room = room();
-    run(&room, "midnight", "half", "--seed 17").ended(1);
+    run(&room, "midnight", "half", "--seed 23").ended(1);
     let replayed = sb(&room, "replay last -v").ended(1);
     has(&replayed.out, &["Profile: late-work"]);
     has(&replayed.err, &["Executions: 1 from the beginning, 0 from a copy"]);

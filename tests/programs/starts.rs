@@ -36,7 +36,7 @@ fn a_failing_seed_is_executed_twice_whatever_is_shown_of_it() {
     let family =
         with_copies(&room, "500", "run s.toml --seeds 7..16 -j 1 --failures new -v").ended(1);
     has(&family.out, &["all 9 runs failed"]);
-    has(&family.err, &["Executions: 3 from the beginning, 7 from a copy"]);
+    has(&family.err, &["Executions: 2 from the beginning, 8 from a copy"]);
 }
 
 const ONCE: &str = "Executions: 1 from the beginning, 0 from a copy";

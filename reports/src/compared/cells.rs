@@ -82,8 +82,7 @@ pub(super) fn row(
                 // Add the ratio to the first column.
                 if place != places[0] {
                     let first = series_of(&compared.contenders[places[0]], name).without_gaps();
-                    let is_late = |series: &Series<'_>| starts_too_late(&series.contender.summary);
-                    if !(own.is_outage() && (is_late(&own) || is_late(&first))) {
+                    if !has_no_service(&own) && !has_no_service(&first) {
                         add_ratio(&mut cell, &own, &first, better);
                     }
                 }
@@ -196,8 +195,7 @@ fn measured(series: &Series<'_>, unit: &str) -> Cell {
 
     // Write the median. It is only a lower bound if the wait had not ended with the run.
     let mut cell = plain(if series.is_open(median) { "≥" } else { "" });
-    if series.is_outage() && median == 0 && starts_too_late(&series.contender.summary) {
-        // An outage begins with a response, so a cluster that never starts has none.
+    if has_no_service(series) {
         return plain("no service");
     } else if series.is_outage() && most == 0 {
         cell.text += "none";
@@ -224,6 +222,12 @@ fn measured(series: &Series<'_>, unit: &str) -> Cell {
 /// Whether the first response of most runs came only after `duration`.
 fn starts_too_late(summary: &Summary) -> bool {
     summary.measure("start-up").is_some_and(|start| start.p50 >= summary.duration.0)
+}
+
+/// An outage begins with a response, so a cluster that starts too late can have none.
+fn has_no_service(series: &Series<'_>) -> bool {
+    let is_zero = series.range().is_some_and(|[median, ..]| median == 0);
+    series.is_outage() && is_zero && starts_too_late(&series.contender.summary)
 }
 
 /// Formats one value of a measure: a share as a percentage, and any other in its unit.
