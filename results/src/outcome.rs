@@ -197,6 +197,10 @@ pub struct Outcome {
     #[serde(skip)]
     #[doc(hidden)]
     pub has_unfit_test: bool,
+    /// Whether the host has killed or refused a process, so that a second run of the seed may differ.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub has_met_host_limit: bool,
     /// The files of the user that real programs have opened, by their paths from the current directory, with hashes.
     #[serde(skip)]
     #[doc(hidden)]

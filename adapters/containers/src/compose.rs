@@ -79,6 +79,12 @@ pub struct Service {
     pub directory: Option<String>,
     /// `hostname`.
     pub host_name: Option<String>,
+    /// `domainname`.
+    pub domain_name: Option<String>,
+    /// `container_name`.
+    pub container_name: Option<String>,
+    /// What Docker calls its networks, such as `shop_default`.
+    pub network_names: Vec<String>,
     /// Its other names in the network, sorted. Several services can share one.
     pub aliases: Vec<String>,
     /// Its networks, each with the aliases that it has only there.
@@ -111,6 +117,8 @@ pub struct Service {
     pub is_read_only: bool,
     /// `stdin_open` or `tty`.
     pub keeps_input_open: bool,
+    /// `tty`.
+    pub has_terminal: bool,
     /// The sorted TCP ports of `ports` and `expose`, on the side of the container.
     pub ports: Vec<u16>,
     /// Sorted by target, so a folder comes before the mounts inside it.

@@ -1,4 +1,4 @@
-//! Where Linux has several legal answers.
+//! Where Linux has several legal answers, and where Docker differs from other platforms.
 
 use sim_core::Rng;
 use sim_core::drive::replay::stable_hash;
@@ -15,6 +15,8 @@ pub enum Choice {
     TimeWait,
     ShortUptime,
     ThreadSwitches,
+    VanishingNames,
+    MovingAddresses,
 }
 
 impl Choice {
@@ -26,7 +28,14 @@ impl Choice {
         Choice::TimeWait,
         Choice::ShortUptime,
         Choice::ThreadSwitches,
+        Choice::VanishingNames,
+        Choice::MovingAddresses,
     ];
+
+    /// Whether it is a rule of Docker's network, which only the services of a compose file have.
+    pub fn is_of_docker(self) -> bool {
+        matches!(self, Choice::VanishingNames | Choice::MovingAddresses)
+    }
 
     /// Its own random numbers.
     pub fn stream(self, seed: u64) -> Rng {
@@ -43,10 +52,12 @@ impl Choice {
             Choice::TimeWait => "time-wait",
             Choice::ShortUptime => "short-uptime",
             Choice::ThreadSwitches => "thread-switches",
+            Choice::VanishingNames => "vanishing-names",
+            Choice::MovingAddresses => "moving-addresses",
         }
     }
 
-    /// What Linux does, as a sentence without its full stop.
+    /// What Linux or Docker does, as a sentence without its full stop.
     pub fn about(self) -> &'static str {
         match self {
             Choice::UnsortedListings => "a directory lists its names in any order",
@@ -68,6 +79,10 @@ impl Choice {
             Choice::ShortUptime => {
                 "after a power loss, the monotonic clock starts again at a few seconds"
             }
+            Choice::VanishingNames => {
+                "while a service is down, its name does not resolve, and nothing answers at its address"
+            }
+            Choice::MovingAddresses => "a service that starts takes the lowest free address",
         }
     }
 }

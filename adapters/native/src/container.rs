@@ -1,5 +1,7 @@
 //! What a machine needs to be a container: its own files, and commands that start among them.
 
+use sim_core::NodeId;
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 /// The files of an image. Paths are absolute, and their directories are no links.
@@ -70,6 +72,38 @@ impl Mount {
     }
 }
 
+/// Whose rules a container follows. Each has those of the one before it, too.
+#[non_exhaustive]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Runtime {
+    /// It only has its own root folder.
+    #[default]
+    Folder,
+    /// Each start gets a new `/dev`, a new `/etc/hosts` and free ports.
+    Docker,
+    /// It finds other machines only through the name server, and their addresses can change.
+    Compose,
+}
+
+/// The address that a service of a compose file has, or had when it last ran.
+#[non_exhaustive]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Lease {
+    /// Its node, which never changes.
+    pub service: NodeId,
+    /// Another service may have it, while this one is down.
+    pub address: Ipv4Addr,
+    /// Whether its container runs.
+    pub is_up: bool,
+}
+
+impl Lease {
+    /// That of a service before its first start.
+    pub fn first(service: NodeId) -> Lease {
+        Lease { service, address: sockets::address::ip_of(service), is_up: false }
+    }
+}
+
 /// The files and the names of a container.
 #[non_exhaustive]
 #[derive(Clone, Default)]
@@ -82,6 +116,12 @@ pub struct Container {
     pub name: String,
     /// Further lines of `/etc/hosts`.
     pub hosts: String,
+    /// How much it is like a container of Docker.
+    pub runtime: Runtime,
+    /// What follows its host name in the fully qualified one.
+    pub domain: Option<String>,
+    /// The names that a reverse lookup gives for other machines.
+    pub full_names: Vec<(String, NodeId)>,
 }
 
 /// A command in a container. Its job ends with its first process.
@@ -104,4 +144,6 @@ pub struct Exec {
     pub stop_signal: String,
     /// Whether a read of its input waits. Otherwise it finds the end.
     pub keeps_input_open: bool,
+    /// Whether its standard streams are a terminal.
+    pub has_terminal: bool,
 }

@@ -12,7 +12,7 @@
 //! | `socket` `network` | a socket; the way of its packets |
 //! | `paths` `pseudo_files` | what a path leads to; the files of `/dev`, `/etc`, `/proc` and `/sys` |
 //! | `lower` `overlay` | the files of the host or of an image; how guests change them |
-//! | `localhost` | the ports that several machines share |
+//! | `localhost` `leases` | the ports that several machines share; the addresses that move between containers |
 //! | `loader` | the lookups of libraries that depend on the processor |
 //! | `checkout` | the user's own files, which look the same on every computer |
 //! | `container` `user` | the start of a command in a container; the ids of a process |
@@ -42,6 +42,7 @@ mod identity;
 pub mod inotify;
 mod instructions;
 mod jobs;
+mod leases;
 mod loader;
 mod localhost;
 pub mod locks;
@@ -77,7 +78,7 @@ pub use volumes::Volumes;
 
 use crate::abi::*;
 use crate::real::{Core, Memory, Shared};
-use crate::{Choice, Clocks, End, Host, Signal, ThreadReport, Turn};
+use crate::{Choice, Clocks, End, Host, Signal, ThreadReport, Turn, host_limit};
 use clock::Clock;
 use crash_points::CrashPoints;
 use edits::Files;
@@ -352,6 +353,7 @@ impl Kernel {
 
     /// Ends the machine because a real process has disappeared.
     pub fn lose(&mut self) -> Error {
+        host_limit::meet(host_limit::KILLED);
         self.end(End::Crashed("its process was killed from outside of the simulation".into()))
     }
 

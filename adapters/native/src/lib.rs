@@ -11,6 +11,7 @@
 //! | `real` | the real processes: their start, their registers and their memory. `real/sys.rs` has all unsafe code |
 //! | `kernel` | the state of the simulated kernel, and its scheduler |
 //! | `calls` | the system calls, with one file for each group |
+//! | `host_limit` | notices that the host has killed or refused a process |
 //! | `project` `probe` | the fixed path of the user's files; what a debugger sees |
 
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
@@ -20,6 +21,8 @@ mod abi;
 mod calls;
 mod choice;
 mod container;
+#[doc(hidden)]
+pub mod host_limit;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod kernel;
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "no_machine.rs")]
@@ -37,7 +40,7 @@ mod real;
 #[doc(hidden)]
 pub use choice::Choice;
 #[doc(hidden)]
-pub use container::{Container, Content, Exec, Image, ImageFile, Mount};
+pub use container::{Container, Content, Exec, Image, ImageFile, Lease, Mount, Runtime};
 #[doc(hidden)]
 pub use point::{Call, Point, Side, Transfer};
 #[doc(hidden)]
@@ -172,6 +175,9 @@ pub struct Turn {
     /// What it was refused for the first time, although Linux would allow it. Each continues a sentence about the
     /// machine, such as "called `bpf`, which is not simulated, and got ENOSYS".
     pub refusals: Vec<String>,
+    /// What else its user should know. It has the same form, but explains no failure.
+    #[doc(hidden)]
+    pub notes: Vec<String>,
     /// What a program has tried that cannot work here, so that the rest of the run shows nothing. It has the same form.
     #[doc(hidden)]
     pub obstacle: Option<String>,

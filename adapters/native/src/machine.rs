@@ -181,6 +181,12 @@ impl Machine {
         self.0.network.aliases.extend_from_slice(names);
     }
 
+    /// Replaces the addresses of the services of its compose file, and whether each is up.
+    #[doc(hidden)]
+    pub fn set_leases(&mut self, leases: &[crate::Lease]) {
+        self.0.network.set_leases(leases);
+    }
+
     /// Puts the addresses of these nodes first, where a name has several.
     #[doc(hidden)]
     pub fn prefer_hosts(&mut self, nodes: &[NodeId]) {

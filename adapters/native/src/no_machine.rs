@@ -128,6 +128,8 @@ impl Machine {
     #[doc(hidden)]
     pub fn prefer_hosts(&mut self, _: &[NodeId]) {}
     #[doc(hidden)]
+    pub fn set_leases(&mut self, _: &[crate::Lease]) {}
+    #[doc(hidden)]
     pub fn spawn_in_terminal(&mut self, command: &Command, directory: &str) -> Result<Job, String> {
         self.spawn_test(command, directory)
     }

@@ -30,7 +30,7 @@ mod sys;
 mod tracee;
 mod vdso;
 
-pub use code::{Site, atomic_sites};
+pub use code::{Atomics, Site, atomic_sites};
 pub use copy::{Caller, Image};
 pub use core::Core;
 #[cfg(test)]

@@ -6,6 +6,7 @@
 //! | `program` | finds out what a program is, builds it, and decides whether it may start |
 //! | `guest` `stage` | a running program: natively, as WebAssembly, in lock step, or in real time; where it starts |
 //! | `tape` | answers for machines from earlier runs, and copies to continue from |
+//! | `host_limit` | leaves a run undecided if the host has killed or refused a process |
 //! | `loops` | runs a seed again if a thread spins in a loop that counts |
 //! | `output` `test_counts` | its lines; how many cases a test suite has executed |
 //! | `dump` | copies the simulated disks and the logs of calls into a folder |
@@ -16,6 +17,7 @@
 pub mod capture;
 pub mod dump;
 pub mod guest;
+pub mod host_limit;
 pub mod loops;
 pub mod opened;
 pub mod options;

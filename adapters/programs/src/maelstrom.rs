@@ -23,7 +23,7 @@ pub use node::Node;
 
 use crate::launch::dump::Dump;
 use crate::launch::options::Options;
-use crate::launch::{loops, program};
+use crate::launch::{host_limit, loops, program};
 use crate::workload::{Debt, READS_AT_THE_END, facts::Stated, run, with_workloads};
 use common::{Configured, Description, Job, Protocol};
 use sim_core::fault::FaultKind;
@@ -95,9 +95,9 @@ impl Protocol for Node {
                 // Each run gets the state that its nodes share, and is repeated if it finds a loop that never waits.
                 adapter.around_run = |job, trace, go_on, simulate| {
                     let is_traced = trace.as_ref().is_some_and(|trace| !trace.is_outline());
-                    loops::around(|| {
-                        shared::around(job, is_traced, || simulate(job, trace.clone(), go_on))
-                    })
+                    let once =
+                        || shared::around(job, is_traced, || simulate(job, trace.clone(), go_on));
+                    host_limit::around(&|| loops::around(once))
                 };
             })
     }

@@ -128,7 +128,11 @@ impl Protocol for Server {
                         && !runtime::is_first_look(outcome)
                         && Proofs::of(base_options(job.options)).must_repeat(outcome)
                 };
-                adapter.around_run = executions::around;
+                adapter.around_run = |job, trace, go_on, simulate| {
+                    crate::launch::host_limit::around(&|| {
+                        executions::around(job, trace.clone(), go_on, simulate)
+                    })
+                };
             })
     }
 }

@@ -167,6 +167,16 @@ impl Packet {
         }
     }
 
+    /// The addresses that it names. Only a request to connect and a datagram can name any.
+    #[doc(hidden)]
+    pub fn route(&self) -> Option<Route> {
+        match self {
+            Packet::Tcp(Segment { body: Body::Connect { route, .. }, .. }) => route.get(),
+            Packet::Udp(datagram) => datagram.header.get().map(|header| header.route),
+            Packet::Tcp(_) | Packet::Refusal(_) => None,
+        }
+    }
+
     /// Whether it has data that can answer a request. A greeting comes before its sender has received any.
     pub fn can_be_answer(&self) -> bool {
         self.message().is_some()

@@ -135,6 +135,17 @@ impl Tcp {
         self.add(Ends { id: 0, port, peer, peer_id: 0, peer_port, is_server: false, route }, wire)
     }
 
+    /// Sends the further attempts to connect to the machine that now has their address, if `holder` names one.
+    #[doc(hidden)]
+    pub fn redirect(&mut self, holder: &dyn Fn(Route) -> Option<NodeId>) {
+        for Connection { ends, .. } in self.connections.values_mut() {
+            let is_connecting = ends.peer_id == 0;
+            if is_connecting && let Some(machine) = ends.route.and_then(holder) {
+                ends.peer = machine;
+            }
+        }
+    }
+
     fn add(&mut self, mut ends: Ends, wire: &mut Wire<'_>) -> Ends {
         self.last_id += 1;
         ends.id = self.last_id;

@@ -18,6 +18,13 @@ impl Setup<'_> {
         (0..clients).map(NodeId::client).chain(self.cluster.services().tester(nodes)).collect()
     }
 
+    /// The pairs of services that may swap their addresses.
+    pub(super) fn swaps(&self) -> Vec<[NodeId; 2]> {
+        let mut pairs = self.cluster.services().swaps;
+        pairs.retain(|pair| pair.iter().all(|node| !self.spared.contains(node)));
+        pairs
+    }
+
     pub(super) fn kinds_without_restart(&self) -> Vec<FaultKind> {
         self.allowed.iter().copied().filter(|kind| !kind.general().is_crash()).collect()
     }
@@ -71,6 +78,19 @@ impl Draft<'_> {
         // If all faults last about equally long, the others must die later to come back later.
         let after = Span((short.0 + short.0 / 2).saturating_sub(long.0));
         self.add(at, Some(Moment { after, ..on }), fault_of(Kill, nodes), Lasts::For(long));
+    }
+
+    /// It comes late, because a restart of the service that has kept an old address would repair the damage.
+    pub(super) fn swapped_addresses(&mut self, rng: &mut Rng) {
+        let pairs = self.swaps();
+        let pair = pairs[(self.seed % pairs.len() as u64) as usize];
+        let SpanRange { from, to } = self.nemesis.lasts;
+        let lasts = self.part(3).min(to).max(from);
+        let mut at = self.time(88, 92, rng);
+        for node in pair {
+            self.add(at, None, fault_of(Kill, vec![Target::Node(node)]), Lasts::For(lasts));
+            at = at + Span(lasts.0 / 2);
+        }
     }
 
     pub(super) fn cluster_restarts(&mut self, rng: &mut Rng) {

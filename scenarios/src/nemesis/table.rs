@@ -45,6 +45,7 @@ pub(super) enum Seeds {
 }
 
 const MIXED: &[&str] = &["mixed", "mixed-crash-points"];
+const WITH_RESTARTS: &[&str] = &["mixed", "mixed-crash-points", "senders-end", "peers-fail"];
 pub(super) const ANY: &[&str] = &[];
 
 /// If the pattern of a seed does not apply, the seed gets the first one that does.
@@ -334,6 +335,19 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
                 && setup.nemesis.at_once > 1
         },
         generate: |draft, rng| draft.wrong_order(rng),
+    },
+    Pattern {
+        name: "swapped-addresses",
+        share: Added { seeds: OneIn(1), to: WITH_RESTARTS, stream: 56 },
+        about: "At the end, two services of a compose file are down together, and start in the \
+                other order, so that they swap their addresses.",
+        applies: |setup| {
+            is_free(setup)
+                && setup.allows(&[Kill])
+                && setup.nemesis.at_once > 1
+                && !setup.swaps().is_empty()
+        },
+        generate: |draft, rng| draft.swapped_addresses(rng),
     },
     Pattern {
         name: "stalls",

@@ -54,6 +54,9 @@ pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) 
         directory: reader.text(node, "working_dir"),
         // Its place in the network.
         host_name: reader.text(node, "hostname"),
+        domain_name: reader.text(node, "domainname"),
+        container_name: reader.text(node, "container_name"),
+        network_names: network_names(model, node),
         aliases: aliases(reader, node),
         networks: networks(reader, node),
         volumes_from: volumes_from(reader, node),
@@ -78,6 +81,7 @@ pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) 
         is_read_only: reader.flag(node, "read_only") == Some(true),
         keeps_input_open: [reader.flag(node, "stdin_open"), reader.flag(node, "tty")]
             .contains(&Some(true)),
+        has_terminal: reader.flag(node, "tty") == Some(true),
         ports,
         mounts: Vec::new(),
     }
@@ -175,6 +179,28 @@ fn aliases(reader: &mut Reader, service: &Node) -> Vec<String> {
         aliases.extend(reader.texts(network, "aliases"));
     }
     aliases
+}
+
+/// The name of a network begins with that of the project, unless it has its own or is external.
+fn network_names(model: &Model, service: &Node) -> Vec<String> {
+    let mut keys = Vec::from_iter(service.entries_at("networks").iter().map(|(key, _)| &**key));
+    if keys.is_empty() {
+        keys.push("default");
+    }
+
+    let mut names = Vec::new();
+    for key in keys {
+        let mut defined = model.root.entries_at("networks").iter();
+        let network = defined.find(|(own, _)| own == key).map(|(_, network)| network);
+        let text = |path| network.and_then(|network| network.text_at(path));
+        names.push(match text("name") {
+            Some(name) => name.to_owned(),
+            None if text("external").and_then(scalars::flag) == Some(true) => key.to_owned(),
+            None => format!("{}_{key}", model.name),
+        });
+    }
+    names.sort();
+    names
 }
 
 fn networks(reader: &mut Reader, service: &Node) -> Vec<(String, Vec<String>)> {

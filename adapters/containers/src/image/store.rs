@@ -26,9 +26,13 @@ pub(super) enum Member {
 }
 
 fn cannot_open(error: io::Error) -> String {
-    format!(
-        "cannot read the archive: {error}. Check the path, or write it with `docker save -o FILE IMAGE`"
-    )
+    let cure = match error.kind() {
+        io::ErrorKind::PermissionDenied => {
+            "After `sudo docker save`, only root can read it, so change its owner with `sudo chown $USER FILE`"
+        }
+        _ => "Check the path, or write it with `docker save -o FILE IMAGE`",
+    };
+    format!("cannot read the archive: {error}. {cure}")
 }
 
 /// The first bytes of a stream.

@@ -1,6 +1,7 @@
 //! The functions on the stack of a thread, as a part of a sentence.
 
 mod module;
+mod no_rules;
 
 use super::process::{Mapping, Process};
 use module::{Frame, Module};
@@ -94,7 +95,8 @@ fn functions(process: &Process, mut frame: Frame) -> Vec<Function> {
                 for (name, source) in module.functions(in_file) {
                     all.push(Function { name, source, place: (base(file).into(), in_file) });
                 }
-                module.unwind(in_file, &frame, process.memory)
+                let next = in_file + frame.counter().wrapping_sub(address);
+                module.unwind([in_file, next], &frame, process.memory)
             }
 
             // Code without a file has no rules, so follow the frame pointer.

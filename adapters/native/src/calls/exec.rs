@@ -3,15 +3,16 @@
 
 mod elf;
 
-use crate::End;
 use crate::abi::*;
 use crate::kernel::signals::Action;
 use crate::kernel::thread::Thread;
 use crate::kernel::timers::TimerKey;
 use crate::kernel::{Kernel, Result, require};
 use crate::real::{SCRATCH, bytes_of, padded, prepare, words};
+use crate::{End, host_limit};
 use elf::Program;
 pub use elf::interpreter_in;
+use rustix::fs::StatVfsMountFlags;
 
 /// Linux follows this many first lines of scripts.
 const MOST_INTERPRETERS: usize = 5;
@@ -28,6 +29,10 @@ fn list_at(at: u64, texts: &[String], rest: &[u64]) -> Vec<u8> {
         bytes.push(0);
     }
     [words(&pointers), words(rest), words(&[0]), bytes].concat()
+}
+
+fn is_on_noexec_mount(path: &str) -> bool {
+    rustix::fs::statvfs(path).is_ok_and(|mount| mount.f_flag.contains(StatVfsMountFlags::NOEXEC))
 }
 
 impl Kernel {
@@ -159,6 +164,14 @@ impl Kernel {
         // Make the real call. After a failure, the process can only go on if it has lost no threads.
         match self.execute(SYS_execve, [SCRATCH, args.0, env.0, 0, 0, 0]) {
             Ok(_) => {}
+            Err(EACCES) if self.overlay.root.is_some() && is_on_noexec_mount(path) => {
+                let why = format!(
+                    "the host cannot execute {text:?}, because its file is on a mount with `noexec`. If it is in an \
+                     image, set SPLITBRAIN_CACHE to a folder on another mount"
+                );
+                host_limit::meet(&why);
+                return Err(self.end(End::Crashed(why)));
+            }
             Err(error) if error == Error::NoReturn || !has_threads => return Err(error),
             Err(_) => return Err(self.end(End::Crashed(format!("it could not execute {text:?}")))),
         };

@@ -1,5 +1,6 @@
-//! futex(2), without the operations for priority inheritance.
+//! futex(2).
 
+mod inheritance;
 mod robust;
 
 use super::time::{Unit, absolute};
@@ -28,10 +29,12 @@ impl Kernel {
 
         // Check the arguments in the order of Linux.
         let timeout = match command {
-            FUTEX_WAIT | FUTEX_WAIT_BITSET => self.timeout(Address(fourth), Unit::Nano)?,
+            FUTEX_WAIT | FUTEX_WAIT_BITSET | FUTEX_LOCK_PI | FUTEX_LOCK_PI2 => {
+                self.timeout(Address(fourth), Unit::Nano)?
+            }
             _ => None,
         };
-        require(!is_wall_clock || command == FUTEX_WAIT_BITSET, ENOSYS)?;
+        require(!is_wall_clock || matches!(command, FUTEX_WAIT_BITSET | FUTEX_LOCK_PI2), ENOSYS)?;
         let bits = match command {
             FUTEX_WAIT_BITSET | FUTEX_WAKE_BITSET => last,
             _ => ALL_BITS,
@@ -79,6 +82,17 @@ impl Kernel {
                 let woken = self.wake(address, is_private, ALL_BITS, most);
                 Ok(woken + self.wake(other, is_private, ALL_BITS, most_on_other))
             }
+
+            // The timeout of the older command is always a time of the wall clock.
+            FUTEX_LOCK_PI | FUTEX_LOCK_PI2 => {
+                let deadline = match timeout {
+                    Some(time) => absolute(is_wall_clock || command == FUTEX_LOCK_PI, time),
+                    None => self.clock.after(None),
+                };
+                self.lock_with_inheritance(address, deadline)
+            }
+            FUTEX_TRYLOCK_PI => require(self.try_lock(address)?, EAGAIN).map(|()| 0),
+            FUTEX_UNLOCK_PI => self.unlock_with_inheritance(address),
 
             _ => Err(self.not_simulated(&format!("futex({command})"))),
         }

@@ -2,7 +2,6 @@
 
 use super::futex::ALL_BITS;
 use super::has;
-use crate::End;
 use crate::abi::*;
 use crate::kernel::clock::Deadline;
 use crate::kernel::process::Process;
@@ -10,6 +9,7 @@ use crate::kernel::signals::Signal;
 use crate::kernel::thread::{State, Thread, Wait};
 use crate::kernel::{Id, Kernel, Result, require};
 use crate::real::{Memory, Registers, Stop, Tracee, start_ticks};
+use crate::{End, host_limit};
 use std::mem::offset_of;
 
 /// The most threads of a machine, including processes that have ended and were not waited for.
@@ -115,8 +115,10 @@ impl Kernel {
         let real_flags = flags & !SIMULATED | if is_thread { 0 } else { CLONE_PARENT | SIGCHLD };
 
         match self.execute(SYS_clone, [real_flags as u64, stack.0, 0, 0, tls.0, 0]) {
-            Err(EAGAIN | ENOMEM) => {
-                let why = "the host allows no further thread; raise `ulimit -u`, or use fewer jobs";
+            Err(error @ (EAGAIN | ENOMEM)) => {
+                let why =
+                    if error == EAGAIN { host_limit::NO_PROCESS } else { host_limit::NO_MEMORY };
+                host_limit::meet(why);
                 Err(self.end(End::Crashed(why.into())))
             }
             result => Ok(Tracee(result? as pid_t)),

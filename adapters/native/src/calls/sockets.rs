@@ -85,7 +85,8 @@ impl Kernel {
         address: SocketAddr,
     ) -> Result<()> {
         // The address must belong to this machine, and the socket must have no port yet.
-        let is_own = self.network.route(address).is_some_and(|(to, _)| self.network.is_own(to));
+        let ip = address.ip();
+        let is_own = ip.is_loopback() || ip.is_unspecified() || ip == self.network.ip();
         require(is_own, EADDRNOTAVAIL)?;
         require(socket.inet().port() == 0 && !(address.is_ipv4() && socket.is_only_v6()), EINVAL)?;
 

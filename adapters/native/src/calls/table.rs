@@ -362,11 +362,12 @@ pub const TABLE: &[Group] = table! {
 
     "Threads and processes" {
         futex(at: Address, command: FutexCommand, value: Uint, fourth: Word, to: Address, last: Bits)
-            Partial("No priority inheritance. Processes share a futex only at the same address.")
+            Partial("Threads have no priorities to inherit. Processes share a futex only at the same address.")
             => k.futex(at, command, value, fourth, to, last);
         set_robust_list(at: Address, length: Size)
             Partial("The caller of `execve` keeps its locks.")
             => k.set_robust_list(at, length);
+        get_robust_list(id: Int, head: Address, length: Address) Full => k.get_robust_list(id, head, length);
         sched_yield() Full => Ok(0);
         clone(flags: Flags, stack: Address, in_parent: Address, in_child: Address, tls: Address)
             Partial("Only threads, and processes as from `fork` or `vfork`. The exit signal is \

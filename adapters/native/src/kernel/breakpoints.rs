@@ -6,7 +6,7 @@
 use super::scheduler::{Effect, STALL_MEMORY, STALL_SHARE};
 use super::thread::{State, Wait};
 use super::{Id, Kernel};
-use crate::real::{Mapping, Site, atomic_sites, head_of_loop, step_over};
+use crate::real::{Atomics, Mapping, Site, atomic_sites, head_of_loop, step_over};
 use crate::{Choice, Loop};
 use sim_core::sorted::VecMap;
 use std::ops::Range;
@@ -25,6 +25,9 @@ const MOST_ROUNDS: u32 = 5_000;
 /// A breakpoint can lie in code that many threads use, such as the unwinding of an exception. So a thread with another
 /// name than the one that has looped there passes it this often without a call before its rounds count.
 const FREE_ROUNDS: u32 = 50_000;
+
+const HIDDEN_LOCKS: &str = "has threads, and locks in code that splitbrain cannot read, such as that of a packed \
+                            program. Threads never switch at those locks, so a race around them can stay hidden";
 
 /// Those in the memory of one process.
 #[derive(Clone, Default)]
@@ -46,15 +49,16 @@ pub struct Breakpoints {
 struct Code {
     addresses: Range<u64>,
     offset: u64,
-    sites: Arc<[Site]>,
+    atomics: Arc<Atomics>,
 }
 
 impl Code {
     fn site_at(&self, at: u64) -> Option<Site> {
         let offset =
             self.addresses.contains(&at).then(|| at - self.addresses.start + self.offset)?;
-        let place = self.sites.binary_search_by_key(&offset, |site| site.at).ok()?;
-        Some(Site { at, ..self.sites[place] })
+        let sites = &self.atomics.sites;
+        let place = sites.binary_search_by_key(&offset, |site| site.at).ok()?;
+        Some(Site { at, ..sites[place] })
     }
 }
 
@@ -142,11 +146,15 @@ impl Kernel {
             // Set one at each atomic instruction, but only if another thread can see the same memory.
             let is_covered = breakpoints.files.iter().any(|file| file.addresses == addresses);
             if switches && has_rivals && !is_covered {
-                let sites = atomic_sites(&path);
-                for site in sites.iter().filter_map(locate) {
+                let atomics = atomic_sites(&path);
+                for site in atomics.sites.iter().filter_map(locate) {
                     site.set(memory, true);
                 }
-                breakpoints.files.push(Code { addresses, offset, sites });
+                let is_incomplete = atomics.is_incomplete;
+                breakpoints.files.push(Code { addresses, offset, atomics });
+                if is_incomplete {
+                    self.turn.notes.push(HIDDEN_LOCKS.into());
+                }
             }
         }
     }

@@ -1,16 +1,19 @@
 //! Starts and ends the commands of a container, as Docker does.
 
-use super::descriptor::Output;
+use super::descriptor::{Object, OpenFile, Output};
 use super::lower::Root;
 use super::paths::{Entry, SHARED_MEMORY};
 use super::user::User;
 use super::{Id, Kernel, Result};
 use crate::abi::*;
-use crate::{Command, Container, Content, Exec};
+use crate::{Command, Container, Content, Exec, Runtime};
 use std::io::Read as _;
+use std::rc::Rc;
 
 /// The ids up to this one belong to the runtime of the container.
 const RESERVED_IDS: Id = 6;
+
+const HOSTS: &str = "/etc/hosts";
 
 /// The bytes that are read of `/etc/passwd` and `/etc/group`.
 const LONGEST_TABLE: usize = 1 << 20;
@@ -48,6 +51,20 @@ impl Kernel {
         self.name.clone_from(&container.name);
     }
 
+    pub fn is_in_docker(&self) -> bool {
+        self.overlay.root.as_ref().is_some_and(|root| root.runtime >= Runtime::Docker)
+    }
+
+    /// Whether an open file is a standard stream of a service with `tty`.
+    pub fn is_container_terminal(&self, open_file: &OpenFile) -> bool {
+        let Some(job) = self.terminal.filter(|_| self.is_in_docker()) else { return false };
+        match &open_file.object {
+            Object::Output(output) => *output == Output::Log(job),
+            Object::Stream(stream) => stream.reads.iter().any(|pipe| Rc::ptr_eq(pipe, &self.stdin)),
+            _ => false,
+        }
+    }
+
     /// The program may lie on the disk, which only a turn has. Until then, the process has one that never runs.
     pub fn spawn_in_container(&mut self, command: &Exec) -> std::result::Result<Id, String> {
         let signal = signal_named(&command.stop_signal).ok_or_else(|| {
@@ -70,6 +87,7 @@ impl Kernel {
         self.tests.insert(job);
         if command.is_service {
             self.service = Some((job, signal));
+            self.terminal = command.has_terminal.then_some(job);
         }
         self.unloaded.push((job, command.clone()));
         Ok(job)
@@ -100,16 +118,8 @@ impl Kernel {
     fn load_command(&mut self, command: &Exec) -> std::result::Result<(), Failure> {
         let Exec { args, directory, .. } = command;
 
-        // Empty the mounts in memory at each start of the container.
-        if command.is_service
-            && let Some(root) = self.overlay.root.clone()
-        {
-            for mount in &root.mounts {
-                if matches!(mount.content, Content::Memory) && mount.shared.is_none() {
-                    self.empty(&mount.target);
-                }
-            }
-            self.empty(SHARED_MEMORY);
+        if command.is_service {
+            self.forget_last_start();
         }
 
         // Create the directories of the shared mounts.
@@ -136,6 +146,39 @@ impl Kernel {
             env.push(format!("HOME={home}"));
         }
         self.execute_in_path(args, &env, variable("PATH=").unwrap_or_default())
+    }
+
+    /// Removes what does not outlive a start of the container.
+    fn forget_last_start(&mut self) {
+        let Some(root) = self.overlay.root.clone() else { return };
+        for mount in &root.mounts {
+            if matches!(mount.content, Content::Memory) && mount.shared.is_none() {
+                self.empty(&mount.target);
+            }
+        }
+        self.empty(SHARED_MEMORY);
+
+        // Docker gives each start a new network namespace, a new `/dev` and a new `/etc/hosts`.
+        if root.runtime >= Runtime::Docker {
+            self.network.tcp.end_time_wait();
+            self.empty("/dev");
+            if self.files.shadows(HOSTS) && root.mount_of(HOSTS).target != HOSTS {
+                self.restore_hosts();
+            }
+        }
+    }
+
+    /// Writes `/etc/hosts` anew, after a program has changed or removed it.
+    fn restore_hosts(&mut self) {
+        let text = self.hosts();
+        match self.files.find(HOSTS) {
+            Ok(id) => {
+                let _ = self.files.resize(id, 0);
+                self.files.write_anyway(id, 0, text.as_bytes());
+                self.files.store(id);
+            }
+            Err(_) => _ = self.files.provide_file(HOSTS, text.as_bytes()),
+        }
     }
 
     /// Executes the program that the first argument names. A name without a slash is searched in `folders`.

@@ -187,7 +187,8 @@ impl Kernel {
 
     /// Names a point by the pattern of its path. Files in memory get none, because no crash keeps them.
     fn point_named(verb: Call, path: &str) -> Option<Point> {
-        if is_within(path, SHARED_MEMORY) { None } else { Some(before(verb, pattern(path))) }
+        let is_in_memory = is_within(path, SHARED_MEMORY) || is_within(path, "/dev");
+        if is_in_memory { None } else { Some(before(verb, pattern(path))) }
     }
 
     fn sending(&self, call: Sysno, arguments: &[u64; 6]) -> Option<Point> {

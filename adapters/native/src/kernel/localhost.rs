@@ -129,7 +129,10 @@ impl Kernel {
     /// Where the packets of a socket at `from` go, and the addresses in them unless they are those of the machines.
     pub fn destination(&mut self, from: SocketAddr, to: Port) -> Option<(Endpoint, Option<Route>)> {
         let (machine, number) = self.network.route(to.address)?;
-        let route = to.address.is_ipv6().then_some(ROUTE_V6);
+        let route = match to.address {
+            SocketAddr::V4(_) => self.network.route_to_service(machine, to.address.ip()),
+            SocketAddr::V6(_) => Some(ROUTE_V6),
+        };
         if !self.network.is_own(machine) {
             return Some(((machine, number), route));
         }

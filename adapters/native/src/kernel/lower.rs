@@ -5,7 +5,8 @@ use super::checkout::in_checkout;
 use super::disk::errno;
 use super::paths::{Entry, host_error, is_within};
 use crate::abi::*;
-use crate::{Container, Content, HostFiles, ImageFile, Mount};
+use crate::{Container, Content, HostFiles, ImageFile, Mount, Runtime};
+use sim_core::NodeId;
 use sim_core::drive::replay::stable_hash;
 use sim_core::files::path::{self, Tree};
 use std::cell::RefCell;
@@ -145,10 +146,14 @@ pub struct Root {
     owner: [u32; 2],
     /// Further lines of `/etc/hosts`.
     pub hosts: String,
+    pub runtime: Runtime,
+    pub domain: Option<String>,
+    pub full_names: Vec<(String, NodeId)>,
 }
 
 impl Root {
-    pub fn new(Container { mounts, files, hosts, .. }: &Container) -> Root {
+    pub fn new(container: &Container) -> Root {
+        let Container { mounts, files, hosts, runtime, domain, full_names, .. } = container.clone();
         let first = Mount { target: String::new(), ..mounts.first().cloned().unwrap_or_default() };
         let owner = match &first.content {
             Content::Host(folder) => std::fs::metadata(folder)
@@ -156,7 +161,7 @@ impl Root {
             _ => [0; 2],
         };
         let mut root =
-            Root { mounts: vec![first], files: files.clone(), owner, hosts: hosts.into() };
+            Root { mounts: vec![first], files, owner, hosts, runtime, domain, full_names };
         for mount in mounts.iter().skip(1) {
             // Such as `/var/run/app`, where `/var/run` is a link.
             let target = path::resolve(&root, &mount.target, true)

@@ -1,16 +1,18 @@
 //! The names of the machines, as `/etc/hosts` and as the answers of a name server (RFC 1035).
 
 use super::Kernel;
-use super::network::host_name;
-use crate::Host;
+use super::network::{LOOPBACK, host_name};
+use crate::{Host, Runtime};
 use sim_core::{CompactSort, NodeId, Rng};
-use sockets::address::ip_of;
 use std::net::Ipv4Addr;
 
 const HEADER: usize = 12;
 /// The types of records.
 const ADDRESS: u8 = 1;
 const POINTER: u8 = 12;
+/// The codes of an answer.
+const NO_ERROR: u8 = 0;
+const SERVER_FAILURE: u8 = 2;
 const NO_SUCH_NAME: u8 = 3;
 /// The size of an answer that each resolver takes.
 const LARGEST: usize = 512;
@@ -21,8 +23,12 @@ fn encode_name(name: &str) -> Vec<u8> {
     labels.flat_map(|label| [&[label.len() as u8], label.as_bytes()].concat()).collect()
 }
 
-/// The code of an answer for a name that exists.
-const NO_ERROR: u8 = 0;
+/// The address in a name such as `1.0.0.10.in-addr.arpa`.
+fn address_in_reverse_name(name: &str) -> Option<Ipv4Addr> {
+    let reversed: Ipv4Addr =
+        name.to_ascii_lowercase().strip_suffix(".in-addr.arpa")?.parse().ok()?;
+    Some(Ipv4Addr::from_bits(reversed.to_bits().swap_bytes()))
+}
 
 /// Reads the name in a query: labels with their lengths, up to an empty one. Returns it, and the offset behind it.
 fn decode_question(query: &[u8]) -> Option<(String, usize)> {
@@ -48,13 +54,16 @@ fn mark_as_answer(message: &mut [u8], code: u8, count: u8) {
 }
 
 impl Kernel {
-    fn host_names(&self) -> Vec<(String, Ipv4Addr)> {
-        let local = |name: &str| (name.to_owned(), Ipv4Addr::LOCALHOST);
-        let Some(Host { nodes, clients, .. }) = self.network.host else {
-            return vec![local("localhost"), local(&self.name)];
+    /// Each name with its machine. The first name of an address is the one that a program takes for its own.
+    fn host_names(&self) -> Vec<(String, NodeId)> {
+        let mut names = vec![("localhost".to_owned(), LOOPBACK)];
+        let Some(Host { id, nodes, clients, .. }) = self.network.host else {
+            names.push((self.name.clone(), LOOPBACK));
+            return names;
         };
+        let own = self.overlay.root.as_ref().map(|_| (self.name.clone(), id));
+        names.extend(own.clone());
 
-        let all = (0..nodes).map(NodeId).chain((0..clients).map(NodeId::client));
         // The order changes. Otherwise clients would ask only the first node of a service.
         let mut aliases = self.network.aliases.clone();
         aliases.compact_sort_by_key(|(_, id)| {
@@ -62,28 +71,40 @@ impl Kernel {
         });
 
         // A service can have the usual name of another machine.
-        let all =
-            all.filter(|id| self.network.aliases.iter().all(|alias| alias.0 != host_name(*id)));
-        let mut names = vec![local("localhost")];
-
-        // The first name of an address is the one that a program takes for its own.
-        let own = self.overlay.root.as_ref().map(|_| (self.name.clone(), self.network.ip()));
-        let others =
-            all.map(|id| (host_name(id), id)).chain(aliases).map(|(name, id)| (name, ip_of(id)));
-        names.extend(
-            own.clone().into_iter().chain(others.filter(|name| Some(name) != own.as_ref())),
-        );
+        let all = (0..nodes).map(NodeId).chain((0..clients).map(NodeId::client));
+        let usual = all.map(|id| (host_name(id), id));
+        let usual =
+            usual.filter(|(name, _)| self.network.aliases.iter().all(|alias| alias.0 != *name));
+        names.extend(usual.chain(aliases).filter(|name| Some(name) != own.as_ref()));
         names
     }
 
+    fn address_in_records(&self, machine: NodeId) -> Ipv4Addr {
+        if machine == LOOPBACK { Ipv4Addr::LOCALHOST } else { self.network.ip_of(machine) }
+    }
+
     pub(super) fn hosts(&self) -> String {
-        let lines =
-            String::from_iter(self.host_names().iter().map(|(name, ip)| format!("{ip} {name}\n")));
-        lines + self.overlay.root.as_ref().map_or("", |root| &root.hosts)
+        let mut text = String::new();
+        match &self.overlay.root {
+            // As in Docker, other services are not listed. Programs would keep their addresses for as long as the file.
+            Some(root) if root.runtime == Runtime::Compose => {
+                let name = &self.name;
+                let full_name = root.domain.as_ref().map(|domain| format!("{name}.{domain} "));
+                let ip = self.network.ip();
+                text +=
+                    &format!("127.0.0.1 localhost\n{ip} {}{name}\n", full_name.unwrap_or_default());
+            }
+            _ => {
+                for (name, machine) in self.host_names() {
+                    text += &format!("{} {name}\n", self.address_in_records(machine));
+                }
+            }
+        }
+        text + self.overlay.root.as_ref().map_or("", |root| &root.hosts)
     }
 
     /// Answers a DNS query for an address or for a name. None if the bytes are no such query.
-    pub fn answer_query(&self, query: &[u8]) -> Option<Vec<u8>> {
+    pub fn answer_query(&mut self, query: &[u8]) -> Option<Vec<u8>> {
         let (wanted, name_end) = decode_question(query)?;
 
         // The answer repeats the header and the question, which ends with its type and class. Accept only a standard
@@ -96,19 +117,35 @@ impl Kernel {
             return None;
         }
 
+        // A reverse lookup gets the first name of its address, so the full names of containers come first.
+        let wanted_address = address_in_reverse_name(&wanted);
+        let mut names = match (&self.overlay.root, wanted_address) {
+            (Some(root), Some(_)) => root.full_names.clone(),
+            _ => Vec::new(),
+        };
+        names.extend(self.host_names());
+
         // Add a record for each matching host, if it has the type that was asked for and still fits.
         let mut code = NO_SUCH_NAME;
         let mut count = 0;
-        for (name, ip) in self.host_names() {
-            let reverse =
-                format!("{}.in-addr.arpa", Ipv4Addr::from_bits(ip.to_bits().swap_bytes()));
+        for (name, machine) in names {
+            let ip = self.address_in_records(machine);
             let (kind, data) = if wanted.eq_ignore_ascii_case(&name) {
                 (ADDRESS, ip.octets().to_vec())
-            } else if wanted.eq_ignore_ascii_case(&reverse) && count == 0 {
+            } else if wanted_address == Some(ip) && count == 0 {
                 (POINTER, encode_name(&name))
             } else {
                 continue;
             };
+
+            // Docker passes the name of a stopped container on to the outside, which gives no answer here.
+            if let Some(choice) = self.cause_of_missing_name(machine) {
+                self.takes(choice);
+                if code == NO_SUCH_NAME {
+                    code = SERVER_FAILURE;
+                }
+                continue;
+            }
             code = NO_ERROR;
 
             let record = encode_record(kind, &data);

@@ -3,13 +3,13 @@
 use super::descriptor::OpenFile;
 use super::socket::Role;
 use super::{Kernel, Result};
-use crate::Host;
 use crate::abi::*;
+use crate::{Host, Lease};
 use sim_core::files::FileId;
 use sim_core::sorted::VecMap;
 use sim_core::{NodeId, Rng, Time};
-pub use sockets::address::{LOOPBACK, address_of};
-use sockets::address::{Route, ip_of, machine_at};
+pub use sockets::address::LOOPBACK;
+use sockets::address::{Route, machine_at};
 use sockets::tcp::{Connection, SocketId, Tcp};
 use sockets::udp::Udp;
 use sockets::{Endpoint, Packet, Wire};
@@ -34,6 +34,8 @@ pub struct Network {
     pub aliases: Vec<(String, NodeId)>,
     /// The nodes that come first among those of one name.
     pub preferred: Vec<NodeId>,
+    /// Empty unless it is a service of a compose file, and the seed has one of the choices of Docker.
+    pub leases: Vec<Lease>,
     pub localhost: super::localhost::Localhost,
     pub tcp: Tcp,
     pub udp: Udp,
@@ -58,6 +60,7 @@ impl Network {
             host,
             aliases: Vec::new(),
             preferred: Vec::new(),
+            leases: Vec::new(),
             localhost: Default::default(),
             tcp: Tcp::with_buffers(&mut rng),
             udp,
@@ -69,7 +72,7 @@ impl Network {
     }
 
     pub fn ip(&self) -> Ipv4Addr {
-        self.host.map_or(Ipv4Addr::LOCALHOST, |host| ip_of(host.id))
+        self.host.map_or(Ipv4Addr::LOCALHOST, |host| self.ip_of(host.id))
     }
 
     pub fn is_own(&self, machine: NodeId) -> bool {
@@ -79,22 +82,29 @@ impl Network {
     pub fn route(&self, to: SocketAddr) -> Option<Endpoint> {
         match to.ip() {
             ip if ip.is_loopback() || ip.is_unspecified() => Some((LOOPBACK, to.port())),
-            IpAddr::V4(ip) => Some((machine_at(ip, self.host?.nodes)?, to.port())),
+            IpAddr::V4(ip) => {
+                let machine = self.service_at(ip).or(machine_at(ip, self.host?.nodes))?;
+                Some((machine, to.port()))
+            }
             IpAddr::V6(_) => None,
         }
     }
 
     /// Its own address with this port, and that of the peer.
     pub fn ends(&self, port: u16, peer: Endpoint, is_v6: bool) -> [SocketAddr; 2] {
-        let own = if peer.0 == LOOPBACK { Ipv4Addr::LOCALHOST } else { self.ip() };
+        let [own, other] = match peer.0 {
+            LOOPBACK => [Ipv4Addr::LOCALHOST; 2],
+            machine => [self.ip(), self.ip_of(machine)],
+        };
         match is_v6 {
             true => [port, peer.1].map(|port| (ROUTE_V6.to, port).into()),
-            false => [(own, port).into(), address_of(peer).into()],
+            false => [(own, port).into(), (other, peer.1).into()],
         }
     }
 
     fn receive(&mut self, from: NodeId, packet: &Packet, wire: &mut Wire<'_>) {
         match packet {
+            _ if self.is_misdirected(packet) => {}
             Packet::Tcp(segment) => self.tcp.receive(from, from == LOOPBACK, segment, wire),
             Packet::Udp(datagram) => self.udp.receive(from, from == LOOPBACK, datagram, wire),
             // The datagrams of guests do not ask for one.
@@ -151,6 +161,7 @@ impl Kernel {
 
     /// Takes the packets that have arrived, and sends those that are due. Returns when the next one is due.
     pub(super) fn serve_network(&mut self) -> u64 {
+        self.drop_packets_while_down();
         if !self.network.arrived.is_empty() || self.network.tcp.next_due().0 <= self.clock.now {
             self.on_wire(|network, wire| {
                 for (from, packet) in std::mem::take(&mut network.arrived) {

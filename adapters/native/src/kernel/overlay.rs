@@ -84,6 +84,10 @@ impl Kernel {
     pub fn is_covered(&self, path: &str) -> bool {
         let parent = path.rsplit_once('/').map_or("", |(parent, _)| parent);
         match &self.overlay.root {
+            // A container can add to its `/dev`, but cannot replace the devices.
+            _ if is_within(path, "/dev") && self.is_in_docker() => {
+                matches!(self.pseudo_file(path), None | Some(Entry::Lower(_)))
+            }
             _ if is_hidden(path) || is_within(path, PROVIDED) => false,
             Some(root) => !root.mount_of(path).is_read_only,
             None => {
@@ -115,6 +119,7 @@ impl Kernel {
                 self.files.provide_directory(path);
 
                 let is_in_memory = match &self.overlay.root {
+                    Some(_) if is_within(path, "/dev") => true,
                     Some(root) => matches!(root.mount_of(path).content, Content::Memory),
                     None => path == RUNTIME,
                 };

@@ -252,8 +252,9 @@ impl Kernel {
     pub fn check_permission(&mut self, path: &str) -> Result<()> {
         if self.overlay.root.as_ref().is_some_and(|root| root.knows_owners(path))
             && !self.process().user.is_privileged()
-            && self.is_covered(path)
-            && let Some(entry @ (Entry::Disk(_) | Entry::Lower(_))) = self.entry(path, false)?
+            && (self.is_covered(path) || path == "/dev")
+            && let Some(entry) = self.entry(path, false)?
+            && (matches!(entry, Entry::Disk(_) | Entry::Lower(_)) || self.is_in_docker())
         {
             let status = self.status_of_entry(path, &entry);
             require(self.process().user.may_write(status.mode, status.owner), EACCES)?;

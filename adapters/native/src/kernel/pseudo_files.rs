@@ -4,7 +4,7 @@ mod figures;
 mod processes;
 mod socket_tables;
 
-use super::lower::name_below;
+use super::lower::{empty_directory, name_below};
 use super::paths::{Entry, is_within};
 use super::{Kernel, rules};
 use crate::real::USER;
@@ -91,10 +91,13 @@ impl Kernel {
             "/dev/full" => Entry::Device(Device::Full),
             "/dev/random" | "/dev/urandom" => Entry::Device(Device::Random),
             "/dev/fd" => link("/proc/self/fd"),
+            "/dev/shm" if self.is_in_docker() => empty_directory(path, 0o1777),
             "/dev/shm" => link(super::paths::SHARED_MEMORY),
             "/dev/stdin" => link("/proc/self/fd/0"),
             "/dev/stdout" => link("/proc/self/fd/1"),
             "/dev/stderr" => link("/proc/self/fd/2"),
+
+            "/etc/mtab" if self.is_in_docker() => link("/proc/mounts"),
 
             // Describe the simulated machine, and not the host.
             "/proc/meminfo" => {
@@ -118,7 +121,7 @@ impl Kernel {
             _ if DIRECTORIES.iter().any(|(listed, _)| is_within(listed, path)) => Entry::Directory,
             _ if is_within(path, rules::DIRECTORY) => Entry::Device(Device::Rules),
             _ if path.starts_with("/etc/") => text(self.file_in_etc(path)?),
-            _ => self.file_of_process(path)?,
+            _ => self.file_of_process(path).or_else(|| self.file_of_init(path))?,
         })
     }
 
@@ -129,6 +132,9 @@ impl Kernel {
             // The names of hosts are always simulated.
             "/etc/hostname" => format!("{}\n", self.name),
             "/etc/hosts" => self.hosts(),
+            "/etc/resolv.conf" if self.is_in_docker() => {
+                "nameserver 127.0.0.11\noptions ndots:0\n".into()
+            }
             "/etc/resolv.conf" => "nameserver 127.0.0.1\n".into(),
 
             // Without this file, the C library returns only the first address of a name.

@@ -13,6 +13,9 @@ const HARMLESS: [c_int; 8] =
 /// From this number on, equal signals do not merge.
 const FIRST_QUEUED: c_int = 32;
 const MOST_PENDING: usize = 1_024;
+
+const IGNORED_STOP: &str = "ignored the signal to stop, because its process 1 had no handler for it, so Docker would \
+                            kill it after the grace period. Add a handler, or `exec` in a shell, or `init: true`";
 /// The place of the signal mask in a `ucontext_t`.
 pub const MASK_IN_CONTEXT: u64 = std::mem::offset_of!(ucontext_t, uc_sigmask) as u64;
 
@@ -118,6 +121,9 @@ impl Kernel {
         let target = self.threads.get(&thread.unwrap_or(pid));
         let is_blocked = target.is_some_and(|target| target.mask & bit(number) != 0);
         if is_ignored && !is_blocked {
+            if is_ignored_by_init && signal.source == 0 && self.service == Some((pid, number)) {
+                self.turn.notes.push(IGNORED_STOP.into());
+            }
             return;
         }
 

@@ -92,7 +92,11 @@ impl Kernel {
         let next = LOWER + self.inodes.len() as u64;
         let inode = *self.inodes.entry((file.device, data.inode)).or_insert(next);
         // `find -xdev` must not stop at a new directory.
-        let device = if self.overlay.root.is_some() { DISK } else { HOST };
+        let device = match self.overlay.root {
+            Some(_) if path == "/dev/shm" => MEMORY,
+            Some(_) => DISK,
+            None => HOST,
+        };
         if let Some(mirror) = self.files.find(path).ok().filter(|id| self.is_mirror(*id)) {
             return Status { device, inode, ..self.status_on_disk(mirror) };
         }
@@ -125,6 +129,9 @@ impl Kernel {
             Entry::Link(target) => self.status_of_pseudo_file(path, S_IFLNK | 0o777, target.len()),
             Entry::Text(text) if path.starts_with(crate::PROVIDED) && text.starts_with(b"#!") => {
                 self.status_of_pseudo_file(path, S_IFREG | 0o555, text.len())
+            }
+            Entry::Text(text) if path.starts_with("/etc/") && self.is_in_docker() => {
+                self.status_of_pseudo_file(path, S_IFREG | 0o644, text.len())
             }
             Entry::Text(text) => self.status_of_pseudo_file(path, S_IFREG | 0o444, text.len()),
             Entry::Device(device) => Status::of_device(*device),
@@ -165,6 +172,9 @@ impl Kernel {
 
             Object::Socket(_) => without_path(S_IFSOCK | 0o777),
             Object::Output(Output::Log(job)) if self.terminal == Some(*job) => {
+                Status { special: TERMINAL, ..without_path(S_IFCHR) }
+            }
+            Object::Stream(_) if self.is_container_terminal(open_file) => {
                 Status { special: TERMINAL, ..without_path(S_IFCHR) }
             }
             Object::Stream(_) | Object::Output(_) => without_path(S_IFIFO),

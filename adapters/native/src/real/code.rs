@@ -34,11 +34,20 @@ impl Site {
     }
 }
 
-/// The atomic instructions of a file of the host, and those behind them, in the order of their offsets.
-pub fn atomic_sites(path: &str) -> Arc<[Site]> {
+/// The places of a file at which threads can switch.
+#[derive(Default)]
+pub struct Atomics {
+    /// Its atomic instructions, and those behind them, in the order of their offsets.
+    pub sites: Vec<Site>,
+    /// Whether it seems to have locks in code that cannot take a breakpoint.
+    pub is_incomplete: bool,
+}
+
+/// Searches a file of the host.
+pub fn atomic_sites(path: &str) -> Arc<Atomics> {
     /// The device, the inode and the time of the last change.
     type Version = (u64, u64, i64, i64);
-    static KNOWN: Mutex<Vec<(Version, Arc<[Site]>)>> = Mutex::new(Vec::new());
+    static KNOWN: Mutex<Vec<(Version, Arc<Atomics>)>> = Mutex::new(Vec::new());
 
     let Ok(data) = std::fs::metadata(path) else { return Arc::default() };
     let version = (data.dev(), data.ino(), data.ctime(), data.ctime_nsec());
@@ -46,20 +55,48 @@ pub fn atomic_sites(path: &str) -> Arc<[Site]> {
     if let Some((_, sites)) = known.iter().find(|file| file.0 == version) {
         return sites.clone();
     }
-    let sites = Arc::<[Site]>::from(scan(&std::fs::read(path).unwrap_or_default()));
+    let sites = Arc::new(scan(&std::fs::read(path).unwrap_or_default()));
     known.push((version, sites.clone()));
     sites
 }
 
-fn scan(file: &[u8]) -> Vec<Site> {
+fn scan(file: &[u8]) -> Atomics {
+    let Some(functions::Code { functions, gaps }) = functions::code(file) else {
+        return Atomics { sites: Vec::new(), is_incomplete: has_lock(file) };
+    };
+
     let mut offsets = VecSet::new();
-    for (start, code) in functions::functions(file) {
-        if may_have_atomics(code) {
-            around_atomics(code).into_iter().for_each(|at| _ = offsets.insert(start + at as u64));
-        }
+    for (start, code) in functions.into_iter().filter(|(_, code)| may_have_atomics(code)) {
+        offsets.extend(around(code, is_atomic).into_iter().map(|at| start + at as u64));
     }
+
+    // A gap can have data, which a breakpoint would damage. So take only the instruction with which locks begin, whose
+    // bytes are too many to occur by chance.
+    let mut is_incomplete = false;
+    for (start, code) in gaps.into_iter().filter(|(_, code)| has_lock(code)) {
+        let found = around(code, is_lock);
+        is_incomplete |= found.is_empty();
+        offsets.extend(found.into_iter().map(|at| start + at as u64));
+    }
+
     let site = |at: &u64| Some(Site { at: *at, code: *file[*at as usize..].first_chunk()? });
-    offsets.iter().filter_map(site).filter(|site| !notices_step(&site.code)).collect()
+    let sites = offsets.iter().filter_map(site).filter(|site| !notices_step(&site.code));
+    Atomics { sites: sites.collect(), is_incomplete }
+}
+
+/// Whether code has the bytes of `lock cmpxchg`.
+fn has_lock(code: &[u8]) -> bool {
+    memchr::memchr_iter(0xf0, code)
+        .any(|at| matches!(code[at + 1..], [0x0f, 0xb1, ..] | [0x40..=0x4f, 0x0f, 0xb1, ..]))
+}
+
+fn is_lock(instruction: &Instruction) -> bool {
+    instruction.has_lock_prefix() && instruction.mnemonic() == Mnemonic::Cmpxchg
+}
+
+fn is_atomic(instruction: &Instruction) -> bool {
+    instruction.has_lock_prefix()
+        || instruction.mnemonic() == Mnemonic::Xchg && instruction.op0_kind() == OpKind::Memory
 }
 
 /// Spares the decoder most functions.
@@ -84,8 +121,8 @@ fn may_have_atomics(code: &[u8]) -> bool {
     })
 }
 
-/// Empty if the function has data among its code, which a breakpoint would damage.
-fn around_atomics(code: &[u8]) -> Vec<usize> {
+/// The wanted instructions, and those behind them. Empty if there is data among the code.
+fn around(code: &[u8], is_wanted: fn(&Instruction) -> bool) -> Vec<usize> {
     let mut decoder = Decoder::new(64, code, DecoderOptions::NONE);
     let mut found = Vec::new();
     let mut instruction = Instruction::default();
@@ -96,8 +133,7 @@ fn around_atomics(code: &[u8]) -> Vec<usize> {
         if instruction.is_invalid() {
             return Vec::new();
         }
-        let is_atomic = instruction.has_lock_prefix()
-            || instruction.mnemonic() == Mnemonic::Xchg && instruction.op0_kind() == OpKind::Memory;
+        let is_atomic = is_wanted(&instruction);
         if is_atomic || was_atomic {
             found.push(at);
         }
@@ -115,24 +151,28 @@ mod tests {
         // `mov eax` with a constant that looks like the next one, `lock inc [rax]`, `nop`, `xchg [rdi], eax`,
         // `xchg ecx, ebx` and `ret`
         let code = [0xb8, 0xf0, 0xff, 0, 0, 0xf0, 0xff, 0, 0x90, 0x87, 0x07, 0x87, 0xd9, 0xc3];
-        assert_eq!(around_atomics(&code), [5, 8, 9, 11]);
+        assert_eq!(around(&code, is_atomic), [5, 8, 9, 11]);
         assert_eq!(
             [5..8, 9..11, 11..14].map(|it| may_have_atomics(&code[it])),
             [true, true, false]
         );
-        assert!(around_atomics(&[&code[..], &[0x06]].concat()).is_empty());
+        assert!(around(&[&code[..], &[0x06]].concat(), is_atomic).is_empty());
     }
 
     #[test]
     fn a_damaged_file_causes_no_panic() {
         let mut file = std::fs::read("/proc/self/exe").unwrap();
-        assert!(scan(&file).len() > 100);
+        assert!(scan(&file).sites.len() > 100 && !scan(&file).is_incomplete);
+
+        // A packed program has no sections.
+        assert!(scan(&file[..file.len() / 2]).is_incomplete);
+
         let mut rng = sim_core::Rng::at(1);
         for _ in 0..300 {
             // The headers of the sections are at the end.
             let at = file.len() - 1 - rng.index(2_500);
             file[at] = rng.bits() as u8;
-            functions::functions(&file);
+            functions::code(&file);
         }
     }
 }

@@ -3,11 +3,13 @@
 use super::memory::{Memory, words};
 use super::refusal::{Barrier, explain};
 use super::shared::{CLOCK, END, SCRATCH, SHARED_FD, Shared, VDSO};
+use super::sys::Step;
 use super::tracee::{Registers, Stop, Tracee, with_call};
 use super::{addresses, filter, sys};
-use crate::Command;
 use crate::abi::{Address, Error, encode};
+use crate::{Command, host_limit};
 use libc::*;
+use nix::errno::Errno;
 use nix::sys::ptrace::{self, Options};
 use std::ffi::{CString, OsStr};
 use std::os::fd::AsFd as _;
@@ -48,7 +50,14 @@ pub fn launch(
     let refusal = |failed| explain(failed, &command.path, Barrier::here());
     let tracee = sys::spawn((&path, &args, &env), shared.file.as_fd(), &filter::program())
         .map(Tracee)
-        .map_err(|failed| refusal(Some(failed)))?;
+        .map_err(|failed| {
+            match failed {
+                (Step::Process, Errno::EAGAIN) => host_limit::meet(host_limit::NO_PROCESS),
+                (_, Errno::ENOMEM) => host_limit::meet(host_limit::NO_MEMORY),
+                _ => {}
+            }
+            refusal(Some(failed))
+        })?;
 
     // Take control of it. The process must not outlive us, and its children are traced, too.
     let options = Options::PTRACE_O_EXITKILL

@@ -75,6 +75,9 @@ pub fn explain(failed: Option<(Step, Errno)>, path: &Path, barrier: Option<Barri
         Some((Step::FixAddresses, _)) => {
             text + ". In Docker, add `--security-opt seccomp=unconfined`"
         }
+        None => {
+            text + ". A seccomp filter is active here. In Docker 20.10, add `--cap-add SYS_PTRACE`"
+        }
         _ => text + ". A seccomp filter is active here, so check its profile",
     }
 }
@@ -94,6 +97,7 @@ mod tests {
             assert!(emulated.contains("emulation") && !emulated.contains("seccomp"));
             let filtered = text(Some(Barrier::Filter));
             assert!(filtered.contains("seccomp"));
+            assert_eq!(filtered.contains("SYS_PTRACE"), failed.is_none());
             assert_eq!(
                 filtered.contains("unconfined"),
                 failed.is_some_and(|it| matches!(it.0, Step::FixAddresses))

@@ -130,6 +130,8 @@ pub fn around<T>(key: &impl Hash, is_cold: bool, run: impl Fn() -> T) -> T {
                     last_copy.map(|copy| copy.place()).filter(|place| *place < limit).unwrap_or(0);
                 continue;
             }
+            // Other runs must not take the work of the host for that of the program.
+            _ if native::host_limit::is_met() => {}
             State::Playing(tape, _) => store::add(tape),
             State::Live(_, Some(tape)) => store::add(tape.into()),
             State::Live(_, None) => {}

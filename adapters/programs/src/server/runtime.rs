@@ -6,6 +6,7 @@
 //! | `supervisor` `client` `tester` | what runs on the machine of a node; of a client; of the tests |
 //! | `life_cycle` `deadlines` | the states of a service; the times of a run |
 //! | `kernel_choices` `after_kill` | which of Linux's legal answers a run gets; what a machine keeps after a kill |
+//! | `addresses` | which service of a compose file has which address |
 //! | `operator` `connection_faults` | the faults that need signals or commands; those of one connection |
 //! | `requests` | the kinds of request between machines, and which of them get faults |
 //! | `shared_start` `repetition` `real_time_cost` | the start that seeds share; which runs are repeated; where the time goes |
@@ -15,6 +16,7 @@
 //! | `rules` | the rules that programs state |
 //! | `run_state` | what the machines of a run share, and what they add to its result |
 
+mod addresses;
 mod after_kill;
 mod client;
 mod computer;

@@ -5,7 +5,7 @@
 //! | `options` `groups` `placeholders` | the section `[server]`; the nodes of its services; the names in its texts |
 //! | `installed` `roles` `steps` | its programs on the host; what each machine runs; the commands of its tests |
 //! | `compose` `images` `containers` | the services of a compose file; their images; what runs in them |
-//! | `mounts` | their volumes and folders |
+//! | `mounts` `networks` | their volumes and folders; their names and addresses |
 //! | `actions` | what the fault `command` runs |
 //! | `policy` | when a service is ready, and what follows its exit |
 //! | `first_scenario` | what `new --from` writes |
@@ -19,6 +19,7 @@ pub mod http_store;
 pub mod images;
 pub mod installed;
 mod mounts;
+pub mod networks;
 pub mod options;
 pub mod patterns;
 pub mod placeholders;

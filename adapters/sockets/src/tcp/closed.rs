@@ -38,6 +38,12 @@ impl Tcp {
         self.waiting.iter().any(|closed| now < closed.until && closed.usage.excludes(new, true))
     }
 
+    /// Frees the ports of all closed connections.
+    #[doc(hidden)]
+    pub fn end_time_wait(&mut self) {
+        self.waiting.clear();
+    }
+
     /// Ends all that is still open after a kill. Nothing runs until the restart, so all buffers are sent at once.
     pub fn abandon(&mut self, is_own: &dyn Fn(NodeId) -> bool, wire: &mut Wire<'_>) {
         self.listeners.clear();

@@ -105,6 +105,8 @@ pub struct Services {
     pub random_actions: Vec<(String, Vec<NodeId>)>,
     /// Whether no seed can lose the files of the first start.
     pub has_safe_start: bool,
+    /// Pairs of services that swap their addresses if both are down, and the first one restarts first.
+    pub swaps: Vec<[NodeId; 2]>,
 }
 
 impl Services {

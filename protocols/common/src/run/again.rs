@@ -37,7 +37,7 @@ pub(crate) fn confirmed(
     // Skip the second run if it cannot be compared. Brief runs are the attempts of shrinking, which are not reported.
     let is_comparable =
         job.digest && !job.brief && !output.outcome.is_real_time && !was_stopped.get();
-    if !is_comparable {
+    if !is_comparable || output.outcome.has_met_host_limit {
         return output;
     }
 
@@ -61,6 +61,12 @@ pub(crate) fn confirmed(
     let run_again = || simulate(&recorded, Some(Trace::default()), &go_on);
     let second = run_again();
     if second.outcome.digest == output.outcome.digest || was_stopped.get() {
+        return output;
+    }
+
+    // If the host has ended the second run, nothing has confirmed the first one.
+    if second.outcome.has_met_host_limit {
+        output.outcome = second.outcome;
         return output;
     }
 

@@ -1,10 +1,11 @@
 //! The symbols of a program or library, and its rules for finding the caller of a function.
 
+use super::no_rules::{self, Layout};
 use addr2line::Loader;
 use addr2line::gimli::{self, CfaRule, LittleEndian, RegisterRule, UnwindSection as _};
 use native::probe::{Address, Memory, Registers};
 use object::{Object as _, ObjectSection as _, ObjectSegment as _, ObjectSymbol as _};
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::os::unix::fs::MetadataExt as _;
@@ -41,6 +42,17 @@ impl Frame {
         Some(self)
     }
 
+    fn by_layout(mut self, layout: &Layout, memory: Memory) -> Option<Frame> {
+        let top = self.0[STACK_POINTER];
+        let read = |offset| memory.words(Address(top.wrapping_add_signed(offset))).ok();
+        [self.0[COUNTER]] = read(layout.return_address)?;
+        if let Some(offset) = layout.frame_pointer {
+            [self.0[FRAME_POINTER]] = read(offset)?;
+        }
+        self.0[STACK_POINTER] = top.wrapping_add_signed(layout.return_address + 8);
+        Some(self)
+    }
+
     /// The caller after a call of an address without code.
     pub fn before_bad_call(mut self, memory: Memory) -> Option<Frame> {
         [self.0[COUNTER]] = memory.words(Address(self.0[STACK_POINTER])).ok()?;
@@ -61,6 +73,11 @@ pub struct Module {
     rules: (u64, Vec<u8>),
     index: (u64, Vec<u8>),
     lines: Option<Loader>,
+    /// Go has no rules, but always a frame pointer.
+    is_go: bool,
+    /// The whole file, which is read again only for code without rules.
+    path: String,
+    bytes: OnceCell<Vec<u8>>,
     named: RefCell<BTreeMap<u64, Vec<Named>>>,
 }
 
@@ -107,6 +124,9 @@ impl Module {
             rules: section(".eh_frame").unwrap_or_default(),
             index: section(".eh_frame_hdr").unwrap_or_default(),
             lines: file.has_debug_symbols().then(|| Loader::new(path).ok()).flatten(),
+            is_go: file.section_by_name(".noptrdata").is_some(),
+            path: path.to_owned(),
+            bytes: OnceCell::new(),
             named: RefCell::default(),
         })
     }
@@ -145,8 +165,35 @@ impl Module {
         all
     }
 
-    /// Returns the frame of the caller of the function that has this frame at this address.
-    pub fn unwind(&self, address: u64, frame: &Frame, memory: Memory) -> Option<Frame> {
+    /// Reads the layout of a frame from the code of its function.
+    fn layout_at(&self, address: u64, next: u64) -> Option<Layout> {
+        if self.is_go {
+            return None;
+        }
+        let bytes = self.bytes.get_or_init(|| std::fs::read(&self.path).unwrap_or_default());
+        let code = |address: u64| {
+            let mut segments = self.segments.iter();
+            let offset = segments.find_map(|(offsets, start)| {
+                let offset = offsets.start.checked_add(address.checked_sub(*start)?)?;
+                offsets.contains(&offset).then_some(offset)
+            })?;
+            bytes.get(offset as usize..)
+        };
+
+        let symbol = self.symbols.iter().find(|(addresses, _)| addresses.contains(&address));
+        symbol
+            .and_then(|(addresses, _)| no_rules::from_start(&code, addresses.start, address))
+            .or_else(|| no_rules::from_end(&code, next))
+    }
+
+    /// Returns the frame of the caller of the function that has this frame at this address, and continues at
+    /// `next`.
+    pub fn unwind(
+        &self,
+        [address, next]: [u64; 2],
+        frame: &Frame,
+        memory: Memory,
+    ) -> Option<Frame> {
         let (rules_address, rules) = &self.rules;
         let (index_address, index) = &self.index;
         let bases = gimli::BaseAddresses::default()
@@ -156,15 +203,19 @@ impl Module {
         let address_size = 8;
         let index = gimli::EhFrameHdr::new(index, LittleEndian).parse(&bases, address_size).ok();
 
-        // Look up the unwinding rules for this address, through the index if there is one. Without rules, follow the
-        // frame pointer.
+        // Look up the unwinding rules for this address, through the index if there is one.
         let entry = match index.as_ref().and_then(|index| index.table()) {
             Some(table) => {
                 table.fde_for_address(&rules, &bases, address, gimli::EhFrame::cie_from_offset)
             }
             None => rules.fde_for_address(&bases, address, gimli::EhFrame::cie_from_offset),
         };
-        let Ok(entry) = entry else { return frame.by_frame_pointer(memory) };
+        let Ok(entry) = entry else {
+            return match self.layout_at(address, next) {
+                Some(layout) => frame.by_layout(&layout, memory),
+                None => frame.by_frame_pointer(memory),
+            };
+        };
         if entry.is_signal_trampoline() {
             return interrupted(frame, memory);
         }

@@ -17,6 +17,13 @@ impl Kernel {
         Ok(0)
     }
 
+    pub fn get_robust_list(&mut self, id: Id, head_at: Address, length_at: Address) -> Result {
+        let id = if id == 0 { self.current } else { id };
+        let head = self.threads.get(&id).ok_or(ESRCH)?.robust_list;
+        self.memory().write(length_at, &size_of::<Head>().to_le_bytes())?;
+        self.memory().write(head_at, &head.0.to_le_bytes()).map(|()| 0)
+    }
+
     /// The futexes in the list of a thread.
     fn robust_futexes(&self, id: Id) -> Vec<Address> {
         let thread = &self.threads[&id];
@@ -42,6 +49,7 @@ impl Kernel {
             // The first waiter may end together with this thread, so all wake up.
             if [0, id as u32].contains(&owner) {
                 self.wake(at, false, ALL_BITS, usize::MAX);
+                self.wake_waiters();
             }
         }
         self.current = current;

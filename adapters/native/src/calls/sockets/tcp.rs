@@ -4,6 +4,7 @@ use crate::Port;
 use crate::abi::*;
 use crate::calls::transfer::Parts;
 use crate::kernel::descriptor::OpenFile;
+use crate::kernel::network::LOOPBACK;
 use crate::kernel::socket::{Role, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
 use sockets::Binding;
@@ -92,6 +93,7 @@ impl Kernel {
         // The program sees the address that it has asked for, even if another machine has this port of localhost.
         let visible_peer = self.network.route(to).unwrap_or(peer);
         let [local, remote] = self.network.ends(socket.inet().port(), visible_peer, to.is_ipv6());
+        let remote = if visible_peer.0 == LOOPBACK { remote } else { to };
         let ends =
             self.on_wire(|network, wire| network.tcp.connect(local.port(), peer, route, wire));
         socket.role.replace(Role::Tcp(ends.id));

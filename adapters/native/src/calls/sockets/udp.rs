@@ -6,13 +6,16 @@ use crate::kernel::descriptor::OpenFile;
 use crate::kernel::network::LOOPBACK;
 use crate::kernel::socket::{Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
-use sockets::Endpoint;
 use sockets::udp::Header;
-use std::net::SocketAddr;
+use sockets::{Endpoint, Route};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::rc::Rc;
 
-/// It answers at each loopback address, so also at Docker's 127.0.0.11.
+/// It answers at each loopback address, unless a program has this port.
 const NAME_SERVER: Endpoint = (LOOPBACK, 53);
+/// Here it always answers, so that a container can run a name server of its own.
+const DOCKER_NAME_SERVER: SocketAddr =
+    SocketAddr::new(IpAddr::V4(Ipv4Addr::new(127, 0, 0, 11)), 53);
 
 impl Kernel {
     /// Any IPv4 address is accepted: programs find their own one in this way, and send nothing.
@@ -30,8 +33,11 @@ impl Kernel {
     }
 
     pub(super) fn set_peer(&mut self, socket: &Socket, peer: Option<SocketAddr>) -> Result {
-        let only = peer.map(|to| {
-            self.network.ends(0, self.network.route(to).unwrap_or((LOOPBACK, 0)), to.is_ipv6())[1]
+        let only = peer.map(|to| match self.network.route(to).unwrap_or((LOOPBACK, 0)) {
+            local @ (LOOPBACK, _) if to != DOCKER_NAME_SERVER => {
+                self.network.ends(0, local, to.is_ipv6())[1]
+            }
+            _ => to,
         });
         if let Role::Udp(binding) = socket.role()
             && let Ok(queue) = self.network.udp.socket(binding)
@@ -68,6 +74,11 @@ impl Kernel {
             return Err(error);
         }
 
+        if to == DOCKER_NAME_SERVER {
+            let route = Route { from: to.ip(), to: Ipv4Addr::LOCALHOST.into() };
+            self.send_answer(bytes, port, Some(Header { route, wants_refusal: false }));
+            return Ok(());
+        }
         if to.is_ipv4() {
             self.answer_at_closed_port(socket, peer, bytes);
         }
@@ -88,14 +99,19 @@ impl Kernel {
         }
 
         if peer == NAME_SERVER {
-            if let Some(answer) = self.answer_query(bytes)
-                && let Ok(packet) = sockets::udp::packet(port, sender_port, None, &answer)
-            {
-                self.send_packet(LOOPBACK, packet);
-            }
+            self.send_answer(bytes, sender_port, None);
         } else if self.is_connected(sender) {
             sender.is_refused.set(true);
             sender.changed.set(self.wake_waiters());
+        }
+    }
+
+    /// Sends the name server's answer to a query from this port.
+    fn send_answer(&mut self, query: &[u8], port: u16, header: Option<Header>) {
+        if let Some(answer) = self.answer_query(query)
+            && let Ok(packet) = sockets::udp::packet(NAME_SERVER.1, port, header, &answer)
+        {
+            self.send_packet(LOOPBACK, packet);
         }
     }
 }

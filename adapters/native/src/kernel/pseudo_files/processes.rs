@@ -2,7 +2,7 @@
 
 use crate::abi::*;
 use crate::kernel::clock::SECOND;
-use crate::kernel::descriptor::{NamedFile, Object, OpenFile, Source};
+use crate::kernel::descriptor::{NamedFile, Object, OpenFile, Output, Source};
 use crate::kernel::paths::Entry;
 use crate::kernel::process::Process;
 use crate::kernel::thread::State;
@@ -152,6 +152,25 @@ impl Kernel {
                 Some(entry) => entry,
                 None => Entry::Text((self.figures_of_process(pid, id, name)? + "\n").into()),
             },
+        })
+    }
+
+    /// Returns the entry at a path below `/proc/1` if that is Docker's init, which is no process here. Jobs of cron
+    /// write to its output, and read its variables.
+    pub(super) fn file_of_init(&self, path: &str) -> Option<Entry> {
+        let (job, _) = self.service.filter(|(job, _)| *job != 1 && self.is_in_docker())?;
+        Some(match path.strip_prefix("/proc/1")? {
+            "" | "/fd" => Entry::Directory,
+            "/comm" => Entry::Text(b"docker-init\n".into()),
+            "/cmdline" => Entry::Text(b"/sbin/docker-init\0--\0".into()),
+            "/fd/1" | "/fd/2" => {
+                let object = Object::Output(Output::Log(job));
+                Entry::Descriptor(OpenFile { id: 0, object, flags: O_WRONLY.into() }.into())
+            }
+            rest @ ("/cgroup" | "/environ" | "/mountinfo" | "/mounts" | "/root") => {
+                Entry::Link(format!("/proc/{job}{rest}"))
+            }
+            _ => return None,
         })
     }
 

@@ -1,5 +1,6 @@
 //! Where the functions of an ELF file are. `strip` keeps both sources: the tables for unwinding, and that of Go.
 
+use sim_core::CompactSort;
 use std::ops::Range;
 
 const EXECUTABLE: u64 = 4;
@@ -44,9 +45,16 @@ fn sections(file: &[u8]) -> Option<Vec<Section<'_>>> {
     Some(headers.chunks(64).filter_map(section).collect())
 }
 
-/// The code of each function, with its offset in the file.
-pub fn functions(file: &[u8]) -> Vec<(u64, &[u8])> {
-    let sections = sections(file).unwrap_or_default();
+/// The parts of the code, each with its offset in the file.
+pub struct Code<'a> {
+    pub functions: Vec<(u64, &'a [u8])>,
+    /// What lies between them. musl has almost no tables, so this is most of its code.
+    pub gaps: Vec<(u64, &'a [u8])>,
+}
+
+/// None if the file has no sections.
+pub fn code(file: &[u8]) -> Option<Code<'_>> {
+    let sections = sections(file)?;
     let is_go = sections.iter().any(|section| section.name == b".noptrdata");
 
     let mut all = Vec::new();
@@ -69,7 +77,20 @@ pub fn functions(file: &[u8]) -> Vec<(u64, &[u8])> {
             Some((section.offset + at, bytes))
         })
     };
-    all.into_iter().filter_map(code).collect()
+    all.compact_sort_by_key(|function| function.start);
+
+    // The gaps of Go are its runtime.
+    let mut gaps = Vec::new();
+    for section in sections.iter().filter(|section| section.is_code && !is_go) {
+        let end = section.address.saturating_add(section.bytes.len() as u64);
+        let mut start = section.address;
+        for function in all.iter().filter(|it| (section.address..end).contains(&it.start)) {
+            gaps.extend(code(start..function.start));
+            start = start.max(function.end);
+        }
+        gaps.extend(code(start..end));
+    }
+    Some(Code { functions: all.into_iter().filter_map(code).collect(), gaps })
 }
 
 /// A record has its length, the distance back to a common record, and the start and length of its function.

@@ -145,6 +145,9 @@ impl Child {
     pub fn check(&mut self, turn: &mut Turn) -> Option<Duration> {
         if let Ok(Some(status)) = self.process.try_wait() {
             self.read_errors(turn);
+            if status.signal() == Some(Signal::KILL.as_raw()) {
+                native::host_limit::meet(native::host_limit::KILLED);
+            }
             let killed =
                 || End::Crashed(format!("it got the signal {}", status.signal().unwrap_or(0)));
             turn.end = Some(status.code().map_or_else(killed, End::Exited));

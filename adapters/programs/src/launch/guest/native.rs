@@ -98,8 +98,8 @@ impl Guest for Native {
         if let Some((_, crash)) = turn.crashes.last() {
             self.crash = Some(threads::line(crash));
         }
-        let native::Turn { stdout, stderr, refusals, wake, end, .. } = turn;
-        self.refusals.extend(refusals);
+        let native::Turn { stdout, stderr, refusals, notes, wake, end, .. } = turn;
+        self.refusals.extend(refusals.into_iter().chain(notes));
         dump::write_calls(&self.name, &mut self.machine);
         Turn { stdout, stderr, wake, end }
     }

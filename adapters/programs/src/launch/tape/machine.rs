@@ -104,6 +104,10 @@ impl Taped {
         self.tell(("stop", job, name), |machine| machine.stop_processes(job, name));
     }
 
+    pub fn set_leases(&self, leases: &[native::Lease]) {
+        self.tell(("leases", leases), |machine| machine.set_leases(leases));
+    }
+
     pub fn prefer_hosts(&self, nodes: &[NodeId]) {
         self.tell(("prefer", nodes), |machine| machine.prefer_hosts(nodes));
     }

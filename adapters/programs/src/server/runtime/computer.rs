@@ -11,8 +11,8 @@ use super::shared_start::Phase;
 use crate::launch::tape::Taped;
 use crate::launch::threads::Threads;
 use crate::launch::{capture, dump, loops, opened, watch};
-use crate::server::spec::groups;
 use crate::server::spec::installed::{STOP_FAULTS, STOP_FAULTS_SCRIPT};
+use crate::server::spec::networks;
 use crate::server::spec::roles::Start;
 use containers::compose::Service;
 use native::{
@@ -37,8 +37,9 @@ pub struct Computer {
     loops: usize,
     /// The number of ports of the run that it knows.
     ports: usize,
-    /// How often the open ports had changed when it last got them.
+    /// How often the open ports and the addresses had changed when it last got them.
     port_changes: u64,
+    address_changes: u64,
     /// The number of lessons about the answers of a store that its client has got.
     pub lessons: usize,
     /// What its wall clock adds to that of the world. Programs seed generators with the time, so no two are equal.
@@ -92,7 +93,7 @@ fn hosts_of(id: NodeId, shared: &RunState) -> Vec<(String, NodeId)> {
     let mut all = shared.settings.hosts.clone();
     if let Some(own) = service_of(id, shared) {
         let is_near = |(name, node): &(String, NodeId)| {
-            service_of(*node, shared).is_none_or(|other| groups::resolves(own, name, other))
+            service_of(*node, shared).is_none_or(|other| networks::resolves(own, name, other))
         };
         all.retain(|host| {
             is_near(host)
@@ -112,7 +113,10 @@ pub fn empty_machine(host: Host, seed: u64, shared: &RunState) -> Result<Machine
 
     machine.limit_cpu(shared.settings.cpu_limit);
     match container_of(host.id, shared) {
-        Some(container) => machine.contain(&container),
+        Some(mut container) => {
+            container.full_names.clone_from(&shared.settings.networks.full_names);
+            machine.contain(&container);
+        }
         None => machine.show(shared.settings.installed.project.clone()),
     }
 
@@ -231,6 +235,7 @@ impl Computer {
             loops: 0,
             ports: 0,
             port_changes: 0,
+            address_changes: 0,
             lessons: 0,
             epoch,
             alarm: Time::NEVER,
@@ -449,6 +454,7 @@ impl Computer {
             self.machine.interrupt_loops(&loops);
         }
         self.update_ports(ctx);
+        self.update_addresses(ctx.shared);
 
         // Run the programs, and measure the real time that they take.
         let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
@@ -499,6 +505,17 @@ impl Computer {
         }
     }
 
+    /// Shows a service where the others are now. A shared start must not depend on the choices of a seed.
+    fn update_addresses(&mut self, RunState { addresses, choices, .. }: &RunState) {
+        let has_rules = choices.has(Choice::VanishingNames) || choices.has(Choice::MovingAddresses);
+        if self.address_changes < addresses.changes && self.phase == Phase::Own && has_rules {
+            self.address_changes = addresses.changes;
+            if addresses.leases.iter().any(|lease| lease.service == self.id) {
+                self.machine.set_leases(&addresses.leases);
+            }
+        }
+    }
+
     /// Adds highlights for the crashes of a turn, and advice for the problems that a scenario can avoid.
     fn note_problems(&self, turn: &Turn, ctx: &mut Ctx<'_>) {
         for (_, crash) in &turn.crashes {
@@ -541,6 +558,9 @@ impl Computer {
             for id in ctx.shared.operator.freezes_of(self.id, name) {
                 ctx.shared.connections.unfelt.push((id, FaultKind::Freeze));
             }
+        }
+        for note in &turn.notes {
+            ctx.run.notes.add(note, [self.id.to_string()]);
         }
         for refusal in &turn.refusals {
             ctx.shared.evidence.refusals.push((self.id, refusal.clone()));

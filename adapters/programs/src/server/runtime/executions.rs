@@ -62,12 +62,12 @@ pub fn around(
     let subject = rehearsal::is_only_start(job).then_some(Question::Starts);
     let output = executions.run_as_recorded(subject, Recorded::of(job.options));
     worker().repetition.last_seed.set(Some(job.seed));
-    if job.record {
+    if job.record && !native::host_limit::is_met() {
         proofs.see_cold_run(&output.outcome);
     }
 
-    // Keep the answers only if the run was not interrupted, because an interrupted rehearsal has shown nothing.
-    if go_on(Time::ZERO) {
+    // Keep the answers only if neither the user nor the host has interrupted the run, or a rehearsal has shown nothing.
+    if go_on(Time::ZERO) && !native::host_limit::is_met() {
         // What other seeds have proved holds only for a command with the same seeds and faults.
         let is_of_seeds = |(key, _): &(String, bool)| !Question::patterns_in(key).is_empty();
         let (of_seeds, others) = executions.known.take().into_iter().partition(is_of_seeds);

@@ -4,6 +4,7 @@ use super::after_kill::Lives;
 use crate::server::spec::options::Options;
 use native::Choice;
 use sim_core::sorted::VecSet;
+use sockets::Packet;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Machines {
@@ -25,7 +26,20 @@ pub struct Choices {
 fn share(choice: Choice) -> usize {
     match choice {
         Choice::UnsortedListings | Choice::TimeWait => 3,
+        // Few seeds restart two services in the other order, so none of them may go without it.
+        Choice::MovingAddresses => 4,
         _ => 2,
+    }
+}
+
+fn applies(choice: Choice, options: &Options) -> bool {
+    match choice {
+        Choice::VanishingNames => options.compose.is_some(),
+        // A scenario that writes addresses into the settings of its services relies on them.
+        Choice::MovingAddresses => {
+            options.compose.is_some() && !format!("{options:?}").contains("{ip}")
+        }
+        _ => true,
     }
 }
 
@@ -55,9 +69,25 @@ impl Choices {
         let mut chosen = Choice::ALL.to_vec();
         let seed = options.choices_of_seed.unwrap_or(seed);
         chosen.retain(|choice| {
-            is_drawn(*choice, seed) && !is_never(choice) && machines == Machines::Drawn
+            is_drawn(*choice, seed)
+                && !is_never(choice)
+                && machines == Machines::Drawn
+                && applies(*choice, options)
         });
         Choices { chosen, ..Choices::default() }
+    }
+
+    pub fn has(&self, choice: Choice) -> bool {
+        self.chosen.contains(&choice)
+    }
+
+    /// The answer to a packet for a killed machine. Only the packets of services name their addresses.
+    pub fn answer_after_kill(&mut self, packet: &Packet) -> Option<Packet> {
+        if self.has(Choice::VanishingNames) && packet.route().is_some() {
+            self.taken.insert(Choice::VanishingNames);
+            return None;
+        }
+        self.lives.answer(packet)
     }
 
     /// A server that exits after this may have failed at its first request, and not at its settings.
@@ -83,7 +113,8 @@ mod tests {
     use crate::server::spec::options::check_never as check;
 
     fn never(name: &str) -> Options {
-        Options { never: vec![name.into()], ..Options::default() }
+        let compose = serde_json::from_str("\"compose.yaml\"").unwrap();
+        Options { never: vec![name.into()], compose, ..Options::default() }
     }
 
     #[test]
@@ -91,7 +122,7 @@ mod tests {
         for choice in Choice::ALL {
             let mut count = 0;
             for seed in 0..4 {
-                let mut others = Choices::new(seed, &Options::default(), Machines::Drawn).chosen;
+                let mut others = Choices::new(seed, &never(""), Machines::Drawn).chosen;
                 count += usize::from(others.contains(choice));
                 others.retain(|it| it != choice);
                 assert_eq!(

@@ -393,7 +393,7 @@ impl Foreign for Server {
         })
     }
     fn reject(packet: &Packet) -> Option<Packet> {
-        run_state::with(|shared| shared.choices.lives.answer(packet))
+        run_state::with(|shared| shared.choices.answer_after_kill(packet))
     }
     fn boot_library(options: &Options, ctx: &mut World) -> Option<Self> {
         Some(Server::boot(options, &[], ctx))

@@ -27,6 +27,8 @@ pub enum Question {
     OpensPort(NodeId),
     /// Whether it exits with the code 0.
     Completes(NodeId),
+    /// Whether it is ready within this time.
+    BecomesReady(NodeId, Span),
     /// Whether the services and the clients start.
     Starts,
     NeverPasses(String),
@@ -70,6 +72,14 @@ impl Rehearsal {
             && (has_ended || length > span)
         {
             self.end.get_or_insert(Break::Answers(length > span));
+        }
+    }
+
+    pub fn see_ready(&mut self, node: NodeId, at: Time) {
+        if let Some(Question::BecomesReady(subject, span)) = self.subject
+            && subject == node
+        {
+            self.end.get_or_insert(Break::Answers(at <= Time::ZERO + span));
         }
     }
 
@@ -173,6 +183,7 @@ impl Question {
         match self {
             Question::OpensPort(node) => format!("opens-port {}", node.0),
             Question::Completes(node) => format!("completes {}", node.0),
+            Question::BecomesReady(node, span) => format!("ready {} {}", node.0, span.0),
             Question::Starts => "starts".into(),
             Question::NeverPasses(driver) => format!("never-passes {driver}"),
             Question::Outlasts(driver, span) => format!("outlasts {} {driver}", span.0),
@@ -192,7 +203,7 @@ impl Question {
         tests.allows_any_failure = true;
         tests.selection = match self {
             // The services may only seem to be ready.
-            Question::OpensPort(_) => Selection::Nothing,
+            Question::OpensPort(_) | Question::BecomesReady(..) => Selection::Nothing,
             Question::Completes(_) => Selection::WithoutDrivers,
             Question::Starts | Question::Baseline(_) | Question::GoesOn(_) | Question::Match(_) => {
                 Selection::Drawn
@@ -210,6 +221,7 @@ impl Question {
         // Each question needs its own length of run.
         let heal = match self {
             Question::OpensPort(_) | Question::Completes(_) => Time::ZERO + FOR_SERVICE,
+            Question::BecomesReady(_, span) => Time::ZERO + *span,
             Question::NeverPasses(_) => Time::ZERO + FOR_ALL,
             Question::Outlasts(_, span) => Time::ZERO + FOR_ALL + *span,
             Question::Starts => usual.plan.heal.max(Time::ZERO + FOR_ALL),
@@ -234,7 +246,10 @@ impl Question {
         job.brief = false;
 
         // Remove the clients if the question is about one service.
-        let is_about_one_service = matches!(self, Question::OpensPort(_) | Question::Completes(_));
+        let is_about_one_service = matches!(
+            self,
+            Question::OpensPort(_) | Question::Completes(_) | Question::BecomesReady(..)
+        );
         if is_about_one_service {
             job.clients = None;
         }

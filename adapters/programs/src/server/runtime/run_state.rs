@@ -17,10 +17,12 @@ pub mod statements;
 mod transcript;
 mod verdict;
 
+pub(super) use crate::workload::STARTED;
 pub use missing_evidence::is_first_look;
 pub use proofs::with_proofs;
-pub(super) use verdict::{Complaint, STARTED, Suspect};
+pub(super) use verdict::{Complaint, Suspect};
 
+use super::addresses::Addresses;
 use super::connection_faults::Connections;
 use super::deadlines::Deadlines;
 use super::kernel_choices::{Choices, Machines};
@@ -65,6 +67,7 @@ pub struct RunState {
     /// The real time that programs have taken since the last copy.
     pub(super) uncopied: Duration,
     pub(super) choices: Choices,
+    pub(super) addresses: Addresses,
     pub(super) crash_points: CrashPoints,
     pub(super) connections: Connections,
     pub(super) rehearsal: Rehearsal,
@@ -121,6 +124,8 @@ pub(super) struct Past {
     pub listened_in: Option<u32>,
     pub first_port: Option<Time>,
     pub was_ready: bool,
+    /// Whether a fault has interrupted its first start, which ends in good time without faults.
+    pub owes_first_start: bool,
     pub last_ready: Time,
     /// The name of the version that its next start runs.
     pub version: Option<String>,
@@ -266,6 +271,7 @@ impl RunState {
             nodes: settings.roles.nodes.iter().map(|_| Past::default()).collect(),
             start: SharedStart::new(job, options, &settings.roles),
             choices: Choices::new(job.seed, options, machines),
+            addresses: Addresses::new(&settings.networks.pools),
             crash_points: CrashPoints::new(job, Traffic::new(&settings.installed.secrets)),
             connections: Connections::new(&job.plan, job.seed),
             evidence: Evidence {
@@ -324,6 +330,9 @@ impl RunState {
             past.has_finished = action == Action::Complete;
         }
         past.state = state;
+        if !state.runs() {
+            self.addresses.stop(node);
+        }
         action
     }
 

@@ -15,12 +15,13 @@ use super::life_cycle::{Action, Event, State, Status};
 use super::process::{Ctx, Step, Stop};
 use super::rehearsal::Question;
 use super::run_state::{Past, RunState};
+use super::shared_start::Phase;
 use crate::json::{printable, quoted};
 use crate::launch::threads;
 use crate::server::spec::patterns::Statement;
 use crate::server::spec::policy::{PORT_TIME, Readiness};
 use crate::server::spec::roles::Role;
-use native::{End, HOME, Point, SHARED_MEMORY, Turn};
+use native::{Choice, End, HOME, Point, SHARED_MEMORY, Turn};
 use sim_core::{Highlight, NodeId, Span, Time, logs};
 use std::rc::Rc;
 use task::Task;
@@ -65,6 +66,12 @@ impl Supervisor {
         let role = ctx.shared.settings.roles.nodes[id.index()].clone();
         log_facts::see_start(&role, ctx);
         ctx.shared.apply(id, Event::MachineLost);
+        let past = &ctx.shared.nodes[id.index()];
+        if role.policy.lacks_restart && past.starts > 0 && !past.has_ended() {
+            let note = "had no `restart` policy, so Docker would have left it down after a crash or a kill. \
+                        splitbrain started it again";
+            ctx.run.notes.add(note, [id.to_string()]);
+        }
 
         // Look at what the last life has left on the disk. If its files are gone, the setup must run again.
         let past = &mut ctx.shared.nodes[id.index()];
@@ -227,8 +234,12 @@ impl Supervisor {
             ctx.world.files().store_all();
         }
 
+        if !past.was_ready {
+            ctx.shared.rehearsal.see_ready(self.id, ctx.world.true_now());
+        }
         let past = self.past_mut(ctx.shared);
         past.was_ready = true;
+        past.owes_first_start = false;
         past.last_ready = ctx.world.true_now();
     }
 
@@ -340,6 +351,8 @@ impl Supervisor {
         }
         ctx.shared.start.see_first_server();
         self.type_at_start();
+        self.take_address(ctx);
+        self.judge_first_start(ctx);
         ctx.shared.last_start = ctx.true_now();
         let past = self.past_mut(ctx.shared);
         (past.is_set_up, past.starts) = (true, past.starts + 1);
@@ -351,6 +364,28 @@ impl Supervisor {
         self.service
             .begin(computer.spawn(repaired.as_ref().unwrap_or(server), true, ctx)?, ctx.now());
         Ok(())
+    }
+
+    fn take_address(&self, ctx: &mut Ctx<'_>) {
+        let RunState { addresses, choices, start, .. } = &mut *ctx.shared;
+        let may_move = choices.has(Choice::MovingAddresses) && start.phase == Phase::Own;
+        if let Some([old, new]) = addresses.start(self.id, may_move) {
+            choices.taken.insert(Choice::MovingAddresses);
+            let text = format!("{} starts at the address {new}, instead of {old}", self.id);
+            highlight("moved addresses", text, ctx);
+        }
+    }
+
+    /// A container that never becomes ready may have a wrong setting. But if it starts well without faults, then a
+    /// fault during its first start has broken it.
+    fn judge_first_start(&self, ctx: &mut Ctx<'_>) {
+        let past = self.past(ctx.shared);
+        let is_server = self.role.policy.is_container && !self.role.policy.is_job();
+        if is_server && past.starts > 0 && !past.was_ready && ctx.shared.has_faults {
+            let half = Span(ctx.shared.settings.deadlines.settle.0 / 2);
+            let can_start = ctx.shared.rehearsal.ask(Question::BecomesReady(self.id, half));
+            self.past_mut(ctx.shared).owes_first_start = can_start;
+        }
     }
 
     fn start_command(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Result<Time, Stop> {

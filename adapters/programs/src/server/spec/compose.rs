@@ -98,7 +98,7 @@ pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
 }
 
 /// Whether another service waits until this one has completed.
-fn is_awaited(service: &Service, project: &Project) -> bool {
+pub fn is_awaited(service: &Service, project: &Project) -> bool {
     let mut needs = project.services.iter().flat_map(|dependent| &dependent.depends_on);
     needs.any(|(name, condition)| *name == service.name && *condition == Condition::Completed)
 }

@@ -9,7 +9,7 @@ use crate::json::printable;
 use crate::launch::program::hash;
 use containers::compose::{Condition, Project, Restart, Service, Source, Written};
 use containers::image::Config;
-use native::{Container, Content, Exec, HOME, Mount};
+use native::{Container, Content, Exec, HOME, Mount, Runtime};
 use sim_core::Span;
 use sim_core::sorted::VecMap;
 use std::path::Path;
@@ -364,6 +364,16 @@ impl Contained {
             .iter()
             .map(|(name, text)| (format!("{HOME}/{name}"), text.clone()))
             .collect();
+
+        // The tests are no service, so they keep the names and the addresses of the first start.
+        if self.is_like_docker {
+            container.files.push(("/.dockerenv".into(), String::new()));
+            container.runtime = Runtime::Docker;
+        }
+        if let Some(service) = self.service.as_ref().filter(|_| here.is_none()) {
+            container.runtime = Runtime::Compose;
+            container.domain.clone_from(&service.domain_name);
+        }
         container
     }
 
@@ -378,6 +388,11 @@ impl Contained {
 
     /// `env` has the defaults.
     pub fn exec(&self, start: &Start, mut env: Texts, is_service: bool) -> Exec {
+        let has_terminal =
+            is_service && self.service.as_ref().is_some_and(|service| service.has_terminal);
+        if has_terminal {
+            env.insert("TERM".into(), "xterm".into());
+        }
         env.extend(self.config.env.iter().cloned().chain(start.env.clone()));
         super::installed::set_paths_of_rules(&mut env);
         // The last folder has the module `splitbrain`.
@@ -393,6 +408,7 @@ impl Contained {
                 .map(|text| text.clone().unwrap_or_default());
         exec.has_init =
             self.service.as_ref().map_or(!self.is_like_docker, |service| service.has_init);
+        exec.has_terminal = has_terminal;
         exec.keeps_input_open =
             is_service && self.service.as_ref().is_some_and(|service| service.keeps_input_open);
         exec

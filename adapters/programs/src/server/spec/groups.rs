@@ -1,11 +1,11 @@
 //! Which nodes a service has, and what they are called.
 
 use super::compose;
+use super::networks::{self, Networks};
 use super::options::{FirstStart, Group, Options};
 use crate::workload::MOST_NODES;
 use crate::workload::facts::Algorithm;
 use common::Services;
-use containers::compose::Service;
 use sim_core::CompactSort;
 use sim_core::NodeId;
 
@@ -156,6 +156,7 @@ pub fn services(options: &Options) -> Services {
     services.versions = options.versions.keys().cloned().chain([ORIGINAL.into()]).collect();
     services.has_terminals = !options.terminals.is_empty();
     services.has_no_disk = options.disk == Some(false);
+    services.swaps = networks::swaps(options);
     let has_only_containers = !options.groups.is_empty()
         && options.groups.values().all(|group| options.is_contained(group));
     services.has_safe_start = options.first_start == Some(FirstStart::Safe)
@@ -211,7 +212,7 @@ fn add_actions(services: &mut Services, options: &Options) {
 }
 
 /// Lists the host names of the machines besides `n1`, `n2` and so on, each with a node that it resolves to.
-pub fn hosts(services: &Services, options: &Options, count: u32) -> Vec<(String, NodeId)> {
+pub fn hosts(services: &Services, networks: &Networks, count: u32) -> Vec<(String, NodeId)> {
     let mut hosts =
         Vec::from_iter(services.labels.iter().map(|(node, name)| (name.clone(), *node)));
 
@@ -223,10 +224,9 @@ pub fn hosts(services: &Services, options: &Options, count: u32) -> Vec<(String,
         }
     }
 
-    if let Ok(Some(project)) = compose::project(options) {
-        for (group, service) in compose::services(&project) {
-            let nodes = nodes_named(&group, options, count).unwrap_or_default();
-            add_docker_names(&mut hosts, &project.name, service, nodes);
+    for host in &networks.hosts {
+        if !hosts.contains(host) {
+            hosts.push(host.clone());
         }
     }
 
@@ -236,32 +236,4 @@ pub fn hosts(services: &Services, options: &Options, count: u32) -> Vec<(String,
         hosts.push((Services::TESTER.into(), tester));
     }
     hosts
-}
-
-/// Adds the names that Docker gives to the nodes of a service: its aliases, its name, and that of each container.
-fn add_docker_names(
-    hosts: &mut Vec<(String, NodeId)>,
-    project: &str,
-    service: &Service,
-    nodes: Vec<NodeId>,
-) {
-    for (number, node) in (1..).zip(nodes) {
-        let container = format!("{project}-{}-{number}", service.name);
-        for name in service.aliases.iter().chain([&service.name, &container]) {
-            let entry = (name.clone(), node);
-            if !hosts.contains(&entry) {
-                hosts.push(entry);
-            }
-        }
-    }
-}
-
-/// Whether the containers of `caller` find those of `other` under this name in Docker.
-pub fn resolves(caller: &Service, name: &str, other: &Service) -> bool {
-    let is_alias = |aliases: &[String]| aliases.iter().any(|alias| alias == name);
-    let is_everywhere =
-        other.name == name || !other.networks.iter().any(|(_, aliases)| is_alias(aliases));
-    other.networks.iter().any(|(network, aliases)| {
-        caller.networks.iter().any(|own| own.0 == *network) && (is_everywhere || is_alias(aliases))
-    })
 }

@@ -18,6 +18,8 @@ pub struct Policy {
     /// The most restarts after failures, and whether the pauses before them grow.
     pub attempts: Option<u32>,
     pub backs_off: bool,
+    /// Whether it is a server that Docker would never start again.
+    pub lacks_restart: bool,
     /// Whether it is a job without which the other services go on.
     pub is_optional: bool,
     /// Whether Docker's rules apply.
@@ -83,6 +85,7 @@ impl Policy {
             after_failure,
             attempts: None,
             backs_off: restart.is_some_and(|restart| restart != Restart::No),
+            lacks_restart: restart == Some(Restart::No) && on_exit == OnExit::Fail,
             is_optional: false,
             is_container: false,
             is_terminal: false,

@@ -6,15 +6,19 @@ use super::signs::Signs;
 use super::{Complaint, Suspect};
 use crate::server::runtime::coverage::Coverage;
 use crate::server::runtime::rules::Rules;
+use native::Choice;
 use sim_core::cause::Hit;
 use sim_core::fault::{FaultId, FaultKind};
 use sim_core::files::DiskRules;
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::sorted::VecMap;
+use sim_core::sorted::{VecMap, VecSet};
 use sim_core::trace::Trace;
 use sim_core::{FaultStep, Time};
 use sim_core::{Highlight, NodeId};
 use sockets::Packet;
+
+/// A report names the last changes of addresses. Its timeline has all of them.
+const SHOWN_MOVES: usize = 4;
 
 #[derive(Default)]
 pub struct Evidence {
@@ -30,6 +34,8 @@ pub struct Evidence {
     pub threads: VecMap<NodeId, Vec<String>>,
     /// The property of a test that got no answer, and what the threads of each service did at the end of that life.
     pub unanswered: Option<(&'static str, VecMap<NodeId, Vec<String>>)>,
+    /// The machines that have lost their power.
+    pub lost_power: VecSet<NodeId>,
     /// Whether a power cut has undone a change.
     pub has_lost_changes: bool,
     /// The faults of disks that no call has met so far, with their nodes.
@@ -69,6 +75,9 @@ impl RunState {
         if step.kind.is_crash() {
             self.evidence.connections.see_crash(step);
             for node in step.hit {
+                if step.kind != FaultKind::Kill {
+                    self.evidence.lost_power.insert(*node);
+                }
                 self.ports.free(*node);
                 self.evidence.names.see_stop(*node);
             }
@@ -94,25 +103,67 @@ impl RunState {
                      ext4.\n";
         }
 
-        let names =
-            Vec::from_iter(self.choices.taken.iter().map(|choice| format!("`{}`", choice.name())));
-        match self.choices.taken.iter().next() {
-            Some(only) if names.len() == 1 => {
-                text += &format!(
-                    "This run simulated a legal behaviour of Linux, {}: {}.",
-                    names[0],
-                    only.about()
-                );
+        text += &self.describe_power_loss();
+        text += &self.describe_docker_choices();
+
+        let of_linux = Vec::from_iter(self.choices.taken.iter().filter(|it| !it.is_of_docker()));
+        match &of_linux[..] {
+            [] => {}
+            [only] => {
+                let (name, about) = (only.name(), only.about());
+                text +=
+                    &format!("This run simulated a legal behaviour of Linux, `{name}`: {about}.");
             }
-            Some(_) => {
+            all => {
                 text += "This run simulated these legal behaviours of Linux:";
-                for (name, choice) in names.iter().zip(self.choices.taken.iter()) {
-                    text += &format!("\n- {name}: {}.", choice.about());
+                for choice in all {
+                    text += &format!("\n- `{}`: {}.", choice.name(), choice.about());
                 }
             }
-            None => {}
         }
         text.trim_end().to_owned()
+    }
+
+    /// The containers of a compose file usually run on one host, where none can lose its power alone.
+    fn describe_power_loss(&self) -> String {
+        let is_service = |node: &NodeId| self.addresses.leases.iter().any(|it| it.service == *node);
+        let mut links = self.ports.links.iter().filter(|ends| ends.iter().all(is_service));
+        let lost_power = |ends: &[NodeId; 2]| {
+            ends.iter().copied().find(|it| self.evidence.lost_power.contains(it))
+        };
+        let Some(node) = links.find_map(lost_power) else { return String::new() };
+        format!(
+            "When {node} lost its power, its peers were not told that their connections had ended. That needs \
+             separate hosts. On one host, the fault `kill` is the realistic one.\n"
+        )
+    }
+
+    /// Says which of Docker's rules for names and addresses have mattered, and how to switch them off.
+    fn describe_docker_choices(&self) -> String {
+        let mut text = String::new();
+        let mut names = Vec::new();
+        for choice in self.choices.taken.iter().filter(|choice| choice.is_of_docker()) {
+            names.push(format!("{:?}", choice.name()));
+            text += &format!("As in Docker, {}", choice.about());
+            if *choice == Choice::MovingAddresses {
+                let moves = &self.addresses.moves;
+                let last = &moves[moves.len().saturating_sub(SHOWN_MOVES)..];
+                for (place, (node, [old, new])) in last.iter().enumerate() {
+                    let start = if place == 0 { ":" } else { "," };
+                    text += &format!("{start} {node} moved from {old} to {new}");
+                }
+            }
+            text += ".\n";
+        }
+
+        if !names.is_empty() {
+            text += &format!(
+                "A Service of Kubernetes keeps its name and its address. To simulate that, write never = [{}] in \
+                 [server].\n",
+                names.join(", ")
+            );
+        }
+        text
     }
 
     /// Adds what the machines have observed to the outcome, and the details for a story to the trace.

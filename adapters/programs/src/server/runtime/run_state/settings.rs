@@ -6,6 +6,7 @@ use crate::server::runtime::kernel_choices::Machines;
 use crate::server::runtime::rehearsal;
 use crate::server::runtime::requests::End;
 use crate::server::spec::installed::{self, Installed};
+use crate::server::spec::networks::Networks;
 use crate::server::spec::options::FirstStart;
 use crate::server::spec::roles::{Roles, in_key};
 use crate::server::spec::{compose, groups, patterns};
@@ -43,6 +44,7 @@ pub struct Settings {
     pub date: u64,
     /// The further names of machines.
     pub hosts: Vec<(String, NodeId)>,
+    pub networks: Networks,
     /// The nodes of each service.
     pub groups: Vec<Vec<NodeId>>,
     pub group_names: Vec<String>,
@@ -106,6 +108,7 @@ impl Settings {
         let mut roles = Roles::new(options, nodes, clients)?;
         roles.complete(&installed.containers, options, written);
         let services = groups::services(options);
+        let networks = Networks::of(options);
         services.label_nodes(nodes);
         if !options.ids.is_empty() && options.ids.len() != nodes as usize {
             return Err(format!("`ids` needs one name for each of the {nodes} nodes"));
@@ -143,7 +146,8 @@ impl Settings {
             installed,
             roles,
             date: options.epoch()?,
-            hosts: groups::hosts(&services, options, nodes),
+            hosts: groups::hosts(&services, &networks, nodes),
+            networks,
             groups: services.groups.iter().map(|(_, nodes)| nodes.clone()).collect(),
             group_names: services.groups.iter().map(|(name, _)| name.clone()).collect(),
             is_attempt: !job.digest,

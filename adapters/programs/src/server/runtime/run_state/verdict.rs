@@ -7,7 +7,7 @@ use crate::server::runtime::{listing, requests};
 use crate::server::spec::patterns::Statement;
 use crate::server::spec::policy::{Readiness, Then};
 use crate::server::spec::roles::Roles;
-use crate::workload::{NODES_RECOVER, facts};
+use crate::workload::{NODES_RECOVER, STARTED, facts};
 use common::RunOutput;
 use sim_core::fault::FaultKind;
 use sim_core::judge::{Claim, Excuse, Source};
@@ -15,9 +15,6 @@ use sim_core::outcome::{Finding, NoEffect, Outcome, Verdict};
 use sim_core::reason::Reason;
 use sim_core::trace::Trace;
 use sim_core::{Highlight, NodeId, Span, Time};
-
-/// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
-pub const STARTED: &str = "started";
 
 /// The kind of the highlight about a long doubt.
 const IN_DOUBT: &str = "transactions in doubt";
@@ -216,10 +213,14 @@ impl RunState {
     /// Why the run did not follow its scenario. None if it did.
     fn complaint(&self, outcome: &Outcome) -> Option<Complaint> {
         // If the exit of a server has ended the run before the tests, the tests owe nothing.
-        let has_crashed =
-            outcome.finding("no-panic").is_some_and(|finding| finding.verdict == Verdict::Broken);
-        let owed =
-            self.evidence.owed.clone().filter(|_| !(has_crashed && self.settings.is_application));
+        let has_failed =
+            |name| outcome.finding(name).is_some_and(|finding| finding.verdict == Verdict::Broken);
+        let has_crashed = has_failed("no-panic") && self.settings.is_application;
+
+        // The same goes for all that waits for a service whose first start a fault has broken.
+        let is_stuck =
+            has_failed(NODES_RECOVER.name) && self.nodes.iter().any(|past| past.owes_first_start);
+        let owed = self.evidence.owed.clone().filter(|_| !has_crashed && !is_stuck);
         self.evidence.given_up.clone().or(owed).or_else(|| self.unreached_store(outcome))
     }
 

@@ -7,7 +7,7 @@ use crate::server::runtime::life_cycle::{Action, Disk, Event, Exit, RETRY, State
 use crate::server::runtime::process::{Ctx, Step, Stop};
 use crate::server::runtime::rehearsal::Question;
 use crate::server::runtime::run_state::Complaint;
-use crate::server::spec::policy::Kind;
+use crate::server::spec::policy::{Kind, Then};
 use native::{End, Turn};
 use sim_core::{Span, Time};
 
@@ -255,7 +255,13 @@ impl Supervisor {
         }
 
         if *end == End::Exited(0) && self.role.policy.is_container {
-            reason.remarks.push("If it is a job, write on-exit = \"done\" in its group".into());
+            let hint = if self.role.policy.after_failure == Then::Restart {
+                "With `restart: on-failure`, Docker does not start it again after the code 0. Write `restart: always`, \
+                 or, if it is a job, on-exit = \"done\" in its group"
+            } else {
+                "If it is a job, write on-exit = \"done\" in its group"
+            };
+            reason.remarks.push(hint.into());
         }
         Stop::Crashed(reason.into())
     }

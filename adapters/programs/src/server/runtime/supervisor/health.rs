@@ -296,6 +296,10 @@ impl Supervisor {
         let (details, task) = self.last_check(shared);
         let hung = task.may_hang().then_some(self.id);
         let suspect = Suspect { property: NODES_RECOVER.name, hung, details: Some(details) };
-        Some((format!("{} did not {what} again", self.id), suspect))
+        let when = match self.past(shared).owes_first_start {
+            true => "after a fault during its first start",
+            false => "again",
+        };
+        Some((format!("{} did not {what} {when}", self.id), suspect))
     }
 }

@@ -23,6 +23,7 @@ impl Supervisor {
             _ if policy.is_job() && past.starts > 1 => {
                 format!("the job of {id} started again, but did not end")
             }
+            _ if past.owes_first_start => return self.unhealthy(shared),
             _ if !past.was_ready => return None,
             _ if policy.has_health() || self.is_in_crash_loop() => return self.unhealthy(shared),
             State::Ready => return None,

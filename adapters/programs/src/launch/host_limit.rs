@@ -1,0 +1,31 @@
+//! Keeps a limit of the host from becoming a verdict on the program.
+
+use crate::workload::STARTED;
+use common::RunOutput;
+use sim_core::outcome::{Finding, Verdict};
+
+/// Calls `run`. If the host has killed or refused one of its processes, the run is undecided, whatever it has found.
+pub fn around(run: &dyn Fn() -> RunOutput) -> RunOutput {
+    native::host_limit::take();
+    let mut output = run();
+    let Some(why) = native::host_limit::take() else { return output };
+
+    let outcome = &mut output.outcome;
+    outcome.has_met_host_limit = true;
+    outcome.findings.retain(|finding| finding.property != STARTED);
+    for finding in &mut outcome.findings {
+        finding.verdict = Verdict::NotJudged;
+        finding.why = "the run met a limit of the host".into();
+        (finding.at, finding.step) = (None, None);
+    }
+    outcome.findings.push(Finding {
+        property: STARTED.into(),
+        verdict: Verdict::Unknown,
+        promised: true,
+        why,
+        at: None,
+        step: None,
+        beyond: Vec::new(),
+    });
+    output
+}
