@@ -21,6 +21,7 @@
 //! | [`collection`] | servers with one typical mistake each, under the default swarm |
 //! | [`applications`] | services, and the tests and rules of an application |
 //! | [`compose`] | root folders, images and compose files |
+//! | [`docker`] | the restarts, names, addresses and files of containers; musl; limits of the host |
 //! | [`life_cycle`] | readiness, restarts and rehearsals of services, and what their reports say |
 //! | [`operation`] | kills, stops, upgrades and other faults of daily operation |
 //! | [`maintenance`] | known failures, changes of members, and the first start |
@@ -52,6 +53,7 @@ mod commands;
 mod compose;
 mod debugging;
 mod disk;
+mod docker;
 mod facts;
 mod figures;
 mod hardness;
@@ -108,6 +110,8 @@ enum Needs {
     Collection,
     /// The same, with gdb.
     Gdb,
+    /// `Collection`, with the C library of Alpine.
+    Musl,
 }
 
 const GOPATH: &str = "/usr/share/gocode";
@@ -134,6 +138,7 @@ impl Needs {
                     && runs(&["/usr/bin/python3", "-c", "import ctypes, mmap, zlib"])
             }
             Needs::Gdb => Needs::Collection.is_met() && runs(&["gdb", "--version"]),
+            Needs::Musl => Needs::Collection.is_met() && runs(&["musl-gcc", "--version"]),
             Needs::Python => {
                 runs(&["python3", "-B", "adapters/programs/launchers/lockstep.py", "--check"])
             }
@@ -231,6 +236,7 @@ fn main() -> ExitCode {
         maintenance::all(),
         known_failures::all(),
         compose::all(),
+        docker::all(),
         life_cycle::all(),
         debugging::all(),
         stacks::all(),

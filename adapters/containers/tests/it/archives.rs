@@ -145,3 +145,21 @@ fn a_mutated_archive_fails_or_gives_the_same_files() {
         }
     }
 }
+
+/// The files in `saved/` come from `docker save`, for the image of the Dockerfile beside them.
+#[test]
+fn the_archives_of_docker_20_and_26_have_the_same_image() {
+    for name in ["docker-20", "docker-26-classic", "docker-26-containerd"] {
+        let folder = Folder::new();
+        let path = format!("{}/tests/saved/{name}.tar.gz", env!("CARGO_MANIFEST_DIR"));
+        folder.write("saved", fs::read(path).unwrap());
+        let image = folder.open("saved").unwrap().image("tiny:1", &|_, _, _| {}).unwrap().unwrap();
+
+        assert_eq!(listing(&image), "srv/ srv/one=two\n srv/two=two\n", "{name}");
+        assert_eq!(image.entry("/srv/one").unwrap().owner, [7, 8]);
+        let config = image.config;
+        assert_eq!([config.user.unwrap(), config.directory.unwrap()], ["7", "/srv"]);
+        assert_eq!(config.command, ["./none"]);
+        assert!(config.env.contains(&("MODE".into(), "test".into())));
+    }
+}

@@ -91,3 +91,12 @@ fn a_repeated_env_file_keeps_its_first_position() {
         assert_eq!(env(&service(&folder, "env_file: [one, two, no]")), expected);
     }
 }
+
+#[test]
+fn a_network_has_the_name_of_its_project_unless_it_has_its_own() {
+    let text = "name: shop\nservices: {a: {image: x}, b: {image: x, networks: [back, edge, own]}}\n\
+                networks: {back: , edge: {external: true}, own: {name: public}}";
+    let services = Folder::new().project(text).unwrap().services;
+    assert_eq!(services[0].network_names, ["shop_default"]);
+    assert_eq!(services[1].network_names, ["edge", "public", "shop_back"]);
+}

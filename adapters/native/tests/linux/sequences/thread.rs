@@ -55,6 +55,21 @@ sequences!(
         show!(SYS_set_robust_list, NULL, 1);
     }
 
+    fn priority_inheritance() {
+        static LOCK: AtomicU32 = AtomicU32::new(0);
+        let call = |command: c_int| raw!(SYS_futex, &LOCK, command, 0, NULL, NULL, 0);
+        let owner = || i64::from(LOCK.load(std::sync::atomic::Ordering::SeqCst) & FUTEX_TID_MASK);
+        see!(call(FUTEX_UNLOCK_PI), call(FUTEX_LOCK_PI), owner() == raw!(SYS_gettid));
+        see!(call(FUTEX_LOCK_PI), call(FUTEX_TRYLOCK_PI));
+        see!(thread(move || [call(FUTEX_TRYLOCK_PI), call(FUTEX_UNLOCK_PI)]).join().unwrap());
+
+        let waiter = thread(move || {
+            (call(FUTEX_LOCK_PI), owner() == raw!(SYS_gettid), call(FUTEX_UNLOCK_PI))
+        });
+        nap(10);
+        see!(call(FUTEX_UNLOCK_PI), waiter.join().unwrap(), owner());
+    }
+
     fn channel() {
         let (sender, receiver) = mpsc::sync_channel(0);
         takes(10, || see!(receiver.recv_timeout(Duration::from_millis(10))));
