@@ -196,6 +196,7 @@ fn main() -> ExitCode {
         Needs::Redis,
         Needs::Collection,
         Needs::Gdb,
+        Needs::Musl,
     ]
     .map(|needs| are_required || needs.is_met());
     let trial = |(name, needs, test): Test| {
