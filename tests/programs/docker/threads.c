@@ -31,6 +31,8 @@ static void run_three(void *(*work)(void *)) {
 }
 
 static void bank(void) {
+    /* An exit in the first second would count as a failed start. */
+    sleep(1);
     for (balance = 0; balance == 0; usleep(20000)) {
         balance = 1;
         run_three(withdraw);

@@ -3,7 +3,7 @@
 
 use crate::abi::*;
 use crate::kernel::clock::Deadline;
-use crate::kernel::thread::Wait;
+use crate::kernel::thread::{State, Thread, Wait};
 use crate::kernel::{Id, Kernel, Result, require};
 
 impl Kernel {
@@ -25,6 +25,17 @@ impl Kernel {
             return Ok(0);
         }
         self.wait(Wait::Change, deadline, Err(ETIMEDOUT), Error::Restart)
+    }
+
+    /// After the end of a thread. musl marks its locks as abandoned, but leaves the waking to the kernel.
+    pub(super) fn retry_locks_with_inheritance(&mut self) {
+        let waits_for_lock = |thread: &Thread| {
+            thread.state == State::Waits(Wait::Change)
+                && thread.registers.orig_rax == SYS_futex as u64
+        };
+        if self.threads.values().any(waits_for_lock) {
+            self.wake_waiters();
+        }
     }
 
     pub(super) fn unlock_with_inheritance(&mut self, address: Address) -> Result {

@@ -49,9 +49,9 @@ impl Kernel {
             // The first waiter may end together with this thread, so all wake up.
             if [0, id as u32].contains(&owner) {
                 self.wake(at, false, ALL_BITS, usize::MAX);
-                self.wake_waiters();
             }
         }
         self.current = current;
+        self.retry_locks_with_inheritance();
     }
 }
