@@ -126,12 +126,19 @@ fn each_start_has_a_new_hosts_file_and_a_new_dev() {
     let room = room();
     let script = r#"
         case "$(cat /etc/hosts)" in *site*) exit 1;; *web*) ;; *) exit 2;; esac
-        test ! -e /dev/log -a ! -e /dev/shm/file
+        test ! -e /dev/log -a ! -e /dev/shm/file -a "$(stat -c '%a %u' /dev/shm)" = "1777 0"
         echo 127.0.0.1 site >> /etc/hosts; ln -s /app/a /dev/log; : > /dev/shm/file; sync
         case "$(cat /etc/hosts /dev/log)" in *web*site*old) ;; *) exit 3;; esac"#;
     let faults = "faults = [{ at = '3s', kill = 'web', for = '1s' }, { at = '6s', crash = 'web', for = '1s' }, \
                   { at = '9s', stop = 'web', for = '1s' }]";
     run(&room, &["web: { APP, init: true }"], script, &[faults]).ended(0);
+    run(
+        &room,
+        &["web: { APP, init: true }"],
+        script,
+        &["nemesis.faults = ['kill', 'crash', 'stop']"],
+    );
+    rerun(&room, "--seeds 8").ended(0);
 }
 
 fn long_programs_find_what_docker_gives_them() {

@@ -219,14 +219,16 @@ impl Kernel {
         Err(failure)
     }
 
-    /// Removes all that the disk has in a directory.
+    /// Removes all that the disk has in a directory. Mirrors stay, because they hold the attributes of directories.
     fn empty(&mut self, directory: &str) {
         let entries =
             self.files.find(directory).and_then(|id| self.files.list(id)).into_iter().flatten();
         let own = entries.filter(|(_, id)| self.files.attributes(*id).is_in_memory);
         for path in Vec::from_iter(own.map(|(name, _)| format!("{directory}/{name}"))) {
             self.empty(&path);
-            let _ = self.files.remove(&path);
+            if self.on_disk(&path).is_some() {
+                let _ = self.files.remove(&path);
+            }
         }
     }
 
