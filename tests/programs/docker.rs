@@ -136,7 +136,7 @@ fn each_start_has_a_new_hosts_file_and_a_new_dev() {
         &room,
         &["web: { APP, init: true }"],
         script,
-        &["nemesis.faults = ['kill', 'crash', 'stop']"],
+        &["nemesis.kinds = ['kill', 'crash', 'stop']"],
     );
     rerun(&room, "--seeds 8").ended(0);
 }
