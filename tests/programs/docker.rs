@@ -131,7 +131,10 @@ fn each_start_has_a_new_hosts_file_and_a_new_dev() {
         case "$(cat /etc/hosts /dev/log)" in *web*site*old) ;; *) exit 3;; esac"#;
     let faults = "faults = [{ at = '3s', kill = 'web', for = '1s' }, { at = '6s', crash = 'web', for = '1s' }, \
                   { at = '9s', stop = 'web', for = '1s' }]";
-    run(&room, &["web: { APP, init: true }"], script, &[faults]).ended(0);
+    has(
+        &run(&room, &["web: { APP, init: true }"], script, &[faults]).ended(0).out,
+        &["web lost its changes to `/etc/hosts`"],
+    );
     run(
         &room,
         &["web: { APP, init: true }"],
@@ -164,7 +167,7 @@ fn long_a_broken_first_start_is_a_violation() {
     let wrong = "test -e begun || { : > begun; sleep 3; : > ready; }";
     has(
         &run(&room, &services, wrong, &kill).ended(1).out,
-        &["db did not pass its health check after a fault during its first start"],
+        &["a fault interrupted the first start of db, and it did not pass its health check"],
     );
     run(&room, &services, "sleep 3; : > ready", &kill).ended(0);
 

@@ -105,6 +105,13 @@ fn a_freeze_can_hit_one_process() {
     };
     assert_eq!(said(&room, service, &[&freeze("agent.sh")]), "database at 02, agent at 03");
 
+    // The report does not call the whole node paused.
+    let failing = format!("{service}\nsleep 2; test $1 = db && rule always false wrong");
+    write(&room, &failing, &[&freeze("agent.sh")]);
+    let report = room.run("--allow sh run s.toml --seed 0").ended(1).out;
+    has(&report, &["`agent.sh` on db gets SIGSTOP"]);
+    assert!(!report.contains("still paused"), "{report}");
+
     // A wrong name must not pass for a fault that the server has survived.
     write(&room, service, &[&freeze("agnet.sh")]);
     has(

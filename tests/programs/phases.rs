@@ -125,7 +125,10 @@ fn long_random_faults_wait_for_the_first_answer() {
 }
 
 fn seeds_that_are_left_out_are_named() {
-    has(&run(&room(), "", &[&first("exit 1")]).ended(3).out, &["`--seeds 1..2` runs them"]);
+    has(
+        &run(&room(), "", &[&first("exit 1")]).ended(3).out,
+        &["`--seeds 1..2` goes on with the next one"],
+    );
 }
 
 fn long_new_writes_servers_and_programs_that_run() {

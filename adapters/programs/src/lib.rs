@@ -47,6 +47,9 @@ pub use {
 /// The name of the protocol in scenario files.
 pub const NAME: &str = "program";
 
+/// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
+const STARTED: &str = "started";
+
 /// The protocol that runs a program.
 #[inline]
 pub fn catalogue() -> common::Catalogue {

@@ -54,9 +54,6 @@ use sim_core::fault::FaultKind;
 use sim_core::measure::{Better, OwnMeasure, Stake};
 use sim_core::{Service, SettingWarning, Settings, own_measure};
 
-/// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
-pub const STARTED: &str = "started";
-
 const AVAILABLE: &str = "available";
 const COMMITS: &str = "committed-offsets";
 const EACH_KIND: &str = "each-kind-served";

@@ -39,7 +39,10 @@ pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
         }
         None if is(kind, FaultKind::Kill) => gets(hit, "SIGKILL"),
         None if is(kind, FaultKind::Stop) => gets(hit, "SIGTERM"),
-        None if is(kind, FaultKind::Freeze) => gets(hit, "SIGSTOP"),
+        None if is(kind, FaultKind::Freeze) => match trace.details.frozen_programs.get(id) {
+            Some(program) => format!("`{program}` on {} gets SIGSTOP", nodes(hit)),
+            None => gets(hit, "SIGSTOP"),
+        },
         None if is_crash(kind) => crashes(kind, hit, trace.details.kills.contains(id)),
         // A fault without a number changes a single message of an exact order, so nothing starts.
         None if id == "0" => text.clone(),
@@ -63,8 +66,10 @@ fn statement(kind: &str, hit: &[NodeId], text: &str) -> String {
         FaultKind::LyingSync => format!("fsyncs on {who} start to report success without writing"),
         FaultKind::Restart => format!("{who} restart{s}"),
         FaultKind::Twins => format!("two copies of {who} run under one identity"),
-        FaultKind::Reset => format!("a connection of {who} is reset"),
-        FaultKind::HoldConnection => format!("a connection of {who} stalls"),
+        FaultKind::Reset => format!("a connection of {who} will be reset at its next message"),
+        FaultKind::HoldConnection => {
+            format!("a connection of {who} will stall at its next message")
+        }
         FaultKind::FalseReply => format!("{who} start{s} to send wrong responses to clients"),
         _ if kind.makes_liars() => match results::stored_text::byzantine_behaviour(text) {
             Some(does) => format!("{who} turn{s} Byzantine, and start{s} to {does}"),

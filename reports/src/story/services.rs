@@ -33,7 +33,7 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
         // Say if the node is down, and which of its connections are silent. Most nodes have a dead connection after a
         // crash, so list those only for a named node, or after a failed test, which can concern any node.
         let is_named = named.contains(&node);
-        let mut facts = Vec::from_iter(down(steps, node));
+        let mut facts = Vec::from_iter(down(trace, steps, node));
         if is_named || trace.details.tester.is_some() {
             facts.extend(silences(trace, node, at));
         }
@@ -70,13 +70,13 @@ fn steps_until(trace: &Trace, at: Time) -> &[TraceStep] {
 }
 
 pub(super) fn is_up(trace: &Trace, node: NodeId, at: Time) -> bool {
-    down(steps_until(trace, at), node).is_none()
+    down(trace, steps_until(trace, at), node).is_none()
 }
 
 /// Says what is wrong with a node at this time. What it waits for matters only if something `is_overdue`.
 pub(super) fn troubles(trace: &Trace, node: NodeId, at: Time, is_overdue: bool) -> Vec<String> {
     let steps = steps_until(trace, at);
-    let mut facts = Vec::from_iter(down(steps, node).filter(|_| is_overdue));
+    let mut facts = Vec::from_iter(down(trace, steps, node).filter(|_| is_overdue));
     if is_overdue && facts.is_empty() {
         facts.extend(silences(trace, node, at));
         let blocked = trace.details.programs.blocked.iter().filter(|(owner, _)| *owner == node);
@@ -122,7 +122,7 @@ fn write_blocks(mut blocks: Vec<Block>, layout: Layout) -> String {
     out
 }
 
-fn down(steps: &[TraceStep], node: NodeId) -> Option<String> {
+fn down(trace: &Trace, steps: &[TraceStep], node: NodeId) -> Option<String> {
     let mut healed = Vec::new();
     for step in steps.iter().rev() {
         match &step.cause {
@@ -132,6 +132,8 @@ fn down(steps: &[TraceStep], node: NodeId) -> Option<String> {
                 if hit.contains(&node) && !healed.contains(&id) =>
             {
                 let state = match *kind {
+                    // The other processes of the node still run.
+                    "freeze" if trace.details.frozen_programs.contains_key(id) => continue,
                     "pause" | "freeze" => "paused",
                     "stop" => "stopped",
                     _ if is_crash(kind) => "down",

@@ -25,6 +25,9 @@ pub struct Details {
     pub sides: BTreeMap<usize, Vec<Vec<NodeId>>>,
     /// The ids of the crashes in which disks keep all writes.
     pub kills: BTreeSet<String>,
+    /// By the id of a freeze that hits only some processes: the name of their program.
+    #[doc(hidden)]
+    pub frozen_programs: BTreeMap<String, String>,
     /// The properties that the scenario expects to fail.
     pub breaks: Vec<String>,
     /// The steps before this time follow an exact order of events.

@@ -48,7 +48,7 @@ pub(super) fn of(runner: &Runner<'_>) -> Vec<(&'static str, String)> {
     rows.push(("clock drift tolerated", drift));
 
     let delay = match entry.delay_bound(options) {
-        Some((bound, _)) => format!("up to {}", bound.short()),
+        Some((bound, _)) => bound.short(),
         None if tolerated.contains(&Delay) => "any".to_owned(),
         None => "not promised".to_owned(),
     };

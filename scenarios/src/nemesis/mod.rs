@@ -9,7 +9,8 @@
 //!
 //! | module | its job |
 //! |---|---|
-//! | `table` `profile` `draft` | all patterns of faults; those of one seed; what their generators work on |
+//! | `table` `conditions` | all patterns of faults; when each of them applies |
+//! | `profile` `draft` | the patterns of one seed; what their generators work on |
 //! | this file, `style` `arguments` `sides` `liars` | the nemeses, whose faults are independent of each other |
 //! | `patterns` `holds` `partitions` | the generators for all protocols |
 //! | `aimed` `bursts` | those for programs that exchange JSON |
@@ -20,6 +21,7 @@ mod actions;
 mod aimed;
 mod arguments;
 mod bursts;
+mod conditions;
 pub(crate) mod crash_points;
 mod draft;
 mod facts;

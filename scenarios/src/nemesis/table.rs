@@ -2,10 +2,14 @@
 //!
 //! The lists in `docs/catalogue/swarm.md` come from this table.
 
-use super::crash_points::{self, CrashPoints};
+use super::conditions::{
+    can_lose_most_nodes, can_lose_node, can_try, exchanges_json, has_algorithm, has_crashes,
+    has_drift_bound, has_events, has_points, is_free, is_own_with_leader, needs_points, swarm_with,
+};
+use super::crash_points::CrashPoints;
 use super::draft::{Draft, Setup};
 use super::servers::TROUBLES;
-use super::{NAMED, UNBOUNDED, aimed, bursts, facts, moments, outages, requests};
+use super::{NAMED, aimed, bursts, facts, outages, requests};
 use Seeds::{AllButOneIn, OfAllTen, OfTen, OneIn};
 use common::{Services, Textbook};
 use sim_core::Rng;
@@ -526,74 +530,6 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         generate: |draft, rng| draft.blackout(rng),
     },
 ];
-
-fn swarm_with(setup: &Setup<'_>, nodes: u32, kinds: &[FaultKind]) -> bool {
-    setup.nemesis.swarm && setup.cluster.nodes >= nodes && setup.allows(kinds)
-}
-
-/// Whether real servers have a swarm, and the scenario leaves the form of its faults open.
-fn is_free(setup: &Setup<'_>) -> bool {
-    let is_prescribed = setup.partitions.is_some() || setup.crash_points == Some(CrashPoints::All);
-    setup.has_servers() && setup.nemesis.swarm && !is_prescribed && !setup.targets().is_empty()
-}
-
-/// Whether faults may wait for crash points beside others.
-fn has_points(setup: &Setup<'_>) -> bool {
-    setup
-        .crash_points
-        .map_or(setup.nemesis.swarm && setup.has_servers(), |how| how == CrashPoints::Some)
-}
-
-/// Whether the scenario wants crash points in each seed that has crashes.
-fn needs_points(setup: &Setup<'_>) -> bool {
-    matches!(setup.crash_points, Some(CrashPoints::Some | CrashPoints::All)) && has_crashes(setup)
-}
-
-fn has_crashes(setup: &Setup<'_>) -> bool {
-    !setup.allowed_of(&crash_points::KINDS).is_empty()
-}
-
-fn can_try(setup: &Setup<'_>, actions: &[requests::Action]) -> bool {
-    let has_requests = setup.cluster.nodes > 1 || !setup.callers().is_empty();
-    is_free(setup) && has_points(setup) && has_requests && !setup.actions(actions).is_empty()
-}
-
-fn has_algorithm(setup: &Setup<'_>, kinds: &[FaultKind]) -> bool {
-    let is_named = setup.cluster.services().algorithm.is_some();
-    is_named && is_free(setup) && setup.has_default_times() && swarm_with(setup, 2, kinds)
-}
-
-/// Whether one node is enough, and faults can find the leader.
-fn can_lose_most_nodes(Setup { cluster, .. }: &Setup<'_>) -> bool {
-    let needs_one = Textbook::of(cluster.options).is_some_and(|model| model.tolerating(2) == 3);
-    needs_one && cluster.nodes >= 3 && !cluster.roles().is_empty()
-}
-
-fn can_lose_node(setup: &Setup<'_>) -> bool {
-    let services = setup.cluster.services();
-    let replicates = !services.facts.is_empty() || !setup.cluster.roles().is_empty();
-    let is_allowed = setup.scenario.is_none_or(|scenario| scenario.keys.forever != Some(false));
-    let has_equal_nodes = services.labels.is_empty() && replicates || services.algorithm.is_some();
-    is_allowed && has_equal_nodes && !services.needs_all_nodes && setup.has_default_times()
-}
-
-/// A built-in protocol names its kinds of message, so its nemeses already aim at the steps of an election.
-fn is_own_with_leader(Setup { cluster, .. }: &Setup<'_>) -> bool {
-    let has_leader = cluster.roles().iter().any(|(_, role)| *role == Target::The(Role::Leader));
-    has_leader && !cluster.words.is_shipped() && !cluster.words.is_foreign()
-}
-
-fn has_events(setup: &Setup<'_>) -> bool {
-    !moments(setup.nemesis, setup.cluster.words).is_empty()
-}
-
-fn has_drift_bound(Setup { cluster, .. }: &Setup<'_>) -> bool {
-    (cluster.drift_ppm + 1..UNBOUNDED).contains(&cluster.words.drift_bound(cluster.options))
-}
-
-fn exchanges_json(setup: &Setup<'_>) -> bool {
-    setup.cluster.words.adapter().has_unknown_messages
-}
 
 #[cfg(test)]
 mod tests {

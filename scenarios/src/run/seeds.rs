@@ -78,7 +78,7 @@ impl Runner<'_> {
                 let Range { start: from, end: to } = others;
                 let note = format!(
                     "the first seed did not work, so the others were skipped; `--seeds \
-                     {from}..{to}` runs them"
+                     {from}..{to}` goes on with the next one"
                 );
                 summary.notes.add(&note, None);
             }

@@ -135,7 +135,9 @@ impl FileSystem {
                     None | Some("shm") => "dev/shm",
                     Some(path) => path,
                 };
-                if let (None, Some(name)) = (&in_memory, directory.visible.keys().next()) {
+                // The directory `/dev/shm` itself is always there.
+                let lost = directory.visible.keys().find(|name| path != "dev" || &***name != "shm");
+                if let (None, Some(name)) = (&in_memory, lost) {
                     in_memory =
                         Some(format!("`{name}` and all else in `/{path}`, which is only memory"));
                 }

@@ -14,6 +14,7 @@ use std::rc::Rc;
 const RESERVED_IDS: Id = 6;
 
 const HOSTS: &str = "/etc/hosts";
+const NEW_HOSTS: &str = "lost its changes to `/etc/hosts` at a restart, as it would in Docker";
 
 /// The bytes that are read of `/etc/passwd` and `/etc/group`.
 const LONGEST_TABLE: usize = 1 << 20;
@@ -164,6 +165,7 @@ impl Kernel {
             self.empty("/dev");
             if self.files.shadows(HOSTS) && root.mount_of(HOSTS).target != HOSTS {
                 self.restore_hosts();
+                self.turn.notes.push(NEW_HOSTS.into());
             }
         }
     }

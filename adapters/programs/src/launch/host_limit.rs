@@ -1,6 +1,6 @@
 //! Keeps a limit of the host from becoming a verdict on the program.
 
-use crate::workload::STARTED;
+use crate::STARTED;
 use common::RunOutput;
 use sim_core::outcome::{Finding, Verdict};
 

@@ -97,7 +97,7 @@ fn add_open_failover(outcome: &mut Outcome) {
     }
 }
 
-/// Adds what the steps of a trace do not show: the sites, the end of an exact order, and crashes that keep the disk.
+/// Adds what the steps of a trace do not show: the sites, the end of an exact order, and details of faults.
 fn add_details(trace: &mut Trace, job: &Job<'_>, order: Option<&Order>) {
     add_sites(trace, &job.settings);
     trace.details.ordered_until =
@@ -105,6 +105,9 @@ fn add_details(trace: &mut Trace, job: &Job<'_>, order: Option<&Order>) {
     for planned in &job.plan.strikes {
         if let Fault::Crash { disk: DiskLoss::Kept, .. } = planned.fault {
             trace.details.kills.insert(planned.id.to_string());
+        }
+        if let Fault::Freeze { process: Some(name), .. } = &planned.fault {
+            trace.details.frozen_programs.insert(planned.id.to_string(), name.clone());
         }
     }
 }

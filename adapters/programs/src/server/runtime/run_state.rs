@@ -17,7 +17,6 @@ pub mod statements;
 mod transcript;
 mod verdict;
 
-pub(super) use crate::workload::STARTED;
 pub use missing_evidence::is_first_look;
 pub use proofs::with_proofs;
 pub(super) use verdict::{Complaint, Suspect};

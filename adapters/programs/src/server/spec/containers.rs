@@ -203,7 +203,11 @@ impl Containers {
 
     /// Takes the notes of a compose file, and its hash.
     fn describe_project(&mut self, project: &Project) {
-        let ignored = project.ignored.join(", ");
+        let ignored = Vec::from_iter(project.ignored.iter().map(|key| match key.as_str() {
+            "networks" => "networks (apart from names and aliases)",
+            key => key,
+        }));
+        let ignored = ignored.join(", ");
         if !ignored.is_empty() {
             self.notes.push(format!("these keys of the compose file have no effect: {ignored}"));
         }

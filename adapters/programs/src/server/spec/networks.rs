@@ -97,18 +97,29 @@ pub fn swaps(options: &Options) -> Vec<[NodeId; 2]> {
     };
     all.compact_sort_by_key(|replica| (depth(replica.service), replica.node));
 
-    let mut pairs = Vec::new();
+    let (mut pairs, mut unseen) = (Vec::new(), Vec::new());
     for (place, own) in all.iter().enumerate() {
         let is_near =
             |other: &&Replica<'_>| other.service.network_names == own.service.network_names;
-        let depends = |other: &&Replica<'_>| {
-            other.service.depends_on.iter().any(|(name, _)| *name == own.service.name)
-        };
         let mut later = all[place + 1..].iter().filter(is_near);
-        let next = later.clone().find(|other| !depends(other)).or(later.next());
-        pairs.extend(next.map(|other| [other.node, own.node]));
+        let next = later.clone().find(|other| !depends(other, own)).or(later.next());
+        let Some(other) = next else { continue };
+
+        // If a service swaps with its only caller, that caller restarts too, and looks up the new address.
+        let is_third_caller = |third: &Replica<'_>| {
+            third.node != other.node && (depends(third, own) || depends(third, other))
+        };
+        if depends(other, own) && !all.iter().any(is_third_caller) {
+            unseen.push([other.node, own.node]);
+        } else {
+            pairs.push([other.node, own.node]);
+        }
     }
-    pairs
+    if pairs.is_empty() { unseen } else { pairs }
+}
+
+fn depends(caller: &Replica<'_>, other: &Replica<'_>) -> bool {
+    caller.service.depends_on.iter().any(|(name, _)| *name == other.service.name)
 }
 
 /// For each service: the length of the longest chain of services for which it waits. The project has no cycle.

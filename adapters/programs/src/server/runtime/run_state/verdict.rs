@@ -1,13 +1,14 @@
 //! Completes the result of a run with what only the machines know.
 
 use super::RunState;
+use crate::STARTED;
 use crate::launch::threads::Threads;
 use crate::server::runtime::operator::Membership;
 use crate::server::runtime::{listing, requests};
 use crate::server::spec::patterns::Statement;
 use crate::server::spec::policy::{Readiness, Then};
 use crate::server::spec::roles::Roles;
-use crate::workload::{NODES_RECOVER, STARTED, facts};
+use crate::workload::{NODES_RECOVER, facts};
 use common::RunOutput;
 use sim_core::fault::FaultKind;
 use sim_core::judge::{Claim, Excuse, Source};

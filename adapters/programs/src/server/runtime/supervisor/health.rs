@@ -296,10 +296,12 @@ impl Supervisor {
         let (details, task) = self.last_check(shared);
         let hung = task.may_hang().then_some(self.id);
         let suspect = Suspect { property: NODES_RECOVER.name, hung, details: Some(details) };
-        let when = match self.past(shared).owes_first_start {
-            true => "after a fault during its first start",
-            false => "again",
+        let text = match self.past(shared).owes_first_start {
+            true => {
+                format!("a fault interrupted the first start of {}, and it did not {what}", self.id)
+            }
+            false => format!("{} did not {what} again", self.id),
         };
-        Some((format!("{} did not {what} {when}", self.id), suspect))
+        Some((text, suspect))
     }
 }

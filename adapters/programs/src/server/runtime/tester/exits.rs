@@ -2,12 +2,12 @@
 
 use super::transitions::{self, Ending, Tolerance};
 use super::{CALM, Running, Tester};
+use crate::STARTED;
 use crate::server::runtime::computer::{Computer, describe, highlight};
 use crate::server::runtime::life_cycle::Status;
 use crate::server::runtime::log::{Log, is_killed};
 use crate::server::runtime::process::{Ctx, Step};
 use crate::server::runtime::rehearsal::{ATTEMPTS, Question};
-use crate::server::runtime::run_state::STARTED;
 use crate::server::spec::steps::Stage;
 use native::End;
 use sim_core::reason::Reason;
