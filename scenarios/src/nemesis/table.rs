@@ -11,10 +11,9 @@ use super::draft::{Draft, Setup};
 use super::servers::TROUBLES;
 use super::{NAMED, aimed, bursts, facts, outages, requests};
 use Seeds::{AllButOneIn, OfAllTen, OfTen, OneIn};
-use common::{Services, Textbook};
+use common::Services;
 use sim_core::Rng;
-use sim_core::fault::FaultKind::{self, *};
-use sim_core::fault::{Role, Target};
+use sim_core::fault::FaultKind::*;
 
 pub(super) struct Pattern<Share> {
     pub name: &'static str,
