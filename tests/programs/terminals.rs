@@ -96,7 +96,8 @@ fn a_participant_that_forgets_its_vote_does_not_hold() {
     claim(&run(&room, 1, &limited, &stores), "holds", "all-end", "met");
     claim(&run(&room, 1, crash, &forgets), "broken", "all-end", "failed");
     assert_eq!(run(&room, 1, &limited, &forgets)["verdict"], "broken");
-    claim(&run(&room, 8, SWARM, &forgets), "broken", "all-end", "failed");
+    // Four of these seeds have outages, and the other eight have the other patterns.
+    claim(&run(&room, 12, SWARM, &forgets), "broken", "all-end", "failed");
     // On a fast network, only a crash right at the vote comes before the commit.
     let mut delays = Vec::new();
     for seed in 0..16 {

@@ -4,7 +4,9 @@ use super::crash_points::CrashPoints;
 use super::draft::{Draft, Setup, fault_of};
 use super::late::{self, Place};
 use super::outages;
-use super::table::{ADDITIONS, ANY, Added, Dealt, LATE_WORK, MAIN, OUTAGES, Pattern, Seeds};
+use super::table::{
+    ADDITIONS, ANY, Added, Dealt, FIRST_START, LATE_WORK, MAIN, OUTAGES, Pattern, Seeds,
+};
 use sim_core::Span;
 use sim_core::drive::replay::text_hash;
 use sim_core::fault::FaultKind::{
@@ -71,6 +73,10 @@ impl<'a> Profile<'a> {
         let rng = &mut Rng::named(key(seed, Stream::Nemesis), text_hash(main.name));
         (main.generate)(&mut draft, rng);
         for (pattern, mut rng) in additions {
+            // A restart just before the full minute would reset the timers of the jobs that this seed waits for.
+            if main.name == LATE_WORK.name && pattern.name == FIRST_START {
+                continue;
+            }
             (pattern.generate)(&mut draft, &mut rng);
         }
         draft.trim();

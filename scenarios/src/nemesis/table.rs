@@ -50,6 +50,7 @@ pub(super) enum Seeds {
 const MIXED: &[&str] = &["mixed", "mixed-crash-points"];
 const WITH_RESTARTS: &[&str] = &["mixed", "mixed-crash-points", "senders-end", "peers-fail"];
 pub(super) const ANY: &[&str] = &[];
+pub(super) const FIRST_START: &str = "first-start";
 
 /// If the pattern of a seed does not apply, the seed gets the first one that does.
 pub(super) static MAIN: &[Pattern<Dealt>] = &[
@@ -491,7 +492,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         generate: |draft, rng| draft.returning_leader(rng),
     },
     Pattern {
-        name: "first-start",
+        name: FIRST_START,
         share: Added { seeds: OfAllTen(Services::FIRST_START_SEEDS), to: ANY, stream: 53 },
         about: "An early power loss destroys the files that servers did not fsync at their first \
                 start. In other seeds, these files are safe.",
