@@ -15,7 +15,8 @@ const FIRST_QUEUED: c_int = 32;
 const MOST_PENDING: usize = 1_024;
 
 const IGNORED_STOP: &str = "ignored the signal to stop, because its process 1 had no handler for it, so Docker would \
-                            kill it after the grace period. Add a handler, or `exec` in a shell, or `init: true`";
+                            kill it after the grace period. Add a handler, start the program with `exec` if a shell \
+                            runs it, or write `init: true`";
 /// The place of the signal mask in a `ucontext_t`.
 pub const MASK_IN_CONTEXT: u64 = std::mem::offset_of!(ucontext_t, uc_sigmask) as u64;
 

@@ -2,6 +2,7 @@
 
 use super::after_kill::Lives;
 use crate::server::spec::options::Options;
+use crate::server::spec::placeholders;
 use native::Choice;
 use sim_core::sorted::VecSet;
 use sockets::Packet;
@@ -37,7 +38,7 @@ fn applies(choice: Choice, options: &Options) -> bool {
         Choice::VanishingNames => options.compose.is_some(),
         // A scenario that writes addresses into the settings of its services relies on them.
         Choice::MovingAddresses => {
-            options.compose.is_some() && !format!("{options:?}").contains("{ip}")
+            options.compose.is_some() && !placeholders::has_address(&format!("{options:?}"))
         }
         _ => true,
     }
@@ -115,6 +116,17 @@ mod tests {
     fn never(name: &str) -> Options {
         let compose = serde_json::from_str("\"compose.yaml\"").unwrap();
         Options { never: vec![name.into()], compose, ..Options::default() }
+    }
+
+    #[test]
+    fn only_the_placeholder_for_an_address_keeps_addresses_from_moving() {
+        for (text, moves) in
+            [("{ip}:80", false), ("{each:{ip}}", false), ("echo ${ip}", true), ("{{ip}}", true)]
+        {
+            let mut options = never("");
+            options.values.insert("peer".into(), text.into());
+            assert_eq!(applies(Choice::MovingAddresses, &options), moves, "{text}");
+        }
     }
 
     #[test]

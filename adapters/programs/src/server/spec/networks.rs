@@ -87,6 +87,7 @@ pub fn resolves(caller: &Service, name: &str, other: &Service) -> bool {
 
 /// Pairs each service with the next one that starts on its networks, the later one first. It prefers one that does not
 /// depend on it, because that one must stay up to keep the old address.
+/// Harmless pairs count only if there are no others.
 pub fn swaps(options: &Options) -> Vec<[NodeId; 2]> {
     let Ok(Some(project)) = compose::project(options) else { return Vec::new() };
     let mut all = replicas(&project, options);
@@ -97,7 +98,7 @@ pub fn swaps(options: &Options) -> Vec<[NodeId; 2]> {
     };
     all.compact_sort_by_key(|replica| (depth(replica.service), replica.node));
 
-    let (mut pairs, mut unseen) = (Vec::new(), Vec::new());
+    let (mut pairs, mut harmless) = (Vec::new(), Vec::new());
     for (place, own) in all.iter().enumerate() {
         let is_near =
             |other: &&Replica<'_>| other.service.network_names == own.service.network_names;
@@ -110,12 +111,12 @@ pub fn swaps(options: &Options) -> Vec<[NodeId; 2]> {
             third.node != other.node && (depends(third, own) || depends(third, other))
         };
         if depends(other, own) && !all.iter().any(is_third_caller) {
-            unseen.push([other.node, own.node]);
+            harmless.push([other.node, own.node]);
         } else {
             pairs.push([other.node, own.node]);
         }
     }
-    if pairs.is_empty() { unseen } else { pairs }
+    if pairs.is_empty() { harmless } else { pairs }
 }
 
 fn depends(caller: &Replica<'_>, other: &Replica<'_>) -> bool {

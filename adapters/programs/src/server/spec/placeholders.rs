@@ -39,6 +39,11 @@ fn list(text: &str) -> Option<(&str, &str)> {
         .filter(|(_, rest)| rest.starts_with([':', ' ']))
 }
 
+/// Whether a text has the placeholder `{ip}`. A shell's `${ip}` and the escaped `{{ip}}` do not count.
+pub fn has_address(text: &str) -> bool {
+    text.match_indices("{ip}").any(|(at, _)| !text[..at].ends_with(['$', '{']))
+}
+
 /// Splits a text at the brace that closes an open one.
 fn until_closed(text: &str) -> Option<(&str, &str)> {
     let mut depth = 1;
