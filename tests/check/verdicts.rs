@@ -49,7 +49,8 @@ faults = [{ at = "0s", for = "3s", delay = { links = "all", by = "5ms..40ms" } }
 "#;
 
 #[test]
-fn an_exported_run_comes_back_with_the_same_operations() {
+#[ignore = "`.ci/run` runs it"]
+fn long_an_exported_run_comes_back_with_the_same_operations() {
     let room = Room::new();
     room.write("stale.toml", STALE_READS);
     let mut broken = 0;

@@ -74,7 +74,8 @@ fn what_would_never_end_is_not_begun() {
 }
 
 #[test]
-fn files_of_any_size_and_kind_are_refused_in_few_words() {
+#[ignore = "`.ci/run` runs it"]
+fn long_files_of_any_size_and_kind_are_refused_in_few_words() {
     let keys: String = (0..200_000).map(|number| format!("k{number} = 1\n")).collect();
     let fits = keys[..(1 << 20) - 1].rfind('\n').map_or("", |end| &keys[..end]);
     assert!(fits.lines().count() > 80_000);

@@ -78,6 +78,7 @@ fn a_list_can_be_of_one_protocol_only() {
 }
 
 #[test]
+#[ignore = "`.ci/run` runs it"]
 fn sized_everything_that_is_listed_can_be_explained() {
     let room = Room::new();
     let explained = |what: &str| {
@@ -125,6 +126,7 @@ fn sized_everything_that_is_listed_can_be_explained() {
 }
 
 #[test]
+#[ignore = "`.ci/run` runs it"]
 fn sized_explain_finds_each_key() {
     fn gather<'a>(schema: &'a Value, keys: &mut BTreeMap<&'a str, Vec<&'a str>>) {
         for (name, key) in schema["properties"].as_object().into_iter().flatten() {
@@ -161,7 +163,8 @@ fn sized_explain_finds_each_key() {
 }
 
 #[test]
-fn sized_what_new_writes_runs_and_is_never_written_over() {
+#[ignore = "`.ci/run` runs it"]
+fn long_what_new_writes_runs_and_is_never_written_over() {
     let seeds = support::sized(1, 2);
     let room = Room::new();
     for row in list(&room, "protocols") {
@@ -334,7 +337,8 @@ fn the_page_of_a_run_is_the_same_whoever_writes_it() {
 }
 
 #[test]
-fn the_page_of_many_runs_is_about_the_first_that_broke() {
+#[ignore = "`.ci/run` runs it"]
+fn long_the_page_of_many_runs_is_about_the_first_that_broke() {
     let room = Room::new();
     let run = "run raft/soak --seeds 10 --bug vote-not-persisted --report r.html";
     let said = room.run(run).ended(1);
@@ -405,6 +409,7 @@ fn long_protocols_of_one_scenario_are_compared_and_what_is_expected_between_them
     room.write("wrong.toml", wrong);
     let said = room.run("compare wrong.toml").ended(1);
     assert!(said.out.contains("multi-paxos > 9 x raft"), "{}", said.out);
+    assert!(said.out.contains("an expectation in [expect.between] was not met"), "{}", said.out);
 }
 
 #[test]

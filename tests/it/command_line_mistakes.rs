@@ -79,7 +79,8 @@ fn misspelt_names_get_suggestions() {
 }
 
 #[test]
-fn a_failure_has_its_own_seed() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_failure_has_its_own_seed() {
     let room = Room::new();
     room.run(&format!("run raft/minority-leader --seed 0 --bug {BUG}")).ended(1);
     room.run("replay last --seed 0").ended(1);

@@ -223,7 +223,8 @@ fn all_formats_have_the_same_cells_and_few_seeds_hide_no_row() {
 }
 
 #[test]
-fn writes_with_a_quorum_are_not_said_to_lack_one() {
+#[ignore = "`.ci/run` runs it"]
+fn long_writes_with_a_quorum_are_not_said_to_lack_one() {
     let all = compare("dynamo/read-write-quorums --seeds 4");
     let cells = row(&all, "write-outage.p50");
     assert_eq!([&cells[1].notes[0], &cells[2].notes[0]], ["no quorum", "clients wait for reads"]);

@@ -43,7 +43,8 @@ fn medians(file: &str, measure: &str) -> Vec<u64> {
 }
 
 #[test]
-fn an_undone_saga_is_no_success() {
+#[ignore = "`.ci/run` runs it"]
+fn long_an_undone_saga_is_no_success() {
     for file in ["saga-undone.toml", "saga-retry.toml"] {
         let [committed, rates] = ["committed", "throughput"].map(|measure| medians(file, measure));
         assert!(committed[0] != committed[1] && committed.is_sorted() == rates.is_sorted());
@@ -134,7 +135,8 @@ fn long_measures_can_be_chosen() {
 }
 
 #[test]
-fn stories_have_the_facts_and_the_words_of_their_protocol() {
+#[ignore = "`.ci/run` runs it"]
+fn long_stories_have_the_facts_and_the_words_of_their_protocol() {
     says("run votes.toml --seed 8", 0, &["with votes from n3 and n5"]);
     let read = "replay raft/minority-leader --seed 0 --bug follower-read-own-commit";
     says(
@@ -153,7 +155,8 @@ fn stories_have_the_facts_and_the_words_of_their_protocol() {
 }
 
 #[test]
-fn what_has_no_effect_is_named_by_each_command() {
+#[ignore = "`.ci/run` runs it"]
+fn long_what_has_no_effect_is_named_by_each_command() {
     for (command, seeds) in [("run", "--seeds 1"), ("fuzz", "--seeds 1"), ("replay", "--seed 0")] {
         says(&format!("{command} idle-cut.toml {seeds}"), 0, &["it affected no message"]);
         let with_bug = |bug| format!("{command} votes.toml {seeds} --bug {bug}");

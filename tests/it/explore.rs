@@ -44,7 +44,8 @@ fn reached(keys: &str, without: Vec<Reduction>) -> (BTreeSet<Vec<u64>>, usize, u
 }
 
 #[test]
-fn each_reduction_reaches_all_that_the_plain_search_reaches() {
+#[ignore = "`.ci/run` runs it"]
+fn long_each_reduction_reaches_all_that_the_plain_search_reaches() {
     let all = [Reduction::IdleEvents, Reduction::UnusedParts, Reduction::EqualCrashes];
     let mut saves = [false; 4];
     for (protocol, nodes, transport, bounds) in [
@@ -232,7 +233,8 @@ impl Protocol for Gambler {
 }
 
 #[test]
-fn each_face_of_a_die_and_each_possible_order_of_random_timers_is_tried() {
+#[ignore = "`.ci/run` runs it"]
+fn long_each_face_of_a_die_and_each_possible_order_of_random_timers_is_tried() {
     let fails =
         |face, fixed| explore::<Gambler>().nodes(1).config(Bet { face, fixed }).find().is_some();
     assert!((0..30).all(|face| fails(face, 290)));

@@ -271,7 +271,8 @@ fn failures_that_cannot_be_kept_are_told_all_the_same() {
 }
 
 #[test]
-fn the_first_violation_of_a_run_is_the_one_that_is_explained() {
+#[ignore = "`.ci/run` runs it"]
+fn long_the_first_violation_of_a_run_is_the_one_that_is_explained() {
     let room = Room::new();
     let said = room.run("run raft/soak --seeds 9 --bug vote-ignores-log").ended(1).out;
     let first = said.find(" failed in seed 1").map(|end| &said[..end]);

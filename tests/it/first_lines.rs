@@ -79,7 +79,8 @@ fn the_matrix_has_its_cells_below_the_names_of_their_protocols() {
 }
 
 #[test]
-fn protocols_are_compared_in_the_forms_that_fit() {
+#[ignore = "`.ci/run` runs it"]
+fn long_protocols_are_compared_in_the_forms_that_fit() {
     for (typed, forms, note) in [
         ("raft paxos", ["raft", "multi-paxos"], "paxos runs as its variant multi-paxos"),
         ("bully raft", ["bully", "raft-election"], "raft runs as its variant raft-election"),
@@ -161,7 +162,8 @@ fn junit_names_the_cause_of_a_flood() {
 }
 
 #[test]
-fn runs_without_a_promise_say_so_and_why() {
+#[ignore = "`.ci/run` runs it"]
+fn long_runs_without_a_promise_say_so_and_why() {
     for (protocol, option) in [("bully", "answer"), ("ring", "answer"), ("generals", "round")] {
         let room = room(&format!(
             "protocol = '{protocol}'\nnodes = 3\nduration = '1s'\nseeds = 2\nnetwork.delay = '{}'",

@@ -432,7 +432,8 @@ fn a_junit_report_is_sound_and_tells_the_story() {
 }
 
 #[test]
-fn what_a_scenario_plants_a_bug_to_break_is_no_failure_in_a_report() {
+#[ignore = "`.ci/run` runs it"]
+fn long_what_a_scenario_plants_a_bug_to_break_is_no_failure_in_a_report() {
     let room = Room::new();
     let planted = SWARM.replace("[swarm]\n", "[swarm]\nraft.bugs = [[\"quorum-half\"]]\n");
     room.write("swarm.toml", format!("{planted}\n[expect]\nbreaks = [\"election-safety\"]\n"));

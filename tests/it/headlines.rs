@@ -49,7 +49,8 @@ fn long_a_search_and_its_replay_lead_with_the_well_known_property_and_name_one_s
 }
 
 #[test]
-fn a_run_that_is_not_shrunk_leads_like_its_replay_and_keeps_its_json() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_run_that_is_not_shrunk_leads_like_its_replay_and_keeps_its_json() {
     let room = Room::new();
     let command = "run two-phase-commit/swarm --bug timeout-abort-when-prepared --seeds 1";
     let json = room.run(&format!("{command} --format json")).ended(1).json();

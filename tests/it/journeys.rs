@@ -86,12 +86,14 @@ fn raft() {
 }
 
 #[test]
-fn paxos() {
+#[ignore = "`.ci/run` runs it"]
+fn long_paxos() {
     journey("paxos", "own-value-despite-promises", "fast-paxos");
 }
 
 #[test]
-fn pbft() {
+#[ignore = "`.ci/run` runs it"]
+fn long_pbft() {
     journey("pbft", "commit-quorum-f-plus-one", "raft");
 }
 

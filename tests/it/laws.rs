@@ -67,7 +67,8 @@ fn generated(stream: u64) -> Vec<(&'static str, [String; 3])> {
 }
 
 #[test]
-fn sized_a_copy_ties_and_a_further_contender_changes_no_other_cell() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_copy_ties_and_a_further_contender_changes_no_other_cell() {
     for (protocol, [a, b, c]) in generated(1) {
         let two = compared(protocol, "", &[("a", &a), ("b", &b)]);
         let four = compared(protocol, "", &[("a", &a), ("c", &c), ("copy", &a), ("b", &b)]);

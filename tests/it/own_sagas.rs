@@ -32,6 +32,7 @@ fn a_written_refusal_undoes_the_earlier_steps() {
 }
 
 #[test]
+#[ignore = "`.ci/run` runs it"]
 fn sized_each_weakness_is_found_and_reduced_to_one_saga() {
     let weaknesses = [
         "idempotent = false",
@@ -129,7 +130,8 @@ fn an_unknown_target_lists_the_services() {
 }
 
 #[test]
-fn a_step_that_only_reads_is_not_compensated() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_step_that_only_reads_is_not_compensated() {
     let reads = ", compensation = 'not-needed'";
     for style in STYLES {
         let room = trip(style, reads, "nemesis.swarm = true");

@@ -34,7 +34,8 @@ fn latencies(room: &Room) -> Vec<Value> {
 }
 
 #[test]
-fn a_write_takes_the_round_trips_to_the_leader_and_to_its_nearest_majority() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_write_takes_the_round_trips_to_the_leader_and_to_its_nearest_majority() {
     for nodes in [&[0, 1, 2][..], &[0, 0, 1], &[2, 2, 1, 0, 0]] {
         let (all, trips) = (latencies(&placed(nodes)), TRIPS[nodes[0]]);
         let mut followers = Vec::from_iter(nodes[1..].iter().map(|site| trips[*site]));
@@ -67,7 +68,8 @@ fn a_commit_needs_a_farther_site_only_while_the_near_one_is_down() {
 }
 
 #[test]
-fn a_matrix_is_read_as_spreadsheets_save_it() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_matrix_is_read_as_spreadsheets_save_it() {
     let room = placed(&[0, 1, 2]);
     let plain = latencies(&room);
     let wide = format!("\u{feff}{}", MATRIX.replace(',', "\t"))

@@ -59,6 +59,7 @@ fn each_algorithm_has_an_offer() {
 }
 
 #[test]
+#[ignore = "`.ci/run` runs it"]
 fn sized_each_offered_bug_is_found_and_reduced() {
     let bugs = OFFERS.iter().flat_map(|offer| offer.bugs.map(|(bug, _)| (offer, bug)));
 
@@ -78,6 +79,7 @@ fn sized_each_offered_bug_is_found_and_reduced() {
 }
 
 #[test]
+#[ignore = "`.ci/run` runs it"]
 fn sized_no_offered_scenario_or_rival_is_refused() {
     let all =
         OFFERS.iter().flat_map(|offer| scenarios_of(offer).into_iter().map(move |it| (offer, it)));

@@ -190,7 +190,8 @@ fn reports_of_users_are_short_and_show_their_problem_and_its_fix() {
 }
 
 #[test]
-fn new_writes_the_product_into_the_file() {
+#[ignore = "`.ci/run` runs it"]
+fn long_new_writes_the_product_into_the_file() {
     let room = Room::new();
     for protocol in
         ["etcd", "zookeeper", "zab", "etcd-recipes", "consul", "redis", "redlock", "swim", "dynamo"]

@@ -9,7 +9,8 @@ fn share(room: &Room, file: &str) -> Value {
 }
 
 #[test]
-fn sized_a_few_seeds_spread_evenly_and_merge_into_the_result_of_one_machine() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_few_seeds_spread_evenly_and_merge_into_the_result_of_one_machine() {
     for (words, code) in support::one_in(2, [("fuzz swarm.toml --seeds 7..+60", 0), (BUGGY, 1)]) {
         let (alone, room) = (with_swarm(), with_swarm());
         let whole = alone.run(&format!("{words} --junit report.xml")).ended(code);

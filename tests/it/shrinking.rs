@@ -59,7 +59,8 @@ fn long_the_same_failure_gives_the_same_bytes() {
 }
 
 #[test]
-fn a_failure_that_departs_is_not_shrunk() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_failure_that_departs_is_not_shrunk() {
     let (room, stem) = failed();
     let text = room.read(&format!("failures/{stem}.json"));
     let other = text.replacen("\"follower-read-own-commit\"", "", 1);

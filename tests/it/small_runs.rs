@@ -19,7 +19,8 @@ fn prepared_first(report: &str) -> BTreeSet<&str> {
 }
 
 #[test]
-fn a_primary_that_equivocates_gives_one_number_to_two_requests() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_primary_that_equivocates_gives_one_number_to_two_requests() {
     let rest = "network.delay = '5ms'\n\
         faults = [{ at = '0s', equivocate = { nodes = 'n1', kinds = ['pre-prepare'] } }]\noperations = [\n\
         { at = '100ms', client = 'c1', do = 'put x 1' }, { at = '100ms', client = 'c2', do = 'put x 2' }]";

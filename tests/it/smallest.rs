@@ -59,7 +59,8 @@ fn a_search_fails_on_the_file_that_it_has_reduced() {
 }
 
 #[test]
-fn the_text_the_page_and_the_last_failure_show_one_run() {
+#[ignore = "`.ci/run` runs it"]
+fn long_the_text_the_page_and_the_last_failure_show_one_run() {
     let room = Room::new();
     let text = room.run(&format!("{SEARCH} --report page.html")).ended(1).out;
     let replay = |what: &str| room.run(&format!("replay {what} --format json")).ended(1).json();

@@ -28,6 +28,7 @@ fn room_with(scenario: &str) -> Room {
 }
 
 #[test]
+#[ignore = "`.ci/run` runs it"]
 fn sized_a_story_has_all_that_its_reduction_has_kept_and_leads_each_output() {
     let searches = [
         "2pc --bug locks-not-rebuilt",

@@ -467,6 +467,7 @@ fn no_unfinished_work_is_left() {
     let mut found = Vec::new();
     for path in files() {
         let Ok(text) = fs::read_to_string(&path) else { continue };
+        let words = Vec::from_iter(words.iter().filter(|word| text.contains(word.as_str())));
         for (at, line) in text.lines().enumerate() {
             // The simulated machines of programs have a directory with this name.
             let is_simulated = |word: &str| {

@@ -42,7 +42,8 @@ fn long_other_words_for_the_same_runs_give_the_same_result() {
 }
 
 #[test]
-fn siblings_write_the_page_of_the_failure() {
+#[ignore = "`.ci/run` runs it"]
+fn long_siblings_write_the_page_of_the_failure() {
     let room = project();
     for command in ["fuzz s.toml fails.toml", "merge share.json", "shrink last --runs 5"] {
         room.write("p.html", "");

@@ -12,7 +12,8 @@ fn only_the_naive_lock_wakes_the_herd() {
 }
 
 #[test]
-fn a_create_that_is_retried_blindly_blocks_the_queue() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_create_that_is_retried_blindly_blocks_the_queue() {
     let room = Room::new();
     let words = "run keeper/swarm --seeds 30 --bug create-retried-blindly --quiet";
     let said = room.run(words).ended(1);

@@ -11,7 +11,7 @@ pub fn all() -> Vec<Test> {
         Collection long_the_swarm_swaps_two_addresses,
         Collection long_a_waiting_connection_reaches_the_next_holder_of_its_address,
         Collection long_no_port_lingers_after_a_restart,
-        Native each_start_has_a_new_hosts_file_and_a_new_dev,
+        Native long_each_start_has_a_new_hosts_file_and_a_new_dev,
         Collection long_programs_find_what_docker_gives_them,
         Native long_a_broken_first_start_is_a_violation,
         Native long_notes_say_what_docker_would_do,
@@ -122,7 +122,7 @@ fn long_no_port_lingers_after_a_restart() {
     rerun(&room, "--seeds 4").ended(0);
 }
 
-fn each_start_has_a_new_hosts_file_and_a_new_dev() {
+fn long_each_start_has_a_new_hosts_file_and_a_new_dev() {
     let room = room();
     let script = r#"
         case "$(cat /etc/hosts)" in *site*) exit 1;; *web*) ;; *) exit 2;; esac

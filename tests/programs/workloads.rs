@@ -22,7 +22,8 @@ const WORKLOADS: [(&str, &str, [&str; 2]); 10] = [
 ];
 
 /// The quick tests leave these out. The crate `histories` tests their checkers.
-const LONG: [&str; 5] = ["g-set", "g-counter", "lin-kv", "kafka", "txn-rw-register"];
+const LONG: [&str; 6] =
+    ["g-set", "g-counter", "lin-kv", "kafka", "txn-list-append", "txn-rw-register"];
 
 pub fn all() -> Vec<Test> {
     let of_workload =

@@ -25,7 +25,8 @@ fn cases(stream: u64) -> impl Iterator<Item = (&'static str, Rng)> {
 }
 
 #[test]
-fn sized_a_site_that_loses_its_service_shows_in_the_table() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_site_that_loses_its_service_shows_in_the_table() {
     for (protocol, mut rng) in cases(1) {
         let site = pick(&mut rng, &["b", "c"]);
         let start = pick(&mut rng, &["0s", "100ms", "2s"]);

@@ -82,7 +82,8 @@ fn leases_are_not_free() {
 }
 
 #[test]
-fn the_limits_of_each_leader_are_settings_and_a_tight_one_gets_a_note() {
+#[ignore = "`.ci/run` runs it"]
+fn long_the_limits_of_each_leader_are_settings_and_a_tight_one_gets_a_note() {
     let text = "protocols = ['raft', 'multi-paxos', 'zab', 'pbft']\nnodes = 4\nduration = '500ms'\nclients.count = 16";
     let table = table(text, "");
     assert_eq!(texts(&table, "requests per message"), ["256", "32", "1", "1"]);

@@ -68,7 +68,8 @@ fn a_crash_that_wipes_a_disk_voids_the_guarantee_for_crashes() {
 }
 
 #[test]
-fn a_file_and_a_model_run_in_forms_that_fit() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_file_and_a_model_run_in_forms_that_fit() {
     let room = Room::new();
     for (own, rival, heads) in [
         ("raft", "paxos", ["raft", "multi-paxos"]),

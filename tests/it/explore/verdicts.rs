@@ -72,7 +72,8 @@ fn a_counterexample_has_every_event() {
 }
 
 #[test]
-fn an_election_needs_answers_that_beat_timeouts() {
+#[ignore = "`.ci/run` runs it"]
+fn long_an_election_needs_answers_that_beat_timeouts() {
     for protocol in ["bully", "ring"] {
         says(&format!("explore {protocol} --nodes 2"), 0, &["^HOLDS", "before the next timeout"]);
         says(

@@ -248,6 +248,44 @@ fn sized_a_correct_protocol_is_never_broken() {
     });
 }
 
+/// A checker that reaches its limit has found nothing. So a smaller limit can only make the verdict UNDECIDED.
+#[test]
+fn sized_an_undecided_check_neither_raises_an_alarm_nor_hides_a_failure() {
+    for_all(8, 20, |rng| {
+        let mut made = generate::any(rng);
+        let property = match generate::protocol(&made) {
+            "raft" | "multi-paxos" | "pbft" => "linearizable",
+            _ => return Ok(false),
+        };
+        made["expect"] = match word(rng, "holds breaks nothing") {
+            "nothing" => Value::Null,
+            key => json!({ key: [property] }),
+        };
+        let Some(scenario) = read(&made) else { return Ok(false) };
+        let runner = &runners(&scenario)[0];
+
+        let mut collector = Collector::default();
+        for seed in scenario.own_seeds() {
+            let case = runner.case(seed);
+            let job = protocols::Job { budget: 1, ..case.job(Default::default()) };
+            collector.add(runner.entry().run(&job).outcome, &scenario.expect);
+        }
+        let (limited, whole) = (collector.sum_up(runner, 0), run_all(runner));
+        if limited.properties.iter().all(|tally| tally.unknown == 0) {
+            return Ok(false);
+        }
+
+        let law =
+            format!("{:?} with the limit, {:?} without it", limited.verdict(), whole.verdict());
+        if whole.verdict() == Verdict::Broken {
+            demand(limited.verdict() >= Verdict::Unknown, &law, &made)?;
+        } else {
+            demand(limited.verdict() != Verdict::Broken, &law, &made)?;
+        }
+        Ok(true)
+    });
+}
+
 /// Ongaro's thesis, section 6.2.
 #[test]
 fn a_leader_that_hears_nothing_blocks_raft_without_check_quorum() {

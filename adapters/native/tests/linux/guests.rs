@@ -276,7 +276,7 @@ listed!(TESTS:
         assert_eq!(world::finish(&mut machine, &mut files).end, Some(killed));
     }
 
-    fn each_limit_is_reported() {
+    fn long_each_limit_is_reported() {
         assert_eq!(run("endless_spin", 0).end, Some(End::NeverWaits));
         assert_eq!(run("much_memory", 0).end, Some(End::OutOfMemory));
         assert_eq!(run("many_threads", 0).refusals, ["needed more than 1000 threads, and got EAGAIN"]);

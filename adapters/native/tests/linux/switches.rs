@@ -102,7 +102,7 @@ listed!(ALL:
 );
 
 listed!(TESTS:
-    fn switches_find_races_between_two_calls() {
+    fn long_switches_find_races_between_two_calls() {
         for guest in ["two_lock_sections", "load_and_store", "racing_processes"] {
             assert_eq!(losses(guest, &[]), 0, "{guest}");
             assert!(losses(guest, &[Choice::ThreadSwitches]) >= 2, "{guest}");
@@ -110,7 +110,7 @@ listed!(TESTS:
         assert_eq!(losses("one_lock_section", &[Choice::ThreadSwitches]), 0);
     }
 
-    fn copies_keep_their_breakpoints() {
+    fn long_copies_keep_their_breakpoints() {
         crate::copies::compare("two_lock_sections");
         assert!(!crate::copies::compare("racing_processes").ends_with("300\n"));
     }

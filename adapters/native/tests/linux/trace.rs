@@ -84,7 +84,7 @@ listed!(TESTS:
         assert!(machine.take_call_log().is_empty());
     }
 
-    fn the_log_is_off_at_first_and_changes_no_run() {
+    fn long_the_log_is_off_at_first_and_changes_no_run() {
         for guest in ["everything_that_varies", "spinning_threads", "wild_arguments"] {
             let (mut silent, run) = finished(guest, false);
             assert!(silent.take_call_log().is_empty());

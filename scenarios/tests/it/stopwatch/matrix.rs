@@ -29,6 +29,7 @@ fn shares(log: &Log, bin: u64) -> (f64, f64) {
 }
 
 #[test]
+#[ignore = "`.ci/run` runs it"]
 fn sized_a_seed_is_blocked_if_outages_take_most_of_the_time_of_its_faults() {
     let shipped = LIBRARY.iter().find(|one| one.name == "survival/matrix").unwrap();
     let all = read(shipped.text.as_bytes(), shipped.name, &crate::all()).unwrap();
