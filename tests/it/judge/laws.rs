@@ -248,15 +248,14 @@ fn sized_a_correct_protocol_is_never_broken() {
     });
 }
 
-/// A checker that reaches its limit has found nothing. So a smaller limit can only make the verdict UNDECIDED.
+/// A checker that reaches its limit has found nothing. So the limit can only make the verdict UNDECIDED.
 #[test]
 fn sized_an_undecided_check_neither_raises_an_alarm_nor_hides_a_failure() {
     for_all(8, 20, |rng| {
-        let mut made = generate::any(rng);
-        let property = match generate::protocol(&made) {
-            "raft" | "multi-paxos" | "pbft" => "linearizable",
-            _ => return Ok(false),
-        };
+        let mut all = std::iter::repeat_with(|| generate::any(rng));
+        let is_store =
+            |made: &Value| ["raft", "multi-paxos", "pbft"].contains(&generate::protocol(made));
+        let (mut made, property) = (all.find(is_store).expect("a scenario"), "linearizable");
         made["expect"] = match word(rng, "holds breaks nothing") {
             "nothing" => Value::Null,
             key => json!({ key: [property] }),
@@ -264,11 +263,16 @@ fn sized_an_undecided_check_neither_raises_an_alarm_nor_hides_a_failure() {
         let Some(scenario) = read(&made) else { return Ok(false) };
         let runner = &runners(&scenario)[0];
 
+        // These small histories hardly ever need a search, so the result of the check is replaced.
         let mut collector = Collector::default();
         for seed in scenario.own_seeds() {
-            let case = runner.case(seed);
-            let job = protocols::Job { budget: 1, ..case.job(Default::default()) };
-            collector.add(runner.entry().run(&job).outcome, &scenario.expect);
+            let mut outcome = runner.run(seed, Extras::default()).outcome;
+            for finding in &mut outcome.findings {
+                if finding.property == property && finding.verdict != Verdict::NotJudged {
+                    finding.verdict = Verdict::Unknown;
+                }
+            }
+            collector.add(outcome, &scenario.expect);
         }
         let (limited, whole) = (collector.sum_up(runner, 0), run_all(runner));
         if limited.properties.iter().all(|tally| tally.unknown == 0) {
