@@ -248,14 +248,16 @@ fn sized_a_correct_protocol_is_never_broken() {
     });
 }
 
-/// A checker that reaches its limit has found nothing. So the limit can only make the verdict UNDECIDED.
+/// A checker that reaches its limit has neither found a violation nor ruled one out. So the limit never fails a
+/// scenario, and a scenario that requires the property never passes.
 #[test]
 fn sized_an_undecided_check_neither_raises_an_alarm_nor_hides_a_failure() {
     for_all(8, 20, |rng| {
-        let mut all = std::iter::repeat_with(|| generate::any(rng));
-        let is_store =
-            |made: &Value| ["raft", "multi-paxos", "pbft"].contains(&generate::protocol(made));
-        let (mut made, property) = (all.find(is_store).expect("a scenario"), "linearizable");
+        let property = "linearizable";
+        let mut made = generate::any(rng);
+        while !["raft", "multi-paxos", "pbft"].contains(&generate::protocol(&made)) {
+            made = generate::any(rng);
+        }
         made["expect"] = match word(rng, "holds breaks nothing") {
             "nothing" => Value::Null,
             key => json!({ key: [property] }),
@@ -263,7 +265,7 @@ fn sized_an_undecided_check_neither_raises_an_alarm_nor_hides_a_failure() {
         let Some(scenario) = read(&made) else { return Ok(false) };
         let runner = &runners(&scenario)[0];
 
-        // These small histories hardly ever need a search, so the result of the check is replaced.
+        // These small histories hardly ever need a search, so no limit is small enough. Replace the result instead.
         let mut collector = Collector::default();
         for seed in scenario.own_seeds() {
             let mut outcome = runner.run(seed, Extras::default()).outcome;
@@ -275,16 +277,16 @@ fn sized_an_undecided_check_neither_raises_an_alarm_nor_hides_a_failure() {
             collector.add(outcome, &scenario.expect);
         }
         let (limited, whole) = (collector.sum_up(runner, 0), run_all(runner));
-        if limited.properties.iter().all(|tally| tally.unknown == 0) {
+        let Some(undecided) = limited.properties.iter().find(|tally| tally.unknown > 0) else {
             return Ok(false);
-        }
+        };
 
-        let law =
-            format!("{:?} with the limit, {:?} without it", limited.verdict(), whole.verdict());
-        if whole.verdict() == Verdict::Broken {
-            demand(limited.verdict() >= Verdict::Unknown, &law, &made)?;
-        } else {
-            demand(limited.verdict() != Verdict::Broken, &law, &made)?;
+        if whole.verdict() != Verdict::Broken {
+            demand(limited.verdict() != Verdict::Broken, "the limit raises an alarm", &made)?;
+        }
+        let is_required = undecided.promised || !scenario.expect.holds.is_empty();
+        if is_required || whole.verdict() == Verdict::Broken {
+            demand(limited.verdict() >= Verdict::Unknown, "it passes despite the limit", &made)?;
         }
         Ok(true)
     });
