@@ -1,7 +1,7 @@
 //! Judges `[expect.between]`: comparisons between the protocols or variants of a scenario.
 
 use crate::format::{Comparison, Scenario, Statistic};
-use crate::judge::limits::Reading;
+use crate::judge::limits::{Reading, STARTED};
 use crate::tally::{TOO_CLOSE, mark_open, show, too_few, unit};
 use sim_core::Span;
 use sim_core::measure::Unit;
@@ -63,13 +63,19 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
             if !shared_name.is_empty() && lefts.len() > 1 {
                 judged.text = format!("{} ({shared_name})", judged.text);
             }
-            if !has_all_runs {
+            if has_unstarted_run(left) || has_unstarted_run(right) {
+                judged.met = None;
+            } else if !has_all_runs {
                 leave_open(&mut judged, left.seeds.run.min(right.seeds.run), seeds);
             }
             all.push(judged);
         }
     }
     all
+}
+
+fn has_unstarted_run(summary: &Summary) -> bool {
+    summary.properties.iter().any(|tally| tally.property == STARTED && tally.unknown > 0)
 }
 
 /// Returns the summaries of the sides that `name` means, each with the other part of its name.

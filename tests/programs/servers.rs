@@ -17,6 +17,7 @@ pub fn all() -> Vec<Test> {
         Native a_lock_needs_one_holder_and_rising_tokens,
         Native long_setups_groups_daemons_and_commands_run_in_their_order,
         Native long_a_scenario_that_cannot_run_has_no_verdict,
+        Native long_no_expectation_is_judged_by_a_run_that_did_not_start,
         Native long_a_later_exit_is_a_violation_unless_it_is_expected,
         Native random_faults_wait_for_no_leader_that_no_log_line_reports,
         Native mistakes_in_the_section_are_named_once,
@@ -175,6 +176,34 @@ fn long_a_scenario_that_cannot_run_has_no_verdict() {
         &room.read("report.xml"),
         &["errors=\"1\"", "<error message=\"undecided in", "the client c"],
     );
+}
+
+/// For each reason and each kind of expectation, whether the empty run would meet it or not.
+fn long_no_expectation_is_judged_by_a_run_that_did_not_start() {
+    let room = room();
+    let scenario = |expected: &str, mistake: &str| {
+        let top = SCENARIO.replace("seeds    = 2", &format!("seeds = 1\nexpect.{expected}"));
+        room.write("s.toml", format!("{top}{mistake}\n[variants.w]\nnodes = 1\n{mistake}"));
+        room.run(&format!("{ALLOW} run s.toml --format json"))
+    };
+    for expected in [
+        "holds = ['linearizable']",
+        "breaks = ['linearizable']",
+        "each.ok = '> 100000'",
+        "each.ok = '< 100000'",
+        "each.latency.max = '< 1ns'",
+        "all.ok = '> 100000'",
+        "all.latency.p50 = '< 1ns'",
+        "between.ok = 'v > 100 x w'",
+    ] {
+        for mistake in ["server.setup = 'exit 4'", "server.client-args = []"] {
+            let out = scenario(expected, mistake).ended(3).out;
+            assert!(out.contains("\"met\":null"), "{expected}, {mistake}: {out}");
+            assert!(!out.contains("\"met\":true"), "{expected}, {mistake}: {out}");
+        }
+    }
+    scenario("each.ok = '> 100000'", "").ended(1);
+    scenario("between.ok = 'v > 100 x w'", "").ended(1);
 }
 
 fn long_a_later_exit_is_a_violation_unless_it_is_expected() {

@@ -201,8 +201,17 @@ pub(crate) fn missed(outcome: &Outcome, expect: &Expect) -> Vec<Finding> {
         .collect()
 }
 
-/// A known failure can end a run early. It then counts only for the limits that a longer run would miss too.
+/// The property that is undecided if programs could not follow their scenario, for example because a server did not
+/// start. The metrics of such a run say nothing about them.
+pub(crate) const STARTED: &str = "started";
+
+/// Whether a run counts for a limit. A known failure can end a run early. It then counts only for the limits that a
+/// longer run would miss too.
 pub(crate) fn is_judged(outcome: &Outcome, wanted: &Wanted) -> bool {
+    if outcome.finding(STARTED).is_some_and(|finding| finding.verdict == Verdict::Unknown) {
+        return false;
+    }
+
     let is_lost = |reading: Reading| {
         stays_missed(wanted, unit(&wanted.measure, &outcome.own_measures), reading.value)
     };

@@ -191,6 +191,16 @@ impl Collector {
         for wanted in &expect.all {
             list.push(self.of_all_runs(wanted, unit_of(wanted), needs));
         }
+
+        // A run that did not follow its scenario leaves each expectation open that no other run has missed.
+        if self.properties.get(limits::STARTED).is_some_and(|tally| tally.unknown > 0) {
+            for expectation in &mut list {
+                let is_shown = expectation.scope == "breaks" && expectation.met == Some(true);
+                if !is_shown && expectation.missed_by.is_none() {
+                    (expectation.met, expectation.needs) = (None, None);
+                }
+            }
+        }
         list
     }
 
