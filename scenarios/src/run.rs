@@ -452,7 +452,7 @@ impl<'a> Runner<'a> {
         // The runner was made only after a check that the protocol has these bugs.
         let options = self.change.apply(self.entry, &subject.options);
         let options = options.unwrap_or_else(|_| subject.options.clone());
-        let mut options = foreign::fitted(options, self.entry, self.scenario);
+        let mut options = foreign::fitted(self.with_own_starts(options), self.entry, self.scenario);
 
         let expected = [scenario.expect.holds.as_slice(), &scenario.expect.breaks].concat();
         if !expected.is_empty() && self.entry.is_mutated(&options) {

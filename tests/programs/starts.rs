@@ -13,6 +13,7 @@ pub fn all() -> Vec<Test> {
         Native long_an_application_starts_once_unless_its_start_has_faults,
         Native long_a_seed_gives_the_same_run_with_and_without_copies,
         Native long_starts_vary_and_so_does_all_after_them,
+        Native long_no_result_on_metrics_rests_on_a_shared_start,
         Native variants_that_differ_only_in_a_file_share_nothing,
         Native long_shrinking_continues_from_copies_with_the_same_result,
         Native long_randomness_in_a_start_is_found,
@@ -129,6 +130,41 @@ fn long_starts_vary_and_so_does_all_after_them() {
             [starts, 8],
             "{out}"
         );
+    }
+}
+
+/// The server draws a number before it is ready, as a real one draws its election timeout.
+fn long_no_result_on_metrics_rests_on_a_shared_start() {
+    let room = Room::new();
+    let server = |condition| {
+        format!(
+            "if [ $1 = db ]; then rule always {condition} \"drawn$(od -An -N4 -tx4 /dev/urandom)\"; echo go; fi"
+        )
+    };
+    let late = "server.groups.db.ready = 'go'";
+
+    // Each kind of limit gets a draw for each seed, unless the scenario says how many seeds share one.
+    for (keys, draws) in [
+        ("", 1),
+        ("expect.each.faults-struck = 0", 8),
+        ("expect.all.faults-struck = 0", 8),
+        ("expect.each.faults-struck = 0\nserver.seeds-per-start = 4", 2),
+    ] {
+        write(&room, &server(true), &[late, keys]);
+        let out = room.run("--allow sh run s.toml --seeds 8").ended(0).out;
+        assert_eq!(out.matches("  drawn ").count(), draws, "{keys}: {out}");
+    }
+
+    // So does each column of a comparison, and its commands repeat its runs.
+    write(&room, &server(false), &[late, "[variants.w]", late]);
+    let compared = room.run("--allow sh compare s.toml --seeds 4 --format json").ended(1).json();
+    for column in 0..2 {
+        let broken = compared["contenders"][column]["breaches"].as_array().unwrap();
+        assert_eq!(broken.len(), 4, "{compared}");
+        for violation in broken {
+            let (_, command) = violation["replay"].as_str().unwrap().split_once(' ').unwrap();
+            has(&room.run(command).ended(1).out, &[violation["property"].as_str().unwrap()]);
+        }
     }
 }
 

@@ -106,6 +106,13 @@ impl Protocol for Server {
                     let all = base_options::<options::Options>(options).clone();
                     Arc::new(options::Options { warm_up: all.warm_up.max(Some(span)), ..all })
                 };
+                adapter.with_own_starts = |options| {
+                    let all = base_options::<options::Options>(options);
+                    if all.seeds_per_start.is_some() {
+                        return None;
+                    }
+                    Some(Arc::new(options::Options { seeds_per_start: Some(1), ..all.clone() }))
+                };
                 adapter.with_proofs = runtime::with_proofs;
                 adapter.services = Some(|options| groups::services(base_options(options)));
                 adapter.misfit = |options, nodes| {

@@ -1,15 +1,43 @@
-//! Moves the random faults of real servers behind their start, so that a slow start does not use up `duration`.
+//! The start of real servers: whether seeds may share it, and how random faults move behind it, so that a slow start
+//! does not use up `duration`.
 
 use super::{Case, Extras, Runner};
+use crate::format::Expect;
 use crate::nemesis::late::MINUTE;
 use crate::plan::{self, first_random};
-use common::{OnlyStart, WarmUp};
+use common::{OnlyStart, Options, WarmUp};
 use sim_core::{Span, Time};
+use std::sync::atomic::Ordering;
 
 /// A start that takes less than this part of the duration moves nothing.
 const NEGLIGIBLE: u64 = 20;
 
 impl Runner<'_> {
+    /// Gives each seed a start of its own if a result rests on metrics.
+    ///
+    /// Servers draw their timeouts while they start. Seeds that share a start therefore have nearly the same failover
+    /// time. A limit would hold for all of them by luck, and the sign test would count one draw many times.
+    pub(super) fn with_own_starts(&self, options: Options) -> Options {
+        if !self.expects_metrics() && !self.is_compared.load(Ordering::Relaxed) {
+            return options;
+        }
+        (self.entry.adapter().with_own_starts)(&options).unwrap_or(options)
+    }
+
+    /// What a replay must set to repeat one of its runs, if a comparison has changed them.
+    #[doc(hidden)]
+    pub fn setting_of_comparison(&self) -> Option<&'static str> {
+        let is_changed = self.is_compared.load(Ordering::Relaxed)
+            && !self.expects_metrics()
+            && (self.entry.adapter().with_own_starts)(&self.subject.options).is_some();
+        is_changed.then_some("server.seeds-per-start=1")
+    }
+
+    fn expects_metrics(&self) -> bool {
+        let Expect { each, all, between, .. } = &self.scenario.expect;
+        !each.is_empty() || !all.is_empty() || !between.is_empty()
+    }
+
     /// Whether all faults may heal later than `duration` says.
     #[doc(hidden)]
     pub fn waits_for_start(&self) -> bool {

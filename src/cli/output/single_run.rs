@@ -240,7 +240,8 @@ fn without_seed(runner: &Runner<'_>) -> String {
     };
     let program = invocation::typed();
     let name = invocation::quoted(&runner.name);
-    format!("{program} replay {name}{protocol}{}", overrides::typed())
+    let setting = runner.setting_of_comparison().map_or(String::new(), |it| format!(" --set {it}"));
+    format!("{program} replay {name}{protocol}{}{setting}", overrides::typed())
 }
 
 /// The command that gives the same comparison.

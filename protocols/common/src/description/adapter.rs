@@ -51,6 +51,9 @@ pub struct Adapter {
     pub under_swarm: fn(&Options) -> Options,
     /// The options that say in a scenario what [`WarmUp`] says.
     pub with_warm_up: fn(&Options, Span) -> Options,
+    /// The options with which each seed starts the programs anew. None if seeds share nothing, or if the scenario says
+    /// how many share a start.
+    pub with_own_starts: fn(&Options) -> Option<Options>,
     /// The options that say in a scenario what [`OtherSeeds`] have shown for the run with this outcome.
     pub with_proofs: fn(&Options, &Outcome) -> Options,
     /// What a seed chooses for its machines, in a few words each.
@@ -281,6 +284,7 @@ impl Default for Adapter {
             under_disk_faults: Options::clone,
             under_swarm: Options::clone,
             with_warm_up: |options, _| options.clone(),
+            with_own_starts: |_| None,
             with_proofs: |options, _| options.clone(),
             choices: |_, _| Vec::new(),
             takes_io_errors: false,

@@ -149,7 +149,7 @@ pub struct Options {
     /// allows ten times as much. Default: `"5s"`.
     pub cpu_limit: Option<Span>,
     /// To save time, up to this many seeds continue from one snapshot that is taken after startup. With 1, each seed
-    /// starts all programs anew. Default: `32`.
+    /// starts all programs anew. Default: `32`, but 1 in `compare` and if `[expect]` names a metric.
     pub seeds_per_start: Option<u32>,
     /// The client program, given in the same way as `bin`. It is required if there are clients.
     pub client: Option<String>,
