@@ -178,7 +178,8 @@ fn long_a_scenario_that_cannot_run_has_no_verdict() {
     );
 }
 
-/// For each reason and each kind of expectation, whether the empty run would meet it or not.
+/// Tries each kind of expectation with a server and with a client that does not start. An empty run would miss most of
+/// these expectations, and meet one.
 fn long_no_expectation_is_judged_by_a_run_that_did_not_start() {
     let room = room();
     let scenario = |expected: &str, mistake: &str| {

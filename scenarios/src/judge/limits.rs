@@ -202,7 +202,7 @@ pub(crate) fn missed(outcome: &Outcome, expect: &Expect) -> Vec<Finding> {
 }
 
 /// The property that is undecided if programs could not follow their scenario, for example because a server did not
-/// start. The metrics of such a run say nothing about them.
+/// start. The metrics of such a run say nothing about the programs.
 pub(crate) const STARTED: &str = "started";
 
 /// Whether a run counts for a limit. A known failure can end a run early. It then counts only for the limits that a

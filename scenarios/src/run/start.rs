@@ -15,8 +15,8 @@ const NEGLIGIBLE: u64 = 20;
 impl Runner<'_> {
     /// Gives each seed a start of its own if a result rests on metrics.
     ///
-    /// Servers draw their timeouts while they start. Seeds that share a start therefore have nearly the same failover
-    /// time. A limit would hold for all of them by luck, and the sign test would count one draw many times.
+    /// A server can draw its timeouts while it starts, as etcd does. Seeds that share a start then have nearly the same
+    /// failover time, so a limit would be checked against one sample, and the sign test would count it many times.
     pub(super) fn with_own_starts(&self, options: Options) -> Options {
         if !self.expects_metrics() && !self.is_compared.load(Ordering::Relaxed) {
             return options;
@@ -24,7 +24,7 @@ impl Runner<'_> {
         (self.entry.adapter().with_own_starts)(&options).unwrap_or(options)
     }
 
-    /// What a replay must set to repeat one of its runs, if a comparison has changed them.
+    /// The `--set` that `replay` needs to repeat a run of `compare`. None if the scenario alone gives the same run.
     #[doc(hidden)]
     pub fn setting_of_comparison(&self) -> Option<&'static str> {
         let is_changed = self.is_compared.load(Ordering::Relaxed)

@@ -192,7 +192,7 @@ impl Collector {
             list.push(self.of_all_runs(wanted, unit_of(wanted), needs));
         }
 
-        // A run that did not follow its scenario leaves each expectation open that no other run has missed.
+        // If a run did not follow its scenario, keep only the results that a single other run has proved.
         if self.properties.get(limits::STARTED).is_some_and(|tally| tally.unknown > 0) {
             for expectation in &mut list {
                 let is_shown = expectation.scope == "breaks" && expectation.met == Some(true);
