@@ -4,6 +4,7 @@ use crate::applications::write;
 use crate::sandbox::{Room, SPLITBRAIN, Said};
 use crate::servers::{ALLOW, POWER_CUT, room, run};
 use crate::{Test, has, tests};
+use std::collections::BTreeSet;
 
 pub fn all() -> Vec<Test> {
     tests![
@@ -160,7 +161,8 @@ fn long_no_result_on_metrics_rests_on_a_shared_start() {
     let compared = room.run("--allow sh compare s.toml --seeds 4 --format json").ended(1).json();
     for column in 0..2 {
         let broken = compared["contenders"][column]["breaches"].as_array().unwrap();
-        assert_eq!(broken.len(), 4, "{compared}");
+        let draws = BTreeSet::from_iter(broken.iter().map(|it| it["property"].as_str()));
+        assert_eq!(draws.len(), 4, "{compared}");
         for violation in broken {
             let (_, command) = violation["replay"].as_str().unwrap().split_once(' ').unwrap();
             has(&room.run(command).ended(1).out, &[violation["property"].as_str().unwrap()]);
