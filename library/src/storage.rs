@@ -114,6 +114,35 @@ pub fn list(folder: &Path) -> io::Result<Vec<PathBuf>> {
     }
 }
 
+/// The scenarios and failure files in a directory and in those below it, in order. None if there is no such directory.
+///
+/// # Errors
+///
+/// If a directory cannot be read.
+pub fn regressions(folder: &Path) -> Result<Vec<PathBuf>, String> {
+    let entries = match list(folder) {
+        Ok(entries) => entries,
+        Err(e) if e.kind() == io::ErrorKind::NotFound => Vec::new(),
+        Err(e) => return Err(format!("cannot read {}: {e}", folder.display())),
+    };
+
+    let mut files = Vec::new();
+    for path in entries {
+        if is_dir(&path) {
+            files.append(&mut regressions(&path)?);
+        } else if has_ending(&path, "toml") || has_ending(&path, "json") {
+            files.push(path);
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+/// Whether the name of a file has this ending, in any letter case.
+pub fn has_ending(path: &Path, ending: &str) -> bool {
+    path.extension().is_some_and(|its| its.eq_ignore_ascii_case(ending))
+}
+
 /// Writes a file if the files are in memory. Otherwise it returns false.
 pub(crate) fn write_in_memory(path: &Path, content: &[u8]) -> bool {
     MEMORY.get().map(|memory| memory.set(path, Some(content))).is_some()

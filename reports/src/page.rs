@@ -445,7 +445,7 @@ fn with_failed_claims(outcome: &Outcome, judgement: &Judgement) -> Outcome {
     let mut outcome = outcome.clone();
     for claim in judgement
         .with(State::Failed)
-        .filter(|claim| matches!(claim.source, Source::Expectation | Source::Strict))
+        .filter(|claim| matches!(claim.source, Source::Expectation | Source::Regression))
     {
         let is_same = |finding: &&mut Finding| {
             finding.property == claim.name && finding.verdict == Verdict::Broken
@@ -456,7 +456,10 @@ fn with_failed_claims(outcome: &Outcome, judgement: &Judgement) -> Outcome {
                 property: format!("expected {}", claim.name),
                 verdict: Verdict::Broken,
                 promised: true,
-                why: format!("expectation not met: {} ({})", claim.name, claim.why),
+                why: match claim.source {
+                    Source::Regression => format!("{} fails: {}", claim.name, claim.why),
+                    _ => format!("expectation not met: {} ({})", claim.name, claim.why),
+                },
                 at: None,
                 step: None,
                 beyond: Vec::new(),

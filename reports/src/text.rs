@@ -135,16 +135,6 @@ pub fn between(
     out
 }
 
-/// What is missing, if the scenario asks for all crash points.
-#[doc(hidden)]
-pub fn untried_crash_points(summary: &Summary) -> Option<String> {
-    match summary.untried_crash_points? {
-        0 => None,
-        1 => Some("1 crash point was not tried".into()),
-        left => Some(format!("{left} crash points were not tried")),
-    }
-}
-
 /// The warnings about settings. `all` includes those about defaults and drawn values.
 pub fn warnings(summary: &Summary, all: bool) -> Vec<String> {
     let text = |warning: &WarningSummary| match warning.seeds == summary.seeds.run {

@@ -1,8 +1,11 @@
 //! The judgement in words. The terminal, the pages, JSON and JUnit all take it from here.
 
 mod unpromised;
+mod untested;
 
 pub(crate) use unpromised::properties as unpromised_properties;
+#[doc(hidden)]
+pub use untested::{sentence as untested, withheld};
 
 use crate::collect_btree::tree;
 use crate::text::violations::is_meant;
@@ -77,7 +80,11 @@ impl Headline {
         let bugs = bugs(summary, &planted);
         let room = LONGEST.min(LONGEST_WITH_NAME.saturating_sub(summary.scenario.len()));
         let as_caveat = |part: &str| part.trim_start_matches([',', ';', ' ']).to_owned();
-        for part in [faults(summary), requests(summary)] {
+        let is_untested = verdict == Verdict::NotJudged;
+        let bugs = if is_untested && !summary.idle_bugs.is_empty() { String::new() } else { bugs };
+        let circumstances =
+            if is_untested { vec![] } else { vec![faults(summary), requests(summary)] };
+        for part in circumstances {
             if text.len() + part.len() + bugs.len() <= room {
                 text += &part;
             } else {
@@ -86,17 +93,16 @@ impl Headline {
         }
 
         // A failure always keeps a single planted bug, because without it the headline would blame the protocol.
-        if text.len() + bugs.len() <= room || summary.seeds.broken > 0 && planted.len() == 1 {
+        if !is_untested && text.len() + bugs.len() <= room
+            || summary.seeds.broken > 0 && planted.len() == 1
+        {
             text += &bugs;
         } else {
             caveats.push(as_caveat(&bugs));
         }
 
-        // Add the other caveats. Those of a pass also apply if only `--strict` has failed.
         caveats.append(&mut caveats_of_failures(summary, &judgement));
-        let has_passed = verdict != Verdict::Unknown
-            && judgement.with(judge::State::Failed).all(|claim| claim.source == Source::Strict);
-        if has_passed {
+        if verdict <= Verdict::NotJudged {
             caveats.append(&mut caveats_of_pass(summary, &judgement));
         }
         caveats.retain(|line| !line.is_empty());
@@ -121,8 +127,9 @@ pub fn headline(summary: &Summary) -> String {
 fn caveats_of_failures(summary: &Summary, judgement: &Judgement) -> Vec<String> {
     let mut caveats = Vec::new();
     if summary.seeds.broken == 0 {
-        let missed =
-            Vec::from_iter(judgement.with(judge::State::Failed).map(|claim| named(&claim.name)));
+        let failed = judgement.with(judge::State::Failed);
+        let missed = failed.filter(|claim| claim.source == Source::Expectation);
+        let missed = Vec::from_iter(missed.map(|claim| named(&claim.name)));
         if missed.len() > 1 || !missed.is_empty() && only_missed(summary).is_none() {
             caveats.push(format!("not met: {}", listed(&missed)));
         }
@@ -152,8 +159,8 @@ fn caveats_of_pass(summary: &Summary, judgement: &Judgement) -> Vec<String> {
         caveats.push(format!("more runs are needed to see {} fail", listed(&awaited)));
     }
 
-    caveats.extend(crate::text::untried_crash_points(summary));
     caveats.append(&mut withheld(judgement));
+    caveats.extend(untested::pending(summary));
     caveats.extend(open_promises(summary, judgement, false));
     if !summary.has_built_in_expectations {
         caveats.extend(open_requirements(&[summary]));
@@ -169,7 +176,11 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
 
     // A violation comes first, even if it does not count. Only the reason for a worse verdict precedes it.
     let unpromised = unpromised_failures(summary);
-    let also = unpromised.as_ref().map_or(String::new(), |sentence| format!("; {sentence}"));
+    let with_unpromised = |sentence: String| match &unpromised {
+        Some(also) if sentence.len() + also.len() < LONGEST => format!("{sentence}; {also}"),
+        _ => sentence,
+    };
+    let stored = |state| judgement.with(state).find(|claim| claim.source == Source::Regression);
 
     match judgement.verdict {
         _ if seeds.run == 0 => "no run was completed".to_owned(),
@@ -177,11 +188,34 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
             format!("not deterministic: two runs of a seed differ; {} failed", runs(seeds.broken))
         }
 
-        // If no run has failed, an expectation of the scenario has.
-        Verdict::Broken if seeds.broken == 0 => missed(summary) + &also,
-        Verdict::Broken => format!("{} failed{}", runs(seeds.broken), harm(summary)),
+        // If no run has failed, a stored failure, an extra run or an expectation of the scenario has.
+        Verdict::Broken if seeds.broken > 0 => {
+            format!("{} failed{}", runs(seeds.broken), harm(summary))
+        }
+        Verdict::Broken => {
+            match summary.open_claims.iter().find(|it| it.state == judge::State::Failed) {
+                Some(claim) if claim.source == Source::Regression => {
+                    format!("a stored failure still fails: {}", claim.name)
+                }
+                Some(claim) => format!("{} failed in an extra run with one more fault", claim.name),
+                None => with_unpromised(missed(summary)),
+            }
+        }
 
-        Verdict::Unknown => format!("in {}, {}{also}", runs(seeds.unknown), why_undecided(summary)),
+        Verdict::Unknown => match stored(judge::State::Undecided).filter(|_| seeds.unknown == 0) {
+            Some(claim) => format!("a stored failure is undecided: {}", claim.name),
+            None => {
+                with_unpromised(format!("in {}, {}", runs(seeds.unknown), why_undecided(summary)))
+            }
+        },
+
+        // What was not tested is the reason for the exit code. If no promise is left, the violations show why.
+        Verdict::NotJudged => match &unpromised {
+            Some(failures) if untested::lacks_only_promises(judgement) => {
+                format!("{failures}; write expect.holds or expect.breaks")
+            }
+            _ => untested(judgement),
+        },
 
         // Nothing has failed unexpectedly. Say what limits this result.
         _ if !meant.is_empty() => {
@@ -190,9 +224,6 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
             format!("as expected, {} failed", listed(&names))
         }
         _ if unpromised.is_some() => unpromised.unwrap_or_default(),
-        Verdict::NotJudged => {
-            format!("{} could not test what the scenario asks", counted(seeds.run, "run"))
-        }
         _ if summary.known_failures.iter().any(|known| known.runs > 0) => {
             let runs = runs(seeds.run.saturating_sub(seeds.held));
             format!("only known failures occurred, in {runs} ({})", known_properties(summary))
@@ -284,22 +315,6 @@ fn known_failures(judgement: &Judgement) -> Vec<String> {
     let mut lines = Vec::new();
     for claim in judgement.claims.iter().filter(|claim| claim.source == Source::KnownFailure) {
         lines.push(format!("{}: {}", claim.name, claim.why));
-    }
-    lines
-}
-
-/// A line for each open claim that keeps the verdict from HOLDS.
-#[doc(hidden)]
-pub fn withheld(judgement: &Judgement) -> Vec<String> {
-    const MOST: usize = 5;
-    let open =
-        judgement.claims.iter().filter(|claim| claim.withholds() && claim.name != Claim::PROMISES);
-    let mut lines = Vec::from_iter(
-        open.map(|claim| format!("not judged: {} ({})", named(&claim.name), claim.why)),
-    );
-    if lines.len() > MOST {
-        let more = format!("not judged: {} others", lines.len() + 1 - MOST);
-        lines.splice(MOST - 1.., [more]);
     }
     lines
 }
@@ -399,7 +414,7 @@ fn unanswered(summary: &Summary) -> String {
 pub(crate) fn open_requirements(summaries: &[&Summary]) -> Option<String> {
     let mut open = Vec::<&Expectation>::new();
     for expectation in summaries.iter().flat_map(|summary| &summary.expectations) {
-        if ["all", "between"].contains(&&*expectation.scope)
+        if ["all", "between", "holds"].contains(&&*expectation.scope)
             && expectation.needs.is_some()
             && open.iter().all(|known| known.text != expectation.text)
         {
@@ -554,10 +569,9 @@ pub(crate) fn standing(summary: &Summary) -> Standing {
         };
         (State::Broken, seeds.broken, with(summary, is_broken))
     } else if judgement.verdict == Verdict::Broken {
-        // No run has failed, so a requirement was missed.
-        let missed =
-            summary.expectations.iter().filter(|expectation| expectation.met == Some(false));
-        (State::Missed, seeds.run, missed.map(|expectation| expectation.text.clone()).collect())
+        // None of its own runs has failed, so an expectation or an extra run has.
+        let failed = judgement.with(judge::State::Failed);
+        (State::Missed, seeds.run, failed.map(|claim| claim.name.clone()).collect())
     } else if failed > 0 {
         // Only what was not promised has failed.
         (State::Failed, failed, with(summary, |tally| tally.unpromised + tally.broken > 0))
@@ -649,14 +663,7 @@ pub(crate) fn missed(summary: &Summary) -> String {
     if let Some(expectation) = only_missed(summary) {
         return format!("the expectation `{}` was not met", expectation.text);
     }
-
-    let mut missed =
-        summary.expectations.iter().filter(|expectation| expectation.met == Some(false));
-    if missed.all(|expectation| expectation.scope == "strict") {
-        "a condition of --strict was not met".to_owned()
-    } else {
-        "an expectation of the scenario was not met".to_owned()
-    }
+    "an expectation of the scenario was not met".to_owned()
 }
 
 /// The limit on a metric that the runs have missed, if they have missed nothing else.

@@ -38,6 +38,14 @@ pub enum Source {
     Evidence,
     /// A failure that the scenario accepts.
     KnownFailure,
+    /// A fault that the scenario names. It must have an effect.
+    Fault,
+    /// A planted bug. It must change a run.
+    Bug,
+    /// A setting. A run must use it as it is written.
+    Setting,
+    /// A stored failure, which runs before the seeds.
+    Regression,
 }
 
 /// What the runs have shown about a claim.
@@ -71,6 +79,9 @@ pub struct Claim {
     pub state: State,
     /// The reason for this state, or the measured value, for people.
     pub why: String,
+    /// What to write so that a run tests it, or the command that shows its failure. It may be empty.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub advice: String,
     /// The first seed that shows why it is not met, if one seed suffices.
     pub seed: Option<u64>,
     /// Why it did not count in some runs.
@@ -89,16 +100,34 @@ impl Claim {
             source,
             state: State::Open,
             why,
+            advice: String::new(),
             seed: None,
             excuses: Vec::new(),
             seen: Vec::new(),
         }
     }
 
+    /// Adds the advice.
+    pub fn advising(self, advice: &str) -> Claim {
+        Claim { advice: advice.to_owned(), ..self }
+    }
+
     /// Whether this claim is open and keeps the verdict from being "holds". A scenario need not test every promise or
     /// reach every place, but it must test all else that its user has written.
     pub fn withholds(&self) -> bool {
         self.state == State::Open && !matches!(self.source, Source::Promise | Source::Coverage)
+    }
+
+    /// Whether this claim gives a reason for the verdict "holds". Without any such claim, nothing was tested.
+    fn supports(&self) -> bool {
+        match self.source {
+            // `--strict` checks only how the runs went, so meeting it says nothing about the protocol.
+            Source::Strict => false,
+            // The user has accepted this failure, or has asked for fewer seeds than this expectation needs.
+            Source::KnownFailure => self.state == State::Excused,
+            Source::Expectation => matches!(self.state, State::Met | State::Pending),
+            _ => self.state == State::Met,
+        }
     }
 }
 
@@ -121,14 +150,11 @@ impl Judgement {
 pub fn judge(claims: Vec<Claim>) -> Judgement {
     let has = |state| claims.iter().any(|claim| claim.state == state);
 
-    // `--strict` checks only how the runs went, so meeting it is no evidence about the protocol.
-    let is_evidence = |claim: &Claim| claim.state == State::Met && claim.source != Source::Strict;
-
     let verdict = if has(State::Failed) {
         Verdict::Broken
     } else if has(State::Undecided) {
         Verdict::Unknown
-    } else if claims.iter().any(Claim::withholds) || !claims.iter().any(is_evidence) {
+    } else if claims.iter().any(Claim::withholds) || !claims.iter().any(Claim::supports) {
         Verdict::NotJudged
     } else {
         Verdict::Holds

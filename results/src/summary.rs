@@ -36,7 +36,7 @@ pub struct Summary {
     #[serde(skip)]
     #[doc(hidden)]
     pub lower_bounds: Vec<(String, &'static str, u64)>,
-    /// What the runs have left untested, besides properties.
+    /// The claims that are not met, besides those of properties and expectations.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[doc(hidden)]
     pub open_claims: Vec<crate::judge::Claim>,
@@ -228,7 +228,7 @@ pub struct WarningSummary {
     pub written: Option<String>,
     /// The number of these runs.
     pub seeds: u64,
-    /// Whether `--strict` fails. It accepts a changed default, and a value of `[swarm]` that fits only some draws.
+    /// Whether the user chose the value. That excludes a default, and a value of `[swarm]` that fits only some draws.
     pub strict: bool,
 }
 

@@ -85,6 +85,15 @@ impl crate::failure::Failure {
         claims
             .retain(|claim| claim.source != Source::Expectation || claim.name == *name && is_limit);
 
+        // A fix can change which faults have an effect, but the run must still test the property that has failed.
+        claims
+            .retain(|claim| !matches!(claim.source, Source::Fault | Source::Bug | Source::Setting));
+        for claim in claims.iter_mut().filter(|claim| claim.name == *name) {
+            if claim.state == State::Open && claim.source == Source::Promise {
+                claim.source = Source::Regression;
+            }
+        }
+
         if self.needs_native_engine(runner) {
             let why = "the failure was found with the engine `native`, which cannot run here";
             let mut claim = Claim::open(Source::Runs, "the failure is fixed", why);

@@ -11,6 +11,7 @@ use rayon::prelude::*;
 use sim_core::foreign::CRASH_POINT;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::stored_text;
+use sim_core::summary::Summary;
 use sim_core::{Rng, Span, SpanRange};
 use std::cmp::Reverse;
 
@@ -201,7 +202,8 @@ impl<'a> Search<'a> {
         // Without a finding for the property, use the run's verdict: a program may state a rule only when it fails.
         let finding = runner.finding(&outcome, &self.property);
         let verdict = finding.map_or(outcome.verdict(), |finding| finding.verdict);
-        Some(if verdict == Verdict::Holds { Run::Passes } else { Run::NotJudged })
+        let has_faults = scenario.faults.is_empty() || outcome.fired.iter().next().is_some();
+        Some(if verdict == Verdict::Holds && has_faults { Run::Passes } else { Run::NotJudged })
     }
 
     /// Returns the result of a run in which a crash never met its crash point. Such a run says nothing about the fix.
@@ -232,6 +234,30 @@ impl Found {
                 self.failed_otherwise += 1;
                 self.failure.get_or_insert(*failure);
             }
+        }
+    }
+
+    /// Why the passes say nothing about a fix, if they do not. `own` has the run of the scenario itself.
+    pub fn why_untested(
+        &self,
+        scenario: &Scenario,
+        own: &Summary,
+        property: &str,
+    ) -> Option<String> {
+        if self.runs > self.not_judged {
+            return None;
+        }
+
+        let tally = own.properties.iter().find(|tally| tally.property == property);
+        let used_to_fail = scenario.keys.regression.failed.is_some_and(|failed| failed > 0);
+        if let Some(tally) = tally.filter(|tally| tally.held == 0) {
+            Some(format!("no run tested {property}: {}", tally.why_not))
+        } else if !scenario.faults.is_empty() && own.fired.is_empty() {
+            Some("none of its faults has an effect any more".to_owned())
+        } else if used_to_fail && self.runs > 0 {
+            Some("none of its reruns with perturbed timing has a verdict".to_owned())
+        } else {
+            None
         }
     }
 

@@ -12,6 +12,7 @@ mod own_protocol;
 mod seeds;
 mod start;
 mod story;
+mod written;
 
 use crate::campaign::corpus::Input;
 use crate::format::known_failures::Accepted;
@@ -318,14 +319,20 @@ impl<'a> Runner<'a> {
         let limited = each.iter().chain(all).map(|limit| &limit.measure);
         let mut expected = limited.chain(between.iter().map(|limit| &limit.measure));
 
+        let habits = || benchmark::Habits::of(self.entry, &case.scenario.clients);
         if self.is_benchmark.load(Ordering::Relaxed)
             || expected.any(|name| benchmark::has_measure(name))
         {
-            let habits = benchmark::Habits::of(self.entry, &case.scenario.clients);
-            benchmark::add(case, habits, outcome);
-        } else {
-            outcome.requests.calls = Vec::new();
+            return benchmark::add(case, habits(), outcome);
         }
+
+        // The outage of the whole cluster hides that of a single client. A swarm only searches, so it saves this work.
+        let Scenario { faults, nemesis, clients, .. } = self.scenario;
+        let has_faults = nemesis.as_ref().map_or(!faults.is_empty(), |nemesis| !nemesis.swarm);
+        if has_faults && clients.count > 1 {
+            benchmark::add_client_outage(case, habits(), outcome);
+        }
+        outcome.requests.calls = Vec::new();
     }
 
     /// The program that runs as the nodes, if it is not part of splitbrain.
@@ -530,6 +537,7 @@ impl<'a> Runner<'a> {
     #[doc(hidden)]
     pub fn complete(&self, case: &Case<'_>, mut output: RunOutput) -> RunOutput {
         self.weigh(case, &mut output, &|| true);
+        self.add_idle_faults(case, &mut output.outcome);
         assumptions::add_notes(self, case, &mut output.outcome);
 
         self.add_benchmark(case, &mut output.outcome);
@@ -604,6 +612,7 @@ impl<'a> Runner<'a> {
         // Decide which violations count, and add the notes and measures of the scenario.
         let end = Time::ZERO + output.outcome.lasted;
         self.weigh(case, &mut output, &|| go_on(end));
+        self.add_idle_faults(case, &mut output.outcome);
         assumptions::add_notes(self, case, &mut output.outcome);
         self.add_benchmark(case, &mut output.outcome);
 

@@ -1,6 +1,7 @@
 //! The results of many runs: counts and histograms. They can be merged in any order, also from several machines.
 
 mod causes;
+mod claims;
 mod expected;
 mod files;
 mod known_failures;
@@ -22,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use sim_core::Span;
 use sim_core::drive::replay::stable_hash;
 use sim_core::fault::FaultKind;
-use sim_core::judge::{self, Claim, Excuse, Source};
+use sim_core::judge::{self, Claim, Excuse};
 use sim_core::latency::SiteLatency;
 use sim_core::measure::{Measure, with_own};
 use sim_core::outcome::{Evidence, Finding, Notes, Outcome, Rule, Samples, Verdict};
@@ -306,16 +307,6 @@ impl Collector {
         }
     }
 
-    /// One run that sends a written operation, or that has the evidence, is enough.
-    fn open_claims(&self) -> Vec<Claim> {
-        let is_open = |(runs, claim): &&(u64, Claim)| {
-            !matches!(claim.source, Source::Operation | Source::Evidence)
-                || *runs >= self.judged_runs()
-        };
-        let open = self.open_claims.values().filter(is_open).map(|(_, claim)| claim.clone());
-        open.chain(self.known_failures.open_claim(self.tally.run)).collect()
-    }
-
     /// The number of runs that can be evidence.
     fn judged_runs(&self) -> u64 {
         self.tally.run.saturating_sub(self.known_failures.runs)
@@ -558,12 +549,11 @@ impl Collector {
 
             // The verdicts.
             seeds: self.tally,
-            expectations: self.expectations(expect, runner.entry(), needs),
+            expectations: self.expectations(expect, runner, needs),
             properties: self.sum_up_properties(runner),
             broken: self.sum_up_violations(runner),
             undecided: self.undecided.clone(),
             known_failures: self.known_failures.sum_up(runner),
-            open_claims: self.open_claims(),
             excuses: self.excuses.iter().cloned().collect(),
             why_unserved: why_unserved.unwrap_or_default(),
 
@@ -590,6 +580,7 @@ impl Collector {
             notes: self.notes.clone(),
 
             // These are filled in below, or by the caller.
+            open_claims: Vec::new(),
             causes: Vec::new(),
             small: None,
             reduced: None,
@@ -601,6 +592,14 @@ impl Collector {
         };
 
         // These parts follow from the rest of the summary.
+        let is_untested = |name: &str| {
+            summary
+                .expectations
+                .iter()
+                .any(|it| it.text == name && it.met.is_none() && it.scope == "each")
+        };
+        summary.broken.retain(|violation| !is_untested(&violation.property));
+        summary.open_claims = self.unmet_claims(runner, &summary, expect, needs);
         let advice = slow_network::advice(runner, &summary);
         for note in advice.iter().chain(&scenario.keys.assumptions) {
             summary.notes.add(note, None);
@@ -669,12 +668,15 @@ impl Collector {
         let mut warnings = self.warnings.sum_up(runner, run);
         warnings.extend(self.idle_bugs.iter().map(|bug| warnings::idle_bug(runner, bug, run)));
 
-        if run > 0 && self.broken.is_empty() && self.known_failures.is_empty() {
-            let fired: Vec<FaultKind> = self.fired.keys().copied().collect();
-            let active = runner.bugs().into_iter().filter(|bug| !self.idle_bugs.contains(bug));
-            warnings.extend(
-                active.filter_map(|bug| warnings::harmless_bug(runner, &bug, (&fired, run))),
-            );
+        for bug in runner.bugs().iter().filter(|bug| !self.idle_bugs.contains(*bug)) {
+            if let Some(kinds) = self.lacking_faults(runner, bug) {
+                warnings.push(warnings::about_bug(
+                    runner,
+                    bug,
+                    &warnings::needs_fault(&kinds),
+                    run,
+                ));
+            }
         }
         warnings
     }

@@ -39,6 +39,8 @@ pub mod settings;
 pub mod sorted;
 pub mod topology;
 #[doc(hidden)]
+pub use injection::never_acts;
+#[doc(hidden)]
 pub use results::{latency, outage, requests};
 #[doc(hidden)]
 pub mod sites;

@@ -20,12 +20,12 @@ use std::sync::{Arc, OnceLock};
 /// How a command ended. If a command does several things, [`Exit::and`] merges their results.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Exit {
-    /// Nothing failed.
+    /// All that the user wrote was tested, and held.
     #[default]
     Held,
     /// The user interrupted it, and nothing had failed until then.
     Interrupted,
-    /// A check reached its limit before it had a result.
+    /// Nothing failed, but something was not tested, or a check reached its limit.
     Undecided,
     /// A promise was violated, or an expectation was not met.
     Broken,
@@ -38,8 +38,8 @@ pub enum Exit {
 impl From<Verdict> for Exit {
     fn from(verdict: Verdict) -> Exit {
         match verdict {
-            Verdict::Holds | Verdict::NotJudged => Exit::Held,
-            Verdict::Unknown => Exit::Undecided,
+            Verdict::Holds => Exit::Held,
+            Verdict::NotJudged | Verdict::Unknown => Exit::Undecided,
             Verdict::Broken => Exit::Broken,
         }
     }
@@ -63,8 +63,9 @@ impl Exit {
     fn severity(self) -> u8 {
         match self {
             Exit::Held => 0,
-            Exit::Interrupted => 1,
-            Exit::Undecided => 2,
+            // An interruption is the reason why the rest is untested.
+            Exit::Undecided => 1,
+            Exit::Interrupted => 2,
             // An invalid file must not hide a violated promise.
             Exit::Misused => 3,
             Exit::Broken => 4,
@@ -97,8 +98,6 @@ pub struct App {
     pub outputs: Outputs,
     /// The report of `--junit`.
     pub junit: Arc<Junit>,
-    /// Whether a protocol or a bug of the command line had no effect.
-    has_ignored: AtomicBool,
     /// Whether a file is written to standard output. Everything else goes to standard error then.
     out_is_file: bool,
     /// Why a result could not be printed.
@@ -113,7 +112,6 @@ impl App {
             manner,
             stop: Arc::default(),
             junit: Arc::new(Junit::new(junit.map(|file| file.path.clone()))),
-            has_ignored: AtomicBool::default(),
             out_is_file: outputs.standard() > 0,
             unwritten: OnceLock::new(),
             outputs,
@@ -203,21 +201,6 @@ impl App {
     /// Prints a warning. It does not change the exit code.
     pub fn warn(&self, text: &str) {
         self.note("warning", AnsiColor::Yellow, text);
-    }
-
-    /// Warns that an option has no effect, so that less is tested than the user has asked for.
-    pub fn ignore(&self, option: &str, why: &str) {
-        self.has_ignored.store(true, Ordering::Relaxed);
-        self.warn(&format!("{option} has no effect, because {why}"));
-    }
-
-    /// The result of `--strict` for such options.
-    pub fn judge_ignored(&self, is_strict: bool) -> Exit {
-        if is_strict && self.has_ignored.load(Ordering::Relaxed) {
-            Exit::Broken
-        } else {
-            Exit::Held
-        }
     }
 
     fn note(&self, kind: &str, colour: AnsiColor, text: &str) {

@@ -29,10 +29,10 @@ pub use values::{Export, Shard};
 
 /// The exit codes, printed below the list of commands.
 pub const EXIT_CODES: &str = "Exit codes:
-    0  Nothing failed: HOLDS or NOT JUDGED (see --strict)
+    0  HOLDS: all that you wrote was tested, and nothing failed
     1  A promise was violated, or an expectation of the scenario was not met
     2  Invalid arguments, or an invalid file
-    3  Undecided: a check reached its search limit, or a server did not start
+    3  Nothing failed, but something was not tested, or a check could not finish
     4  Not deterministic: the same seed gave two different runs
   130  Interrupted; nothing had failed so far";
 

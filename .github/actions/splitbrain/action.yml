@@ -18,7 +18,7 @@ inputs:
 outputs:
   verdict:
     description: >-
-      `held`, `not-judged` (nothing failed, but evidence is missing; see `--strict`), `broken`, `misused`, `undecided`,
+      `held`, `not-judged` (nothing failed, but something was not tested), `broken`, `misused`, `undecided`,
       `unsteady` (a seed did not give the same run), `interrupted`, or `crashed` (any other exit code)
     value: ${{ steps.run.outputs.verdict }}
 runs:
@@ -61,16 +61,16 @@ runs:
         { NO_COLOR=1 "$PROGRAM" "$COMMAND" "${junit[@]}" $ARGUMENTS "${lines[@]}" 2>&1 >&3 | tee "$errors" >&2; } 3>&1 |
           tee splitbrain.txt || code=${PIPESTATUS[0]}
         case "$code" in
-          0)
-            # The code says only that nothing failed. The verdict is in the report: as text, from `check`, or as JSON.
+          0) verdict=held ;;
+          1) verdict=broken ;;
+          2) verdict=misused ;;
+          3)
+            # Two verdicts share this code. The report has the verdict: as text, from `check`, or as JSON.
             # The report goes to standard error if standard output has a file, as with `--junit -`.
             colour=$'(\e\\[[0-9;]*m)*'
             open="^${colour}NOT JUDGED|: ${colour}nothing to judge${colour} \(|\"verdict\":\"not-judged\""
-            if grep -Eq "$open" splitbrain.txt "$errors"; then verdict=not-judged; else verdict=held; fi
+            if grep -Eq "$open" splitbrain.txt "$errors"; then verdict=not-judged; else verdict=undecided; fi
             ;;
-          1) verdict=broken ;;
-          2) verdict=misused ;;
-          3) verdict=undecided ;;
           4) verdict=unsteady ;;
           130) verdict=interrupted ;;
           *)

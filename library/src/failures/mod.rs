@@ -16,7 +16,7 @@ use reports::typical::{self, Candidate};
 use scenarios::failure::{Failure, LARGEST, Replayed, file_stem};
 use scenarios::run::{Case, Extras, Runner};
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::summary::SeedViolation;
+use sim_core::summary::{Expectation, SeedViolation, Summary};
 use sim_core::trace::Trace;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read as _;
@@ -402,6 +402,16 @@ pub fn plants_others(runner: &Runner<'_>, bugs: &[String]) -> bool {
     runner.entry().is_mutated(&runner.subject.options)
         && !runner.own_bugs().iter().any(|own| bugs.contains(own))
 }
+
+/// Whether the runs of such a regression still fail, be it with `expect.breaks` or without.
+pub fn has_shown_a_bug(summary: &Summary) -> bool {
+    let is_missed = |it: &Expectation| it.scope == "breaks" && it.met != Some(true);
+    !summary.broken.is_empty() && !summary.expectations.iter().any(is_missed)
+}
+
+/// What is wrong with such a regression if they do not.
+pub const NO_LONGER_SHOWS: &str =
+    "plants a bug, but no longer fails; shrink a new failure of this bug, or delete the file";
 
 /// The violation of a failure, as reports take it.
 pub fn breach_of(failure: &Failure, seed: u64) -> SeedViolation {

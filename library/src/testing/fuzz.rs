@@ -40,7 +40,7 @@ use sim_core::settings::NetworkSettings;
 use sim_core::{Client, Process, Service, Span, SpanRange};
 use std::ops::{Range, RangeInclusive};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 pub(super) type Load<P> = <<<P as Process>::Service as Service>::Client as Client>::Load;
 
@@ -51,6 +51,8 @@ pub struct Fuzz<P: Protocol> {
     pub(super) scenario: Scenario,
     /// Whether the user has set the duration.
     has_duration: bool,
+    /// Whether a scenario file says how many seeds its claims need.
+    has_file: bool,
     faults: Vec<String>,
     pub(super) bugs: Vec<String>,
     seeds: Range<u64>,
@@ -64,7 +66,8 @@ pub struct Fuzz<P: Protocol> {
 
 /// Prepares a search for failures of a protocol. By default, three nodes and three clients run for twelve seconds on
 /// 200 seeds, under random faults of all kinds that the protocol promises to tolerate. If the protocol may take more
-/// than ten seconds to recover, the runs are proportionally longer.
+/// than ten seconds to recover, the runs are proportionally longer. If it tolerates a Byzantine node only in a larger
+/// cluster, it gets that many nodes.
 ///
 /// # Panics
 ///
@@ -87,6 +90,7 @@ where
         catalogue: only(entry),
         scenario: first_scenario(entry),
         has_duration: false,
+        has_file: false,
         faults: Vec::new(),
         bugs: Vec::new(),
         seeds: 0..200,
@@ -176,6 +180,7 @@ where
             Err(problems) => panic!("\n{problems}"),
         };
         (self.seeds, self.has_duration) = (self.scenario.own_seeds(), true);
+        self.has_file = true;
         self
     }
     /// Sets the number of clients, and their think time: the wait between a response and the next request.
@@ -244,8 +249,8 @@ where
         self
     }
 
-    /// Also fails if a promise was never checked, a fault never had an effect, or a setting was changed or ignored, as
-    /// `--strict` does. Without it, a protocol that never decides passes with a warning.
+    /// Also fails if any of the promises was never checked, or if a kind of fault that they cover never occurred, as
+    /// `--strict` does.
     ///
     /// It applies to all seeds together, and not to a replay or a regression. [`find`](Self::find) panics in these
     /// cases, because they are not the failure that its caller expects.
@@ -265,8 +270,8 @@ where
     ///
     /// # Panics
     ///
-    /// If a promise or an expectation failed, or a check was undecided. The message shows how a failure happened and
-    /// how to replay it.
+    /// If a promise or an expectation failed, a check was undecided, or no run tested something that the test names,
+    /// such as a fault or a planted bug. The message shows how a failure happened and how to replay it.
     #[track_caller]
     pub fn check(self) {
         if let Err(story) = self.hunt() {
@@ -332,11 +337,14 @@ where
         let name = &self.scenario.subjects[0].protocol;
         let runner =
             Runner::new(self.catalogue, name, scenario, &scenario.subjects[0], &self.bugs)?;
+        if let Some(why) = runner.impossible_fault() {
+            panic!("\n{why}");
+        }
         let targets =
             [Target { course: runner, portion: Portion::whole(seeds), known: Vec::new() }];
         let runner = &targets[0].course;
         let store = FailureStore::new(runner, text, &places.failures);
-        let watch = Watching { store: &store, felt: Mutex::default() };
+        let watch = Watching { store: &store };
         let results = campaign::run(&targets, self.search, &watch, &mut |_, _| ());
 
         // A test that expects the failure needs only its story.
@@ -349,8 +357,11 @@ where
         // No run has failed, but the runs may have tested too little.
         let collected = &results[0].collected;
         let mut summary = collected.sum_up(runner, targets[0].portion.seeds.start);
+        assert!(summary.seeds.run > 0, "no seed ran; give the search at least one seed");
+        if !self.has_file && std::env::var_os("SPLITBRAIN_SEEDS").is_none() {
+            summary.stop_waiting("give the test more seeds");
+        }
         if self.is_strict {
-            assert!(summary.seeds.run > 0, "no seed ran; give the search at least one seed");
             let possible = strict::possible_faults(runner, 0..u64::MAX);
             summary.never = collected.hunted(&possible).never;
             strict::require(&mut summary, runner);
@@ -360,7 +371,6 @@ where
         if let Some(why) = objection(&places.test, &summary) {
             panic!("{why}");
         }
-        watch.require_effect(&summary, &self.faults);
         Ok(())
     }
 
@@ -434,7 +444,11 @@ fn first_scenario(entry: &dyn Entry) -> Scenario {
     let protocol = entry.name().to_owned();
     let title = format!("{protocol} survives");
     let subject = Subject { protocol, options: read_options(entry, ""), load: None };
-    let nodes = 3.clamp(*entry.sizes().start(), *entry.sizes().end());
+
+    // Three nodes may be too few for a Byzantine one.
+    let enough = entry.tolerating(1);
+    let nodes = if entry.liars(&subject.options, enough) > 0 { enough.max(3) } else { 3 };
+    let nodes = nodes.clamp(*entry.sizes().start(), *entry.sizes().end());
     let mut scenario = Scenario::new(title, subject, nodes, Span::secs(12));
     scenario.clients.count = if entry.loads().is_empty() { 0 } else { 3 };
     scenario.nemesis = Some(Nemesis::default());

@@ -3,15 +3,19 @@
 
 use super::report::Reporter;
 use super::watching::objection;
-use crate::failures::{FailureStore, plants_others, story, write_alone};
+use crate::failures::{
+    FailureStore, NO_LONGER_SHOWS, has_shown_a_bug, plants_others, story, write_alone,
+};
+use crate::storage;
 use protocols::run::DETERMINISTIC;
 use scenarios::failure::{Failure, Replayed};
 use scenarios::format::{self, other_name};
 use scenarios::nearby;
 use scenarios::run::{Case, Extras, Runner};
 use sim_core::outcome::Verdict;
+use sim_core::summary::Summary;
 use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
 /// The value of a variable of the environment.
@@ -35,21 +39,26 @@ pub(super) struct Known<'a> {
 }
 
 impl Known<'_> {
-    /// Runs the regression scenarios. One that plants another bug than this test documents that bug, and is left out.
+    /// Runs the regression scenarios and the failure files of the test.
     pub fn play_regressions(&self) -> Result<(), String> {
         let Reporter { catalogue, places } = self.reporter;
-        let entries = std::fs::read_dir(&places.regressions).into_iter().flatten().flatten();
-        let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
-        files.retain(|path| is_scenario(path));
-        files.sort();
-
-        for path in files {
+        for path in storage::regressions(&places.regressions)? {
             let name = path.display().to_string();
             let bytes = std::fs::read(&path).map_err(|e| format!("{name}: {e}"))?;
+            if !is_scenario(&path) {
+                let failure = Failure::read(&bytes).map_err(|why| format!("{name}: {why}"))?;
+                let replayed = self.replay_failure(failure, &path);
+                replayed
+                    .map_err(|report| format!("the regression {name} fails again\n\n{report}"))?;
+                continue;
+            }
+
             let (text, scenario) = self.read_scenario(&bytes, &name)?;
             for (scenario, subject) in scenario.members() {
                 let runner = Runner::new(catalogue, &name, scenario, subject, self.bugs)?;
-                if !plants_others(&runner, self.bugs) {
+                if plants_others(&runner, self.bugs) {
+                    still_shows_its_bug(&runner)?;
+                } else {
                     self.play_one(&runner, &text)?;
                 }
             }
@@ -94,10 +103,10 @@ impl Known<'_> {
         let subject = format!("the regression {}", runner.name);
         match (self.reporter.as_found(&store), runner.regression()) {
             (Some(report), _) => Err(format!("{subject} fails again\n\n{report}")),
-            _ if summary.verdict() >= Verdict::Unknown => {
+            _ if summary.verdict() != Verdict::Holds => {
                 Err(format!("{subject}: {}", objection(&places.test, &summary).unwrap_or_default()))
             }
-            (None, Some(property)) => self.try_nearby(&subject, runner, property, steps),
+            (None, Some(property)) => self.try_nearby(&subject, runner, &summary, property, steps),
             (None, None) => Ok(()),
         }
     }
@@ -107,6 +116,7 @@ impl Known<'_> {
         &self,
         subject: &str,
         runner: &Runner<'_>,
+        own: &Summary,
         property: &str,
         steps: u64,
     ) -> Result<(), String> {
@@ -114,7 +124,11 @@ impl Known<'_> {
         let search = nearby::Search::new(catalogue, runner, runner.scenario, property, steps);
         let found = search.check(number("SPLITBRAIN_NEARBY")?);
         let counts = found.counts(&runner.scenario.keys.regression);
+        let untested = found.why_untested(runner.scenario, own, property);
         let Some(mut failure) = found.failure else {
+            if let Some(why) = untested {
+                return Err(format!("NOT JUDGED: {subject} shows no fix: {why}"));
+            }
             if found.runs > 0 {
                 note(&format!("{subject} passes, and {counts}"));
             }
@@ -221,6 +235,15 @@ fn run_into(store: &FailureStore<'_>, case: &Case<'_>) -> sim_core::outcome::Out
     outcome
 }
 
+/// A regression that plants another bug than the test documents that bug, so it must go on failing.
+fn still_shows_its_bug(runner: &Runner<'_>) -> Result<(), String> {
+    let summary = runner.run_all(runner.scenario.own_seeds(), &AtomicBool::new(false), &|_, _| ());
+    if has_shown_a_bug(&summary) {
+        return Ok(());
+    }
+    Err(format!("NOT JUDGED: the regression {} {NO_LONGER_SHOWS}", runner.name))
+}
+
 fn is_scenario(path: &Path) -> bool {
-    path.extension().is_some_and(|ending| ending == "toml")
+    storage::has_ending(path, "toml")
 }

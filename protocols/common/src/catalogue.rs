@@ -101,6 +101,11 @@ pub trait Entry: Send + Sync {
     }
     /// The protocol's own Byzantine behaviour: names and descriptions.
     fn lies(&self) -> &'static [(&'static str, &'static str)];
+    /// Whether a fault of this kind needs false messages that the protocol does not declare.
+    #[doc(hidden)]
+    fn lacks_lies(&self, _kind: FaultKind) -> bool {
+        false
+    }
     /// The number of Byzantine nodes, out of `nodes`, that the promises tolerate.
     fn liars(&self, options: &Options, nodes: u32) -> u32;
     /// Whether a fault of this kind makes a node Byzantine.

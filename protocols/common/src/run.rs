@@ -414,7 +414,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     // Judge each property. A run that took its full time must also have sent every written operation.
     let (mut outcome, judged) = judge(sim, (job, rules), course, go_on);
     if order.is_none() && !was_stopped {
-        outcome.open_claims = clients::unsent(sim, job, rules);
+        outcome.open_claims.append(&mut clients::unsent(sim, job, rules));
     }
 
     // Collect the measures and the trace.

@@ -1,7 +1,7 @@
 //! The report of `explore`: its verdict, its bounds, and what it has checked.
 
 use crate::Layout;
-use crate::text::headline::{USE_STRICT, lines, verdict, word};
+use crate::text::headline::{lines, verdict, word};
 use crate::verdict::listed;
 use crate::words::{count, counted, fill, join};
 use results::explored::{Bounds, Exploration, Shows, Stage, Witness};
@@ -31,9 +31,6 @@ pub fn text(result: &Exploration, story: &str, layout: impl Into<Layout>) -> Str
     intro.extend(samples(result));
     for line in &intro {
         lines(&mut out, line, layout);
-    }
-    if result.verdict == Verdict::NotJudged {
-        lines(&mut out, USE_STRICT, layout);
     }
 
     if !story.is_empty() {

@@ -4,13 +4,11 @@ use crate::json::line;
 use crate::layout::Layout;
 use crate::words::wrap;
 use results::json::known as output;
+use results::judge::{Claim, Source, State};
 use schemars::JsonSchema;
 use serde::Serialize;
 
 pub use results::json::known::{Fate, Kind};
-
-/// Takes the place of the property if a regression was not judged.
-const JUDGED: &str = "expected strict every regression is judged";
 
 /// A known failure, and its result when it ran again.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
@@ -55,19 +53,17 @@ impl Known {
         Known { file, kind, fate, protocol: None, property: None, why, replay }
     }
 
-    /// Records that the runs neither failed nor showed a fix. The result stays open until a command knows whether it is
-    /// strict, because `merge` decides that for its shards.
+    /// Its part in the verdict of its protocol. None if it has passed, or has failed as it is meant to.
     #[doc(hidden)]
-    pub fn leave_open(&mut self, why: String) {
-        self.fate = Fate::Unknown;
-        self.property = Some(JUDGED.to_owned());
-        self.why = why;
-    }
-
-    /// Whether the runs neither failed nor showed a fix.
-    #[doc(hidden)]
-    pub fn is_open(&self) -> bool {
-        self.property.as_deref() == Some(JUDGED)
+    pub fn claim(&self) -> Option<Claim> {
+        let mut claim = Claim::open(Source::Regression, &self.file, &self.why);
+        claim.state = match self.fate {
+            Fate::Holds | Fate::Expected => return None,
+            Fate::NotJudged | Fate::Unplayable => State::Open,
+            Fate::Unknown => State::Undecided,
+            Fate::Broken => State::Failed,
+        };
+        Some(claim)
     }
 
     /// The result for people, in lines of at most 100 characters.
@@ -80,7 +76,8 @@ impl Known {
         const INDENT: usize = 17;
         let layout: Layout = layout.into();
         let word = match (self.fate, self.kind) {
-            _ if self.is_open() => "NOT JUDGED",
+            (Fate::NotJudged, _) => "NOT JUDGED",
+            (Fate::Expected, _) => "AS EXPECTED",
             (Fate::Broken, Kind::Failure) => "STILL FAILS",
             (Fate::Broken, Kind::Regression) => "FAILS AGAIN",
             (Fate::Holds, _) => "NO LONGER FAILS",

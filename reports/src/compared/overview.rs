@@ -1,11 +1,11 @@
 //! Builds what all formats show.
 
 use super::{cells, notes, plots, rows, tables};
-use crate::verdict::listed;
+use crate::verdict::{listed, untested};
 use crate::words::{count, counted, join};
 use results::compared::Compared;
 use results::compared::table::{Cell, Overview, Row, Table};
-use results::judge::Judgement;
+use results::judge::{Judgement, State};
 use results::outcome::Verdict;
 
 /// Which rows the tables have.
@@ -124,15 +124,19 @@ pub fn verdict(compared: &Compared) -> (Verdict, String) {
         Verdict::Holds => format!("In {seeds}, every promise for this scenario was kept."),
         Verdict::Broken => format!("In a comparison over {seeds}, {who} failed."),
         Verdict::Unknown => format!("In {seeds}, {who} stayed undecided."),
-        Verdict::NotJudged => format!("In {seeds}, {who} could not be fully checked."),
+        Verdict::NotJudged => {
+            let open = contenders().find(|contender| contender.summary.verdict() == worst);
+            let why = open.map(|open| format!(": {}", untested(&open.summary.judgement())));
+            format!("In {seeds}, {who} could not be fully checked{}.", why.unwrap_or_default())
+        }
     };
 
-    // A violation is more surprising than a pass, so it comes first even if it does not decide the verdict.
-    let violation = violation_in_extra_runs(compared, true)
+    // A violation is more surprising than a pass, so it precedes one even if it does not decide the verdict.
+    let violation = broken_in_extra_runs(compared)
         .or_else(|| unpromised_violation(compared))
-        .or_else(|| violation_in_extra_runs(compared, false));
+        .or_else(|| unpromised_in_extra_runs(compared));
     let sentence = match violation {
-        Some(violation) if worst == Verdict::Broken => format!("{sentence} {violation}"),
+        Some(violation) if worst != Verdict::Holds => format!("{sentence} {violation}"),
         Some(violation) => format!("{violation} {sentence}"),
         None => sentence,
     };
@@ -159,23 +163,35 @@ fn unpromised_violation(compared: &Compared) -> Option<String> {
     }
 }
 
-/// Names the first guarantee that has failed in its extra runs, among those that are promised or those that are not.
-fn violation_in_extra_runs(compared: &Compared, is_promised: bool) -> Option<String> {
+/// Names the first promise that has failed in the extra runs which test the guarantees.
+fn broken_in_extra_runs(compared: &Compared) -> Option<String> {
+    compared.contenders.iter().find_map(|contender| {
+        let mut claims = contender.summary.open_claims.iter();
+        let claim = claims.find(|claim| claim.state == State::Failed)?;
+        Some(format!("{} violated {} in an extra run with one fault.", contender.name, claim.name))
+    })
+}
+
+/// Names the first guarantee that has failed in its extra runs without being promised.
+fn unpromised_in_extra_runs(compared: &Compared) -> Option<String> {
     compared.guarantees.iter().find_map(|guarantee| {
         let mut names = Vec::new();
         for (result, contender) in guarantee.results.iter().zip(&compared.contenders) {
-            if result.unsafe_runs > 0 && !result.is_unchecked && result.is_promised == is_promised {
+            if result.unsafe_runs > 0 && !result.is_unchecked && !result.is_promised {
                 names.push(contender.name.clone());
             }
         }
 
-        let remark = match (names.len(), is_promised) {
-            (0, _) => return None,
-            (_, true) => "which is promised, in extra runs that do not change the verdict",
-            (1, false) => "which it does not promise, in extra runs that test this guarantee",
-            (_, false) => "which they do not promise, in extra runs that test this guarantee",
+        let they_do = match names.len() {
+            0 => return None,
+            1 => "it does",
+            _ => "they do",
         };
-        Some(format!("{} violated \"{}\", {remark}.", listed(&names), guarantee.label))
+        Some(format!(
+            "{} violated \"{}\", which {they_do} not promise, in extra runs that test this guarantee.",
+            listed(&names),
+            guarantee.label
+        ))
     })
 }
 

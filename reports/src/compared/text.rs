@@ -56,9 +56,6 @@ fn write(
         return out;
     }
     out.extend(overview.sentences[1..].iter().map(|sentence| lines(NAME, sentence)));
-    if overview.verdict == Verdict::NotJudged {
-        out += &lines(Style::new(), crate::text::headline::USE_STRICT);
-    }
 
     // Each main table is followed by the footnotes that it needs to fit the terminal.
     let mut shown = Vec::new();

@@ -13,7 +13,7 @@ use crate::words::{WIDTH, join};
 use results::Span;
 use results::explored::Exploration;
 use results::json::check::Checked;
-use results::judge::{Claim, Source, State};
+use results::judge::{Claim, Judgement, Source, State};
 use results::outcome::{RuleKind, Verdict};
 use results::summary::{Expectation, PropertyTally, SeedViolation, Summary};
 use std::fmt::Write as _;
@@ -89,7 +89,8 @@ impl Report {
         let case = |expectation: &Expectation| match expectation.met {
             Some(true) => Case::Passed,
             Some(false) => Case::Failed(format!("not met: {}", what_was_measured(expectation))),
-            None => Case::Skipped(format!("not judged: {}", why_open(expectation))),
+            None if expectation.needs.is_some() => Case::Skipped("not judged: too few runs".into()),
+            None => Case::Error(format!("not judged: {}", expectation.measured)),
         };
         let cases = expectations
             .iter()
@@ -198,10 +199,11 @@ fn regressions(out: &mut String, known: &[Known]) {
     let all = |fate| known.iter().filter(|failure| failure.fate == fate).count();
     let _ = writeln!(
         out,
-        "  <testsuite name=\"regressions\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"0\">",
+        "  <testsuite name=\"regressions\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">",
         known.len(),
         all(Fate::Broken),
-        all(Fate::Unplayable) + all(Fate::Unknown),
+        all(Fate::Unplayable) + all(Fate::Unknown) + all(Fate::NotJudged),
+        all(Fate::Expected),
     );
 
     for failure in known {
@@ -212,7 +214,10 @@ fn regressions(out: &mut String, known: &[Known]) {
         let _ = write!(out, "    <testcase classname=\"regressions\" name=\"{file}\"");
         let _ = match fate {
             Fate::Holds => writeln!(out, "/>"),
-            Fate::Unknown | Fate::Unplayable => writeln!(out, ">{}</testcase>", error(&why)),
+            Fate::Expected => writeln!(out, "><skipped>{why}</skipped></testcase>"),
+            Fate::Unknown | Fate::Unplayable | Fate::NotJudged => {
+                writeln!(out, ">{}</testcase>", error(&why))
+            }
             Fate::Broken => writeln!(
                 out,
                 ">\n      <failure type=\"{0}\" message=\"{0}: {why}\">{0}: {why}\n\
@@ -232,7 +237,16 @@ fn suite(
     stories: &[(&SeedViolation, String)],
     search: Option<(&Exploration, &str)>,
 ) {
+    // What keeps the verdict from HOLDS is an error, so that the report agrees with the exit code.
+    let judgement = summary.judgement();
+    let verdict = search.map_or(judgement.verdict, |(result, _)| result.verdict);
+    let is_error = |name: &str| {
+        let mut claims = judgement.claims.iter();
+        verdict == Verdict::NotJudged && claims.any(|claim| claim.name == name && claim.withholds())
+    };
+
     // Violations that the scenario is meant to show are cases of their own, among the expectations.
+    let stopped = search.and_then(|(result, _)| result.stopped.as_deref());
     let mut cases = Vec::new();
     for tally in &summary.properties {
         if let Some(claim) = summary.claim(tally) {
@@ -240,18 +254,51 @@ fn suite(
         }
     }
     let expectations = &summary.expectations;
-    let open = open_claims(summary, &cases);
-    let stopped = search.and_then(|(result, _)| result.stopped.as_deref());
+    let others = other_claims(summary, &judgement, &cases);
+    let tests = usize::from(stopped.is_some()) + cases.len() + expectations.len() + others.len();
 
-    // Count the cases by their result. A search that has stopped early is an error of its own.
-    let in_state = |wanted| cases.iter().filter(|(_, state)| *state == wanted).count();
-    let with_met = |met| expectations.iter().filter(|expectation| expectation.met == met).count();
-    let tests = usize::from(stopped.is_some()) + cases.len() + expectations.len() + open.len();
-    let failures = in_state(State::Failed) + with_met(Some(false));
-    let errors = in_state(State::Undecided) + usize::from(stopped.is_some());
-    let skipped = in_state(State::Open) + in_state(State::Excused) + with_met(None) + open.len();
-
+    // Write the cases first, because the head of the suite needs their counts. Each gets an equal share of the time.
     let name = escaped(&format!("{} {}", summary.protocol, summary.scenario));
+    let share = seconds(Span(summary.virtual_time.0 / tests.max(1) as u64));
+    let mut body = String::new();
+    for claim in &others {
+        let case = escaped(&claim.name);
+        let why = escaped(&claim.why);
+        let result = match claim.state {
+            State::Failed => {
+                let replay = escaped(&claim.advice);
+                format!("<failure message=\"{why}\">{why}\nReplay it:  {replay}</failure>")
+            }
+            _ if is_error(&claim.name) => error(&format!("not judged: {why}")),
+            _ => format!("<skipped>{why}</skipped>"),
+        };
+        let _ = writeln!(
+            body,
+            "    <testcase classname=\"{name}\" name=\"{case}\" time=\"{share}\">{result}</testcase>"
+        );
+    }
+    if let Some(why) = stopped {
+        let error = error(&escaped(why));
+        let _ =
+            writeln!(body, "    <testcase classname=\"{name}\" name=\"search\">{error}</testcase>");
+    }
+    for (tally, state) in cases {
+        case(&mut body, summary, (tally, state), is_error(&tally.property), stories, &share);
+    }
+    for expectation in expectations {
+        expectation_case(
+            &mut body,
+            summary,
+            expectation,
+            is_error(&expectation.text),
+            &name,
+            &share,
+        );
+    }
+
+    // All texts are escaped, so `<` can only start a tag.
+    let [failures, errors, skipped] =
+        ["<failure", "<error", "<skipped"].map(|tag| body.matches(tag).count());
     let _ = writeln!(
         out,
         "  <testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\" errors=\"{errors}\" \
@@ -259,28 +306,7 @@ fn suite(
         seconds(summary.virtual_time),
     );
 
-    // Write the cases. Each gets an equal share of the time.
-    let share = seconds(Span(summary.virtual_time.0 / tests.max(1) as u64));
-    for claim in &open {
-        let case = escaped(&claim.name);
-        let why = escaped(&claim.why);
-        let _ = writeln!(
-            out,
-            "    <testcase classname=\"{name}\" name=\"{case}\" time=\"{share}\"><skipped>{why}\
-             </skipped></testcase>"
-        );
-    }
-    if let Some(why) = stopped {
-        let error = error(&escaped(why));
-        let _ =
-            writeln!(out, "    <testcase classname=\"{name}\" name=\"search\">{error}</testcase>");
-    }
-    for tally in cases {
-        case(out, summary, tally, stories, &share);
-    }
-    for expectation in expectations {
-        expectation_case(out, summary, expectation, &name, &share);
-    }
+    out.push_str(&body);
 
     // Add the report for people as the output of the suite.
     let text = match search {
@@ -291,16 +317,23 @@ fn suite(
     out.push_str("  </testsuite>\n");
 }
 
-/// The claims that become skipped cases: known failures, and what the runs have left open. Those that already are
-/// among the `cases` of properties are left out.
-fn open_claims(summary: &Summary, cases: &[(&PropertyTally, State)]) -> Vec<Claim> {
-    let mut open = summary.judgement().claims;
-    open.retain(|claim| {
-        let is_of_runs =
-            matches!(claim.source, Source::Runs | Source::Operation | Source::Evidence);
-        claim.state == State::Open && is_of_runs || claim.source == Source::KnownFailure
+/// The claims that need a case of their own: known failures, and what the runs have left open. Regressions have their
+/// own suite.
+fn other_claims(
+    summary: &Summary,
+    judgement: &Judgement,
+    cases: &[(&PropertyTally, State)],
+) -> Vec<Claim> {
+    let mut open = judgement.claims.clone();
+    open.retain(|claim| match claim.source {
+        Source::Expectation | Source::Strict | Source::Regression => false,
+        Source::Runs => claim.state == State::Open || summary.open_claims.contains(claim),
+        _ => true,
     });
-    open.retain(|claim| cases.iter().all(|(tally, _)| tally.property != claim.name));
+    open.retain(|claim| {
+        claim.source == Source::Runs && claim.state == State::Failed
+            || cases.iter().all(|(tally, _)| tally.property != claim.name)
+    });
 
     if open.iter().all(|claim| claim.name != Claim::PROMISES) {
         open.extend(
@@ -315,6 +348,7 @@ fn expectation_case(
     out: &mut String,
     summary: &Summary,
     expectation: &Expectation,
+    is_error: bool,
     class: &str,
     time: &str,
 ) {
@@ -340,6 +374,10 @@ fn expectation_case(
             );
         }
 
+        None if is_error => {
+            let why = escaped(&format!("not judged: {}", expectation.measured));
+            let _ = writeln!(out, ">{}</testcase>", error(&why));
+        }
         None => {
             let why = escaped(why_open(expectation));
             let _ = writeln!(out, "><skipped>not judged: {why}</skipped></testcase>");
@@ -375,6 +413,7 @@ fn case(
     out: &mut String,
     summary: &Summary,
     (tally, state): (&PropertyTally, State),
+    is_error: bool,
     stories: &[(&SeedViolation, String)],
     time: &str,
 ) {
@@ -395,6 +434,10 @@ fn case(
 
     let runs = Runs::of(summary, tally);
     match state {
+        _ if is_error => {
+            let why = escaped(&format!("not judged: {}", tally.why_not));
+            let _ = writeln!(out, ">{}</testcase>", error(&why));
+        }
         State::Met => out.push_str("/>\n"),
 
         // A property that was not judged, or failed where it is not promised, is skipped.

@@ -6,16 +6,13 @@ use crate::layout::Layout;
 use crate::verdict::{Headline, meant};
 use crate::words::{counted, cut, join, whole, width, wrap};
 use anstyle::Style;
-use results::judge::{Claim, Judgement};
+use results::judge::Judgement;
 use results::outcome::Verdict;
 use results::sorted::VecSet;
 use results::summary::{Expectation, Summary};
 
 /// Where the lines below the verdict start: behind the word.
 const INDENT: usize = 7;
-
-/// NOT JUDGED has the exit code 0, so a build would pass unnoticed.
-pub(crate) const USE_STRICT: &str = "In CI, add --strict, so that NOT JUDGED fails the build.";
 
 /// The verdict, the title, and what a reader must know to understand them. `planted` are bugs of the scenario itself.
 pub(super) fn text(summary: &Summary, planted: &[String], layout: Layout) -> String {
@@ -35,9 +32,6 @@ pub(super) fn text(summary: &Summary, planted: &[String], layout: Layout) -> Str
         if !text.is_empty() {
             lines(&mut out, &text, layout);
         }
-    }
-    if headline.verdict == Verdict::NotJudged {
-        lines(&mut out, USE_STRICT, layout);
     }
     out
 }
@@ -65,32 +59,19 @@ pub(super) fn between(
     layout: Layout,
 ) -> String {
     let names = join(contenders);
-    let judgement = Judgement::between(expectations);
-    let found = judgement.verdict;
+    let found = Judgement::between(expectations).verdict;
 
-    // Choose the sentence. A failure blames the comparison only if more than a requirement of `--strict` was missed.
-    let only_strict_failed = expectations
-        .iter()
-        .all(|expectation| expectation.met != Some(false) || expectation.scope == "strict");
-    let result = match (found, expectations.iter().find_map(|expectation| expectation.needs)) {
-        (Verdict::Broken, _) if only_strict_failed => {
-            "a condition of --strict was not met".to_owned()
-        }
+    let needs = expectations.iter().find_map(|expectation| expectation.needs);
+    let result = match (found, needs) {
         (Verdict::Broken, _) => "an expectation in [expect.between] was not met".to_owned(),
-        (Verdict::Holds, _) => format!("{names} compare as the scenario expects"),
-        (_, Some(needs)) => {
-            format!("the expectations that compare them need {}", counted(needs, "run"))
+        (Verdict::Holds, None) => format!("{names} compare as the scenario expects"),
+        (Verdict::Holds, Some(needs)) => {
+            let runs = counted(needs, "run");
+            format!("nothing failed so far, but the expectations that compare them need {runs}")
         }
-        (_, None) => "the runs could not decide an expectation that compares them".to_owned(),
+        _ => "the runs could not decide an expectation that compares them".to_owned(),
     };
-
-    let mut out = verdict(word(found), scenario, &result, layout);
-
-    // Suggest `--strict` only if it would fail. A comparison that only needs more runs passes it.
-    if found == Verdict::NotJudged && judgement.claims.iter().any(Claim::withholds) {
-        lines(&mut out, USE_STRICT, layout);
-    }
-    out
+    verdict(word(found), scenario, &result, layout)
 }
 
 pub(crate) fn word(verdict: Verdict) -> (&'static str, Style) {

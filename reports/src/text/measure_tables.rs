@@ -20,8 +20,9 @@ const LONGEST_NAME: usize = 22;
 const NARROW: usize = 44;
 
 /// These metrics mostly repeat another one. A short report shows the first of a pair only if it is much larger.
-const REPEATS: [(&str, &str); 4] = [
+const REPEATS: [(&str, &str); 5] = [
     ("write-outage", "unavailable"),
+    ("client-outage", "unavailable"),
     ("recovery", "unavailable"),
     ("start-up", "unavailable"),
     ("election-time", "failover"),
@@ -103,6 +104,7 @@ pub(crate) fn main_table(summary: &Summary, layout: Layout) -> String {
     let mut shown = wanted(summary, false);
     shown.retain(|(measure, meaning)| {
         main.contains(&measure.name.as_str())
+            || measure.name == "client-outage" && !is_repetition(measure, summary)
             || meaning.is_some_and(|declared| {
                 measure_ranking::stake(declared) == Stake::Loss
                     || summary.own_measures.contains(declared)

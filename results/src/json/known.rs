@@ -47,4 +47,8 @@ pub enum Fate {
     Unknown,
     /// The file cannot run.
     Unplayable,
+    /// It did not fail, but its runs do not show a fix.
+    NotJudged,
+    /// It fails as it is meant to: it plants a bug, or the scenario accepts it as a known failure.
+    Expected,
 }

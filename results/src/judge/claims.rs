@@ -1,8 +1,9 @@
 //! Lists the claims of many runs, of one run, and of a comparison.
 
 use super::{Claim, Judgement, Source, State, judge};
+use crate::fault::FaultKind;
 use crate::outcome::{Outcome, RuleKind, Verdict};
-use crate::summary::{Expectation, PropertyTally, SeedViolation, Summary};
+use crate::summary::{Expectation, PropertyTally, SeedViolation, Summary, Tally};
 
 /// The properties that say nothing about what a protocol is for.
 const BASIC: [&str; 2] = ["no-panic", "deterministic"];
@@ -15,6 +16,12 @@ pub fn counts(is_promised: bool, is_in_holds: bool, is_in_breaks: bool) -> bool 
 impl Claim {
     /// The name of the claim that the runs have tested any promise.
     pub const PROMISES: &str = "promises";
+
+    /// The name of the claim that a kind of random fault occurs.
+    #[doc(hidden)]
+    pub fn of_kind(kind: FaultKind) -> String {
+        format!("the fault {kind}")
+    }
 }
 
 impl Expectation {
@@ -78,8 +85,35 @@ impl Summary {
             claims.push(known.claim(self.seeds.run));
         }
 
-        claims.extend(self.claim_of_runs(&claims));
+        // A known failure takes back the evidence of its run. The user has accepted that, even if every run has one.
+        if self.has_only_known_failures() {
+            for claim in claims.iter_mut().filter(|claim| claim.state == State::Open) {
+                if matches!(claim.source, Source::Test | Source::Evidence | Source::Expectation) {
+                    claim.state = State::Pending;
+                }
+            }
+        } else {
+            claims.extend(self.claim_of_runs(&claims));
+        }
         judge(claims)
+    }
+
+    fn has_only_known_failures(&self) -> bool {
+        let Tally { held, broken, unknown, .. } = self.seeds;
+        held + broken + unknown == 0 && self.known_failures.iter().any(|known| known.runs > 0)
+    }
+
+    /// Opens each claim that waits for more seeds. Only a user who has asked for fewer seeds accepts such claims.
+    #[doc(hidden)]
+    pub fn stop_waiting(&mut self, advice: &str) {
+        for claim in self.open_claims.iter_mut().filter(|claim| claim.state == State::Pending) {
+            claim.state = State::Open;
+        }
+        if self.expectations.iter().any(|expectation| expectation.needs.is_some()) {
+            let why = "they need all seeds of the scenario";
+            let claim = Claim::open(Source::Runs, "the expectations for all runs", why);
+            self.open_claims.push(claim.advising(advice));
+        }
     }
 
     /// The claim about the runs themselves, if `claims` do not yet show that none ran, some failed or none tested
@@ -101,8 +135,7 @@ impl Summary {
             return Some(Claim { state, ..Claim::open(Source::Runs, "runs", "") });
         }
 
-        let why = self.nothing_tested()?;
-        Some(Claim::open(Source::Runs, Claim::PROMISES, &why))
+        self.nothing_tested()
     }
 
     /// The claim of a property. None if nothing claims the property, or if only an expectation does.
@@ -201,40 +234,44 @@ impl Summary {
         })
     }
 
-    /// Returns why the runs say nothing about the protocol, although they may not have panicked.
-    fn nothing_tested(&self) -> Option<String> {
-        // Without a promise, only an expectation of the scenario can test something.
-        let has_promise = self.properties.iter().any(|tally| tally.promised);
-        let has_expectations =
-            self.expectations.iter().any(|expectation| expectation.scope != "strict");
-        if !has_promise && (!has_expectations || self.awaits_failure()) {
-            return self.nothing_promised();
-        }
-
-        // Otherwise the runs test something if one of them could judge a property beyond the basic ones.
+    /// The open claim of runs that say nothing about the protocol, although they may not have panicked.
+    fn nothing_tested(&self) -> Option<Claim> {
+        let open = |why: &str| Claim::open(Source::Runs, Claim::PROMISES, why);
+        let has_scope = |scopes: [&str; 2]| {
+            self.expectations.iter().any(|expectation| scopes.contains(&&*expectation.scope))
+        };
+        let names_property = has_scope(["holds", "breaks"]);
+        let has_limit = has_scope(["each", "all"]);
         let own =
             || self.properties.iter().filter(|tally| !BASIC.contains(&tally.property.as_str()));
-        if own().any(|tally| tally.not_judged != self.seeds.run) {
+
+        // Without a promise, only an expectation can test something. If faults have lifted the promises, it must name a
+        // property, because a limit would hold beside any loss of data.
+        let has_promise = own().any(|tally| tally.promised);
+        let is_lifted = own().any(|tally| !tally.is_never_promised);
+        let is_replaced = names_property || has_limit && !is_lifted;
+        if !has_promise
+            && !is_replaced
+            && let Some(why) = self.nothing_promised()
+        {
+            return Some(open(&why).advising("name a property in expect.holds or expect.breaks"));
+        }
+
+        // Otherwise the runs test something if one of them could judge a property that counts.
+        let counts = |tally: &&PropertyTally| tally.promised || names_property || !has_promise;
+        if own().filter(counts).any(|tally| tally.not_judged != self.seeds.run) {
             return None;
         }
 
         // Give the reason why nothing was judged, if the runs had work to do, or if only a promise could test them.
         let has_work = self.operations > 0
             || own().any(|tally| tally.rule.is_some() || tally.property == "finishes");
-        let relies_on_promise = !has_expectations && own().any(|tally| tally.promised);
+        let relies_on_promise = has_promise && !names_property && !has_limit;
         if !has_work && !relies_on_promise {
             return None;
         }
         let first = own().find(|tally| tally.property == "finishes").or(own().next())?;
-        Some(first.why_not.clone())
-    }
-
-    /// Whether an expected failure is still undecided, and no other one has occurred.
-    fn awaits_failure(&self) -> bool {
-        let expected =
-            || self.expectations.iter().filter(|expectation| expectation.scope == "breaks");
-        expected().any(|failure| failure.met.is_none())
-            && expected().all(|failure| failure.met != Some(true))
+        Some(open(&first.why_not))
     }
 
     /// A sentence that says that the protocol promises nothing of its own in these runs, and why. None if it promises

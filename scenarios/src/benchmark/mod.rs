@@ -74,10 +74,25 @@ pub(crate) fn add(case: &Case<'_>, habits: Habits, outcome: &mut Outcome) {
         clients = Client::all(case, habits, &outcome.requests, &window);
         waits_by_client = weighted_waits(&clients, sites.is_some());
     }
-    let has_faults = outcome.fired.iter().any(|(kind, _)| kind.lasts());
     add_shares(&waits_by_client.concat(), habits.patience, &mut measured);
-    outage::add(&clients, sites.as_ref(), has_faults, &mut measured);
+    outage::add(&clients, sites.as_ref(), outcome, &mut measured);
 
+    move_measures(measured, outcome);
+}
+
+/// Adds only `client-outage`, which costs far less than the others.
+pub(crate) fn add_client_outage(case: &Case<'_>, habits: Habits, outcome: &mut Outcome) {
+    let mut window = window::of(case, outcome);
+    if window::has_slow_start(outcome, &window) {
+        window.start = Time::ZERO;
+    }
+    let clients = Client::all(case, habits, &outcome.requests, &window);
+    if window.is_empty() || clients.is_empty() {
+        return;
+    }
+
+    let mut measured = Outcome::default();
+    outage::add(&clients, Sites::of(&case.scenario.network).as_ref(), outcome, &mut measured);
     move_measures(measured, outcome);
 }
 

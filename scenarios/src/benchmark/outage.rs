@@ -21,12 +21,9 @@ struct Gap {
 }
 
 /// Adds the longest time without service at any client, and an outage that names the clients or sites that had one.
-pub(super) fn add(
-    clients: &[Client],
-    sites: Option<&Sites>,
-    has_faults: bool,
-    outcome: &mut Outcome,
-) {
+pub(super) fn add(clients: &[Client], sites: Option<&Sites>, run: &Outcome, outcome: &mut Outcome) {
+    let has_faults = run.fired.iter().any(|(kind, _)| kind.lasts());
+
     // Find the longest gap of each client. It is an outage if it is longer than a stall, or never ends.
     let mut longest = Gap::default();
     let mut outages = Vec::new();

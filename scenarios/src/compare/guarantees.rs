@@ -2,12 +2,14 @@
 
 use crate::format::{self, Scenario, Setting};
 use crate::run::{Extras, Runner};
+use crate::tally::counts;
 use rayon::prelude::*;
 use sim_core::compared::service::Service::{self, Election, Lock, Store, Transactions};
 use sim_core::compared::service::has_leading_clients;
 use sim_core::compared::{Compared, Contender, Guarantee, Survival};
 use sim_core::fault::FaultKind;
-use sim_core::outcome::{Outcome, Verdict};
+use sim_core::judge::{Claim, Source, State};
+use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::summary::{SeedViolation, Summary};
 use std::collections::BTreeMap;
 
@@ -77,10 +79,11 @@ pub trait Host: Sync {
     fn step(&self);
 }
 
-/// Probes each contender. A property that none of them checks is left out.
+/// Probes each contender. A property that none of them checks is left out. If a probe violates any promise, the summary
+/// of its contender gets a failed claim.
 #[doc(hidden)]
 pub fn guarantees(
-    compared: &Compared,
+    compared: &mut Compared,
     runners: &[(String, Runner<'_>)],
     host: &dyn Host,
 ) -> Vec<Guarantee> {
@@ -91,7 +94,8 @@ pub fn guarantees(
     let mut all = vec![Guarantee::default(); rows.len()];
 
     let mut files = Files::new();
-    for (place, (contender, (_, runner))) in compared.contenders.iter().zip(runners).enumerate() {
+    for (place, (contender, (_, runner))) in compared.contenders.iter_mut().zip(runners).enumerate()
+    {
         // Remember the runs of each probe, so that guarantees with the same fault share them.
         let mut probes = BTreeMap::new();
         for (guarantee, (_, title, names, fault)) in all.iter_mut().zip(&rows) {
@@ -121,12 +125,34 @@ pub fn guarantees(
             }
             guarantee.results.push(result);
         }
+        let runs = probes.values().flatten().flatten();
+        contender.summary.open_claims.extend(first_violation(runs, runner));
         host.step();
     }
 
     // Drop the guarantees that no contender checks.
     all.retain(|guarantee| guarantee.results.iter().any(|result| !result.is_unchecked));
     all
+}
+
+/// The failed claim of the first promise that these runs have violated, with the command that replays it.
+fn first_violation<'a>(
+    runs: impl Iterator<Item = &'a (Outcome, String)>,
+    runner: &Runner<'_>,
+) -> Option<Claim> {
+    for (outcome, replay) in runs {
+        let mut findings = outcome.findings.iter().filter(|finding| finding.promised);
+        let is_violated = |finding: &&Finding| {
+            finding.verdict == Verdict::Broken && counts(finding, &runner.scenario.expect)
+        };
+        if let Some(finding) = findings.find(is_violated) {
+            let mut claim = Claim::open(Source::Runs, &finding.property, &finding.why);
+            claim.state = State::Failed;
+            claim.seed = Some(outcome.seed);
+            return Some(claim.advising(replay));
+        }
+    }
+    None
 }
 
 /// The name under which a contender checks a guarantee. A property that some run has judged is preferred.

@@ -284,7 +284,7 @@ pub fn allowed(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
 }
 
 /// Whether `kinds` and `except` ask for a kind of fault that can be drawn.
-fn is_asked_for(kind: FaultKind, nemesis: &Nemesis, promised: &[FaultKind]) -> bool {
+pub(crate) fn is_asked_for(kind: FaultKind, nemesis: &Nemesis, promised: &[FaultKind]) -> bool {
     if kind.random() == Random::Never || nemesis.except.contains(&kind) {
         return false;
     }
@@ -305,6 +305,7 @@ fn retain_possible(kinds: &mut Vec<FaultKind>, cluster: &ClusterInfo<'_>) {
         kinds.retain(|kind| !kind.is_for_servers());
     }
     kinds.retain(|kind| cluster.words.refuses(*kind).is_none());
+    kinds.retain(|kind| *kind != FaultKind::Forge || !cluster.words.lacks_lies(*kind));
 
     let services = cluster.services();
     if services.has_no_disk {

@@ -4,7 +4,7 @@ use super::values::position;
 use super::{Collector, ExpectationTally};
 use crate::format::{Expect, Quantity, Statistic, Wanted};
 use crate::judge::limits::{self, Reading, is_met, quantity};
-use common::Entry;
+use crate::run::Runner;
 use sim_core::Span;
 use sim_core::measure::{Measure, OwnMeasure, Unit};
 use sim_core::outcome::{Outcome, Verdict};
@@ -165,22 +165,20 @@ impl Collector {
 
     /// The expectations with their results. Those about all runs together are judged after `needs` runs, or as
     /// soon as more runs cannot meet them.
-    ///
-    /// A required property that was never judged is missed. A rule inside the protocol stays open instead: stored
-    /// scenarios require such rules of runs that decide nothing.
     pub(super) fn expectations(
         &self,
         expect: &Expect,
-        entry: &dyn Entry,
+        runner: &Runner<'_>,
         needs: u64,
     ) -> Vec<Expectation> {
-        let own_measures = &entry.own_measures();
+        let own_measures = &runner.entry().own_measures();
         let unit_of = |wanted: &Wanted| unit(&wanted.measure, own_measures);
         let needs = (self.tally.run < needs).then_some(needs);
 
+        // Under random faults, further seeds can test a property that these have not.
         let mut list = Vec::new();
         for property in &expect.holds {
-            list.push(self.of_holds(property, entry));
+            list.push(self.of_holds(property, needs.filter(|_| runner.scenario.nemesis.is_some())));
         }
         for property in &expect.breaks {
             list.push(self.of_breaks(property, needs));
@@ -190,6 +188,16 @@ impl Collector {
         }
         for wanted in &expect.all {
             list.push(self.of_all_runs(wanted, unit_of(wanted), needs));
+        }
+
+        // A limit on a metric that no run has measured is untested. In a regression, the lack of a value is the failure.
+        let limits = expect.each.iter().chain(&expect.all);
+        let first_limit = expect.holds.len() + expect.breaks.len();
+        for (wanted, expectation) in limits.zip(&mut list[first_limit..]) {
+            let is_measured = self.reading(wanted, unit_of(wanted)).is_some();
+            if !is_measured && runner.regression().is_none() {
+                (expectation.met, expectation.missed_by) = (None, None);
+            }
         }
 
         // If a run did not follow its scenario, keep only the results that a single other run has proved.
@@ -205,7 +213,7 @@ impl Collector {
     }
 
     /// Returns the result of a property that must hold in every run.
-    fn of_holds(&self, property: &str, entry: &dyn Entry) -> Expectation {
+    fn of_holds(&self, property: &str, needs: Option<u64>) -> Expectation {
         let run = self.tally.run;
         let tally = self.held.get(property).cloned().unwrap_or_default();
 
@@ -226,17 +234,9 @@ impl Collector {
             format!("not judged in {} of {} runs", count(tally.not_judged), count(run))
         };
 
-        // A check that has reached its limit shows nothing. A property that no run has judged fails, but it stays open
-        // without runs, after a known failure, and for a rule inside the protocol.
-        let met = if undecided > 0 && tally.missed_by.is_none() {
-            None
-        } else if !is_never_judged {
-            Some(tally.missed_by.is_none())
-        } else if run == 0 || self.judged_runs() < run || entry.is_internal(property) {
-            None
-        } else {
-            Some(false)
-        };
+        // A check that has reached its limit shows nothing.
+        let is_open = is_never_judged || undecided > 0 && tally.missed_by.is_none();
+        let met = (!is_open).then_some(tally.missed_by.is_none());
         Expectation {
             scope: "holds".into(),
             text: property.to_owned(),
@@ -244,7 +244,7 @@ impl Collector {
             met,
             seeds: tally.seeds,
             missed_by: tally.missed_by,
-            needs: None,
+            needs: needs.filter(|_| is_never_judged && undecided == 0),
         }
     }
 

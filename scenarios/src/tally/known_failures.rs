@@ -47,7 +47,7 @@ impl Occurrences {
     pub fn open_claim(&self, all_runs: u64) -> Option<Claim> {
         let why = "each run had a known failure, which can hide others";
         let is_open = self.runs > 0 && self.runs == all_runs;
-        is_open.then(|| Claim::open(Source::Evidence, "nothing else fails", why))
+        is_open.then(|| Claim::open(Source::Promise, "nothing else fails", why))
     }
 
     /// Each entry of the scenario, also if it did not occur.

@@ -87,7 +87,7 @@ impl Warnings {
             }
         }
 
-        // Report `forever` without a swarm. It is not strict, because the runs still do what the key asks for.
+        // Report `forever` without a swarm. The runs still do what `false` asks for.
         let is_steady =
             !has_draws && scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.swarm);
         if keys.forever.is_some() && is_steady {
@@ -97,7 +97,7 @@ impl Warnings {
                 runs,
                 &SettingWarning::ignored(&key, "only a swarm test crashes a node forever"),
             );
-            all.entry(key).and_modify(|summary| summary.strict = false);
+            all.entry(key).and_modify(|summary| summary.strict = keys.forever == Some(true));
         }
 
         Self::excuse_intended(&mut all, runner);
@@ -128,21 +128,12 @@ pub(super) fn idle_bug(runner: &Runner<'_>, bug: &str, runs: u64) -> WarningSumm
     about_bug(runner, bug, "it never changed anything: every run is the same without it", runs)
 }
 
-/// The warning about a planted bug that does harm only under faults of which none occurred.
-pub(super) fn harmless_bug(
-    runner: &Runner<'_>,
-    bug: &str,
-    (fired, runs): (&[FaultKind], u64),
-) -> Option<WarningSummary> {
-    let needs = runner.entry().plantable_bugs().into_iter().find(|known| known.id == bug)?.needs;
-    let has_occurred = |kind: &FaultKind| fired.iter().any(|other| other.verb() == kind.verb());
-    let names: Vec<String> = needs.iter().map(|kind| format!("`{kind}`")).collect();
-    let why = format!("it needs a fault that never occurred: {}", names.join(" or "));
-    (!needs.is_empty() && !needs.iter().any(has_occurred))
-        .then(|| about_bug(runner, bug, &why, runs))
+/// Why a planted bug has done no harm.
+pub(super) fn needs_fault(kinds: &str) -> String {
+    format!("it needs a fault that never occurred: {kinds}")
 }
 
-fn about_bug(runner: &Runner<'_>, bug: &str, why: &str, runs: u64) -> WarningSummary {
+pub(super) fn about_bug(runner: &Runner<'_>, bug: &str, why: &str, runs: u64) -> WarningSummary {
     let key = match runner.planted.iter().any(|id| id == bug) {
         true => format!("--bug {bug}"),
         false => format!("the planted bug {bug}"),

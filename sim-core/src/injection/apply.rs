@@ -73,7 +73,7 @@ impl dyn Cluster + '_ {
         }
 
         // Inject the fault, unless it would change nothing.
-        if let Some(why) = changes_nothing(&fault, &hit) {
+        if let Some(why) = changes_nothing(&fault, Some(&hit)) {
             return self.cancel(index, why);
         }
         self.env().faults.started += 1;

@@ -24,6 +24,7 @@ mod targets;
 mod timeouts;
 
 pub(crate) use liars::{Behaviour, Liars};
+pub use no_effect::never_acts;
 pub(crate) use schedule::{Pattern, Schedule};
 
 use crate::clock::Clock;

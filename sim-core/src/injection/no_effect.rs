@@ -39,8 +39,14 @@ impl Environment {
     }
 }
 
-/// Returns why a fault that has found its targets changes nothing, or none if it can have an effect.
-pub(super) fn changes_nothing(fault: &Fault, hit: &Hit) -> Option<&'static str> {
+/// Returns why the arguments of a fault let it change nothing in any run.
+#[doc(hidden)]
+pub fn never_acts(fault: &Fault) -> Option<&'static str> {
+    changes_nothing(fault, None)
+}
+
+/// Returns why a fault changes nothing, or none if it can have an effect. `hit` has its targets, once it has found them.
+pub(super) fn changes_nothing(fault: &Fault, hit: Option<&Hit>) -> Option<&'static str> {
     const SAME_CLOCK: &str = "it does not change the clock";
 
     // The ranks of the reasons.
@@ -52,7 +58,7 @@ pub(super) fn changes_nothing(fault: &Fault, hit: &Hit) -> Option<&'static str> 
     let mut fault = fault.clone();
     let reasons = fault.arguments().into_iter().filter_map(|argument| match argument.value {
         ArgumentValue::Sides(sides) | ArgumentValue::Links(Links::Between(sides)) => {
-            (!separates(sides, hit)).then_some((SIDES, "its sides have no link between them"))
+            (!separates(sides, hit?)).then_some((SIDES, "its sides have no link between them"))
         }
         ArgumentValue::Rate(rate, _) | ArgumentValue::Share(rate, _) => {
             (*rate == Chance::NEVER).then_some((RATE, "its rate is 0 %"))

@@ -76,6 +76,12 @@ impl<P: Process> Byzantine<P> {
     pub const fn disk_loss_is_byzantine(self) -> Self {
         Byzantine { disk_loss_is_byzantine: true, ..self }
     }
+
+    /// Whether the protocol can build a rival of a message.
+    #[doc(hidden)]
+    pub const fn has_rivals(&self) -> bool {
+        self.rival.is_some()
+    }
 }
 
 type Reason<P> =

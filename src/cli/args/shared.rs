@@ -86,8 +86,7 @@ pub struct MaxMemory {
 /// `--strict`.
 #[derive(Debug, Args)]
 pub struct Strict {
-    /// Also fail if the runs tested less than you asked for: a fault never had an effect, a promise was never checked,
-    /// or a setting was changed or ignored
+    /// Also exit with 3 if no run tested one of the protocol's promises, or a kind of random fault never occurred
     #[arg(id = "strict", long)]
     pub is_on: bool,
 }
@@ -195,6 +194,10 @@ pub struct Nearby {
 impl Regressions {
     /// This folder need not exist.
     pub const DEFAULT: &str = "regressions";
+
+    pub fn is_default(&self) -> bool {
+        std::path::absolute(&self.folder).ok() == std::path::absolute(Self::DEFAULT).ok()
+    }
 }
 
 /// How `run` and `test` run their seeds.

@@ -1,8 +1,7 @@
 //! Options that have no effect beside the others of a command line. Released command lines can have them, so they get
 //! a warning and not an error.
 
-use super::{Cli, Command, Format, Kind, Regressions, Runs};
-use std::path::Path;
+use super::{Cli, Command, Format, Kind, Runs};
 
 /// Each such option, with the reason.
 pub fn unused(cli: &Cli) -> Vec<(&'static str, &'static str)> {
@@ -53,21 +52,15 @@ pub fn unused(cli: &Cli) -> Vec<(&'static str, &'static str)> {
 }
 
 fn of_runs(args: &Runs) -> Vec<(bool, &'static str, &'static str)> {
-    let names_regressions = args.regressions.folder != Path::new(Regressions::DEFAULT);
     if !args.dry_run {
-        let is_unused = names_regressions && args.seeds.one.number.is_some();
-        return vec![(
-            is_unused,
-            "--regressions",
-            "--seed runs only that seed, without regressions; use --seeds",
-        )];
+        return Vec::new();
     }
     let given = [
         (args.views.trace.is_some(), "--trace"),
         (args.twice, "--twice"),
         (args.max_time.limit.is_some(), "--max-time"),
         (!args.show.measures.is_empty(), "--show"),
-        (names_regressions, "--regressions"),
+        (!args.regressions.is_default(), "--regressions"),
     ];
     given.map(|(is_given, option)| (is_given, option, "--dry-run runs nothing")).into()
 }

@@ -43,7 +43,9 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     for name in &scenarios(app, args)? {
         sources.push(scenario_files::named(app.catalogue, family(name))?);
     }
-    app.junit.expect(variants::select(app, &sources, &args.subjects)?.iter().map(Member::name));
+    let members = variants::select(app, &sources, &args.subjects)?;
+    app.junit.expect(members.iter().map(Member::name));
+    variants::check_faults(app, &members)?;
     let runners = runners(app, args, &sources)?;
 
     let mut compared = run_contenders(app, args, &sources, &runners)?;
@@ -53,7 +55,7 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     let mut expectations: Vec<Vec<Expectation>> = Vec::new();
     for source in &sources {
         if !app.is_stopped() {
-            expectations.push(expected(source, &runners, &compared.contenders, args.strict.is_on));
+            expectations.push(expected(source, &runners, &compared.contenders));
         }
     }
     compared.expected = expectations.concat();
@@ -82,7 +84,6 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
         }
     }
 
-    let exit = exit.and(app.judge_ignored(args.strict.is_on));
     Ok(if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit })
 }
 
@@ -115,10 +116,10 @@ fn run_contenders(
     // The guarantees need runs of their own.
     let progress = Progress::new("guarantees", runners.len() as u64, is_quiet);
     let host = Probes { app, sources, progress: &progress };
-    compared.guarantees = on_cores(args.jobs.count, |_| guarantees(&compared, runners, &host))?;
+    compared.guarantees = on_cores(args.jobs.count, |_| guarantees(&mut compared, runners, &host))?;
     progress.clear();
 
-    // `--strict` also fails a contender if an enabled fault never occurred.
+    // `--strict` also asks for each kind of random fault that could occur.
     if args.strict.is_on && !app.is_stopped() {
         for ((_, runner), Contender { summary, .. }) in runners.iter().zip(&mut compared.contenders)
         {
@@ -289,13 +290,12 @@ fn expected(
     source: &Source,
     runners: &[(String, Runner<'_>)],
     contenders: &[Contender],
-    is_strict: bool,
 ) -> Vec<Expectation> {
     let own = runners.iter().zip(contenders).filter(|((_, runner), _)| is_of(runner, source));
     let side = |((_, runner), contender): (&(String, Runner<'_>), &Contender)| {
         (runner.scenario.variant.clone(), contender.summary.clone())
     };
-    expect_between::results(source, &own.map(side).collect::<Vec<_>>(), is_strict)
+    expect_between::results(source, &own.map(side).collect::<Vec<_>>())
 }
 
 /// Whether a runner runs this scenario, or a variant of it.

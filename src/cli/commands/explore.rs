@@ -116,7 +116,7 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
         }
     }
 
-    Ok(exit.and(app.judge_ignored(args.strict.is_on)))
+    Ok(exit)
 }
 
 /// Suggests a smaller cluster for a large one, because the number of states grows very fast with the number of nodes.

@@ -33,14 +33,14 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
     let sources = campaign::sources(app, &args.scenarios, &args.subjects.protocol)?;
     let members = variants::select(app, &sources, &args.subjects)?;
     app.junit.expect(members.iter().map(Member::name));
-    regressions::check_folder(app, &args.regressions.folder, args.strict.is_on)?;
+    variants::check_faults(app, &members)?;
+    regressions::check_folder(&args.regressions)?;
     let Stage { targets, texts, corpora } = stage(app, args, &members)?;
 
     // Run the known failures first: they show at once if an old bug is back.
     let known = known(app, args, &targets)?;
     let stores = failure_stores(app, args, &targets, &texts);
-    let exit = regressions::tell_all(app, &known, args.strict.is_on)
-        .and(app.judge_ignored(args.strict.is_on));
+    let exit = regressions::tell(app, &known);
 
     // Search all targets. The watcher stores each failure as soon as it is found.
     let progress = progress(app, args, &targets);
@@ -58,7 +58,7 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
         let store = &stores[index];
         let mut share = hunted(args, target, store, result);
         share.corpus = corpora[index].digest();
-        reported.push(campaign::report(app, store, &target.course, &share, is_strict, shrinking));
+        reported.push(campaign::report(app, store, &share, &known, is_strict, shrinking));
         shares.push(share);
     }
     let runs = reported.iter().map(|target| target.summary.seeds.run).sum();
@@ -76,7 +76,7 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
     }
 
     // Exit with the worst result. A file that could not be written counts, too.
-    let mut exit = exit.and(campaign::between(app, &stores, &mut reported, is_strict));
+    let mut exit = exit.and(campaign::between(app, &stores, &mut reported));
     for target in &reported {
         exit = exit.and(target.exit);
     }
@@ -146,7 +146,7 @@ fn known(app: &App, args: &Fuzz, targets: &[Target<'_>]) -> Result<Vec<Known>, S
 
     let mut known = regressions.play(app)?;
     if let Some(folder) = &args.corpus {
-        known.extend(regressions::replay_all(app, folder, targets)?);
+        known.extend(regressions.replay_corpus(app, folder)?);
     }
     Ok(known)
 }

@@ -37,7 +37,7 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, Error> {
     // Report the known failures first, as `fuzz` does.
     let known = Vec::from_iter(whole.known.iter().cloned().map(Known::from));
     app.junit.expect([]);
-    let mut exit = regressions::tell_all(app, &known, args.strict.is_on);
+    let mut exit = regressions::tell(app, &known);
 
     // Store the failures of each target on this machine, and print its report.
     let mut reported = Vec::new();
@@ -50,13 +50,13 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, Error> {
             store.keep(Find { seed: *seed, failure: failure.clone() });
         }
         let shrinking = args.no_shrink.or(None);
-        reported.push(campaign::report(app, &store, runner, target, args.strict.is_on, shrinking));
+        reported.push(campaign::report(app, &store, target, &known, args.strict.is_on, shrinking));
         stores.push(store);
     }
 
     // The worst result decides the exit code.
     exit = reported.iter().map(|target| target.exit).fold(exit, Exit::and);
-    exit = exit.and(campaign::between(app, &stores, &mut reported, args.strict.is_on));
+    exit = exit.and(campaign::between(app, &stores, &mut reported));
     if whole.interrupted {
         exit = exit.and(Exit::Interrupted);
     }

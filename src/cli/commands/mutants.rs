@@ -70,11 +70,12 @@ fn hunt_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, Error> {
     let wanted = wanted(app, args)?;
     let library = stages(app, args)?;
 
-    // Warn about a protocol of `--protocol` that no scenario runs.
+    // Refuse a protocol of `--protocol` that no scenario runs.
     for entry in args.subjects.protocol.iter().filter_map(|name| app.catalogue.get(name)) {
         let mut scenarios = library.iter().flat_map(|source| source.scenario.each());
         if !scenarios.any(|scenario| serves(entry, scenario)) {
-            app.ignore(&format!("--protocol {}", entry.name()), "none of the scenarios runs it");
+            let name = entry.name();
+            return Err(format!("none of the scenarios runs {name}; correct --protocol").into());
         }
     }
 

@@ -18,10 +18,10 @@ use crate::cli::select::{protocol_names, scenario_files};
 use crate::failures::story::at_step;
 use protocols::RunOutput;
 use reports::junit;
-use reports::known::Kind;
+use reports::known::{Kind, Known};
 use reports::{Colour, json, steps, story};
 use scenarios::run::{Case, Runner};
-use sim_core::judge::{Claim, Judgement, Source, State};
+use sim_core::judge::{Claim, Judgement, Source, State, judge};
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
 use sim_core::trace::Trace;
@@ -119,6 +119,7 @@ fn replay_seed(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
     })?;
 
     let members = variants::select(app, std::slice::from_ref(&source), &args.subjects)?;
+    variants::check_faults(app, &members)?;
     if !args.views.is_empty() {
         single_run::warn_of_last(app, members.len(), "each output file");
     }
@@ -199,22 +200,33 @@ fn show(
         Some(file) => file.replay_line(),
         None => single_run::by_seed(runner, case.seed),
     };
-    let judgement = &judgement(runner, &summary, file);
+    let mut judgement = judgement(runner, &summary, file);
+
+    // A run that passes may show a fix. Its nearby runs are then part of the verdict.
+    let mut fix = None;
+    if judgement.verdict == Verdict::Holds
+        && inspection.is_none()
+        && outcome.known_failures.is_empty()
+    {
+        fix = check_fix(app, args, (runner, case), (&summary, outcome.steps), file)?;
+    }
+    if let Some(claim) = fix.as_ref().and_then(Known::claim) {
+        judgement = judge([judgement.claims, vec![claim]].concat());
+    }
+    let judgement = &judgement;
     let properties = &summary.properties;
     let run =
         One { runner, case, outcome: &outcome, trace: &trace, reproduce, judgement, properties };
     report(app, task, run, &summary, file, inspection.is_some())?;
 
-    // Look inside the machines if the user has asked for it. Otherwise, a run that passes may show a fix.
-    let exit = Exit::from(judgement.verdict);
+    // Look inside the machines if the user has asked for it.
     let follow_up = match inspection {
         Some(inspection) => {
             inspection.take(app, &run, failure.map(|failure| &*failure.verdict.property))?
         }
-        None if exit == Exit::Held => check_fix(app, args, &run, file)?,
-        None => Exit::Held,
+        None => regressions::tell(app, fix.as_slice()),
     };
-    Ok(follow_up.and(exit))
+    Ok(follow_up.and(judgement.verdict.into()))
 }
 
 /// Writes the files of a judged run, prints its report, and adds it to the JUnit report.
@@ -272,8 +284,7 @@ fn junit_case(replayed: &Replayed<'_>) -> junit::Case {
 
     match judgement.verdict {
         Verdict::Holds => junit::Case::Passed,
-        Verdict::NotJudged => junit::Case::Skipped(text),
-        Verdict::Unknown => junit::Case::Error(text),
+        Verdict::NotJudged | Verdict::Unknown => junit::Case::Error(text),
         Verdict::Broken => junit::Case::Failed(text),
     }
 }
@@ -294,6 +305,7 @@ fn beside_properties(judgement: &Judgement) -> Vec<String> {
         (Source::Expectation, State::Failed) => {
             Some(format!("expectation not met: {name} ({why})"))
         }
+        (Source::Regression, State::Failed) => Some("a rerun with perturbed timing fails".into()),
         (Source::Runs, State::Undecided) => Some(format!("undecided whether {name}: {why}")),
         _ => None,
     };
@@ -304,10 +316,10 @@ fn beside_properties(judgement: &Judgement) -> Vec<String> {
 fn check_fix(
     app: &App,
     args: &Replay,
-    run: &One<'_>,
+    (runner, case): (&Runner<'_>, &Case<'_>),
+    (summary, steps): (&Summary, u64),
     file: Option<&FailureFile>,
-) -> Result<Exit, String> {
-    let One { runner, case, outcome, .. } = *run;
+) -> Result<Option<Known>, String> {
     let nearby = Nearby { runs: args.nearby.runs, jobs: None, failures: &args.failures.folder };
     let (kind, scenario, property) = match (file.map(|file| &file.failure), runner.regression()) {
         (None, Some(property)) if args.seed.number.is_none() => {
@@ -319,12 +331,9 @@ fn check_fix(
             &runner.scenario_of(case, &failure.verdict.property),
             &*failure.verdict.property,
         ),
-        _ => return Ok(Exit::Held),
+        _ => return Ok(None),
     };
-
-    let fix =
-        regressions::check_fix(app, runner, (kind, scenario), (property, outcome.steps), nearby)?;
-    Ok(regressions::tell(app, fix.as_slice()))
+    regressions::check_fix(app, runner, (kind, scenario), summary, (property, steps), nearby)
 }
 
 /// Prints the states of the nodes at one step of the run.

@@ -15,7 +15,7 @@ use crate::cli::select::scenario_files::{self, Source};
 use crate::cli::select::variants::{self, Member};
 use crate::failures::FailureStore;
 use crate::strict;
-use reports::known::{Fate, Kind, Known};
+use reports::known::{Kind, Known};
 use scenarios::format::Variant;
 use scenarios::run::{Case, Extras, Runner};
 use sim_core::Time;
@@ -62,7 +62,8 @@ pub(super) fn run_all(
     let members = variants::select(app, sources, subjects)?;
     app.junit.expect(members.iter().map(Member::name));
     variants::check_bugs(app, &members, &subjects.bug)?;
-    regressions::check_folder(app, &args.regressions.folder, args.strict.is_on)?;
+    variants::check_faults(app, &members)?;
+    regressions::check_folder(&args.regressions)?;
     for member in &members {
         let suffix = member.suffix(sources.len());
         app.outputs
@@ -75,13 +76,15 @@ pub(super) fn run_all(
     let measures = args.measures.as_deref().map(Measures::to).transpose()?;
 
     // Run the known failures before any new seed.
-    let exit = regressions(app, args, subjects, &members).and(app.judge_ignored(args.strict.is_on));
+    let known = regressions(app, args, subjects, &members)?;
+    let exit = regressions::tell(app, &known);
 
     // Run the members, grouped by their scenario. They share the time limit.
     let deadline = Deadline::after(args.max_time.limit);
     let mut batch = Batch {
         app,
         args,
+        known,
         measures,
         deadline,
         scenarios: sources.len(),
@@ -108,10 +111,15 @@ fn nearby(args: &Runs) -> Nearby<'_> {
     }
 }
 
-/// Runs the known failures of the regressions folder first, unless only one run is requested.
-fn regressions(app: &App, args: &Runs, subjects: &Subjects, members: &[Member<'_>]) -> Exit {
-    if args.seeds.one.number.is_some() || args.dry_run {
-        return Exit::Held;
+/// Runs the known failures of the regressions folder first, unless only one run is requested and no folder is named.
+fn regressions(
+    app: &App,
+    args: &Runs,
+    subjects: &Subjects,
+    members: &[Member<'_>],
+) -> Result<Vec<Known>, String> {
+    if args.seeds.one.number.is_some() && args.regressions.is_default() || args.dry_run {
+        return Ok(Vec::new());
     }
 
     let regressions = Regressions {
@@ -124,17 +132,15 @@ fn regressions(app: &App, args: &Runs, subjects: &Subjects, members: &[Member<'_
         but: &Vec::from_iter(members.iter().map(|member| member.source.name.clone())),
         nearby: nearby(args),
     };
-
-    regressions.play(app).map_or_else(
-        |why| app.complain(why),
-        |known| regressions::tell_all(app, &known, args.strict.is_on),
-    )
+    regressions.play(app)
 }
 
 /// The runs of one command line.
 struct Batch<'a> {
     app: &'a App,
     args: &'a Runs,
+    /// The results of the regressions.
+    known: Vec<Known>,
     measures: Option<Measures<'a>>,
     deadline: Deadline,
     /// The number of scenarios that the command line names.
@@ -191,11 +197,8 @@ impl Batch<'_> {
 
         // Judge the expectations between the members. After an interruption, they have run different seeds.
         sides.push((scenario.variant.clone(), summary.clone()));
-        let expectations = if app.is_stopped() {
-            Vec::new()
-        } else {
-            expect_between::results(source, sides, args.strict.is_on)
-        };
+        let expectations =
+            if app.is_stopped() { Vec::new() } else { expect_between::results(source, sides) };
         let exit = expect_between::print(app, source, &expectations);
 
         // The JUnit report has no suite for a whole scenario, so the suite of its last member takes these cases.
@@ -220,6 +223,7 @@ impl Batch<'_> {
                     app,
                     store.runner,
                     (Kind::Regression, scenario),
+                    summary,
                     passed,
                     nearby(args),
                 )
@@ -274,12 +278,11 @@ impl Batch<'_> {
         }
         summary.chosen.clone_from(&args.show.measures);
 
-        // Print the report, unless the nearby runs of a regression do not pass: it would then start with HOLDS.
+        // The verdict includes the regressions, and the nearby runs if the scenario itself is one.
         let fix = self.check_fix(store, &summary)?;
-        let nearby_runs_pass = fix.as_ref().is_none_or(|fix| fix.fate == Fate::Holds);
-        if app.is_json() || nearby_runs_pass {
-            summary = summary::print(app, store, summary, &[]);
-        }
+        regressions::add_claims(&self.known, &mut summary);
+        regressions::add_claims(fix.as_slice(), &mut summary);
+        summary = summary::print(app, store, summary, &[]);
         if let Some(measures) = &mut self.measures {
             measures.sum_up(&summary);
         }
@@ -391,15 +394,14 @@ impl Batch<'_> {
         if app.is_stopped() {
             terminal::note(&format!("Interrupted {how_far}"));
         } else if is_stopped && summary.seeds.run == 0 {
-            // Without a single run, the command must not pass.
             app.warn(&format!(
                 "{}: no run finished before the time limit; raise --max-time",
                 runner.name
             ));
-            self.exit = self.exit.and(Exit::Undecided);
         } else {
             if is_stopped && summary.seeds.run < count {
                 summary.notes.add(&format!("--max-time ended this scenario {how_far}"), None);
+                campaign::stop_waiting(summary);
             }
             summary.never = never_occurred(runner, seeds, summary);
         }

@@ -78,8 +78,12 @@ fn check_options(app: &App, args: &Test) -> Result<(), Error> {
         ).into());
     }
 
-    // Only warn about the rest, because the test can still run.
-    for (option, why) in without_effect(args) {
+    if let Some((option, why)) = without_effect(args).first() {
+        return Err(format!("{option} has no effect, because {why}; remove it").into());
+    }
+
+    // Jepsen's own options test nothing, and are accepted so that existing command lines work.
+    for (option, why) in args.jepsen.given() {
         app.warn(&format!("{option} has no effect: {why}"));
     }
     let clients = args.clients();
@@ -129,11 +133,6 @@ fn without_effect(args: &Test) -> Vec<(&'static str, String)> {
     }
     if args.nemesis.contains(&Nemesis::Kind(FaultKind::Cut)) && args.nodes() == 1 {
         all.push(("--nemesis partition", "there is only one node".to_owned()));
-    }
-
-    // Jepsen's own options are only accepted, so that existing command lines work.
-    for (option, why) in args.jepsen.given() {
-        all.push((option, why.to_owned()));
     }
     all
 }

@@ -134,11 +134,16 @@ impl FailureFile {
         }
 
         if !subjects.has(&failure.protocol) {
-            app.warn("--protocol has no effect on a failure file, which names its own protocol");
+            return Err(
+                "--protocol cannot change a failure file, which names its own protocol; remove it"
+                    .into(),
+            );
         }
         if subjects.bug.iter().any(|bug| !failure.overrides.bugs.contains(&protocol_names::id(bug)))
         {
-            app.warn("--bug has no effect on a failure file, which names its own bugs");
+            return Err(
+                "--bug cannot change a failure file; name its scenario with --seed instead".into(),
+            );
         }
         Ok(file)
     }

@@ -10,6 +10,7 @@ use scenarios::format::Scenario;
 use scenarios::nearby::Search;
 use scenarios::run::Runner;
 use sim_core::stored_text::OWN_RUN;
+use sim_core::summary::Summary;
 use std::path::Path;
 
 /// The options of the command for these runs.
@@ -22,12 +23,12 @@ pub struct Nearby<'a> {
 
 impl Nearby<'_> {
     /// Runs variations of a known failure, and adds their result to `known`. The run of `scenario` itself has kept
-    /// `property`, and has taken `steps` steps.
+    /// `property`, and has taken `steps` steps. `own` is its summary.
     pub fn check(
         self,
         app: &App,
         runner: &Runner<'_>,
-        scenario: &Scenario,
+        (scenario, own): (&Scenario, &Summary),
         (property, steps): (&str, u64),
         known: &mut Known,
     ) -> Result<(), String> {
@@ -45,6 +46,7 @@ impl Nearby<'_> {
 
         // If a nearby run fails, the bug is not fixed. Store that run as a failure of its own.
         let counts = found.counts(&scenario.keys.regression);
+        let untested = found.why_untested(scenario, own, property);
         if let Some(mut failure) = found.failure {
             // Use a separate folder, because the file of the known failure may have the same name.
             let path =
@@ -53,14 +55,11 @@ impl Nearby<'_> {
             known.why = format!("{OWN_RUN}, but {counts}.\n{}", failure.verdict.why);
             known.fate = Fate::Broken;
             known.property = Some(failure.verdict.property);
+        } else if let Some(why) = untested {
+            known.fate = Fate::NotJudged;
+            known.why = why;
         } else if found.runs > 0 {
             known.why = format!("{OWN_RUN}, and {counts}");
-
-            // Leave the fix undecided if nearby runs used to fail, and none of them could be judged.
-            let used_to_fail = scenario.keys.regression.failed.is_some_and(|failed| failed > 0);
-            if used_to_fail && found.not_judged == found.runs {
-                known.fate = Fate::Unknown;
-            }
         }
         Ok(())
     }

@@ -1,5 +1,5 @@
-//! Known failures, which run before anything else: the failure files of a directory, and the regression scenarios that
-//! `shrink` has written.
+//! Stored failures, which run before anything else: the regressions that `shrink` has written, and the failure files of
+//! a corpus. None is skipped, unless it belongs to another protocol.
 
 use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args;
@@ -8,25 +8,27 @@ use crate::cli::failures::divergence;
 use crate::cli::failures::failure_file::FailureFile;
 use crate::cli::failures::nearby_runs::Nearby;
 use crate::cli::files::with_slashes;
+use crate::cli::output::invocation;
 use crate::cli::output::single_run::layout;
-use crate::cli::output::{invocation, terminal};
 use crate::cli::runs::user_programs;
 use crate::cli::select::protocol_names;
 use crate::cli::select::scenario_files::{self, Source};
-use crate::failures::plants_others;
+use crate::failures::{NO_LONGER_SHOWS, has_shown_a_bug, plants_others};
 use crate::storage;
 use reports::known::{Fate, Kind, Known};
-use scenarios::campaign::Target;
 use scenarios::failure::Replayed;
 use scenarios::fingerprint::is_known;
 use scenarios::format::Scenario;
 use scenarios::run::{Extras, Runner};
-use sim_core::judge::Source as ClaimSource;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::stored_text;
 use sim_core::summary::Summary;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
+/// Why a regression of a program cannot run. It may be this program under another path, or with other arguments.
+const OTHER_PROGRAM: &str = "it runs another program, or other arguments; add --allow, correct its \
+    section of the program, or give each program its own folder with --regressions";
 
 /// The regression scenarios to run, and how.
 pub struct Regressions<'a> {
@@ -43,46 +45,62 @@ pub struct Regressions<'a> {
 }
 
 impl Regressions<'_> {
-    /// Runs every scenario of the directory on its own seeds.
+    /// Runs every scenario and failure file in the directory and below it.
     ///
     /// # Errors
     ///
     /// If the directory exists and cannot be read.
     pub fn play(&self, app: &App) -> Result<Vec<Known>, String> {
         let but: Vec<PathBuf> = self.but.iter().flat_map(std::fs::canonicalize).collect();
+        let mut paths = storage::regressions(self.folder)?;
+        paths.retain(|path| !std::fs::canonicalize(path).is_ok_and(|path| but.contains(&path)));
+        Ok(self.play_files(app, &paths, Kind::Regression))
+    }
+
+    /// Replays every failure file of a corpus.
+    ///
+    /// # Errors
+    ///
+    /// If the directory exists and cannot be read.
+    pub fn replay_corpus(&self, app: &App, folder: &Path) -> Result<Vec<Known>, String> {
+        let mut paths = storage::regressions(folder)?;
+        paths.retain(|path| path.parent() == Some(folder) && storage::has_ending(path, "json"));
+        Ok(self.play_files(app, &paths, Kind::Failure))
+    }
+
+    fn play_files(&self, app: &App, paths: &[PathBuf], kind: Kind) -> Vec<Known> {
         let mut all = Vec::new();
-        for path in files(self.folder, "toml")? {
-            let is_named = std::fs::canonicalize(&path).is_ok_and(|path| but.contains(&path));
-            if is_named {
-                continue;
-            }
+        for path in paths.iter().map(|path| with_slashes(path)) {
             let file = path.display().to_string();
             if app.is_stopped() {
                 app.junit.skip(&file, "did not run");
                 continue;
             }
-            let played = scenario_files::find(app.catalogue, &file)
-                .and_then(|source| Ok(self.play_one(app, &source)?));
-            all.extend(played.unwrap_or_else(|why| vec![unplayable(Kind::Regression, file, why)]));
+
+            let played = if storage::has_ending(&path, "json") {
+                self.replay_one(app, path, kind).map(Vec::from_iter)
+            } else {
+                scenario_files::find(app.catalogue, &file)
+                    .and_then(|source| Ok(self.play_one(app, &source)?))
+            };
+            all.extend(played.unwrap_or_else(|why| vec![unplayable(kind, file, why)]));
         }
-        Ok(all)
+        all
+    }
+
+    fn has(&self, protocol: &str) -> bool {
+        self.members.iter().any(|(own, _)| *own == protocol)
     }
 
     /// Runs one regression scenario for each of its protocols that the command has.
     fn play_one(&self, app: &App, source: &Source) -> Result<Vec<Known>, String> {
         let mut all = Vec::new();
         for (scenario, subject) in source.scenario.members() {
-            // Leave out the members that this command cannot run.
-            if self.members.iter().all(|(protocol, _)| *protocol != subject.protocol) {
+            if !self.has(&subject.protocol) {
                 continue;
             }
             if user_programs::is_other_program(&subject.options) {
-                // It may be this program under another path, or with other arguments.
-                terminal::note(&format!(
-                    "Skipped {}: its program is not allowed; add --allow to run it",
-                    source.name
-                ));
-                app.junit.skip(&source.name, "its program is not allowed; add --allow to run it");
+                all.push(of_other_program(&source.name, &subject.protocol));
                 continue;
             }
 
@@ -103,29 +121,50 @@ impl Regressions<'_> {
                 break;
             }
 
+            // A pass of this one run may be an accident, so try the nearby runs too. They can also test what it has not.
             let mut known = of_scenario(scenario, &summary);
-            if plants_others(&runner, self.bugs) {
-                excuse(&mut known);
-                all.push(known);
-                continue;
-            }
-
-            // A pass of this one run may be an accident, so try the nearby runs too. A known failure is no pass.
-            let has_known = summary.known_failures.iter().any(|known| known.runs > 0);
-            if let Some(property) = runner.regression()
+            if known.fate != Fate::Expected && plants_others(&runner, self.bugs) {
+                expect_failure(&mut known, has_shown_a_bug(&summary));
+            } else if let Some(property) = runner.regression()
                 && known.fate == Fate::Holds
-                && !(has_known && summary.verdict() == Verdict::NotJudged)
             {
                 let own_run = (property, steps.into_inner());
-                self.nearby.check(app, &runner, scenario, own_run, &mut known)?;
-            }
-
-            if known.fate == Fate::Holds && summary.verdict() == Verdict::NotJudged {
-                known.leave_open(why_not_judged(&summary));
+                self.nearby.check(app, &runner, (scenario, &summary), own_run, &mut known)?;
             }
             all.push(known);
         }
         Ok(all)
+    }
+
+    /// Replays one failure file, and reports whether it still fails. None for a regression of another protocol.
+    fn replay_one(&self, app: &App, path: PathBuf, kind: Kind) -> Result<Option<Known>, Error> {
+        let file = path.display().to_string();
+        let mut stored = FailureFile::read(app, path)?;
+        let protocol = stored.failure.protocol.clone();
+        let is_regression = kind == Kind::Regression;
+        if is_regression && !self.has(&protocol) {
+            return Ok(None);
+        }
+        let mut subjects = stored.scenario.subjects.iter();
+        if is_regression && subjects.any(|it| user_programs::is_other_program(&it.options)) {
+            return Ok(Some(of_other_program(&file, &protocol)));
+        }
+
+        // Take the known failures from today's scenarios. The copy in the file is older than this failure.
+        if self.has(&protocol) {
+            stored.scenario.keys.known_failures.clear();
+            stored.scenario = self.with_known_failures(&stored.scenario, &protocol);
+        }
+
+        let runner = stored.runner(app)?;
+        let outcome = runner.run_case(&stored.case(&runner)?, Extras::default()).outcome;
+        let mut known = of_failure(&stored, &runner, &outcome, kind);
+        let bugs = runner.bugs();
+        if is_regression && !bugs.is_empty() && !bugs.iter().any(|bug| self.bugs.contains(bug)) {
+            let has_failed = matches!(known.fate, Fate::Broken | Fate::Expected);
+            expect_failure(&mut known, has_failed);
+        }
+        Ok(Some(known))
     }
 
     /// Adds the failures that the command's scenarios accept today. A copy in the regression would outlive its entry.
@@ -138,32 +177,9 @@ impl Regressions<'_> {
     }
 }
 
-/// Says why the runs of a regression do not show that its bug is fixed.
-fn why_not_judged(summary: &Summary) -> String {
-    if let Some(known) = summary.known_failures.iter().find(|known| known.runs > 0) {
-        return format!("it ended in the known failure {}", known.name);
-    }
-    let claims = summary.judgement().claims;
-    match claims.iter().find(|claim| claim.withholds()) {
-        Some(claim) => format!("not judged: {} ({})", claim.name, claim.why),
-        None => "its runs tested no promise".to_owned(),
-    }
-}
-
-/// Decides what a regression that was not judged means. It fails with `--strict`, and is otherwise skipped.
-fn settle_open(app: &App, all: &[Known], is_strict: bool) -> Vec<Known> {
-    let mut settled = Vec::new();
-    for known in all {
-        if !known.is_open() {
-            settled.push(known.clone());
-        } else if is_strict {
-            settled.push(Known { fate: Fate::Broken, ..known.clone() });
-        } else {
-            terminal::note(&format!("Skipped {}: {}", known.file, known.why));
-            app.junit.skip(&known.file, &known.why);
-        }
-    }
-    settled
+/// Makes the stored failures part of a verdict, so that no report of the command says HOLDS beside them.
+pub fn add_claims(all: &[Known], summary: &mut Summary) {
+    summary.open_claims.extend(all.iter().filter_map(Known::claim));
 }
 
 /// Tries the nearby runs of one scenario. Returns what there is to [`tell`].
@@ -171,31 +187,32 @@ pub fn check_fix(
     app: &App,
     runner: &Runner<'_>,
     (kind, scenario): (Kind, &Scenario),
+    summary: &Summary,
     passed: (&str, u64),
     nearby: Nearby<'_>,
 ) -> Result<Option<Known>, String> {
     let mut known = Known::new(kind, runner.name.clone(), Fate::Holds, String::new());
     known.protocol = Some(runner.entry().name().into());
-    nearby.check(app, runner, scenario, passed, &mut known)?;
+    nearby.check(app, runner, (scenario, summary), passed, &mut known)?;
     // Scripts expect one line for a run that passes.
     let is_silent = known.why.is_empty() || app.is_json() && known.fate == Fate::Holds;
     Ok((!is_silent).then_some(known))
 }
 
 /// Checks that a folder of regressions exists, unless it is the default one: a project starts without regressions.
-pub fn check_folder(app: &App, folder: &Path, is_strict: bool) -> Result<(), String> {
-    let absolute = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
-    if storage::exists(folder) || absolute(folder) == absolute(args::Regressions::DEFAULT.as_ref())
-    {
+pub fn check_folder(regressions: &args::Regressions) -> Result<(), String> {
+    if storage::exists(&regressions.folder) || regressions.is_default() {
         return Ok(());
     }
-    let problem = format!("{} does not exist, so no regression scenario is run", folder.display());
-    if is_strict {
-        return Err(format!("{problem}; correct --regressions, or create the directory"));
-    }
-    app.warn(&problem);
-    app.junit.skip(&folder.display().to_string(), &problem);
-    Ok(())
+    let folder = regressions.folder.display();
+    Err(format!("{folder} does not exist; correct --regressions, or create the directory"))
+}
+
+fn of_other_program(file: &str, protocol: &str) -> Known {
+    let mut known =
+        Known::new(Kind::Regression, file.into(), Fate::NotJudged, OTHER_PROGRAM.into());
+    known.protocol = Some(protocol.to_owned());
+    known
 }
 
 /// A file that cannot be read or run.
@@ -205,20 +222,24 @@ fn unplayable(kind: Kind, file: String, why: Error) -> Known {
     known
 }
 
-/// A regression that plants a bug documents this bug: its failure says nothing about a product without the bug.
-fn excuse(known: &mut Known) {
-    known.why = match known.fate {
-        Fate::Broken => "fails as expected, because it plants a bug".to_owned(),
-        Fate::Holds => "plants a bug, but no longer fails".to_owned(),
-        Fate::Unknown | Fate::Unplayable => return,
+/// A regression that plants a bug documents this bug, so it must go on failing. That says nothing about a product
+/// without the bug.
+fn expect_failure(known: &mut Known, has_failed: bool) {
+    (known.fate, known.why) = match known.fate {
+        Fate::Unknown => return,
+        _ if has_failed => (Fate::Expected, "it fails, because it plants a bug".to_owned()),
+        _ => (Fate::NotJudged, format!("it {NO_LONGER_SHOWS}")),
     };
-    known.fate = Fate::Holds;
+}
+
+fn ended_in(known_failure: &str) -> String {
+    format!("it ended in the known failure {known_failure}")
 }
 
 /// Turns the summary of a regression scenario into the result of a known failure.
 fn of_scenario(scenario: &Scenario, summary: &Summary) -> Known {
-    // Look for a claim that these runs could not test. With one, the bug cannot count as fixed.
-    let untested = summary.open_claims.iter().find(|claim| claim.source == ClaimSource::Runs);
+    let judgement = summary.judgement();
+    let accepted = summary.known_failures.iter().find(|known| known.runs > 0);
 
     // The reason is the first violation, else the first missed expectation, else what was not judged.
     let missed = summary.expectations.iter().find(|expectation| expectation.met == Some(false));
@@ -231,13 +252,19 @@ fn of_scenario(scenario: &Scenario, summary: &Summary) -> Known {
     } else if let Some(missed) = missed {
         property = Some(format!("expected {} {}", missed.scope, missed.text));
         why = missed.measured.clone();
-    } else if let Some(claim) = untested {
-        why = format!("not judged: {} ({})", claim.name, claim.why);
+    } else if let Some(violation) = summary.undecided.first() {
+        property = Some(violation.property.clone());
+        why = violation.why.clone();
+    } else if judgement.verdict == Verdict::NotJudged {
+        why = reports::verdict::untested(&judgement);
+    } else if let Some(accepted) = accepted {
+        why = ended_in(&accepted.name);
     }
 
-    let fate = match summary.verdict() {
-        Verdict::NotJudged if untested.is_some() => Fate::Unknown,
-        Verdict::Holds | Verdict::NotJudged => Fate::Holds,
+    let fate = match judgement.verdict {
+        Verdict::Holds if accepted.is_some() => Fate::Expected,
+        Verdict::Holds => Fate::Holds,
+        Verdict::NotJudged => Fate::NotJudged,
         Verdict::Unknown => Fate::Unknown,
         Verdict::Broken => Fate::Broken,
     };
@@ -261,105 +288,50 @@ fn of_scenario(scenario: &Scenario, summary: &Summary) -> Known {
     known
 }
 
-/// Replays every failure file of a directory.
-///
-/// # Errors
-///
-/// If the directory exists and cannot be read.
-pub fn replay_all(app: &App, folder: &Path, targets: &[Target<'_>]) -> Result<Vec<Known>, String> {
-    let mut all = Vec::new();
-    for path in files(folder, "json")?.into_iter().take_while(|_| !app.is_stopped()) {
-        let file = path.display().to_string();
-        match replay_one(app, path, targets) {
-            Ok(replayed) => all.extend(replayed),
-            Err(why) => all.push(unplayable(Kind::Failure, file, why)),
-        }
-    }
-    Ok(all)
-}
-
-/// Replays one failure file, and reports whether it still fails. None if its scenario accepts it as a known failure.
-fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option<Known>, Error> {
-    let file = path.display().to_string();
-    let mut stored = FailureFile::read(app, path)?;
-
-    // Take the known failures from today's scenario. The copy in the file is older than this failure.
-    if let Some(target) = targets.iter().find(|target| target.course.name == stored.failure.name) {
-        stored.scenario.keys.known_failures = target.course.scenario.keys.known_failures.clone();
-    }
-
-    // Skip the failure if the scenario accepts what the run shows.
-    let runner = stored.runner(app)?;
-    let outcome = runner.run_case(&stored.case(&runner)?, Extras::default()).outcome;
-    let finding = runner.finding(&outcome, &stored.failure.verdict.property);
-    let unresolved = finding.filter(|finding| finding.verdict >= Verdict::Unknown);
-    if let Some((name, _)) = outcome.known_failures.first()
-        && unresolved.is_none()
-    {
-        let why = format!("it ended in the known failure {name}");
-        terminal::note(&format!("Skipped {file}: {why}"));
-        app.junit.skip(&file, &why);
-        return Ok(None);
-    }
-
-    // Judge only the recorded property. If it holds, say whether the run is still the recorded one.
+/// Turns the replay of a failure file into its result. Any violation counts, and the recorded one comes first.
+fn of_failure(stored: &FailureFile, runner: &Runner<'_>, outcome: &Outcome, kind: Kind) -> Known {
     let failure = &stored.failure;
-    let verdict = &stored.failure.verdict;
-    let (fate, why) = match (unresolved, failure.compare(&outcome)) {
-        (Some(finding), _) if finding.verdict == Verdict::Unknown => {
-            (Fate::Unknown, finding.why.clone())
+    let verdict = &failure.verdict;
+    let recorded = runner.finding(outcome, &verdict.property);
+    let mut others = runner.failures(outcome);
+    others.retain(|finding| outcome.finding(&finding.property).is_some());
+    let unresolved = recorded.iter().chain(&others).find(|it| it.verdict >= Verdict::Unknown);
+    let untested = recorded.as_ref().filter(|finding| finding.verdict == Verdict::NotJudged);
+
+    let (fate, why) = if let Some(finding) = unresolved {
+        let is_same = is_known(&verdict.fingerprint, &finding.property, &finding.why);
+        match finding.verdict {
+            Verdict::Unknown => (Fate::Unknown, finding.why.clone()),
+            _ if is_same => (Fate::Broken, finding.why.clone()),
+            _ => (Fate::Broken, format!("fails in another way: {}", finding.why)),
         }
-        (Some(finding), _) => {
-            let is_same = is_known(&verdict.fingerprint, &finding.property, &finding.why);
-            let how = if is_same { "" } else { "fails in another way: " };
-            (Fate::Broken, format!("{how}{}", finding.why))
-        }
-        (None, _) if failure.needs_native_engine(&runner) => {
-            (Fate::Unknown, divergence::WEAKER.to_owned())
-        }
-        (None, Replayed::Same) => (Fate::Holds, "the same run now passes this check".to_owned()),
-        (None, Replayed::Departs(place)) => {
-            let after = place.after;
-            let by = place.by;
-            let why = divergence::why(failure, &runner, &outcome);
-            let place = format!(
-                "the run first differs from the recorded one between steps {after} and {by}"
-            );
-            (Fate::Holds, format!("{place}: {why}"))
-        }
+    } else if let Some((name, _)) = outcome.known_failures.first() {
+        (Fate::Expected, ended_in(name))
+    } else if failure.needs_native_engine(runner) {
+        (Fate::Unknown, divergence::WEAKER.to_owned())
+    } else if let Some(finding) = untested.filter(|_| kind == Kind::Regression) {
+        (Fate::NotJudged, format!("its run no longer tests this: {}", finding.why))
+    } else if let Replayed::Departs(place) = failure.compare(outcome) {
+        let (after, by) = (place.after, place.by);
+        let why = divergence::why(failure, runner, outcome);
+        let place =
+            format!("the run first differs from the recorded one between steps {after} and {by}");
+        (Fate::Holds, format!("{place}: {why}"))
+    } else {
+        (Fate::Holds, "the same run now passes this check".to_owned())
     };
 
-    let mut known = Known::new(Kind::Failure, file, fate, why);
+    let mut known = Known::new(kind, stored.path.display().to_string(), fate, why);
     known.replay = stored.replay_line();
     known.protocol = Some(failure.protocol.clone());
     known.property = Some(verdict.property.clone());
-    Ok(Some(known))
-}
-
-/// The files of a directory with this ending, in order; none if there is no such directory.
-fn files(folder: &Path, ending: &str) -> Result<Vec<PathBuf>, String> {
-    let mut files: Vec<PathBuf> = match storage::list(folder) {
-        Ok(entries) => entries,
-        Err(e) if e.kind() == std::io::ErrorKind::NotFound => Vec::new(),
-        Err(e) => return Err(format!("cannot read {}: {e}", folder.display())),
-    };
-    files.retain(|path| path.extension().is_some_and(|its| its.eq_ignore_ascii_case(ending)));
-    for path in &mut files {
-        *path = with_slashes(path);
-    }
-    files.sort();
-    Ok(files)
+    known
 }
 
 fn indented(text: &str, width: usize) -> String {
     const INDENT: usize = 17;
     let lines = reports::words::fill(text, width - INDENT, 0);
     lines.lines().map(|line| format!("{:INDENT$}{line}\n", "")).collect()
-}
-
-/// Like [`tell`], for results that can include regressions which were not judged.
-pub fn tell_all(app: &App, all: &[Known], is_strict: bool) -> Exit {
-    tell(app, &settle_open(app, all, is_strict))
 }
 
 /// Prints the results of known failures, and returns the exit code that follows.
@@ -369,19 +341,25 @@ pub fn tell(app: &App, all: &[Known]) -> Exit {
         print(app, known);
     }
 
-    let regressions = all.iter().filter(|known| known.kind == Kind::Regression).count();
-    if regressions > 0 && !app.is_json() && !app.manner.quiet {
-        let passed = all.iter().filter(|known| is_passed_regression(known)).count();
-        app.say(&format!("REGRESSIONS      {passed} of {regressions} pass\n\n"));
+    // Count the expected failures apart from the passes.
+    let regressions = Vec::from_iter(all.iter().filter(|known| known.kind == Kind::Regression));
+    if !regressions.is_empty() && !app.is_json() && !app.manner.quiet {
+        let with = |fate| regressions.iter().filter(|known| known.fate == fate).count();
+        let expected = match with(Fate::Expected) {
+            0 => String::new(),
+            1 => ", and 1 fails as expected".to_owned(),
+            many => format!(", and {many} fail as expected"),
+        };
+        let (passed, total) = (with(Fate::Holds), regressions.len());
+        app.say(&format!("REGRESSIONS      {passed} of {total} pass{expected}\n\n"));
     }
 
-    let has = |fate| all.iter().any(|known| known.fate == fate);
-    let exits = [
-        (Fate::Unknown, Exit::Undecided),
-        (Fate::Broken, Exit::Broken),
-        (Fate::Unplayable, Exit::Misused),
-    ];
-    let exits = exits.into_iter().filter(|(fate, _)| has(*fate)).map(|(_, exit)| exit);
+    let exits = all.iter().map(|known| match known.fate {
+        Fate::Holds | Fate::Expected => Exit::Held,
+        Fate::NotJudged | Fate::Unknown => Exit::Undecided,
+        Fate::Unplayable => Exit::Misused,
+        Fate::Broken => Exit::Broken,
+    });
     exits.fold(Exit::Held, Exit::and)
 }
 
@@ -404,7 +382,7 @@ fn print(app: &App, known: &Known) {
             };
             app.say(&format!("REGRESSION       {}:{why}", known.file));
         }
-    } else if known.fate != Fate::Holds || !app.manner.quiet {
+    } else if known.claim().is_some() || !app.manner.quiet {
         app.say(&known.wrapped(layout(app)));
         if known.fate == Fate::Broken && is_nearby {
             app.say(&format!("                 Replay it:  {}", known.replay));

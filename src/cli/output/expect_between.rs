@@ -10,20 +10,12 @@ use sim_core::judge::{Judgement, State};
 use sim_core::summary::{Expectation, Summary};
 
 /// The results of these expectations.
-pub fn results(
-    source: &Source,
-    sides: &[(Option<Variant>, Summary)],
-    is_strict: bool,
-) -> Vec<Expectation> {
+pub fn results(source: &Source, sides: &[(Option<Variant>, Summary)]) -> Vec<Expectation> {
     let sides = sides.iter().map(|(variant, summary)| Side {
         variant: variant.as_ref().map(|variant| variant.name.as_str()),
         summary,
     });
-    let mut all = between::of_scenario(&source.scenario, &Vec::from_iter(sides));
-    if is_strict {
-        crate::strict::require_between(&mut all);
-    }
-    all
+    between::of_scenario(&source.scenario, &Vec::from_iter(sides))
 }
 
 /// Prints them, if there are any.

@@ -95,7 +95,9 @@ impl Junit {
             Some(2) => {
                 Some(Case::Error(because("exit code 2: invalid arguments, or an invalid file")))
             }
-            Some(3) => Some(Case::Error(because("exit code 3: the result is undecided"))),
+            Some(3) => {
+                Some(Case::Error(because("exit code 3: the result is not judged, or undecided")))
+            }
             Some(130) => Some(Case::Error(because("exit code 130: the command was interrupted"))),
             Some(code) => {
                 Some(Case::Error(because(&format!("exit code {code}: the command crashed"))))

@@ -44,6 +44,11 @@ impl Replayed<'_> {
             head += &(fill(&format!("This run has {size}."), layout.width, 2) + "\n");
         }
 
+        if self.run.judgement.verdict == Verdict::NotJudged {
+            let why = reports::verdict::untested(self.run.judgement);
+            head += &(fill(&format!("NOT JUDGED: {why}"), layout.width, 2) + "\n");
+        }
+
         let has_other =
             runner.failures(outcome).iter().any(|finding| finding.verdict == Verdict::Broken);
         match story::lead(outcome, trace) {
@@ -123,7 +128,7 @@ impl Replayed<'_> {
         let undecided = self.undecided();
 
         let mut text = profile(runner, case, self.is_verbose) + &caveats + &self.warnings();
-        if undecided.is_empty() {
+        if undecided.is_empty() && self.run.judgement.verdict != Verdict::NotJudged {
             let other = if caveats.is_empty() { "" } else { " other" };
             let passed = self.with(Verdict::Holds).count();
             let operations = outcome.operations;

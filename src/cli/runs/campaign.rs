@@ -5,6 +5,7 @@ use crate::cli::args::Views;
 use crate::cli::error::Error;
 use crate::cli::failures::auto_shrink::{self, Shrinking, Smallest};
 use crate::cli::failures::failure_file::mark_as_last;
+use crate::cli::failures::regressions;
 use crate::cli::files::write_whole;
 use crate::cli::output::single_run::Origin;
 use crate::cli::output::{expect_between, invocation, single_run, summary};
@@ -13,6 +14,7 @@ use crate::cli::select::scenario_files::{self, Source};
 use crate::cli::select::{overrides, protocol_names};
 use crate::failures::{FailureStore, shape_of};
 use crate::strict;
+use reports::known::Known;
 use scenarios::campaign::share::{Hunted, Share};
 use scenarios::campaign::{RANGE, Search};
 use scenarios::library;
@@ -166,16 +168,19 @@ pub struct Reported {
     reduced: Vec<Smallest>,
 }
 
-/// Shrinks the failures of a target, prints its result, and adds it to the JUnit report.
+/// Shrinks the failures of a target, prints its result, and adds it to the JUnit report. `known` has the results of
+/// the stored failures, which are part of the verdict.
 pub fn report(
     app: &App,
     store: &FailureStore<'_>,
-    runner: &Runner<'_>,
     hunted: &Hunted,
+    known: &[Known],
     is_strict: bool,
     shrinking: Shrinking,
 ) -> Reported {
-    let summary = sum_up(runner, hunted, is_strict);
+    let runner = store.runner;
+    let mut summary = sum_up(runner, hunted, is_strict);
+    regressions::add_claims(known, &mut summary);
     let has_no_runs = summary.seeds.run == 0;
 
     // Shrink first, so that the report can show the reduced runs.
@@ -192,18 +197,24 @@ pub fn report(
     }
 
     // A search without a run has tested nothing. Either it had no seeds, or it had no time.
-    let mut exit = Exit::of(&summary);
     if has_no_runs && hunted.cut.is_none() {
-        exit = exit.and(nothing_to_do(app, runner, hunted.search, is_strict));
+        warn_of_empty_shard(app, runner, hunted.search);
     }
     if has_no_runs && hunted.cut.is_some() && !app.is_stopped() {
         app.warn(&format!(
             "{}: no run finished before the time limit; raise --max-time",
             runner.name
         ));
-        exit = exit.and(if is_strict { Exit::Undecided } else { Exit::Held });
     }
-    Reported { exit, summary, reduced }
+    Reported { exit: Exit::of(&summary), summary, reduced }
+}
+
+/// Opens the claims that need more seeds than the time has allowed. The user wrote none of a shipped scenario's.
+pub fn stop_waiting(summary: &mut Summary) {
+    let file = summary.scenario.split('@').next().unwrap_or_default();
+    if library::named(file).is_none() || !summary.planted.is_empty() {
+        summary.stop_waiting("raise --max-time");
+    }
 }
 
 /// The summary of the runs of a target, with the description of its search.
@@ -221,6 +232,9 @@ fn sum_up(runner: &Runner<'_>, hunted: &Hunted, is_strict: bool) -> Summary {
     };
 
     summary.never.clone_from(&hunt.never);
+    if is_whole && hunted.cut.is_some() {
+        stop_waiting(&mut summary);
+    }
     if is_strict {
         strict::require(&mut summary, runner);
     }
@@ -232,12 +246,7 @@ fn sum_up(runner: &Runner<'_>, hunted: &Hunted, is_strict: bool) -> Summary {
 }
 
 /// Judges and prints what each scenario expects between its targets.
-pub fn between(
-    app: &App,
-    stores: &[FailureStore<'_>],
-    reported: &mut [Reported],
-    is_strict: bool,
-) -> Exit {
+pub fn between(app: &App, stores: &[FailureStore<'_>], reported: &mut [Reported]) -> Exit {
     // Take the name of the file from that of a target. The name of a variant is `FILE@VARIANT`.
     let file_of = |store: &FailureStore<'_>| match store.runner.name.rsplit_once('@') {
         Some((file, _)) if store.runner.scenario.variant.is_some() => file.to_owned(),
@@ -258,7 +267,7 @@ pub fn between(
         for (store, target) in &*targets {
             sides.push((store.runner.scenario.variant.clone(), target.summary.clone()));
         }
-        let expectations = expect_between::results(&source, &sides, is_strict);
+        let expectations = expect_between::results(&source, &sides);
         exit = exit.and(expect_between::print(app, &source, &expectations));
         app.junit.add(|report| report.add_between(&source.name, &expectations));
 
@@ -270,21 +279,16 @@ pub fn between(
     exit
 }
 
-/// Reports a part without seeds: it passes whatever the other parts find, so its result means nothing.
-fn nothing_to_do(app: &App, runner: &Runner<'_>, search: Search, is_strict: bool) -> Exit {
+/// Says why a part has no seeds.
+fn warn_of_empty_shard(app: &App, runner: &Runner<'_>, search: Search) {
     let why = match search {
         Search::Uniform => "there are more shards than seeds".into(),
         Search::Guided => format!("guided search hands out seeds in blocks of {RANGE}"),
     };
-    let words = format!(
+    app.warn(&format!(
         "{}: this shard has no seeds, because {why}; use fewer shards or more seeds",
         runner.name
-    );
-    if is_strict {
-        return app.complain(words);
-    }
-    app.warn(&words);
-    Exit::Held
+    ));
 }
 
 /// The name of a target in a JUnit report.

@@ -5,6 +5,7 @@ use crate::cli::args::Subjects;
 use crate::cli::select::protocol_names;
 use crate::cli::select::scenario_files::Source;
 use scenarios::format::{Scenario, Subject};
+use scenarios::run::Runner;
 use sim_core::words::{either, join};
 
 /// One protocol in one variant of a scenario.
@@ -37,11 +38,11 @@ impl Member<'_> {
     }
 }
 
-/// The members that `--protocol` selects, with a warning about each protocol and scenario that is left out.
+/// The members that `--protocol` selects, with a warning about each scenario that is left out.
 ///
 /// # Errors
 ///
-/// If there is none.
+/// If no scenario runs one of its protocols.
 pub fn select<'a>(
     app: &App,
     sources: &'a [Source],
@@ -61,7 +62,6 @@ pub fn select<'a>(
         }
     }
 
-    // A protocol that no scenario runs is an error only if nothing else is left.
     let missing =
         Vec::from_iter(subjects.protocol.iter().filter(|name| !known.contains(name)).cloned());
     let problem = match sources {
@@ -70,13 +70,10 @@ pub fn select<'a>(
         }
         _ => format!("none of the scenarios runs {}", either(&missing)),
     };
-    if members.is_empty() {
+    if !missing.is_empty() {
         return Err(format!(
             "{problem}. Correct --protocol, or change the scenario with --set protocol=NAME"
         ));
-    }
-    if !missing.is_empty() {
-        app.ignore(&format!("--protocol {}", missing.join(",")), &problem);
     }
 
     // Warn about each scenario without a selected member.
@@ -90,26 +87,43 @@ pub fn select<'a>(
     Ok(members)
 }
 
-/// Warns about each bug that fits no member.
+/// Checks that each bug fits a member.
 ///
 /// # Errors
 ///
-/// If a member has another bug of the same name.
+/// If one does not.
 pub fn check_bugs(app: &App, members: &[Member<'_>], bugs: &[String]) -> Result<(), String> {
     let is_used = |bug: &str| {
         members.iter().any(|member| protocol_names::fits(app.catalogue, member.subject, bug))
     };
-    for bug in bugs.iter().filter(|bug| !is_used(bug)) {
-        let id = protocol_names::id(bug);
-        if is_used(&id) {
-            return Err(format!(
-                "`{bug}` is a bug of another protocol; for the bug of the same name, write `--bug {id}`"
-            ));
+    let Some(bug) = bugs.iter().find(|bug| !is_used(bug)) else { return Ok(()) };
+
+    let id = protocol_names::id(bug);
+    if is_used(&id) {
+        return Err(format!(
+            "`{bug}` is a bug of another protocol; for the bug of the same name, write `--bug {id}`"
+        ));
+    }
+    Err(format!("none of the selected protocols has the bug `{bug}`; `list bugs` shows theirs"))
+}
+
+/// Checks that each fault of a scenario can occur, at least for one of its protocols or variants.
+///
+/// # Errors
+///
+/// If one cannot.
+pub fn check_faults(app: &App, members: &[Member<'_>]) -> Result<(), String> {
+    for members in members.chunk_by(|member, next| std::ptr::eq(member.source, next.source)) {
+        let mut problems = members.iter().map(|Member { source, scenario, subject }| {
+            Runner::new(app.catalogue, &source.name, scenario, subject, &[])
+                .ok()?
+                .impossible_fault()
+        });
+        if let Some(Some(why)) = problems.next()
+            && problems.all(|problem| problem.is_some())
+        {
+            return Err(format!("{}: {why}", members[0].source.name));
         }
-        app.ignore(
-            &format!("--bug {bug}"),
-            "none of the selected protocols has this bug; see `list bugs`",
-        );
     }
     Ok(())
 }

@@ -271,6 +271,11 @@ where
     fn lies(&self) -> &'static [(&'static str, &'static str)] {
         P::LIES
     }
+    fn lacks_lies(&self, kind: FaultKind) -> bool {
+        let needs_lies =
+            kind == FaultKind::Forge || kind == FaultKind::Equivocate && !P::BYZANTINE.has_rivals();
+        needs_lies && P::LIES.is_empty() && !self.is_foreign()
+    }
     fn liars(&self, options: &Options, nodes: u32) -> u32 {
         Self::terms(options, |terms| (terms.byzantine_nodes)(nodes))
     }

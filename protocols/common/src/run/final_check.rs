@@ -4,7 +4,7 @@ use super::findings::Findings;
 use super::simulation::{Rules, Simulation};
 use super::{Job, liveness, panics};
 use checkers::final_check::{Exam, FinalVerdict};
-use checkers::properties::{LEADER_AGAIN, LEADERS_AGREE, LIVE_AGAIN, NO_PANIC};
+use checkers::properties::{LEADER_AGAIN, LEADERS_AGREE, LINEARIZABLE, LIVE_AGAIN, NO_PANIC};
 use sim_core::fault::{Disturbs, FaultKind};
 use sim_core::judge::Excuse;
 use sim_core::measure::Measures;
@@ -66,7 +66,11 @@ pub(super) fn add(
         None
     };
 
+    let calls = sim.calls_of(0);
     ask_questions(sim, &mut exam, properties);
+    if sim.calls_of(0) > calls {
+        check_answers(sim, job, &mut exam, outcome);
+    }
     merge(Findings::new(job, rules, sim), exam.verdicts, end, excuse, outcome)
 }
 
@@ -77,6 +81,16 @@ fn ask_questions(sim: &mut dyn Simulation, exam: &mut Exam, properties: &[Proper
     if !exam.is_new_question {
         let why = panic.sentence(sim.environment());
         exam.verdicts.push(FinalVerdict::new(NO_PANIC, Verdict::Broken, &why));
+    }
+}
+
+/// Checks the history again with the answers to the final reads, because only these may show that a write was lost.
+fn check_answers(sim: &dyn Simulation, job: &Job<'_>, exam: &mut Exam, outcome: &Outcome) {
+    if outcome.finding(LINEARIZABLE.name).is_some_and(|finding| finding.verdict == Verdict::Holds) {
+        let judged = sim.judge_history(job.budget, &|| true);
+        if judged.verdict == Verdict::Broken {
+            exam.verdicts.push(FinalVerdict::new(LINEARIZABLE, Verdict::Broken, &judged.why));
+        }
     }
 }
 
@@ -210,9 +224,8 @@ fn prepare_exam(sim: &dyn Simulation, job: &Job<'_>, was_stopped: bool, outcome:
     let lost = env.fired().of(FaultKind::Loss) + env.fired().of(FaultKind::Corrupt);
     exam.is_lossy = can_lose && lost > 0;
 
-    // Try each key only after faults from which the whole cluster has recovered as promised. On a lossy network, a
-    // single request may never get its answer.
-    let is_healthy = exam.obstacle.is_none() && exam.is_whole && !exam.is_lossy;
+    // Try each key only after faults from which the whole cluster has recovered as promised.
+    let is_healthy = exam.obstacle.is_none() && exam.is_whole;
     let had_faults = env.fired().by(Time::NEVER).next().is_some();
     let has_recovered = outcome
         .finding(LIVE_AGAIN.name)

@@ -8,7 +8,7 @@ use crate::promise::Promise;
 use checkers::model::{HistoryVerdict, TimedViolation};
 use sim_core::Time;
 use sim_core::fault::FaultKind;
-use sim_core::judge::Excuse;
+use sim_core::judge::{Claim, Excuse};
 use sim_core::outcome::{Evidence, Finding, Verdict};
 
 /// The verdicts of a run.
@@ -20,6 +20,7 @@ pub(super) struct Findings<'a> {
     pub evidence: Vec<(String, Evidence)>,
     pub reasons: Vec<(String, sim_core::reason::Reason)>,
     pub excuses: Vec<(String, Excuse)>,
+    pub open_claims: Vec<Claim>,
 }
 
 /// The limits of a promise that a run has exceeded.
@@ -43,6 +44,7 @@ impl<'a> Findings<'a> {
             evidence: Vec::new(),
             excuses: Vec::new(),
             reasons: Vec::new(),
+            open_claims: Vec::new(),
         }
     }
 

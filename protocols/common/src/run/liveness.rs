@@ -6,7 +6,7 @@ use super::observers::General;
 use super::simulation::{LiveNodes, Simulation};
 use super::{ALL_END, CHANGE_OVER, Job, causes, highlights};
 use sim_core::fault::{Disturbs, Fault, FaultKind, Lasts, PlannedFault};
-use sim_core::judge::Excuse;
+use sim_core::judge::{Claim, Excuse, Source};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::words::join;
 use sim_core::{Chance, NodeId, Span, Time};
@@ -143,6 +143,7 @@ impl Findings<'_> {
     pub(super) fn liveness(&mut self, mut ended: Ended, settle: Span) {
         let sim = self.sim;
         let due = &Due::of(self);
+        self.withdraw_half_done(&ended);
         let mut checks = self.general_checks(&mut ended, due, settle);
         self.add_own_checks(&mut checks, &mut ended, due);
 
@@ -166,6 +167,22 @@ impl Findings<'_> {
                 self.allow_for_heavy_loss(property);
             } else {
                 self.add(property, verdict, why, None, None);
+            }
+        }
+    }
+
+    /// A safety property such as atomicity is decided only when its work ends. If a protocol lists the property among
+    /// its unfinished work, the silence of the invariant is no evidence.
+    fn withdraw_half_done(&mut self, ended: &Ended) {
+        for (property, why) in ended.unfinished.iter().flatten() {
+            let mut findings = self.list.iter_mut();
+            if let Some(finding) = findings.find(|finding| finding.property == *property)
+                && self.rules.safety.contains(property)
+                && finding.verdict < Verdict::Unknown
+            {
+                finding.verdict = Verdict::NotJudged;
+                finding.why.clone_from(why);
+                self.open_claims.push(Claim::open(Source::Evidence, property, why));
             }
         }
     }

@@ -9,6 +9,7 @@ use checkers::liveness::{AllEnd, CatchUp};
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::context::Kinds;
 use sim_core::drive::replay::{Digest, Recording};
+use sim_core::fault::FaultKind;
 use sim_core::foreign::describes_later;
 use sim_core::history::History;
 use sim_core::measure::Measures;
@@ -26,6 +27,8 @@ pub(super) struct Observers<P: Protocol> {
     pub general: Box<General>,
     pub history: History<P::Service>,
     pub safety: P::Safety,
+    /// Whether the invariants also see the steps of Byzantine nodes.
+    checks_liars: bool,
     pub checks: Checks<P>,
     pub undescribed: Undescribed<P>,
     pub voters: fn(&Nodes<P>) -> Option<NodeSet>,
@@ -92,6 +95,13 @@ impl General {
     }
 }
 
+/// The invariants of a protocol without Byzantine promises expect to see every vote, so hiding a node would make a false
+/// violation. Its state is sound, because the world changes only its messages. Twins are different: they have two states.
+fn checks_liars(job: &Job<'_>, promises: &[crate::Promise]) -> bool {
+    let has_twins = job.plan.strikes.iter().any(|planned| planned.fault.kind() == FaultKind::Twins);
+    !has_twins && promises.iter().flat_map(|promise| &promise.under).all(|kind| !kind.makes_liars())
+}
+
 impl<P: Protocol> Observers<P> {
     pub fn new(job: &Job<'_>, trace: Option<Trace>, description: &Description<'_, P>) -> Self {
         let in_order = description.fixed.decides_in_order;
@@ -101,6 +111,7 @@ impl<P: Protocol> Observers<P> {
             history: History::default(),
             undescribed: Undescribed::NONE,
             safety: P::Safety::default(),
+            checks_liars: checks_liars(job, description.promised()),
             checks: Vec::new(),
             client_check: P::Service::client_check(),
         }
@@ -156,13 +167,14 @@ impl<P: Protocol> Observer<P> for Observers<P> {
         self.history.observe(nodes, step);
 
         // Check only honest nodes, because no promise covers what a Byzantine node believes or claims.
-        if !nodes.is_liar(step.machine) {
+        let is_honest = !nodes.is_liar(step.machine);
+        if is_honest || self.checks_liars {
             self.check_safety(nodes, step);
+        }
 
-            // Only a reported fact or a restart changes what a node has decided and executed.
-            if step.kinds.any_of(Kinds::CLAIMS) || matches!(step.cause, Cause::Boot) {
-                self.track_progress(nodes, step);
-            }
+        // Only a reported fact or a restart changes what a node has decided and executed.
+        if is_honest && (step.kinds.any_of(Kinds::CLAIMS) || matches!(step.cause, Cause::Boot)) {
+            self.track_progress(nodes, step);
         }
 
         // The trace also shows the steps of Byzantine nodes.

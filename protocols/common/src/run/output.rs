@@ -13,7 +13,7 @@ use sim_core::{Settings, Span, Time};
 
 /// The outcome of a run with these verdicts. It has no measures yet.
 pub(super) fn outcome(findings: Findings<'_>, judged: &HistoryVerdict) -> Outcome {
-    let Findings { job, rules, sim, list, evidence, excuses, reasons } = findings;
+    let Findings { job, rules, sim, list, evidence, excuses, reasons, open_claims } = findings;
     let env = sim.environment();
     let no_effect = env.without_effect();
     Outcome {
@@ -28,6 +28,7 @@ pub(super) fn outcome(findings: Findings<'_>, judged: &HistoryVerdict) -> Outcom
         evidence,
         excuses,
         reasons,
+        open_claims,
         operations: judged.operations,
         keys: judged.keys,
 

@@ -299,48 +299,54 @@ impl Invariant<Saga<Effects>> for Advice {
             return;
         }
 
-        note_untested(plan, outcome);
+        claim_untested(config, plan, outcome);
         note_options(config, plan, up_to_pivot, outcome);
     }
 }
 
-/// Notes the weaknesses of a design that the run did not test.
-fn note_untested(plan: &Outline, outcome: &mut Outcome) {
+/// Leaves a claim open for each weakness of a design that the run did not test.
+fn claim_untested(config: &Config, plan: &Outline, outcome: &mut Outcome) {
+    let holds = outcome.verdict() == sim_core::outcome::Verdict::Holds;
+    let has_undone = outcome.counts.get("aborted") != Some(&0);
+    let mut open = |source, name, why, advice| {
+        outcome.open_claims.push(Claim::open(source, name, why).advising(advice));
+    };
+
     // A weak compensation is tested only if a later step is refused, or if a saga is undone for another reason.
-    if let Some(weak) = plan.listed.iter().position(|step| step.compensation.is_weak()) {
-        let later = &plan.listed[weak + 1..];
-        let is_never_refused = later.iter().all(|step| step.refusal == sim_core::Chance::NEVER);
-        if is_never_refused && outcome.counts.get("aborted") == Some(&0) {
-            let note = "a run undid no saga, so it did not test `compensation`; give a later step a `refusal`";
-            outcome.notes.add(note, None);
-        }
+    let mut steps = plan.listed.iter().zip(&plan.steps);
+    if steps.any(|(listed, step)| step.kind >= Kind::Pivot && listed.compensation.is_weak()) {
+        let why = "steps from the pivot on are never undone";
+        open(Source::Setting, "compensation", why, "remove it from the pivot and later steps");
+    } else if plan.listed.iter().any(|step| step.compensation.is_weak()) && !has_undone {
+        open(
+            Source::Evidence,
+            "compensation",
+            "no saga was undone",
+            "give a later step a `refusal`",
+        );
     }
 
-    let holds = outcome.verdict() == sim_core::outcome::Verdict::Holds;
     if holds && plan.listed.iter().any(|step| !step.idempotent) {
-        let note = "a run repeated no step with `idempotent = false`; `network.loss` makes repeats more likely";
-        outcome.notes.add(note, None);
+        open(Source::Evidence, "idempotent = false", "no step was repeated", "add `network.loss`");
+    }
+    if config.style == Style::Orchestrated && plan.listed.iter().any(|step| !step.outbox) {
+        open(
+            Source::Setting,
+            "outbox = false",
+            "only choreographed sagas have events",
+            "remove it",
+        );
     }
 }
 
-/// Notes the options that have no effect, or that undo sagas.
+/// Notes the options that undo sagas.
 fn note_options(config: &Config, plan: &Outline, up_to_pivot: &[OwnStep], outcome: &mut Outcome) {
     let mut note = |text| outcome.notes.add(text, None);
-
-    let mut steps = plan.listed.iter().zip(&plan.steps);
-    if steps.any(|(listed, step)| step.kind >= Kind::Pivot && listed.compensation.is_weak()) {
-        note(
-            "`compensation` has no effect from the pivot on, because these steps are never undone",
-        );
-    }
 
     let mut longest_times = up_to_pivot.iter().map(|step| step.duration.to.0);
     if config.style == Style::Orchestrated {
         if longest_times.any(|time| time >= config.step_timeout.0) {
             note("a step can take longer than `step-timeout`, which undoes its saga");
-        }
-        if plan.listed.iter().any(|step| !step.outbox) {
-            note("`outbox` has no effect, because only choreographed sagas have events");
         }
     } else {
         if !plan.listed[0].outbox {

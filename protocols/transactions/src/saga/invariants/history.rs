@@ -238,6 +238,16 @@ impl<S: Sagas> SagaHistories<S> {
     pub fn unended(&self, before: Time) -> Option<&SagaHistory> {
         self.by.values().find(|history| history.ended.is_none() && history.begun < before)
     }
+
+    /// Such a saga that has done some steps but not all, and has not undone them.
+    pub fn half_done(&self, before: Time) -> Option<&SagaHistory> {
+        self.by.values().find(|history| {
+            history.ended.is_none()
+                && history.begun < before
+                && history.each().any(|step| history.needs_undoing(step))
+                && !history.each().all(|step| history.is_effective(step))
+        })
+    }
 }
 
 /// The saga that a fact is about.

@@ -23,6 +23,7 @@ use rows::{Conservation, NeverNegative};
 use sim_core::context::Target;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Outcome;
+use sim_core::words::join;
 use sim_core::{
     Answer, Claim, ClientStep, Effect, Evidence, Fact, FaultStep, Highlight, Invariant, Nodes,
     Property, Safety, Step, Time, Violation,
@@ -198,6 +199,14 @@ pub fn unfinished<S: Sagas>(
             why += &format!(", and {} was still done", history.step(step));
         }
         found.push((SAGAS_END.name, why));
+    }
+
+    // A saga that stays between its two ends has not kept atomicity, although it has not violated it yet.
+    if let Some(history) = safety.histories.half_done(before) {
+        let done = history.each().filter(|step| history.needs_undoing(*step));
+        let done = Vec::from_iter(done.map(|step| history.step(step)));
+        let why = format!("saga {} never ended, and left {} done", history.name(), join(&done));
+        found.push((SAGA_ATOMICITY.name, why));
     }
 
     // Report an open event, unless the design is weak and so does not promise that all events arrive.

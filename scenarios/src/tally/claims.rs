@@ -1,0 +1,157 @@
+//! What the user wrote and no run has tested: faults, planted bugs, settings and requests.
+//!
+//! One run with evidence is enough. If the command has run fewer seeds than the scenario has, a claim that further
+//! seeds could meet is pending instead of open.
+
+use super::{Collector, warnings};
+use crate::format::{Count, Expect, FaultKinds};
+use crate::run::Runner;
+use sim_core::fault::FaultKind;
+use sim_core::judge::{Claim, Source, State};
+use sim_core::summary::{Summary, WarningSummary};
+
+impl Collector {
+    /// The claims that are not met, besides those of properties and expectations. The scenario has `needs` seeds.
+    pub(super) fn unmet_claims(
+        &self,
+        runner: &Runner<'_>,
+        summary: &Summary,
+        expect: &Expect,
+        needs: u64,
+    ) -> Vec<Claim> {
+        let mut claims = self.left_open_by_runs(runner, expect);
+        claims.extend(self.known_failures.open_claim(self.tally.run));
+        if self.tally.run == 0 {
+            return claims;
+        }
+
+        // splitbrain has written the settings of a regression, and the command reports its planted bugs itself.
+        if runner.regression().is_none() {
+            claims.append(&mut missing_kinds(runner, summary));
+            claims.append(&mut self.idle_bugs(runner));
+            claims.extend(
+                summary.warnings.iter().filter_map(|it| unused_setting(runner, it, summary)),
+            );
+        }
+
+        if let Some(left @ 1..) = summary.untried_crash_points {
+            let why = format!("{left} of them had no crash");
+            let claim = Claim::open(Source::Fault, "all crash points", &why);
+            claims.push(claim.advising("raise `seeds`"));
+        }
+
+        if self.tally.run < needs {
+            for claim in claims.iter_mut().filter(|claim| depends_on_seed(claim, runner)) {
+                claim.state = State::Pending;
+            }
+        }
+        claims.append(&mut runner.impossible_lies());
+        claims
+    }
+
+    fn left_open_by_runs(&self, runner: &Runner<'_>, expect: &Expect) -> Vec<Claim> {
+        let mut claims = Vec::new();
+        for (runs, claim) in self.open_claims.values() {
+            let is_open = match claim.source {
+                Source::Fault => *runs >= self.tally.run,
+
+                // After a fix, a run can end before requests that only the longer, failing run had reached.
+                Source::Operation if runner.regression().is_some() => false,
+
+                // Work that stays half done is the point of a scenario that expects a failure.
+                Source::Evidence if runner.external().is_none() && !expect.breaks.is_empty() => {
+                    false
+                }
+
+                Source::Operation | Source::Evidence | Source::Setting => {
+                    *runs >= self.judged_runs()
+                }
+                _ => true,
+            };
+            if is_open {
+                claims.push(claim.clone());
+            }
+        }
+        claims
+    }
+
+    /// The planted bugs that have changed no run, or that do harm only under a fault which never occurred.
+    fn idle_bugs(&self, runner: &Runner<'_>) -> Vec<Claim> {
+        let mut claims = Vec::new();
+        for bug in runner.bugs() {
+            let name = format!("the planted bug {bug}");
+            if self.idle_bugs.contains(&bug) {
+                let claim = Claim::open(Source::Bug, &name, "every run is the same without it");
+                claims.push(claim.advising(&format!("`explain {bug}` says what it needs")));
+            } else if let Some(kinds) = self.lacking_faults(runner, &bug) {
+                let why = warnings::needs_fault(&kinds);
+                claims
+                    .push(Claim::open(Source::Bug, &name, &why).advising(&format!("add {kinds}")));
+            }
+        }
+        claims
+    }
+
+    /// Names the faults under which a bug does harm, if none of them has occurred and nothing has failed.
+    pub(super) fn lacking_faults(&self, runner: &Runner<'_>, bug: &str) -> Option<String> {
+        if self.tally.run == 0 || !self.broken.is_empty() || !self.known_failures.is_empty() {
+            return None;
+        }
+
+        let needs =
+            runner.entry().plantable_bugs().into_iter().find(|known| known.id == bug)?.needs;
+        let has_occurred = |kind: &FaultKind| self.fired.keys().any(|it| it.verb() == kind.verb());
+        let names = Vec::from_iter(needs.iter().map(|kind| format!("`{kind}`")));
+        (!needs.is_empty() && !needs.iter().any(has_occurred)).then(|| names.join(" or "))
+    }
+}
+
+/// The kinds in `nemesis.kinds` that have occurred in no run.
+fn missing_kinds(runner: &Runner<'_>, summary: &Summary) -> Vec<Claim> {
+    let kinds = runner.scenario.nemesis.as_ref().map(|nemesis| &nemesis.kinds);
+    let Some(FaultKinds::These(named)) = kinds else { return Vec::new() };
+
+    let mut claims = Vec::new();
+    for kind in summary.missing_faults.iter().filter(|kind| named.contains(kind)) {
+        let claim = Claim::open(Source::Fault, &Claim::of_kind(*kind), "it never occurred");
+        claims.push(claim.advising("raise `seeds`, or remove it from nemesis.kinds"));
+    }
+    claims
+}
+
+/// The claim of a setting that no run has used as the user wrote it.
+fn unused_setting(
+    runner: &Runner<'_>,
+    warning: &WarningSummary,
+    summary: &Summary,
+) -> Option<Claim> {
+    let key = &warning.warning.key;
+    let keys = &runner.scenario.keys;
+
+    // `[swarm]` offers values, and a seed may have to adjust the one that it draws.
+    let is_written = keys.set.contains_key(key) && !keys.is_drawn(key)
+        || keys.is_drawn(key) && warning.warning.used.is_none();
+    if !is_written || !warning.strict || warning.seeds < summary.seeds.run {
+        return None;
+    }
+
+    let name = warning.written.as_ref().map_or(key.clone(), |value| format!("{key} = {value}"));
+    let advice = match &warning.warning.used {
+        Some(used) => format!("write {used}, or remove it"),
+        None => "remove it".to_owned(),
+    };
+    Some(Claim::open(Source::Setting, &name, &warning.warning.why).advising(&advice))
+}
+
+/// Whether further seeds could meet a claim. The patterns of a program may be mistyped, which no seed would change.
+fn depends_on_seed(claim: &Claim, runner: &Runner<'_>) -> bool {
+    let scenario = runner.scenario;
+    let draws_settings =
+        !scenario.swarm.draws.is_empty() || matches!(scenario.nodes, Count::Any(_));
+    match claim.source {
+        Source::Fault | Source::Bug => true,
+        Source::Setting => draws_settings,
+        Source::Evidence => runner.external().is_none() && scenario.nemesis.is_some(),
+        _ => false,
+    }
+}
