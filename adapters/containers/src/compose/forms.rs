@@ -10,6 +10,14 @@ use crate::paths;
 /// The key under which an item of `env_file` keeps the spelling of its path.
 const WRITTEN: &str = "x-written";
 
+/// The options that Docker or Podman accepts for every mount, for a volume, and for a `tmpfs`.
+const MOUNT_OPTIONS: &str = "ro rw exec noexec suid nosuid dev nodev bind rbind private rprivate shared rshared \
+                             slave rslave unbindable runbindable U";
+const VOLUME_OPTIONS: &str = "nocopy copy z Z O idmap cached consistent delegated";
+pub(super) const TMPFS_OPTIONS: &str = "size mode uid gid nr_inodes nr_blocks mpol defaults sync async dirsync \
+                                        remount mand nomand atime noatime diratime nodiratime relatime norelatime \
+                                        strictatime nostrictatime noswap tmpcopyup notmpcopyup";
+
 /// What the values of a file refer to.
 #[derive(Clone, Copy)]
 pub(super) struct Scope<'a> {
@@ -228,6 +236,7 @@ fn short_volume(item: &Node, text: &str) -> Result<Node, String> {
     // Treat a source that looks like a path as a folder of the host.
     let is_path = has_drive || source.starts_with(['.', '/', '~', '\\']);
     let options = Vec::from_iter(options.iter().flat_map(|list| list.split(',')));
+    check_options(&options, VOLUME_OPTIONS)?;
     let mut long = item.with_fields(&[
         ("type", if is_path { "bind" } else { "volume" }),
         ("source", source),
@@ -240,6 +249,19 @@ fn short_volume(item: &Node, text: &str) -> Result<Node, String> {
         fields.push(("volume".into(), item.with_fields(&[("nocopy", "true")])));
     }
     Ok(long)
+}
+
+/// Refuses an unknown option of a mount, because a misspelt `ro` would leave the mount writable.
+pub(super) fn check_options(options: &[&str], known: &str) -> Result<(), String> {
+    for option in options.iter().filter(|option| !option.is_empty()) {
+        let (name, _) = option.split_once('=').unwrap_or((option, ""));
+        if !known.split(' ').chain(MOUNT_OPTIONS.split(' ')).any(|known| known == name) {
+            return Err(format!(
+                "unknown mount option `{option}`. Write an option such as `ro`, or remove it"
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// A config or a secret. A relative target is inside `folder`.

@@ -22,6 +22,10 @@ const NETWORK: Keys = Keys {
     read: "aliases ipv4_address ipv6_address link_local_ips",
     ignored: "driver_opts gw_priority interface_name mac_address priority",
 };
+pub(super) const NETWORK_DEFINITION: Keys = Keys {
+    read: "attachable driver driver_opts enable_ipv4 enable_ipv6 external internal ipam labels name",
+    ignored: "",
+};
 pub(super) const MOUNT: Keys =
     Keys { read: "image read_only source target type volume", ignored: "bind consistency tmpfs" };
 pub(super) const MOUNT_OPTIONS: Keys = Keys { read: "nocopy subpath", ignored: "labels" };
@@ -148,8 +152,10 @@ pub(super) fn check_service(reader: &mut Reader, name: &str, service: &Node) {
         let is_offline = key == "network_mode" && mode == "none";
         if is_shared || is_offline {
             refuse(reader, name, service, key, "each service is a separate machine on one network");
-        } else {
+        } else if key == "network_mode" || ["private", "shareable", "none"].contains(&&*mode) {
             reader.ignored.push(key.to_owned());
+        } else if let Some(node) = service.get(key) {
+            reader.expected(node, key, "`private`, or remove the key");
         }
     }
 
@@ -168,6 +174,11 @@ pub(super) fn check_service(reader: &mut Reader, name: &str, service: &Node) {
             refuse(reader, name, network, key, reason);
         }
     }
+}
+
+/// Whether a volume or a network exists outside the project. An older form has a mapping with its name.
+pub(super) fn is_external(reader: &mut Reader, definition: &Node) -> bool {
+    definition.get("external.name").is_some() || reader.flag(definition, "external") == Some(true)
 }
 
 /// Refuses a key if it has a value.

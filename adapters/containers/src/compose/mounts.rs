@@ -62,12 +62,16 @@ impl<'a> Mounts<'a> {
         // An item of `tmpfs` is `TARGET[:OPTIONS]`.
         for (text, item) in self.reader.texts(node, "tmpfs").iter().zip(node.items_at("tmpfs")) {
             let (target, options) = text.split_once(':').unwrap_or((text, ""));
+            let options = Vec::from_iter(options.split(','));
+            if let Err(error) = forms::check_options(&options, forms::TMPFS_OPTIONS) {
+                self.reader.error(item, &error);
+            }
             let mount = Mount {
                 has_nocopy: false,
                 is_secret: false,
                 target: crate::paths::clean(target),
                 source: Source::Memory,
-                is_read_only: options.split(',').any(|option| option == "ro"),
+                is_read_only: options.contains(&"ro"),
                 volume: None,
             };
             found.push((item, mount));
@@ -165,9 +169,7 @@ impl<'a> Mounts<'a> {
         if volume.text_at("driver_opts.type") == Some("tmpfs") {
             return Some(Source::Memory);
         }
-        if device.is_some()
-            || volume.get("external").is_some_and(|flag| flag.text() != Some("false"))
-        {
+        if keys::is_external(self.reader, volume) || device.is_some() {
             self.reader.note(
                 &volume.place,
                 format!("the volume `{name}` starts without its external data"),

@@ -100,8 +100,8 @@ fn select<'a>(
     }
     for profile in profiles {
         if !all.iter().any(|(_, node)| has_profile(node, profile)) {
-            let note = format!("no service has the profile `{profile}`. Check its spelling");
-            reader.note(&section.place, note);
+            let error = format!("no service has the profile `{profile}`. Correct it, or remove it");
+            reader.error(section, &error);
         }
     }
 

@@ -56,7 +56,7 @@ pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) 
         host_name: reader.text(node, "hostname"),
         domain_name: reader.text(node, "domainname"),
         container_name: reader.text(node, "container_name"),
-        network_names: network_names(model, node),
+        network_names: network_names(reader, model, node),
         aliases: aliases(reader, node),
         networks: networks(reader, node),
         volumes_from: volumes_from(reader, node),
@@ -182,22 +182,27 @@ fn aliases(reader: &mut Reader, service: &Node) -> Vec<String> {
 }
 
 /// The name of a network begins with that of the project, unless it has its own or is external.
-fn network_names(model: &Model, service: &Node) -> Vec<String> {
-    let mut keys = Vec::from_iter(service.entries_at("networks").iter().map(|(key, _)| &**key));
-    if keys.is_empty() {
-        keys.push("default");
+fn network_names(reader: &mut Reader, model: &Model, service: &Node) -> Vec<String> {
+    let mut joined =
+        Vec::from_iter(service.entries_at("networks").iter().map(|(key, at)| (&**key, at)));
+    if joined.is_empty() {
+        joined.push(("default", service));
     }
 
+    let defined = model.root.entries_at("networks");
     let mut names = Vec::new();
-    for key in keys {
-        let mut defined = model.root.entries_at("networks").iter();
-        let network = defined.find(|(own, _)| own == key).map(|(_, network)| network);
-        let text = |path| network.and_then(|network| network.text_at(path));
-        names.push(match text("name") {
-            Some(name) => name.to_owned(),
-            None if text("external").and_then(scalars::flag) == Some(true) => key.to_owned(),
-            None => format!("{}_{key}", model.name),
-        });
+    for (key, node) in joined {
+        let mut name = format!("{}_{key}", model.name);
+        if let Some((_, network)) = defined.iter().find(|(own, _)| own == key) {
+            keys::check(reader, network, "networks", &keys::NETWORK_DEFINITION);
+            if keys::is_external(reader, network) {
+                name = network.text_at("external.name").unwrap_or(key).to_owned();
+            }
+            name = reader.text(network, "name").unwrap_or(name);
+        } else if key != "default" && !matches!(node.value, Value::Invalid(_)) {
+            reader.error(node, &keys::undefined("network", key, defined));
+        }
+        names.push(name);
     }
     names.sort();
     names

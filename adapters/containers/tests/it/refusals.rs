@@ -20,10 +20,14 @@ fn each_problem_gets_one_error_with_its_line() {
         ("depends_on: [b]", "a -> b -> a"),
         ("extends: a", "cycle"),
         ("network_mode: service:b", "server.without = \"a\""),
-        ("networks: {n: {ipv4_address: 10.0.0.2}}", "`ipv4_address: !reset null`"),
+        ("networks: {default: {ipv4_address: 10.0.0.2}}", "`ipv4_address: !reset null`"),
         ("platform: linux/arm64", "linux/amd64"),
         ("volumes_from: ['container:b']", "a service of this project"),
         ("volumes: ['date:/d']", "Did you mean `data`?"),
+        ("volumes: ['data:/d:r0']", "unknown mount option `r0`"),
+        ("tmpfs: ['/t:size=1m,readonly']", "unknown mount option `readonly`"),
+        ("networks: [bakend]", "`bakend` is not defined"),
+        ("pid: hots", "cannot be `hots`"),
         ("volumes: ['~/d:/d']", "`HOME`"),
         ("volumes: ['./docker.sock:/d']", "Docker's socket"),
         #[cfg(unix)]
@@ -39,6 +43,22 @@ fn each_problem_gets_one_error_with_its_line() {
             "{error}"
         );
     }
+}
+
+#[test]
+fn misspelt_definitions_and_profiles_are_refused() {
+    let folder = Folder::new();
+    let service = "services: {a: {image: x, networks: [n], volumes: ['v:/v']}}";
+    for (network, volume, cause) in [
+        ("{nmae: m}", "", "Did you mean `name`?"),
+        ("{external: ture}", "", "cannot be `ture`"),
+        ("", "{external: flase}", "cannot be `flase`"),
+    ] {
+        let text = format!("{service}\nnetworks:\n n: {network}\nvolumes:\n v: {volume}");
+        fails(folder.project(text), cause);
+    }
+    let files = [folder.write("compose.yaml", "services: {a: {image: x}}")];
+    fails(containers::compose::read(&files, &[], &["debgu".into()], &[]), "profile `debgu`");
 }
 
 #[test]
