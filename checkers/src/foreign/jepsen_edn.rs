@@ -1,5 +1,5 @@
 //! Jepsen's histories in EDN: maps with `:process`, `:type`, `:f`, `:value` and optionally `:time`, in one collection
-//! or one after another. Processes without a number, such as `:nemesis`, are skipped.
+//! or one after another. The events of `:nemesis` are skipped.
 
 use crate::foreign::edn::{self, Edn, Value};
 use crate::foreign::{Error, Recorder};
@@ -83,10 +83,13 @@ fn has<'m>(map: &'m Edn, name: &str) -> Result<&'m Edn, Error> {
     map.get(name).ok_or_else(|| Error::new(map.line, format!("this map has no `:{name}`")))
 }
 
-/// The process of an event. None if it is not a number.
+/// The process of an event. None for the nemesis.
 pub(super) fn process(map: &Edn) -> Result<Option<u32>, Error> {
-    let Value::Int(process) = has(map, "process")?.value else { return Ok(None) };
-    let process = u32::try_from(process).ok().filter(|process| *process < 1 << 31);
+    let process = match &has(map, "process")?.value {
+        Value::Keyword(name) if name == "nemesis" => return Ok(None),
+        Value::Int(process) => u32::try_from(*process).ok().filter(|process| *process < 1 << 31),
+        _ => None,
+    };
     process
         .map(Some)
         .ok_or_else(|| Error::new(map.line, "a process must have a number from 0 to 4294967295"))

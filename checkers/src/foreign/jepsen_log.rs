@@ -17,10 +17,12 @@ pub fn cas_register(text: &str) -> Result<History<CasRegister>, Error> {
     for (line, words) in (1..).zip(text.lines()) {
         let Some([process, kind, f, value]) = columns(words) else { continue };
         let value = &value.split_whitespace().collect::<Vec<_>>();
-        let Ok(process) = process.parse::<u32>() else { continue };
-        if process >= 1 << 31 {
-            return Err(Error::new(line, "a process must have a number from 0 to 4294967295"));
+        if process == ":nemesis" {
+            continue;
         }
+        let Some(process) = process.parse::<u32>().ok().filter(|process| *process < 1 << 31) else {
+            return Err(Error::new(line, "a process must have a number from 0 to 4294967295"));
+        };
         let at = recorder.time(None);
         match kind {
             ":invoke" => recorder.invoke(line, process, op(line, f, value)?, at)?,
@@ -39,9 +41,14 @@ pub fn columns(line: &str) -> Option<[&str; 4]> {
         text.split_at(text.as_bytes().iter().position(|byte| *byte <= b' ').unwrap_or(text.len()))
     }
 
-    // A line of `history.txt` starts with the process. In a console log, skip all up to the name of the logger.
+    // A line of `history.txt` starts with the process. It is an event even with an unknown type, so that the reader can
+    // refuse it. In a console log, skip all up to the name of the logger.
     let (mut process, mut rest) = word(line);
-    if !matches!(word(rest).0, ":invoke" | ":ok" | ":fail" | ":info") {
+    let (second, after) = word(rest);
+    let has_any_type = || {
+        process.parse::<u32>().is_ok() && second.starts_with(':') && word(after).0.starts_with(':')
+    };
+    if !matches!(second, ":invoke" | ":ok" | ":fail" | ":info") && !has_any_type() {
         while !matches!(
             process,
             "jepsen.util" | "jepsen.util:" | "jepsen.print" | "jepsen.print:" | ""

@@ -24,11 +24,11 @@ pub fn read(text: &str) -> Result<Vec<Transaction>, Error> {
     let mut next_unused = given.max().map_or(0, |last| last + 1);
 
     for (place, map) in (1..).zip(maps) {
-        // Skip processes without a number, such as `:nemesis`. An event without a time takes its place as its time.
+        // Skip the nemesis. An event without a time takes its place as its time.
         let process = match map.get("process").map(|field| &field.value) {
             None | Some(Value::Nil) => None,
-            Some(Value::Int(_)) => process(&map)?,
-            Some(_) => continue,
+            Some(Value::Keyword(name)) if name == "nemesis" => continue,
+            Some(_) => process(&map)?,
         };
         let time = match map.get("time").map(|field| &field.value) {
             Some(Value::Int(time)) => u64::try_from(*time).unwrap_or(place),

@@ -189,9 +189,16 @@ impl<'t> Parser<'t> {
 
     #[inline(always)]
     fn word(&mut self, start: usize) -> &'t str {
-        self.at = start;
+        // A backslash and the character after it are one value, even if that character is a bracket or a quote.
+        let is_character = matches!(
+            self.text.as_bytes()[start..],
+            [b'\\', next, ..] if next.is_ascii() && next != b'\n'
+        );
+        self.at = start + if is_character { 2 } else { 0 };
         self.skip(LETTER);
-        while self.text.as_bytes().get(self.at) == Some(&b'\\') {
+
+        // In any other word, a backslash is a letter.
+        while !is_character && self.text.as_bytes().get(self.at) == Some(&b'\\') {
             self.at += 1;
             self.skip(LETTER);
         }

@@ -46,6 +46,7 @@ fn errors_name_the_line_and_what_is_expected() {
     assert!(edn("{:process 0 :type :invoke :f :push}").contains("no operation `:push`"));
     assert!(edn("{:process 0 :type :invoke :f :cas :value 1}").contains("two whole numbers"));
     assert!(edn("{:process -1 :type :invoke :f :read}").contains("must have a number"));
+    assert!(edn("{:process :p1 :type :invoke :f :read}").contains("must have a number"));
     assert!(edn("{:process 0 :f :read}").contains("no `:type`"));
     assert!(edn("17").contains("consist of maps"));
     let log = "INFO  jepsen.util - 0\t:invoke\t:write\tx";
