@@ -22,7 +22,7 @@ HISTORIES = [
     ([("enqueue", 1, 1), ("enqueue", 2, 2), ("dequeue", None, 1), ("drain", None, [2])], []),
     ([("acquire", None, 1), ("release", None, 1), ("acquire", None, 1), ("acquire", None, 0)], 1),
     ([("txn", [["w", 0, 1]], [["w", 0, 1]]), ("txn", [["r", 0, None]], [["r", 0, 1]])], [["r", 0, 2]]),
-    ([("read", None, {"a": 1}), ("transfer", {"amount": 0}, None), ("read", None, {"a": 1})], {"a": 2}),
+    ([("read", None, {"a": 1}), ("transfer", ["a", "b", 1], None), ("read", None, {"b": 1})], {"a": 2}),
     ([("generate", None, UUID(int=1)), ("generate", None, UUID(int=2))], UUID(int=1)),
     ([("write", "a", None), ("read", None, b"a"), ("write", 1.5, None), ("read", None, Decimal("1.50"))], b"a"),
     ([("echo", "a", "a")], "b"),

@@ -29,6 +29,8 @@ pub struct History {
     pub(crate) test: Test,
     pub(crate) notes: Notes,
     pub(crate) packed: Packed,
+    /// Whether it is that of a simulated run, which has a property of its own for the transfers of a bank.
+    pub(crate) is_simulated: bool,
     /// Why only a part of it was read.
     pub(crate) stopped: Option<String>,
 }
@@ -279,28 +281,38 @@ impl History {
 
 /// Counts what was ignored or assumed.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Notes(pub Vec<Note>);
+pub(crate) struct Notes {
+    pub listed: Vec<Note>,
+    /// A part of the input that was not tested, and what to write. With one, a history does not hold.
+    pub untested: Option<String>,
+}
 
 impl Notes {
     pub fn merge(&mut self, others: Notes) {
-        for other in others.0 {
-            match self.0.iter_mut().find(|note| note.what == other.what) {
+        self.untested = self.untested.take().or(others.untested);
+        for other in others.listed {
+            match self.listed.iter_mut().find(|note| note.what == other.what) {
                 Some(note) => {
                     note.count += other.count;
                     note.first_line = note.first_line.min(other.first_line);
                 }
-                None => self.0.push(other),
+                None => self.listed.push(other),
             }
         }
     }
 
+    pub fn add_untested(&mut self, why: String) {
+        self.untested.get_or_insert(why);
+    }
+
     pub fn add(&mut self, what: &str, line: u32) {
         const KINDS: usize = 30;
-        let is_full = self.0.len() >= KINDS && self.0.iter().all(|note| note.what != what);
+        let is_full =
+            self.listed.len() >= KINDS && self.listed.iter().all(|note| note.what != what);
         let what = if is_full { "further notes are not listed" } else { what };
-        match self.0.iter_mut().find(|note| note.what == what) {
+        match self.listed.iter_mut().find(|note| note.what == what) {
             Some(note) => note.count += 1,
-            None => self.0.push(Note { what: what.into(), count: 1, first_line: line }),
+            None => self.listed.push(Note { what: what.into(), count: 1, first_line: line }),
         }
     }
 }

@@ -5,6 +5,7 @@
 //! | [`read`] | recognises a format, and turns its text into a [`History`] |
 //! | `history`, `value`, `packed` | operations and their values, the same for all formats |
 //! | `options` | the models and levels, and which of them fits a history |
+//! | `levels` | the names that Adya and Elle give to levels |
 //! | `models` | one file for each data type: what its operations mean, and its fastest check |
 //! | `search` | the searches for an order that the models share |
 //! | `initial` | the values that a history may have started with |
@@ -14,6 +15,7 @@ pub mod read;
 
 mod history;
 mod initial;
+mod levels;
 mod models;
 mod options;
 mod packed;
@@ -23,6 +25,8 @@ mod verdict;
 
 pub use checkers::foreign::Error;
 pub use history::History;
+#[doc(hidden)]
+pub use levels::NamedLevel;
 pub use options::{Level, Model, Options};
 pub use results::json::check::{Checked, Cited, Figure, Note};
 pub use value::Value;

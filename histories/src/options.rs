@@ -1,5 +1,6 @@
 //! What is judged and how strictly, and the guess of the model from the operations.
 
+use crate::NamedLevel;
 use crate::history::{History, Operation, Verb};
 use crate::read::Test;
 use crate::value::Value;
@@ -12,7 +13,7 @@ pub struct Options {
     pub model: Option<Model>,
     /// The required consistency level. By default, it is that of the recorded test, or [`Model::default_level`].
     pub level: Option<Level>,
-    /// The initial value of each register or counter, or the total of a bank.
+    /// The initial value of each register or counter, or the total or the opening balances of a bank.
     pub initial: Value,
     /// Whether the balances of a bank may be negative.
     pub allow_negative: bool,
@@ -20,6 +21,9 @@ pub struct Options {
     pub no_explain: bool,
     /// What the test that recorded the history required.
     pub test: Test,
+    /// The name by which `level` was chosen. It can ask for more than `level`.
+    #[doc(hidden)]
+    pub named_level: Option<NamedLevel>,
     /// Whether explanations show times as they are. Otherwise they count from the first operation.
     #[doc(hidden)]
     pub keeps_times: bool,

@@ -1,9 +1,9 @@
 //! Judges a history with its model, and reports the result with the lines of the operations.
 
 use crate::Value;
-use crate::history::{History, NEVER, Status, Verb};
+use crate::history::{History, NEVER, Notes, Status, Verb};
 use crate::models::{self, Finding, Progress, Task};
-use crate::{Checked, Cited, Error, Level, Model, Options, initial};
+use crate::{Checked, Cited, Error, Level, Model, NamedLevel, Note, Options, initial};
 use results::json::check::Bar;
 use results::outcome::Verdict;
 use results::words::{count, either};
@@ -31,18 +31,69 @@ pub fn judge(history: &History, options: &Options, watch: Watch<'_>) -> Result<C
         return judge_at(history, options, model, level, watch);
     }
 
-    let first = level(model, options)?;
-    let mut worst = judge_at(history, options, model, first, watch)?;
+    if options.allow_negative && model != Model::Bank {
+        let message =
+            format!("the data type {} has no balances; leave out --allow-negative", model.name());
+        return Err(Error::new(0, message));
+    }
 
     // A test can demand levels of which none implies the other, such as serializable and strong snapshot isolation.
-    let others = options.test.isolation.iter().filter(|demand| demand.level != first);
-    for other in others.filter(|_| options.level.is_none() && is_transactional(model)) {
+    let demands = demands(model, options)?;
+    let mut strictest: Vec<Level> = Vec::new();
+    for demand in &demands {
+        let level = supported(model, demand.implies)?;
+        if !strictest.iter().any(|other| other.implies(level)) {
+            strictest.retain(|other| !level.implies(*other));
+            strictest.push(level);
+        }
+    }
+
+    let first = strictest.first().copied().unwrap_or_else(|| default_level(model, options));
+    let mut worst = judge_at(history, options, model, first, watch)?;
+    for &level in strictest.iter().skip(1) {
         if worst.verdict != Verdict::Broken {
-            let checked = judge_at(history, options, model, other.level, watch)?;
+            let checked = judge_at(history, options, model, level, watch)?;
             worst = if checked.verdict > worst.verdict { checked } else { worst };
         }
     }
+
+    // A history that satisfies only a weaker level may still violate the one that was asked for.
+    let is_untested = |demand: &&NamedLevel| {
+        demand.implies != demand.implied_by
+            && !strictest.iter().any(|level| level.implies(demand.implied_by))
+    };
+    if let Some(demand) = demands.iter().find(is_untested)
+        && worst.verdict == Verdict::Holds
+    {
+        worst.verdict = Verdict::NotJudged;
+        worst.why = format!(
+            "{} was not tested, because it has no checker; write --level {}, which is stricter, or --level {}, \
+             which holds",
+            demand.name,
+            demand.implied_by.name(),
+            worst.level
+        );
+    }
     Ok(worst)
+}
+
+/// The levels that the options ask for, or else those that the stored test of a history of transactions did.
+fn demands(model: Model, options: &Options) -> Result<Vec<NamedLevel>, Error> {
+    if let Some(level) = options.level {
+        let own = NamedLevel { name: level.name(), implies: level, implied_by: level };
+        return Ok(vec![options.named_level.unwrap_or(own)]);
+    }
+
+    let find = |name: &String| {
+        NamedLevel::find(name).ok_or_else(|| {
+            let message = format!(
+                "the recorded test requires the unknown consistency model `{name:.60}`; choose a level, for \
+                 example with --level serializable"
+            );
+            Error::new(0, message)
+        })
+    };
+    options.test.isolation.iter().filter(|_| is_transactional(model)).map(find).collect()
 }
 
 /// Judges a history at one level, and builds the report.
@@ -83,6 +134,13 @@ fn judge_at(
     note_stored_end(&task);
     note_doubtful_keys(&task);
 
+    let Notes { listed: mut notes, untested } = task.notes.take();
+    match untested {
+        Some(why) if found.verdict == Verdict::Holds => found = Finding::not_judged(&why),
+        Some(what) => notes.push(Note { what, count: 1, first_line: 0 }),
+        None => {}
+    }
+
     let count_with = |test: fn(Status) -> bool| {
         all.iter().filter(|operation| test(operation.status)).count() as u64
     };
@@ -107,7 +165,7 @@ fn judge_at(
         conflict: cite(&found.conflict),
         order_end: cite(&found.order[found.order.len().saturating_sub(ORDER_END)..]),
         order: found.order,
-        notes: task.notes.take().0,
+        notes,
         figures: task.figures.take(),
     })
 }
@@ -180,11 +238,7 @@ fn blame_early_read(task: &Task<'_>, found: &mut Finding) {
 }
 
 fn note_stored_level(task: &Task<'_>) {
-    let level = task.level.name();
     let test = &task.options.test;
-    let names = Vec::from_iter(test.isolation.iter().map(|demand| format!("{:.60}", demand.name)))
-        .join(" and ");
-
     let note = match test.isolation.as_slice() {
         _ if task.options.level.is_some() => return,
         _ if task.model == Model::Queue && test.forbids_duplicates => {
@@ -194,15 +248,7 @@ fn note_stored_level(task: &Task<'_>) {
             "the recorded test allows stale reads".into()
         }
         all if all.is_empty() || !is_transactional(task.model) => return,
-        all if all.iter().all(|demand| demand.is_exact) => {
-            format!("the recorded test requires {names}")
-        }
-        all if all.iter().all(|demand| demand.level == task.level) => {
-            format!("the recorded test requires {names}, but only {level} is checked")
-        }
-        _ => format!(
-            "the recorded test requires {names}, but only the levels that they imply are checked"
-        ),
+        all => format!("the recorded test requires {}", all.join(" and ")),
     };
 
     task.notes.borrow_mut().add(&format!("{note}; --level sets another level"), 0);
@@ -212,37 +258,41 @@ fn note_stored_level(task: &Task<'_>) {
 fn note_doubtful_keys(task: &Task<'_>) {
     use Verb::{Add, Append, Cas, Delete, Read, Remove, Write};
 
-    let doubts = doubts_about_keys(&task.history.keys.values);
+    let keys = &task.history.keys.values;
+    let is_alike = alike_keys(keys);
     for operation in &task.history.operations {
         let uses_key =
             matches!(operation.verb, Add | Append | Cas | Delete | Read | Remove | Write);
         if !uses_key || operation.status == Status::Fail {
             continue;
         }
-        if let Some(Some(doubt)) = doubts.get(operation.key as usize) {
-            task.notes.borrow_mut().add(doubt, operation.line);
+
+        let mut notes = task.notes.borrow_mut();
+        let line = operation.line;
+        if is_alike[operation.key as usize] {
+            notes.add(
+                "two keys differ only in spaces or quotes; they are checked as separate keys",
+                line,
+            );
+        }
+        let lacks_key = keys.len() > 1 && keys[operation.key as usize].is_nil();
+        if lacks_key && (operation.is_ok() || !operation.value.is_nil()) {
+            notes.add_untested(format!(
+                "the operation on line {line} was not compared with those that have a key; give it a key too"
+            ));
         }
     }
 }
 
-/// Returns a note for each key that is missing, or that has the same plain text as an earlier one.
-fn doubts_about_keys(keys: &[Value]) -> Vec<Option<&'static str>> {
-    let missing =
-        "an operation has no key, although others have one; it is checked separately from them";
-    let alike = "two keys differ only in spaces or quotes; they are checked as separate keys";
-
+/// Says for each key whether it has the same plain text as an earlier one.
+fn alike_keys(keys: &[Value]) -> Vec<bool> {
     let mut seen = rustc_hash::FxHashSet::default();
-    let doubt = |key: &Value| {
-        let plain = match key {
-            Value::Text(text) | Value::Word(text) => text.trim().to_owned(),
-            Value::Int(number) => number.to_string(),
-            Value::Nil if keys.len() > 1 => return Some(missing),
-            _ => return None,
-        };
-        let is_new = seen.insert(plain);
-        if is_new { None } else { Some(alike) }
+    let is_alike = |key: &Value| match key {
+        Value::Text(text) | Value::Word(text) => !seen.insert(text.trim().to_owned()),
+        Value::Int(number) => !seen.insert(number.to_string()),
+        _ => false,
     };
-    keys.iter().map(doubt).collect()
+    keys.iter().map(is_alike).collect()
 }
 
 fn note_stored_end(task: &Task<'_>) {
@@ -279,30 +329,28 @@ fn check_verbs(history: &History, model: Model, options: &Options) -> Result<(),
     Err(Error::new(operation.line as usize, message))
 }
 
-fn level(model: Model, options: &Options) -> Result<Level, Error> {
-    let levels = model.levels();
-    let refuse =
-        |problem: String| Err(Error::new(0, format!("the data type {} {problem}", model.name())));
-    match (options.level, levels.first()) {
-        (None, _) => {
-            let isolation = options.test.isolation.first().filter(|_| is_transactional(model));
-            let eventual = levels
-                .last()
-                .filter(|level| options.test.is_eventual && **level == Level::Eventual);
-            let stored = isolation.map(|demand| &demand.level).or(eventual).copied();
-            Ok(stored.or(model.default_level()).unwrap_or(Level::Linearizable))
-        }
-        (Some(_), None) => refuse(
-            "is checked against an invariant, and has no consistency levels; leave out --level"
-                .into(),
-        ),
-        (Some(level), Some(first)) if level.is_real_time() => Ok(*first),
-        (Some(level), _) if levels.contains(&level) => Ok(level),
-        (Some(level), _) => {
-            let names: Vec<_> = levels.iter().map(|level| level.name().to_owned()).collect();
-            refuse(format!("does not support the level {}; use {}", level.name(), either(&names)))
-        }
+/// The level of a history for which none is demanded.
+fn default_level(model: Model, options: &Options) -> Level {
+    if options.test.is_eventual && model.levels().contains(&Level::Eventual) {
+        return Level::Eventual;
     }
+    model.default_level().unwrap_or(Level::Linearizable)
+}
+
+/// The model's own form of a level.
+fn supported(model: Model, level: Level) -> Result<Level, Error> {
+    let levels = model.levels();
+    let problem = match levels.first() {
+        Some(first) if level.is_real_time() => return Ok(*first),
+        Some(_) if levels.contains(&level) => return Ok(level),
+        Some(_) => {
+            let names: Vec<_> = levels.iter().map(|level| level.name().to_owned()).collect();
+            format!("does not support the level {}; use {}", level.name(), either(&names))
+        }
+        None => "is checked against an invariant, and has no consistency levels; leave out --level"
+            .into(),
+    };
+    Err(Error::new(0, format!("the data type {} {problem}", model.name())))
 }
 
 fn cited(history: &History, index: usize) -> Cited {

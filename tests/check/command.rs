@@ -50,15 +50,22 @@ fn the_documentation_shows_the_real_output_and_the_tested_example() {
 fn verdicts_have_their_exit_codes() {
     let room = room();
     assert_eq!(room.run("check good --quiet").ended(0).out, "");
-    assert!(room.run("check open").ended(0).out.contains("nothing to judge"));
-    room.run("check open --strict").ended(1);
+    assert!(room.run("check open").ended(3).out.starts_with("open: not judged"));
+    room.run("check open --strict --junit out.xml").ended(1);
+    assert!(room.read("out.xml").contains("<failure "));
     room.run("check stale.jsonl --level sequential").ended(0);
-    room.run("check stale.jsonl --ignore read").ended(0);
+    room.run("check stale.jsonl --ignore read").ended(3);
     room.run("check stale.jsonl --no-explain").ended(1);
     Said::of(piped(STALE).wait_with_output().unwrap()).ended(1);
-    for words in
-        ["none", ".", "good --model queue", "good --level serializable", "good --max-memory 5"]
-    {
+    for words in [
+        "none",
+        ".",
+        "good --model queue",
+        "good --level serializable",
+        "good --max-memory 5",
+        "good --level nonsense",
+        "good --allow-negative",
+    ] {
         room.run(&format!("check {words}")).refused();
     }
 }
@@ -171,6 +178,24 @@ fn a_store_is_compared_with_its_own_verdicts() {
 }
 
 #[test]
+fn a_violation_that_only_the_stored_test_found_is_no_pass() {
+    let room = Room::new();
+    room.write("test/history.txt", "0 :invoke :read nil\n0 :ok :read nil\n");
+    room.write("test/results.edn", "{:workload {:valid? false} :valid? false}");
+    room.run("check test").ended(3);
+    room.run("check test --model register").ended(0);
+}
+
+#[test]
+fn a_level_can_have_the_name_that_adya_gave_it() {
+    let room = Room::new();
+    room.write("skew", include_str!("findings/write-skew.jsonl"));
+    for (level, code) in [("PL-3", 1), ("pl-si", 0), ("PL-2+", 3)] {
+        room.run(&format!("check skew --level {level}")).ended(code);
+    }
+}
+
+#[test]
 fn a_store_is_judged_at_the_level_of_its_test() {
     let stale = "0 :invoke :add 1\n0 :ok :add 1\n1 :invoke :read nil\n1 :ok :read []\n\
                  1 :invoke :read nil\n1 :ok :read [1]\n";
@@ -201,7 +226,7 @@ fn a_store_is_judged_at_the_level_of_its_test() {
         ),
         ("other", stale, "jepsen.log", log("[:read-committed]"), "linearizable", 1),
         ("a", lost, "jepsen.log", log("(:read-uncommitted)"), "read-uncommitted", 0),
-        ("b", lost, "jepsen.log", log("(:monotonic-atomic-view)"), "read-committed", 0),
+        ("b", lost, "jepsen.log", log("(:monotonic-atomic-view)"), "read-committed", 3),
         ("c", lost, "jepsen.log", log("(:read-committed :serializable)"), "serializable", 1),
         (
             "d",
@@ -258,5 +283,5 @@ fn sized_machines_get_json_with_a_schema_and_junit() {
     let xml = room.read("out.xml");
     let xml = roxmltree::Document::parse(&xml).unwrap();
     let count = |tag| xml.descendants().filter(|node| node.has_tag_name(tag)).count();
-    assert_eq!(["testcase", "failure", "skipped", "error"].map(count), [4, 1, 1, 1]);
+    assert_eq!(["testcase", "failure", "skipped", "error"].map(count), [4, 1, 0, 2]);
 }

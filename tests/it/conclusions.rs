@@ -200,7 +200,7 @@ fn a_key_that_needs_others_is_not_blamed_for_a_wrong_one() {
 
 #[test]
 fn doubtful_keys_are_noted() {
-    says("check key-missing.jsonl", 0, &["has no key, although others have one"]);
+    says("check key-missing.jsonl", 3, &["give it a key too"]);
     says("check key-with-blank.jsonl", 0, &["only in spaces or quotes"]);
 }
 

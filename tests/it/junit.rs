@@ -54,7 +54,7 @@ fn long_a_report_is_red_exactly_if_the_command_fails() {
         ("explore bad.toml", 2, "bad.toml"),
         ("mutants s.toml --bug raft/vote-not-persisted --seeds 0", 1, ""),
         ("check history.jsonl", 0, ""),
-        ("check open.edn --strict", 1, "open.edn"),
+        ("check open.edn", 3, ""),
         ("test --bin missing", 2, "missing"),
     ] {
         room.write("j.xml", GREEN);

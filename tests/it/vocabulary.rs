@@ -94,7 +94,6 @@ fn an_option_without_an_effect_gets_a_warning() {
         ("list faults --protocol raft", "--protocol", 0),
         ("list faults raft", "the protocol", 0),
         ("explain raft --format json", "--format json", 0),
-        ("check history.jsonl --allow-negative", "--allow-negative", 0),
     ] {
         let warning = room.run(line).ended(code).err;
         assert!(warning.contains(&format!("warning: {option} has no effect")), "{line}: {warning}");

@@ -97,10 +97,13 @@ impl Finding {
         Finding { verdict: Verdict::Unknown, why: why.into(), ..Finding::default() }
     }
 
-    pub fn nothing_to_judge() -> Finding {
-        let why = "there is nothing to check: no operation returned a result that could be wrong, \
-                   such as a completed read";
+    /// The reason says what was not tested, and what to write.
+    pub fn not_judged(why: &str) -> Finding {
         Finding { verdict: Verdict::NotJudged, why: why.into(), ..Finding::default() }
+    }
+
+    pub fn nothing_to_judge() -> Finding {
+        Finding::not_judged("no result could have been wrong; record reads that complete")
     }
 }
 

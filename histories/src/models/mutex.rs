@@ -6,6 +6,17 @@ use crate::history::{History, Verb};
 use crate::search::machine::{Effect, search};
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
+    // The first `acquire` of a mutex is always right.
+    let all = &task.history.operations;
+    let could_be_wrong = |indices: &Vec<usize>| {
+        let mut succeeded = indices.iter().map(|at| &all[*at]).filter(|one| one.is_ok());
+        succeeded.next().is_some_and(|first| first.verb == Verb::Release)
+            || succeeded.next().is_some()
+    };
+    if !task.history.by_key().iter().any(could_be_wrong) {
+        return Ok(Finding::not_judged("a single `acquire` cannot be wrong; record at least two"));
+    }
+
     let rules = |indices: &[usize]| {
         twice(task.history, indices, Verb::Acquire)
             .or_else(|| twice(task.history, indices, Verb::Release))

@@ -1,7 +1,7 @@
 //! A generator of ids: no two calls of `generate` return the same value.
 
 use super::{Finding, Task};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 pub fn judge(task: &Task<'_>) -> Finding {
     let mut firsts = FxHashMap::default();
@@ -22,6 +22,10 @@ pub fn judge(task: &Task<'_>) -> Finding {
     }
 
     task.count(&[("ids", firsts.len() as u64), ("duplicated", duplicates)]);
+    let keys: FxHashSet<u32> = firsts.keys().map(|(key, _)| *key).collect();
+    if conflict.is_none() && keys.len() == firsts.len() {
+        return Finding::not_judged("a single id cannot be a duplicate; record at least two");
+    }
     conflict.map_or_else(Finding::default, |pair| {
         let [first, second] = pair.map(|at| task.history.cite(at));
         Finding::anomaly(

@@ -21,7 +21,7 @@ pub struct Call {
     pub is_final: bool,
 }
 
-/// Collects operations. Verdicts cite the first one as line 1, the second as line 2, and so on.
+/// Collects the operations of a simulated run. Verdicts cite the first one as line 1, the second as line 2, and so on.
 pub struct Builder(Reader<'static>);
 
 impl Default for Builder {
@@ -41,7 +41,7 @@ impl Builder {
 
     /// The history, in the order of its times.
     pub fn finish(self) -> History {
-        self.0.finish(Format::Own)
+        History { is_simulated: true, ..self.0.finish(Format::Own) }
     }
 }
 

@@ -6,6 +6,9 @@ use crate::history::{Operation, Status, Verb};
 use crate::value::Value;
 use checkers::foreign::syntax::Node;
 
+/// The name by which `--ignore` leaves out the reads of an earlier revision.
+const HISTORICAL: &str = "historical-range";
+
 pub(super) fn read<'t>(text: &'t str, file: u32, reader: &mut Reader<'t>) -> Result<(), Error> {
     let notes = records::each(text, &mut |map| operation(map, file, reader))?;
     reader.history.notes.merge(notes);
@@ -25,21 +28,30 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
     let input = field("Input")?;
     let output = field("Output")?;
 
-    // Skip compactions and defragmentations, because they change no current data.
+    // A read of an earlier revision has a name of its own, because the model cannot check its content.
+    let wanted = input.get("Range").and_then(|range| range.get("Revision")?.int());
+    let current = output.get("Revision").and_then(Node::int);
+    let is_historical = wanted > Some(0) && wanted < current;
     let kind = input.get("Type").map_or("", Node::raw);
     let name = reader.name(kind);
+    let historical = is_historical.then(|| reader.name(HISTORICAL));
+
+    // Skip compactions and defragmentations, because they change no current data.
     if name.is_ignored || matches!(kind, "compact" | "defragment") {
         reader.note_ignored(name, line);
         return Ok(());
     }
-
-    // Note a read of an earlier revision, whose content the model cannot check.
-    let wanted = input.get("Range").and_then(|range| range.get("Revision")?.int());
-    let current = output.get("Revision").and_then(Node::int);
-    if wanted > Some(0) && wanted < current {
-        let note = "did not check what a read at an earlier revision returned";
-        reader.history.notes.add(note, line);
+    match historical {
+        Some(name) if name.is_ignored => {
+            reader.note_ignored(name, line);
+            return Ok(());
+        }
+        Some(_) => reader.history.notes.add_untested(format!(
+            "the content of reads at an earlier revision was not checked; write --ignore {HISTORICAL} to accept that"
+        )),
+        None => {}
     }
+    check_steps(input)?;
 
     let start = reader.clock.read(field("Call")?)?;
     let end = reader.clock.read(field("Return")?)?;
@@ -71,5 +83,21 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
         end_line: line,
         ..Operation::default()
     });
+    Ok(())
+}
+
+/// Refuses a transaction with a step of an unknown type.
+fn check_steps(input: Node<'_, '_>) -> Result<(), Error> {
+    let branches = ["OperationsOnSuccess", "OperationsOnFailure"];
+    let branches = branches.iter().filter_map(|branch| input.get("Txn")?.get(branch));
+    for step in branches.flat_map(Node::items) {
+        let kind = step.get("Type").map_or("", Node::raw);
+        if !matches!(kind, "range-operation" | "put-operation" | "delete-operation") {
+            let message = format!(
+                "a step has the type `{kind:.40}`; expected range-operation, put-operation or delete-operation"
+            );
+            return Err(Error::new(step.line(), message));
+        }
+    }
     Ok(())
 }

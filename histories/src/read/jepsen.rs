@@ -1,14 +1,28 @@
 //! The events of Jepsen, as maps in EDN or JSON, or as the columns of `history.txt` and of console logs. Maelstrom,
 //! Elle, Knossos and the tests of Porcupine use them, too.
 
+use super::fields::{self, Field, is_numeric, is_single};
 use super::pairing::{Event, Pairing};
-use super::records::{self, CUT_OFF, NO_EVENT};
+use super::records::{self, NO_EVENT};
 use super::{Format, Reader, Test};
 use crate::Error;
 use crate::history::Status;
 use crate::value::{Value, is_nil};
 use checkers::foreign::jepsen_log::columns;
 use checkers::foreign::syntax::{Node, Parser};
+
+const FIELDS: &[Field] = &[
+    Field { name: "type", synonyms: &[], fits: is_single },
+    Field { name: "process", synonyms: &[], fits: is_single },
+    Field { name: "f", synonyms: &["fn", "function", "op", "operation"], fits: is_single },
+    Field { name: "key", synonyms: &[], fits: is_single },
+    Field { name: "value", synonyms: &["val"], fits: |_| true },
+    Field { name: "time", synonyms: &[], fits: is_numeric },
+    Field { name: "index", synonyms: &[], fits: is_numeric },
+    Field { name: "error", synonyms: &["err"], fits: super::is_mismatch },
+    Field { name: "final?", synonyms: &["isfinal"], fits: is_single },
+    Field { name: "seek-to-beginning?", synonyms: &[], fits: is_single },
+];
 
 /// Reads all events. With `sorts`, they are first collected and sorted by their indices.
 pub(super) fn read<'t>(
@@ -71,6 +85,7 @@ fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<
     let mut time = None;
     let mut index = None;
     let mut is_mismatch = false;
+    let mut misspelt = Ok(());
     for (name, value) in map.pairs() {
         match name.raw() {
             _ if is_nil(value) => {}
@@ -83,16 +98,27 @@ fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<
             "index" => index = Some(value),
             "splitbrain-levels" => reader.history.test = Test::of_export(&Value::of(value)),
             "error" => is_mismatch = super::is_mismatch(value),
-            "final?" | "final" | "seek-to-beginning?" => event.is_final = value.raw() == "true",
+            "final?" | "final" | "seek-to-beginning?" => {
+                event.is_final |= fields::flag(name.raw(), value)?
+            }
+            _ if misspelt.is_ok() => misspelt = reader.refuse_misspelt(map, (name, value), FIELDS),
             _ => {}
         }
     }
 
-    // Interpret the type. An invalid one is an error only if the map looks like an event: it has `f` or a value.
-    event.status = match status(kind, map.line()) {
-        Ok(Some(Status::Fail)) if is_mismatch => Some(Status::Mismatch),
-        Err(_) if event.f.is_empty() && event.value.is_nil() => return Ok(None),
-        status => status?,
+    // Interpret the type. An invalid one is an error only if the map looks like an event: it has `f`, a value, or
+    // both a type and a numbered process. The fields of the nemesis mean nothing to the check.
+    let status = status(kind, map.line());
+    let has_process = event.process.int().is_some() && !kind.is_empty();
+    if status.is_err() && !has_process && event.f.is_empty() && event.value.is_nil() {
+        return Ok(None);
+    }
+    if !event.is_fault() {
+        misspelt?;
+    }
+    event.status = match status? {
+        Some(Status::Fail) if is_mismatch => Some(Status::Mismatch),
+        status => status,
     };
 
     event.time = time.map(|time| reader.clock.read(time)).transpose()?;
@@ -157,7 +183,7 @@ fn lines<'t>(
                 pairing.take(event, reader)?;
             }
             Some(Err(error)) if is_whole => return Err(error),
-            Some(Err(_)) => reader.history.notes.add(CUT_OFF, line),
+            Some(Err(_)) => reader.history.notes.add_untested(records::cut_off(line as usize)),
             None if words.trim().is_empty() => {}
             None => reader.history.notes.add(NO_EVENT, line),
         }

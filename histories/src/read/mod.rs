@@ -6,6 +6,7 @@
 //! | `records` | finds the maps of EDN and JSON among other lines |
 //! | `jepsen`, `pairing` | the events of Jepsen, Maelstrom, Elle and Porcupine, and which of them form an operation |
 //! | `own` | the JSON lines of splitbrain |
+//! | `fields` | which unknown fields are misspelt ones |
 //! | `builder` | operations that are in memory already |
 //! | `etcd` | the reports of etcd's robustness tests |
 //! | `test` | the settings and the verdict that a test stored beside its history |
@@ -14,6 +15,7 @@
 mod builder;
 mod decode;
 mod etcd;
+mod fields;
 mod jepsen;
 mod own;
 mod pairing;
@@ -235,6 +237,8 @@ struct Reader<'t> {
     unwatched: u32,
     clock: Clock,
     names: FxHashMap<&'t str, Name>,
+    /// For each unknown field, the known ones that it resembles.
+    similar_fields: FxHashMap<&'t str, Vec<&'static fields::Field>>,
     has_indices: bool,
     /// Whether the times give the order of the events, instead of the file.
     orders_by_time: bool,
@@ -259,6 +263,7 @@ impl<'t> Reader<'t> {
             unwatched: 0,
             clock,
             names,
+            similar_fields: FxHashMap::default(),
             has_indices: false,
             orders_by_time: true,
         }

@@ -2,6 +2,7 @@
 
 use super::Reader;
 use super::builder::Call;
+use super::fields::{self, Field, is_numeric, is_single};
 use super::records::{self, NO_EVENT};
 use crate::Error;
 use crate::history::{Status, Verb};
@@ -13,6 +14,30 @@ pub const SCHEMA: &str = include_str!("../../history.schema.json");
 
 const VERSION: &str = "splitbrain.history/1";
 
+const FIELDS: &[Field] = &[
+    Field { name: "client", synonyms: &[], fits: is_single },
+    Field { name: "op", synonyms: &[], fits: is_single },
+    Field { name: "key", synonyms: &[], fits: is_single },
+    Field { name: "value", synonyms: &["val"], fits: |_| true },
+    Field { name: "start", synonyms: &[], fits: is_numeric },
+    Field {
+        name: "end",
+        synonyms: &["endtime", "ended", "endedat", "endns", "endms", "finish", "finished", "stop"],
+        fits: is_numeric,
+    },
+    Field { name: "status", synonyms: &[], fits: is_single },
+    Field {
+        name: "status",
+        synonyms: &["state", "result", "outcome", "type"],
+        fits: |value| {
+            matches!(value.raw(), "fail" | "failed" | "error" | "unknown" | "timeout" | "mismatch")
+        },
+    },
+    Field { name: "status", synonyms: &["ok", "success"], fits: |value| value.raw() == "false" },
+    Field { name: "error", synonyms: &["err"], fits: super::is_mismatch },
+    Field { name: "final", synonyms: &["isfinal"], fits: is_single },
+];
+
 #[derive(Default)]
 struct Fields<'p, 't> {
     client: Option<Node<'p, 't>>,
@@ -22,7 +47,7 @@ struct Fields<'p, 't> {
     start: Option<Node<'p, 't>>,
     end: Option<Node<'p, 't>>,
     status: Option<Node<'p, 't>>,
-    is_mismatch: bool,
+    error: Option<Node<'p, 't>>,
     is_final: bool,
 }
 
@@ -48,27 +73,34 @@ fn record<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<(), Error> {
             "start" => fields.start = Some(value),
             "end" => fields.end = Some(value),
             "status" => fields.status = Some(value),
-            "error" if map.get("status").is_some() => {
-                fields.is_mismatch = super::is_mismatch(value)
-            }
-            "final" => fields.is_final = value.raw() == "true",
+            "error" if is_single(value) && matches!(value.raw(), "" | "false") => {}
+            "error" => fields.error = Some(value),
+            "final" => fields.is_final = fields::flag("final", value)?,
             "schema" if value.text() == VERSION => {}
             "schema" => {
                 let message = format!("the schema is {}; expected \"{VERSION}\"", Value::of(value));
                 return Err(Error::new(map.line(), message));
             }
-            unknown => unknown_fields.push(unknown),
+            _ => unknown_fields.push((name, value)),
         }
     }
 
-    // A line without an operation and a start is no operation, so its fields need no notes.
+    // Other lines, such as those of a log, have few of an operation's fields in any letter case.
     let line = map.line() as u32;
-    if fields.op.is_none() && fields.start.is_none() {
+    let is_typical = |name: &str| {
+        ["client", "op", "value", "start", "end"].iter().any(|own| own.eq_ignore_ascii_case(name))
+    };
+    if fields.op.is_none()
+        && fields.start.is_none()
+        && map.pairs().filter(|(name, _)| is_typical(name.raw())).count() < 2
+    {
         reader.history.notes.add(NO_EVENT, line);
         return Ok(());
     }
-    for name in unknown_fields {
-        reader.history.notes.add(&format!("ignored the field `{name:.40}`"), line);
+
+    for (name, value) in unknown_fields {
+        reader.refuse_misspelt(map, (name, value), FIELDS)?;
+        reader.history.notes.add(&format!("ignored the field `{:.40}`", name.raw()), line);
     }
     operation(&fields, line, reader)
 }
@@ -96,7 +128,11 @@ fn operation<'t>(fields: &Fields<'_, 't>, line: u32, reader: &mut Reader<'t>) ->
     // Find the status. Without one, an operation has succeeded if it has an end. Only a cas can be a mismatch.
     let has_end = end.is_some();
     let is_cas = name.verb == Verb::Cas;
+    let is_mismatch = fields.error.is_some_and(super::is_mismatch);
     let status = match fields.status.map(Node::raw) {
+        None if has_end && fields.error.is_some() => {
+            return Err(missing("status", "fail or unknown, because the operation has an `error`"));
+        }
         None if has_end => Status::Ok,
         None | Some("unknown" | "info") => Status::Unknown,
         Some("ok" | "mismatch") if !has_end => {
@@ -104,7 +140,7 @@ fn operation<'t>(fields: &Fields<'_, 't>, line: u32, reader: &mut Reader<'t>) ->
         }
         Some("ok") => Status::Ok,
         Some("mismatch") if is_cas => Status::Mismatch,
-        Some("fail") if is_cas && has_end && fields.is_mismatch => Status::Mismatch,
+        Some("fail") if is_cas && has_end && is_mismatch => Status::Mismatch,
         Some("fail") => Status::Fail,
         _ => return Err(error("`status` must be ok, fail or unknown, or mismatch for a cas")),
     };

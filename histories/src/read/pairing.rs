@@ -27,6 +27,12 @@ pub struct Event<'t> {
     pub is_final: bool,
 }
 
+impl Event<'_> {
+    pub fn is_fault(&self) -> bool {
+        matches!(self.process.text(), "nemesis" | ":nemesis")
+    }
+}
+
 /// Whether a history has calls.
 #[derive(Default)]
 enum Calls {
@@ -59,7 +65,7 @@ impl<'t> Pairing<'t> {
     /// Adds the next event of the file to the history.
     pub(super) fn take(&mut self, event: Event<'t>, reader: &mut Reader<'t>) -> Result<(), Error> {
         self.place += 1;
-        if matches!(event.process.text(), "nemesis" | ":nemesis") {
+        if event.is_fault() {
             self.fault(&event, &mut reader.history);
             return Ok(());
         }

@@ -5,7 +5,11 @@ use crate::history::Notes;
 use checkers::foreign::syntax::{Node, Parser};
 
 pub const NO_EVENT: &str = "ignored a line that is not an operation";
-pub const CUT_OFF: &str = "ignored the last event, which is truncated";
+
+/// Says that the file ends in the middle of the event on this line.
+pub fn cut_off(line: usize) -> String {
+    format!("the last event is truncated, so it was not checked; complete or remove line {line}")
+}
 
 /// Whether a text starts with a map, or with a tagged one such as `#jepsen.history.Op{`.
 pub fn starts_map(text: &str) -> bool {
@@ -39,14 +43,16 @@ pub fn each<'t>(
                 Ok(Some(map)) => take(map)?,
                 Ok(None) => {}
 
-                // Refuse a damaged map, unless it is only the end of a file that was cut off.
+                // Refuse a damaged map, unless it is only the end of a file that was cut off. A writer that
+                // has ended its last line was not interrupted.
                 Err(error) => {
                     let (unread, _) = parser.rest();
-                    let is_cut_off = unread.is_empty() && is_last(text, rest);
+                    let has_ended_line = text.trim_end_matches([' ', '\t']).ends_with(['\n', '\r']);
+                    let is_cut_off = unread.is_empty() && is_last(text, rest) && !has_ended_line;
                     if !is_cut_off {
                         return Err(damaged(rest, line, error));
                     }
-                    notes.add(CUT_OFF, line as u32);
+                    notes.add_untested(cut_off(line));
                 }
             }
         } else if let Some(after) = rest.strip_prefix(['[', '(', ']', ')', '\u{feff}']) {

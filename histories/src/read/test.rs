@@ -1,15 +1,15 @@
 //! What Jepsen and Maelstrom store beside a history: the settings of the test, and its verdict.
 
+use crate::Error;
 use crate::value::Value;
-use crate::{Error, Level};
 use checkers::foreign::syntax::{Node, Parser};
 use results::outcome::Verdict;
 
 /// What a stored test demanded. Each part counts only for the models that have it, and only if no option sets it.
 #[derive(Clone, Debug, Default)]
 pub struct Test {
-    /// The consistency models that no other one of the test implies.
-    pub(crate) isolation: Vec<Isolation>,
+    /// The names of its consistency models.
+    pub(crate) isolation: Vec<String>,
     pub(crate) is_eventual: bool,
     pub(crate) total: Option<i64>,
     pub(crate) allows_negative: bool,
@@ -23,16 +23,6 @@ pub struct Test {
     pub(crate) has_recovered: bool,
 }
 
-/// A consistency model of Elle.
-#[derive(Clone, Debug)]
-pub(crate) struct Isolation {
-    pub name: String,
-    /// The strictest level that it implies.
-    pub level: Level,
-    /// Whether this level is the model itself.
-    pub is_exact: bool,
-}
-
 /// The keys under which results have the verdict of the workload.
 const WORKLOAD: [&str; 4] = ["workload", "linear", "linearizable", "indep"];
 
@@ -43,22 +33,9 @@ const EVENTUAL_RESULTS: [&str; 3] = [":stable-count", ":final-reads", ":recovere
 impl Test {
     /// Reads the name of the test's folder, its `jepsen.log` and its `results.edn`. Any of them may be empty.
     pub fn new(name: &str, log: &str, results: &str) -> Test {
-        let named = [":expected-consistency-model", ":consistency-models", "--consistency-models"];
-        let models = named.iter().find_map(|key| setting(log, key)).unwrap_or_default();
-        let models = models
-            .items()
-            .iter()
-            .chain([&models])
-            .map(Value::text)
-            .filter(|model| !model.is_empty());
-        let all: Vec<Isolation> = models.map(Isolation::named).collect();
-        let is_implied = |operation: &Isolation| {
-            all.iter()
-                .any(|other| other.level != operation.level && other.level.implies(operation.level))
-        };
         let is_eventual = |name: &str| EVENTUAL.contains(&name);
         Test {
-            isolation: all.iter().filter(|operation| !is_implied(operation)).cloned().collect(),
+            isolation: consistency_models(log),
             is_eventual: is_eventual(name)
                 || setting(log, ":workload").is_some_and(|workload| is_eventual(workload.text()))
                 || (EVENTUAL_RESULTS.iter().any(|key| results.contains(key))
@@ -81,7 +58,7 @@ impl Test {
                 ("exactly-once", _) => test.forbids_duplicates = true,
                 ("allow-negative", _) => test.allows_negative = true,
                 (_, [name, total]) if name.text() == "total" => test.total = total.int(),
-                (name, _) => test.isolation.push(Isolation::named(name)),
+                (name, _) => test.isolation.push(name.into()),
             }
         }
         test
@@ -168,24 +145,17 @@ fn setting(log: &str, key: &str) -> Option<Value> {
     })
 }
 
-impl Isolation {
-    fn named(name: &str) -> Isolation {
-        let (level, is_exact) = match name.to_lowercase().as_str() {
-            "strict-serializable" | "strong-serializable" | "linearizable" => {
-                (Level::StrictSerializable, true)
-            }
-            "strong-session-serializable" => (Level::Sequential, true),
-            "serializable" | "conflict-serializable" => (Level::Serializable, true),
-            "repeatable-read" => (Level::Serializable, false),
-            "strong-snapshot-isolation" => (Level::StrongSnapshotIsolation, true),
-            "strong-session-snapshot-isolation" => (Level::StrongSessionSnapshotIsolation, true),
-            "snapshot-isolation" => (Level::SnapshotIsolation, true),
-            other if other.ends_with("read-uncommitted") => {
-                (Level::ReadUncommitted, other == "read-uncommitted")
-            }
-            other => (Level::ReadCommitted, other == "read-committed"),
-        };
-        Isolation { name: name.into(), level, is_exact }
+/// The consistency models in the settings of a test, or else on its command line, where commas separate them.
+fn consistency_models(log: &str) -> Vec<String> {
+    let keys = [":expected-consistency-model", ":consistency-models"];
+    match keys.iter().find_map(|key| setting(log, key)) {
+        Some(Value::List(models)) => models.iter().map(Value::name).collect(),
+        Some(model) => vec![model.name()],
+        None => {
+            let (_, rest) = log.split_once("--consistency-models").unwrap_or_default();
+            let list = rest.trim_start_matches('=').split_whitespace().next().unwrap_or_default();
+            list.trim_matches(['"', '\'']).split_terminator(',').map(String::from).collect()
+        }
     }
 }
 

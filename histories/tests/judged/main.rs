@@ -1,7 +1,9 @@
 //! Tests of the readers and the models.
 
+mod bank;
 mod completions;
 mod models;
+mod names;
 mod oracle;
 mod reading;
 mod sizes;

@@ -179,9 +179,16 @@ fn eventual_sets_count_stale_and_lost_elements() {
 #[test]
 fn a_history_without_results_is_not_judged() {
     let unknown = serial("write 1; read 2").replace(":end", ":status :unknown :end");
-    for text in [unknown, serial("write 1; write 2"), serial("txn [[:append 1 1]]")] {
+    let others = ["write 1; write 2", "txn [[:append 1 1]]", "generate 1", "acquire", "read {0 5}"];
+    for text in others.map(serial).into_iter().chain([unknown]) {
         assert_eq!(judged(&text).verdict, NotJudged, "{text}");
     }
+}
+
+#[test]
+fn an_operation_without_a_key_among_others_is_not_judged() {
+    let text = serial("write 1; read nil").replacen(":op", ":key :x :op", 1);
+    assert_eq!(judged(&text).verdict, NotJudged);
 }
 
 #[test]
@@ -221,6 +228,16 @@ fn etcd_is_judged_with_its_revisions() {
     };
     let text: String = (1..).zip(operations).map(line).collect();
     assert_eq!(judged(&text).verdict, Holds);
+
+    let error = judged_with(&text.replace("put-operation", "putOperation"), |_| {}).unwrap_err();
+    assert!(error.message.contains("`putOperation`"), "{error}");
+    let historical = text.replace(r#""End":"z""#, r#""End":"z","Revision":3"#);
+    assert_eq!(judged(&historical).verdict, NotJudged);
+    let mut reading = histories::read::Reading::default();
+    reading.ignore = vec!["historical-range".into()];
+    let history = histories::read::history(&historical, &reading).unwrap();
+    assert_eq!(histories::judge(&history, &Default::default(), &|_| None).unwrap().verdict, Holds);
+
     for (right, wrong) in [
         ("ModRevision\":3", "ModRevision\":2"),
         ("Version\":2", "Version\":1"),

@@ -104,14 +104,35 @@ fn what_is_ignored_is_counted() {
     let checked = judged(&text);
     assert_eq!(lines(&checked), [4, 12, 20]);
     let notes: Vec<_> = checked.notes.iter().map(|note| (note.count, note.first_line)).collect();
-    assert_eq!(notes, [(12, 1), (6, 3), (1, 25)], "{checked:?}");
+    assert_eq!(notes, [(12, 1), (6, 3), (1, 0)], "{checked:?}");
 }
 
 #[test]
 fn a_file_can_be_cut_anywhere_in_its_last_event() {
     let text = stale(EDN);
-    for end in text.rfind('{').unwrap()..text.len() - 1 {
+    for end in text.rfind('{').unwrap() + 1..text.len() - 1 {
         assert_eq!(judged(&text[..end]).unknown, 1);
+        assert!(judged_with(&format!("{}\n", &text[..end]), |_| {}).is_err());
+    }
+}
+
+#[test]
+fn a_truncated_history_does_not_hold() {
+    let right = stale(EDN).replace(":read, :value 1", ":read, :value 2");
+    assert_eq!(judged(&right).verdict, Verdict::Holds);
+    let checked = judged(&(right + "{:type :invoke, :proc"));
+    assert!(checked.verdict == Verdict::NotJudged && checked.why.contains("line 7"), "{checked:?}");
+}
+
+#[test]
+fn any_character_is_a_value() {
+    for character in r#"( ) [ ] { } " ; , \ # : é newline"#.split(' ') {
+        let verdict = |read: &str| {
+            let text = stale(EDN).replace(":read, :value 1", &format!(":read, :value {read}"));
+            judged(&text.replace(":value 2", &format!(":value [\\a\\{character}]"))).verdict
+        };
+        assert_eq!(verdict(&format!("[\\a \\{character}]")), Verdict::Holds, "{character}");
+        assert_eq!(verdict(&format!("\\{character}")), Verdict::Broken, "{character}");
     }
 }
 
@@ -125,6 +146,7 @@ fn errors_name_the_line_and_what_is_expected() {
         (edn("2}", "\"2}"), 3, "no closing quote"),
         (edn("{:index 2", ":index 2"), 3, "expected `{`"),
         (edn(":ok", ":done"), 2, "expected invoke, ok"),
+        (stale("$P :$T :$F $V").replace("2 :ok", "2 :okay"), 6, "expected invoke, ok"),
         (edn(":invoke", ":ok"), 1, "without a call"),
         (edn(":index 3", ":index 2"), 4, "occurs twice"),
         (stale(EDN).replace(":read", ":scan"), 5, "no operation `scan`"),

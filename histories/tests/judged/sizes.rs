@@ -206,7 +206,7 @@ fn the_watch_ends_reading_and_judging_for_every_model() {
         ["acquire", "null", "release", "null"],
         ["generate", "#", "generate", "-#"],
         ["echo", "[#,#]", "echo", "[#,#]"],
-        ["transfer", "{}", "read", r#"{"a":1}"#],
+        ["transfer", "[0,1,1]", "read", r#"{"a":1}"#],
         ["broadcast", "#", "read", "[]"],
         ["txn", r#"[["w",0,#]]"#, "txn", r#"[["r",0,#]]"#],
         ["txn", r#"[["append",#,1]]"#, "txn", r#"[["r",#,[1]]]"#],

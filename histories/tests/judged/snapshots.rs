@@ -4,7 +4,7 @@ use crate::judged_with;
 use histories::Level::{self, *};
 use histories::read::Test;
 use histories::{Checked, Model};
-use results::outcome::Verdict::{Broken, Holds};
+use results::outcome::Verdict::{Broken, Holds, NotJudged};
 
 /// The client, the start, the end and the steps of each transaction. A key has at most one value.
 type Transactions = &'static [(u32, u32, u32, &'static str)];
@@ -110,8 +110,39 @@ fn a_stored_test_is_judged_at_each_level_that_it_demands() {
     ] {
         let checked = stored(all, &models);
         assert_eq!((checked.verdict, checked.level.as_str()), (verdict, level), "{models}");
-        assert!(checked.notes.iter().all(|note| !note.what.contains("but only")), "{models}");
     }
-    let weaker = stored(WRITE_SKEW, ":strong-read-committed");
-    assert!(weaker.notes[0].what.contains("but only read-committed is checked"));
+}
+
+#[test]
+fn a_level_without_a_checker_can_be_violated_but_does_not_hold() {
+    let read_skew: Transactions = &[(0, 1, 3, "w x 1, w y 1"), (1, 2, 4, "r x, r y 1")];
+    let unwritten: Transactions = &[(0, 1, 2, "r x 1")];
+    for (all, models, verdict) in [
+        (WRITE_SKEW, ":PL-3", Broken),
+        (WRITE_SKEW, ":PL-2.99", Broken),
+        (WRITE_SKEW, ":PL-SS", Broken),
+        (WRITE_SKEW, ":PL-SI", Holds),
+        (read_skew, ":PL-SI", Broken),
+        (read_skew, ":PL-2", Holds),
+        (read_skew, ":PL-2+", NotJudged),
+        (read_skew, ":read-committed :consistent-view", NotJudged),
+        (unwritten, ":PL-2+", Broken),
+        (WRITE_SKEW, ":PL-2+ :snapshot-isolation", Holds),
+        (WRITE_SKEW, ":PL-3U :snapshot-isolation", NotJudged),
+        (STALE_FOR_ANOTHER, ":serializable :strong-read-committed", NotJudged),
+    ] {
+        assert_eq!(stored(all, models).verdict, verdict, "{models}");
+    }
+    assert_eq!(stored(WRITE_SKEW, ":strong-PL-1").level, "read-uncommitted");
+}
+
+#[test]
+fn each_model_that_a_test_names_is_known_and_checked() {
+    let with_log = |log: &str| {
+        judged_with(&text(Model::ListAppend, WRITE_SKEW), |set| set.test = Test::new("", log, ""))
+    };
+    let error = with_log(":consistency-models [:PL-2 :nonsense]").unwrap_err();
+    assert!(error.message.contains("`nonsense`"), "{error}");
+    let listed = with_log("test --consistency-models read-committed,serializable -w x");
+    assert_eq!(listed.unwrap().verdict, Broken);
 }

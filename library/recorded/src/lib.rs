@@ -64,7 +64,7 @@ impl Check<'_> {
         self
     }
 
-    /// Sets the initial value of each register or counter, or the total balance of a bank.
+    /// Sets the initial value of each register or counter, or the total or the opening balances of a bank.
     pub fn initial(mut self, value: impl Into<Value>) -> Self {
         self.options.initial = value.into();
         self
@@ -102,7 +102,7 @@ impl Check<'_> {
     ///
     /// # Panics
     ///
-    /// If the history violates the model, if the check is undecided, or if there is nothing to check. The message is
+    /// If the history violates the model, if the check is undecided, or if the history is not judged. The message is
     /// the full report.
     #[track_caller]
     pub fn assert_holds(self) {

@@ -19,7 +19,7 @@ pub fn word(verdict: Verdict) -> &'static str {
         Verdict::Holds => "holds",
         Verdict::Broken => "broken",
         Verdict::Unknown => "undecided",
-        Verdict::NotJudged => "nothing to judge",
+        Verdict::NotJudged => "not judged",
     }
 }
 
@@ -34,10 +34,15 @@ pub fn text(checked: &Checked, colour: Colour, columns: usize) -> String {
     let file = colour.paint(NAME, file);
     let verdict = colour.paint(style, word(*verdict));
 
-    // The body starts with the size of the history and the reason for the verdict.
+    // The first line says what was not tested. Any other reason follows the size of the history.
+    let mut headline = format!("{file}: {verdict} ({model}, {level})");
     let mut lines = vec![colour.paint(DIM, &size(checked))];
     let wrapped = |text: &str| wrap(&cut(text, 1_000), columns.saturating_sub(2));
-    lines.extend(why.lines().flat_map(wrapped));
+    if checked.verdict == Verdict::NotJudged {
+        headline += &format!(": {why}");
+    } else {
+        lines.extend(why.lines().flat_map(wrapped));
+    }
 
     // The reason covers only the first anomaly.
     if let [_, others @ ..] = checked.anomalies.as_slice()
@@ -58,7 +63,7 @@ pub fn text(checked: &Checked, colour: Colour, columns: usize) -> String {
     }
 
     lines.extend(remarks(checked).iter().flat_map(|remark| wrapped(remark)));
-    format!("{file}: {verdict} ({model}, {level})\n  {}\n", lines.join("\n  "))
+    format!("{headline}\n  {}\n", lines.join("\n  "))
 }
 
 /// The last line of a report on several histories.

@@ -156,11 +156,10 @@ impl Report {
 fn suite_of_histories(all: &[Checked], unread: &[(String, String)]) -> String {
     let with = |verdict| all.iter().filter(|history| history.verdict == verdict).count();
     let mut out = format!(
-        "  <testsuite name=\"check\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">\n",
+        "  <testsuite name=\"check\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"0\">\n",
         all.len() + unread.len(),
         with(Verdict::Broken),
-        unread.len() + with(Verdict::Unknown),
-        with(Verdict::NotJudged),
+        unread.len() + with(Verdict::Unknown) + with(Verdict::NotJudged),
     );
 
     // Write a case for each history, and then one for each unread file.
@@ -179,8 +178,7 @@ fn result_of_history(history: &Checked) -> String {
     let why = escaped(&format!("{}: {}", checked::word(history.verdict), history.why));
     match history.verdict {
         Verdict::Holds => String::new(),
-        Verdict::Unknown => error(&why),
-        Verdict::NotJudged => format!("<skipped message=\"{why}\"/>"),
+        Verdict::Unknown | Verdict::NotJudged => error(&why),
         Verdict::Broken => {
             let story = escaped(&checked::text(history, Colour::Never, WIDTH));
             format!("<failure type=\"{}\" message=\"{why}\">{story}</failure>", history.level)

@@ -2,9 +2,9 @@
 
 use super::{Junit, MaxMemory, MaxTime, Report, Strict, help};
 use clap::Args;
-use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use histories::read::UNITS;
-use histories::{Level, Model, Value};
+use histories::{Level, Model, NamedLevel, Value};
 use std::path::PathBuf;
 
 /// Arguments of `check`.
@@ -13,7 +13,7 @@ use std::path::PathBuf;
     "max-time",
     help("Stop reading and checking a history after this much time [default: 1m]")
 ))]
-#[command(mut_arg("strict", help("Also fail if a history has nothing to check")))]
+#[command(mut_arg("strict", help("Exit with 1 instead of 3 if a history is not judged")))]
 #[command(mut_arg(
     "report",
     help("Write an HTML report of one history: the first of those with the worst verdict")
@@ -28,9 +28,9 @@ pub struct Check {
     pub model: Option<Model>,
     /// The consistency model to check [default: the one that the test's folder records; otherwise the strictest, or
     /// eventual for broadcast, g-set, g-counter and pn-counter]
-    #[arg(long, value_parser = one_of(Level::ALL), ignore_case = true)]
-    pub level: Option<Level>,
-    /// The initial value of each register or counter, or the total balance of a bank
+    #[arg(long, value_parser = level(), ignore_case = true)]
+    pub level: Option<NamedLevel>,
+    /// The initial value of each register or counter, or the total or the opening balances of a bank
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true, value_parser = str::parse::<Value>)]
     pub initial: Option<Value>,
     /// Accept negative balances in a bank
@@ -55,6 +55,15 @@ pub struct Check {
     pub report: Report,
     #[command(flatten)]
     pub junit: Junit,
+}
+
+/// Accepts the names of Adya and Elle too, but lists only ours.
+fn level() -> impl TypedValueParser<Value = NamedLevel> {
+    let names = NamedLevel::all().enumerate();
+    let names =
+        names.map(|(at, level)| PossibleValue::new(level.name).hide(at >= Level::ALL.len()));
+    PossibleValuesParser::new(names)
+        .map(|typed| NamedLevel::find(&typed).expect("clap accepts only these names"))
 }
 
 pub(super) fn one_of<T: Copy + Send + Sync>(

@@ -114,9 +114,10 @@ fn report(app: &App, args: &Check, checked: &Checked, (colour, width): (Colour, 
 
     match checked.verdict {
         Verdict::NotJudged if args.strict.is_on => {
-            app.junit.note(format!("--strict: {} has nothing to check", checked.file));
+            app.junit.note(format!("--strict: {} was not judged", checked.file));
             Exit::Broken
         }
+        Verdict::NotJudged => Exit::Undecided,
         Verdict::Unknown if app.is_stopped() => Exit::Interrupted,
         verdict => verdict.into(),
     }
@@ -140,7 +141,8 @@ fn judge(
     let name = input.name();
     let mut options = Options::default();
     options.model = args.model;
-    options.level = args.level;
+    options.level = args.level.map(|level| level.implies);
+    options.named_level = args.level;
     options.allow_negative = args.allow_negative;
     options.no_explain = args.no_explain;
     options.initial = args.initial.clone().unwrap_or_default();
@@ -162,7 +164,7 @@ fn judge(
         stop()
     };
     let judged = histories::judge(history, &options, &watch);
-    let checked = judged.map_err(|error| file::located(&name, &error))?;
+    let mut checked = judged.map_err(|error| file::located(&name, &error))?;
 
     // Add the verdict that the test itself has recorded, if it can be read.
     let mut recorded_verdict = None;
@@ -170,6 +172,17 @@ fn judge(
         Some(Ok(verdict)) => recorded_verdict = Some(verdict),
         Some(Err(why)) => app.warn(&why),
         None => {}
+    }
+
+    // A violation that the test has found is one that this check did not look for, unless the user chose the check.
+    let is_chosen = args.model.is_some() || args.level.is_some();
+    if checked.verdict == Verdict::Holds && recorded_verdict == Some(Verdict::Broken) && !is_chosen
+    {
+        checked.verdict = Verdict::NotJudged;
+        checked.why = format!(
+            "results.edn has a violation that this check does not find; write --model {} to accept that",
+            checked.model
+        );
     }
     Ok(Checked { file: name, recorded_verdict, ..checked })
 }
@@ -182,12 +195,6 @@ fn finish(app: &App, args: &Check, results: Results) -> Exit {
     }
     if checked.len() + unread.len() > 1 && !app.is_json() && !app.manner.quiet {
         app.say(&checked::sum(&checked, unread.len()));
-    }
-    if args.allow_negative
-        && !checked.is_empty()
-        && checked.iter().all(|history| history.model != "bank")
-    {
-        app.warn("--allow-negative has no effect: only the data type `bank` has balances");
     }
 
     app.junit.add(|report| report.add_histories(&checked, &unread));

@@ -1,43 +1,87 @@
-//! Jepsen's bank test: transfers move money between accounts, so each read of all balances has the same total.
+//! Jepsen's bank test: transfers move money between accounts. So each read of all balances has the same total, and its
+//! balances follow from the transfers.
+
+mod search;
+mod transfers;
 
 use super::{Finding, Task};
 use crate::Error;
 use crate::history::{Operation, Verb};
 use crate::value::Value;
+use results::outcome::Verdict;
 
 /// A finished read: its index, its total, and its lowest balance.
 type Audit = (usize, i128, Option<i64>);
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let all = &task.history.operations;
-    let given = task.initial_number()?.or(task.options.test.total);
-    for indices in task.history.by_key() {
+    let given = given_total(task)?;
+    let mut has_compared_totals = false;
+    let mut worst: Option<Finding> = None;
+
+    for indices in task.history.by_key_with(|operation| operation.verb == Verb::Transfer) {
         if !task.spend(indices.len()) {
             return Ok(Finding::undecided(""));
         }
         let first_transfer =
             indices.iter().find(|at| all[**at].verb == Verb::Transfer).map(|at| all[*at].call);
-        let reads =
-            indices.into_iter().filter(|at| all[*at].verb == Verb::Read && all[*at].is_ok());
-        let mut audits = reads.map(|at| audit(at, &all[at])).collect::<Result<Vec<_>, _>>()?;
-        audits.sort_by_key(|(at, ..)| all[*at].end);
+        let is_read = |at: &usize| all[*at].verb == Verb::Read && all[*at].is_ok();
+        let mut reads = Vec::from_iter(indices.iter().copied().filter(is_read));
+        reads.sort_by_key(|at| all[*at].end);
+
+        let audits = reads.iter().map(|at| audit(*at, &all[*at])).collect::<Result<Vec<_>, _>>()?;
         if let Some(found) = violation(task, &audits, given, first_transfer) {
             return Ok(found);
         }
+        has_compared_totals |= reads.len() + usize::from(given.is_some()) > 1;
+
+        // A history without any transfer claims nothing about them.
+        if first_transfer.is_some() && !task.history.is_simulated {
+            let found = transfers::judge(task, &indices, &reads)?;
+            if found.verdict == Verdict::Broken {
+                return Ok(found);
+            }
+            // One bank whose transfers were checked is evidence enough.
+            let rank = |found: &Finding| (found.verdict != Verdict::NotJudged, found.verdict);
+            worst = worst.into_iter().chain([found]).max_by_key(rank);
+        }
     }
-    Ok(Finding::default())
+
+    let worst = worst.unwrap_or_default();
+    if worst.verdict == Verdict::Holds && !has_compared_totals {
+        let why = "a single read cannot have a wrong total; give the right one with --initial";
+        return Ok(Finding::not_judged(why));
+    }
+    Ok(worst)
+}
+
+/// The total that `--initial` or the stored test gives.
+fn given_total(task: &Task<'_>) -> Result<Option<i128>, Error> {
+    let initial = &task.options.initial;
+    let Some(balances) = balances(initial) else {
+        return Ok(task.initial_number()?.or(task.options.test.total).map(i128::from));
+    };
+    let total: Option<i128> = balances.iter().map(|(_, one)| one.int().map(i128::from)).sum();
+    let wrong = || format!("--initial is {initial}; expected whole numbers as balances");
+    total.map(Some).ok_or_else(|| Error::new(0, wrong()))
+}
+
+/// The accounts of a map or a list, with their balances. The accounts of a list are its positions.
+fn balances(value: &Value) -> Option<Vec<(Value, &Value)>> {
+    match value {
+        Value::Map(accounts) => Some(accounts.iter().map(|(key, to)| (key.clone(), to)).collect()),
+        Value::List(balances) => Some((0..).map(Value::Int).zip(balances).collect()),
+        _ => None,
+    }
 }
 
 fn audit(index: usize, read: &Operation) -> Result<Audit, Error> {
-    let balances: Vec<&Value> = match &read.value {
-        Value::Map(accounts) => accounts.iter().map(|(_, balance)| balance).collect(),
-        Value::List(balances) => balances.iter().collect(),
-        _ => return Err(read.expected("a map from accounts to balances")),
-    };
-    if balances.iter().any(|balance| balance.int().is_none() && !balance.is_nil()) {
+    let balances =
+        balances(&read.value).ok_or_else(|| read.expected("a map from accounts to balances"))?;
+    if balances.iter().any(|(_, balance)| balance.int().is_none() && !balance.is_nil()) {
         return Err(read.expected("whole numbers as balances"));
     }
-    let numbers = balances.iter().map(|balance| balance.int());
+    let numbers = balances.iter().map(|(_, balance)| balance.int());
     Ok((index, numbers.clone().flatten().map(i128::from).sum(), numbers.min().unwrap_or(Some(0))))
 }
 
@@ -45,14 +89,14 @@ fn audit(index: usize, read: &Operation) -> Result<Audit, Error> {
 fn violation(
     task: &Task<'_>,
     audits: &[Audit],
-    given: Option<i64>,
+    given: Option<i128>,
     first_transfer: Option<u32>,
 ) -> Option<Finding> {
     let history = task.history;
 
     // Without a given total, expect that of the first read.
     let &(first, first_total, _) = audits.first()?;
-    let expected = given.map_or(first_total, i128::from);
+    let expected = given.unwrap_or(first_total);
     let reference = &history.operations[first];
     if given.is_none() {
         let note = format!(
