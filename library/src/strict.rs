@@ -34,10 +34,8 @@ fn require_with(summary: &mut Summary, never: &[FaultKind]) {
         return;
     }
 
-    // The promises are untested if the scenario's own faults, bugs and settings are, even with few seeds.
-    for claim in summary.open_claims.iter_mut().filter(|claim| claim.state == State::Pending) {
-        claim.state = State::Open;
-    }
+    // Even a few seeds must test the scenario's own faults, planted bugs and settings.
+    summary.stop_waiting();
 
     let never = Vec::from_iter(never.iter().map(ToString::to_string));
     let faults =

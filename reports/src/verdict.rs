@@ -459,7 +459,7 @@ pub(crate) fn not_judged(summary: &Summary) -> Option<String> {
 fn open_promises(summary: &Summary, judgement: &Judgement, with_others: bool) -> Option<String> {
     let mut open = never_judged(summary, judgement);
     open.retain(|claim| with_others || !claim.withholds());
-    let mut names: Vec<String> = open.iter().map(|claim| named(&claim.name)).collect();
+    let mut names: Vec<String> = open.iter().map(|claim| untested::name_of(claim)).collect();
     *names.first_mut()? += &format!(" ({})", open.first()?.why);
     Some(format!("not judged: {}", listed(&names)))
 }

@@ -66,7 +66,8 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
             if has_unstarted_run(left) || has_unstarted_run(right) {
                 judged.met = None;
             } else if !has_all_runs {
-                leave_open(&mut judged, left.seeds.run.min(right.seeds.run), seeds);
+                let is_shipped = crate::library::is_shipped(&left.scenario);
+                leave_open(&mut judged, left.seeds.run.min(right.seeds.run), seeds, is_shipped);
             }
             all.push(judged);
         }
@@ -98,9 +99,10 @@ fn pair_up<'a>(
     pairs
 }
 
-/// Withdraws the result of a comparison that has had only `runs` of its `seeds` runs.
-fn leave_open(judged: &mut Expectation, runs: u64, seeds: u64) {
-    if judged.met == Some(true) {
+/// Withdraws the result of a comparison that has had only `runs` of its `seeds` runs. It waits for the others if it
+/// holds so far, or if it is shipped, and so is known to hold with all of them.
+fn leave_open(judged: &mut Expectation, runs: u64, seeds: u64, is_shipped: bool) {
+    if judged.met == Some(true) || is_shipped {
         judged.needs = Some(seeds);
     } else {
         judged.measured += &too_few(runs, seeds);

@@ -61,3 +61,9 @@ mod tests {
         assert_eq!(super::left_out("pbtf"), None);
     }
 }
+
+/// Whether a name, which may have a variant, is that of a shipped scenario.
+#[doc(hidden)]
+pub fn is_shipped(name: &str) -> bool {
+    name.split('@').next().and_then(named).is_some()
+}

@@ -51,7 +51,7 @@ fn verdicts_have_their_exit_codes() {
     let room = room();
     assert_eq!(room.run("check good --quiet").ended(0).out, "");
     assert!(room.run("check open").ended(3).out.starts_with("open: not judged"));
-    room.run("check open --strict --junit out.xml").ended(1);
+    room.run("check open --strict --junit out.xml").ended(3);
     assert!(room.read("out.xml").contains("<failure "));
     room.run("check stale.jsonl --level sequential").ended(0);
     room.run("check stale.jsonl --ignore read").ended(3);

@@ -68,7 +68,7 @@ runs:
             # Two verdicts share this code. The report has the verdict: as text, from `check`, or as JSON.
             # The report goes to standard error if standard output has a file, as with `--junit -`.
             colour=$'(\e\\[[0-9;]*m)*'
-            open="^${colour}NOT JUDGED|: ${colour}nothing to judge${colour} \(|\"verdict\":\"not-judged\""
+            open="^${colour}NOT JUDGED|: ${colour}not judged${colour} \(|\"verdict\":\"not-judged\""
             if grep -Eq "$open" splitbrain.txt "$errors"; then verdict=not-judged; else verdict=undecided; fi
             ;;
           4) verdict=unsteady ;;

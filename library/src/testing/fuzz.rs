@@ -359,7 +359,7 @@ where
         let mut summary = collected.sum_up(runner, targets[0].portion.seeds.start);
         assert!(summary.seeds.run > 0, "no seed ran; give the search at least one seed");
         if !self.has_file && std::env::var_os("SPLITBRAIN_SEEDS").is_none() {
-            summary.stop_waiting("give the test more seeds");
+            summary.stop_waiting();
         }
         if self.is_strict {
             let possible = strict::possible_faults(runner, 0..u64::MAX);

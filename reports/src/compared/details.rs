@@ -6,6 +6,7 @@ use super::rows::PROMISES;
 use crate::small::tables::{self, Table};
 use results::compared::table::{Overview, Plot, Tone};
 use results::compared::{Compared, Contender, Theory};
+use results::judge::State;
 
 /// Returns the main plot as numbers, and the formulas. With `all`, also the causes of costs and the whole set-up.
 pub(super) fn of(compared: &Compared, overview: &Overview, all: bool) -> Vec<Table> {
@@ -71,7 +72,10 @@ fn curves(Plot { key, x, y, curves, .. }: &Plot) -> Table {
 }
 
 /// Each failure in words, with its command. The first row gives way to a guarantee, unless it is BROKEN.
-pub(super) fn commands<'a>(compared: &Compared, overview: &'a Overview) -> Vec<(String, &'a str)> {
+pub(super) fn commands<'a>(
+    compared: &'a Compared,
+    overview: &'a Overview,
+) -> Vec<(String, &'a str)> {
     let mut all: Vec<(String, &str)> = Vec::new();
     for table in &overview.tables {
         for (column, place) in table.contenders.iter().enumerate() {
@@ -85,6 +89,18 @@ pub(super) fn commands<'a>(compared: &Compared, overview: &'a Overview) -> Vec<(
                 {
                     all.push((failure(&compared.contenders[*place], &row.label), &cell.replay));
                 }
+            }
+        }
+    }
+
+    // An extra run can also violate a promise that has no row.
+    for Contender { name, summary, .. } in &compared.contenders {
+        for claim in summary.open_claims.iter().filter(|claim| claim.state == State::Failed) {
+            if all.iter().all(|command| command.1 != claim.advice) {
+                all.push((
+                    format!("{name} violated {} in an extra run", claim.name),
+                    &claim.advice,
+                ));
             }
         }
     }

@@ -213,7 +213,7 @@ fn caveats(Contender { summary, declared, caveats, .. }: &Contender) -> Vec<Stri
     all.dedup();
     all.extend_from_slice(caveats);
 
-    // A fault or a bug without an effect has not been tested.
+    // A fault without an effect has not been tested.
     for idle in &summary.no_effect {
         if let Some(number) = idle.fault {
             let runs = in_runs(idle.seeds, summary.seeds.run);
@@ -222,9 +222,6 @@ fn caveats(Contender { summary, declared, caveats, .. }: &Contender) -> Vec<Stri
                 idle.kind, idle.why
             ));
         }
-    }
-    for bug in &summary.idle_bugs {
-        all.push(format!("the planted bug {bug} never changed anything"));
     }
 
     // Requests without an answer distort latencies and costs.

@@ -78,9 +78,7 @@ fn write(
 
 /// Lists the replay commands. A long list is cut to one, unless `all` are wanted or a promise has failed.
 fn replay_commands(compared: &Compared, overview: &Overview, all: bool, layout: Layout) -> String {
-    let mut guarantees = compared.guarantees.iter().flat_map(|row| &row.results);
-    let is_broken = overview.verdict == Verdict::Broken
-        || guarantees.any(|cell| cell.is_promised && cell.unsafe_runs > 0);
+    let is_broken = overview.verdict == Verdict::Broken;
 
     let mut out = String::new();
     let commands = details::commands(compared, overview);

@@ -66,7 +66,7 @@ pub(super) fn pending(summary: &Summary) -> Option<String> {
 }
 
 /// The names that splitbrain gives to faults, bugs and files need no quotes.
-fn name_of(claim: &Claim) -> String {
+pub(super) fn name_of(claim: &Claim) -> String {
     match claim.source {
         Source::Fault | Source::Bug | Source::Setting | Source::Regression => claim.name.clone(),
         _ => named(&claim.name),

@@ -19,7 +19,7 @@ pub struct Checked {
     pub model: String,
     /// What was demanded, such as `linearizable`.
     pub level: String,
-    /// `unknown` means undecided, and `not-judged` means that there was nothing to judge.
+    /// `unknown` means undecided, and `not-judged` means that there was not judged.
     pub verdict: Verdict,
     /// The reason for any verdict but `holds`.
     pub why: String,

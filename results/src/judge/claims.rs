@@ -103,16 +103,11 @@ impl Summary {
         held + broken + unknown == 0 && self.known_failures.iter().any(|known| known.runs > 0)
     }
 
-    /// Opens each claim that waits for more seeds. Only a user who has asked for fewer seeds accepts such claims.
+    /// Opens the faults, planted bugs and settings that wait for more seeds.
     #[doc(hidden)]
-    pub fn stop_waiting(&mut self, advice: &str) {
+    pub fn stop_waiting(&mut self) {
         for claim in self.open_claims.iter_mut().filter(|claim| claim.state == State::Pending) {
             claim.state = State::Open;
-        }
-        if self.expectations.iter().any(|expectation| expectation.needs.is_some()) {
-            let why = "they need all seeds of the scenario";
-            let claim = Claim::open(Source::Runs, "the expectations for all runs", why);
-            self.open_claims.push(claim.advising(advice));
         }
     }
 

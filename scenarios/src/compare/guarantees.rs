@@ -126,7 +126,12 @@ pub fn guarantees(
             guarantee.results.push(result);
         }
         let runs = probes.values().flatten().flatten();
-        contender.summary.open_claims.extend(first_violation(runs, runner));
+        if let Some(violation) = first_violation(runs, runner) {
+            // The extra run has also tested the planted bugs.
+            let summary = &mut contender.summary;
+            summary.open_claims.retain(|claim| claim.source != Source::Bug);
+            summary.open_claims.push(violation);
+        }
         host.step();
     }
 

@@ -3,9 +3,10 @@
 //! One run with evidence is enough. If the command has run fewer seeds than the scenario has, a claim that further
 //! seeds could meet is pending instead of open.
 
-use super::{Collector, warnings};
+use super::Collector;
+use super::warnings::{self, Warnings};
 use crate::format::{Count, Expect, FaultKinds};
-use crate::run::Runner;
+use crate::run::{Extras, Runner};
 use sim_core::fault::FaultKind;
 use sim_core::judge::{Claim, Source, State};
 use sim_core::summary::{Summary, WarningSummary};
@@ -40,6 +41,7 @@ impl Collector {
             claims.push(claim.advising("raise `seeds`"));
         }
 
+        remove_tested_by_others(&mut claims, runner, summary.first_seed);
         if self.tally.run < needs {
             for claim in claims.iter_mut().filter(|claim| depends_on_seed(claim, runner)) {
                 claim.state = State::Pending;
@@ -106,6 +108,39 @@ impl Collector {
     }
 }
 
+/// The protocols of a scenario share its faults and settings, and a protocol without a disk cannot feel a slow one. So it
+/// is enough if the first seed of another protocol tests them.
+fn remove_tested_by_others(claims: &mut Vec<Claim>, runner: &Runner<'_>, seed: u64) {
+    let own_section = format!("{}.", runner.entry().name());
+    let is_shared = |claim: &Claim| {
+        claim.source == Source::Fault
+            || claim.source == Source::Setting
+                && claim.seed.is_none()
+                && !claim.name.starts_with(&own_section)
+    };
+
+    for subject in &runner.scenario.subjects {
+        if subject.protocol == runner.subject.protocol || !claims.iter().any(is_shared) {
+            continue;
+        }
+        let Ok(other) = Runner::new(runner.catalogue, "", runner.scenario, subject, &[]) else {
+            continue;
+        };
+
+        let case = other.case(seed);
+        let outcome = other.run_case(&case, Extras::default()).outcome;
+        let mut warnings = Warnings::default();
+        warnings.add(&outcome.warnings);
+
+        let mut untested = Vec::from_iter(outcome.open_claims.into_iter().map(|claim| claim.name));
+        untested.extend(warnings.sum_up(&other, 1).iter().map(name_of));
+        let possible = other.allowed(&case);
+        untested
+            .extend(FaultKind::every().filter(|kind| !possible.contains(kind)).map(Claim::of_kind));
+        claims.retain(|claim| !is_shared(claim) || untested.contains(&claim.name));
+    }
+}
+
 /// The kinds in `nemesis.kinds` that have occurred in no run.
 fn missing_kinds(runner: &Runner<'_>, summary: &Summary) -> Vec<Claim> {
     let kinds = runner.scenario.nemesis.as_ref().map(|nemesis| &nemesis.kinds);
@@ -135,12 +170,17 @@ fn unused_setting(
         return None;
     }
 
-    let name = warning.written.as_ref().map_or(key.clone(), |value| format!("{key} = {value}"));
     let advice = match &warning.warning.used {
         Some(used) => format!("write {used}, or remove it"),
         None => "remove it".to_owned(),
     };
-    Some(Claim::open(Source::Setting, &name, &warning.warning.why).advising(&advice))
+    Some(Claim::open(Source::Setting, &name_of(warning), &warning.warning.why).advising(&advice))
+}
+
+/// A setting as the user wrote it.
+fn name_of(warning: &WarningSummary) -> String {
+    let key = &warning.warning.key;
+    warning.written.as_ref().map_or(key.clone(), |value| format!("{key} = {value}"))
 }
 
 /// Whether further seeds could meet a claim. The patterns of a program may be mistyped, which no seed would change.

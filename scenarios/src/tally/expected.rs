@@ -187,7 +187,7 @@ impl Collector {
             list.push(self.of_each_run(place, wanted, unit_of(wanted)));
         }
         for wanted in &expect.all {
-            list.push(self.of_all_runs(wanted, unit_of(wanted), needs));
+            list.push(self.of_all_runs(runner, wanted, unit_of(wanted), needs));
         }
 
         // A limit on a metric that no run has measured is untested. In a regression, the lack of a value is the failure.
@@ -298,7 +298,13 @@ impl Collector {
     }
 
     /// Returns the result of a limit on all runs together. `needs` is the scenario's number of runs, if fewer have run.
-    fn of_all_runs(&self, wanted: &Wanted, unit: Unit, mut needs: Option<u64>) -> Expectation {
+    fn of_all_runs(
+        &self,
+        runner: &Runner<'_>,
+        wanted: &Wanted,
+        unit: Unit,
+        mut needs: Option<u64>,
+    ) -> Expectation {
         let reading = self.reading(wanted, unit);
         let value = reading.map(|reading| reading.value);
         let mut measured = span_of(wanted, unit, self.open_waits(wanted), value, value);
@@ -316,12 +322,13 @@ impl Collector {
         } else if is_missed_for_good() {
             needs = None;
         } else if let Some(all_runs) = needs {
-            // Say that an estimate misses the limit so far, instead of only asking for more runs.
+            // Say that an estimate misses the limit so far, instead of only asking for more runs. The limits of
+            // a shipped scenario are known to hold with all seeds.
             let estimate_misses =
                 met == Some(false) && value.is_some() && limits::is_estimated(wanted, unit);
             if estimate_misses {
                 measured += &too_few(self.tally.run, all_runs);
-                needs = None;
+                needs = needs.filter(|_| crate::library::is_shipped(&runner.name));
             }
             met = None;
         }

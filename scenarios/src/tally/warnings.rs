@@ -113,10 +113,15 @@ impl Warnings {
             all.remove("clients.interval");
         }
 
+        // The clients do ask for their expiry, and real servers would limit it in the same way.
+        if let Some(expiry) = all.get_mut("clients.expiry") {
+            expiry.strict &= expiry.warning.used.is_none();
+        }
+
         // That wrong clocks do no harm is a result too. The shipped scenarios are meant to show it.
         if let Some(skew) = all.get_mut("clocks.skew") {
             skew.strict = false;
-            if crate::library::named(runner.name.split('@').next().unwrap_or_default()).is_some() {
+            if crate::library::is_shipped(&runner.name) {
                 all.remove("clocks.skew");
             }
         }

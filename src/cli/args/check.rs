@@ -13,7 +13,10 @@ use std::path::PathBuf;
     "max-time",
     help("Stop reading and checking a history after this much time [default: 1m]")
 ))]
-#[command(mut_arg("strict", help("Exit with 1 instead of 3 if a history is not judged")))]
+#[command(mut_arg(
+    "strict",
+    help("Changes nothing here: a history that is not judged always exits with 3")
+))]
 #[command(mut_arg(
     "report",
     help("Write an HTML report of one history: the first of those with the worst verdict")

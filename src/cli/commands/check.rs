@@ -113,11 +113,6 @@ fn report(app: &App, args: &Check, checked: &Checked, (colour, width): (Colour, 
     }
 
     match checked.verdict {
-        Verdict::NotJudged if args.strict.is_on => {
-            app.junit.note(format!("--strict: {} was not judged", checked.file));
-            Exit::Broken
-        }
-        Verdict::NotJudged => Exit::Undecided,
         Verdict::Unknown if app.is_stopped() => Exit::Interrupted,
         verdict => verdict.into(),
     }

@@ -401,7 +401,7 @@ impl Batch<'_> {
         } else {
             if is_stopped && summary.seeds.run < count {
                 summary.notes.add(&format!("--max-time ended this scenario {how_far}"), None);
-                campaign::stop_waiting(summary);
+                campaign::stop_waiting(summary, runner);
             }
             summary.never = never_occurred(runner, seeds, summary);
         }

@@ -21,6 +21,7 @@ use scenarios::library;
 use scenarios::run::Runner;
 use sim_core::Span;
 use sim_core::fault::FaultKind;
+use sim_core::judge::{self, Claim, State};
 use sim_core::summary::{Hunt, SeedViolation, Summary};
 use std::path::Path;
 
@@ -209,11 +210,22 @@ pub fn report(
     Reported { exit: Exit::of(&summary), summary, reduced }
 }
 
-/// Opens the claims that need more seeds than the time has allowed. The user wrote none of a shipped scenario's.
-pub fn stop_waiting(summary: &mut Summary) {
-    let file = summary.scenario.split('@').next().unwrap_or_default();
-    if library::named(file).is_none() || !summary.planted.is_empty() {
-        summary.stop_waiting("raise --max-time");
+/// Opens the claims that need more seeds than the time has allowed. Of a shipped scenario, the user has written only the
+/// planted bugs.
+pub fn stop_waiting(summary: &mut Summary, runner: &Runner<'_>) {
+    let is_shipped = library::is_shipped(&runner.name);
+    for claim in summary.open_claims.iter_mut().filter(|claim| claim.state == State::Pending) {
+        if !is_shipped || claim.source == judge::Source::Bug {
+            claim.state = State::Open;
+        }
+    }
+
+    let compares = !runner.scenario.expect.between.is_empty();
+    let is_waiting = summary.expectations.iter().any(|expectation| expectation.needs.is_some());
+    if !is_shipped && summary.seeds.run < runner.scenario.seeds && (compares || is_waiting) {
+        let why = "the time ended before all seeds of the scenario had run";
+        let claim = Claim::open(judge::Source::Runs, "the expectations", why);
+        summary.open_claims.push(claim.advising("raise --max-time"));
     }
 }
 
@@ -233,7 +245,7 @@ fn sum_up(runner: &Runner<'_>, hunted: &Hunted, is_strict: bool) -> Summary {
 
     summary.never.clone_from(&hunt.never);
     if is_whole && hunted.cut.is_some() {
-        stop_waiting(&mut summary);
+        stop_waiting(&mut summary, runner);
     }
     if is_strict {
         strict::require(&mut summary, runner);
