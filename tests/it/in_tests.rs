@@ -56,6 +56,20 @@ impl<const HASTY: bool> Protocol for Notebook<HASTY> {
 }
 
 #[test]
+fn the_final_reads_find_a_lost_write_also_under_loss() {
+    for loss in ["0%", "30%"] {
+        let scenario = format!(
+            "title = 't'\nprotocol = 'notebook'\nnodes = 1\nduration = '4s'\nseeds = 4\n\
+             network.loss = '{loss}'\nfaults = [{{ at = '3s', crash = 'n1', for = '100ms' }}]\n\
+             operations = [{{ at = '100ms', do = 'put x 1' }}, {{ at = '200ms', do = 'get x' }}]"
+        );
+        assert_eq!(fuzz::<Notebook<false>>().scenario(&scenario).find(), None);
+        let story = fuzz::<Notebook<true>>().scenario(&scenario).find().expect("a failure");
+        assert!(story.contains("linearizable"), "{story}");
+    }
+}
+
+#[test]
 fn what_keeps_its_promises_passes() {
     fuzz::<Notebook<false>>().nemesis(Nemesis::swarm()).seeds(0..40).check();
 }

@@ -8,6 +8,8 @@
 //! | `commands` | all commands and formats agree |
 //! | `known_failures` | a scenario accepts exactly the failures that it lists |
 //! | `percentiles` | a percentile that decides a verdict is exact |
+//! | `untested` | the exit code if no run has tested something that the user wrote |
+//! | `regressions` | no stored failure is skipped |
 //! | `cases` | each excuse, and each way in which a claim stays open |
 
 mod cases;
@@ -17,6 +19,8 @@ mod known_failures;
 mod laws;
 mod oracles;
 mod percentiles;
+mod regressions;
+mod untested;
 
 use rayon::prelude::*;
 use serde_json::Value;

@@ -1,9 +1,10 @@
-//! A search inside `cargo test` passes no wrong consensus: it checks slot 0, and its strict form needs evidence.
+//! A search inside `cargo test` passes no wrong consensus: it checks slot 0, and it needs evidence.
 
 use crate::in_tests::panic_of;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain::prelude::*;
+use splitbrain::protocols::raft::Raft;
 use splitbrain::testing::Fuzz;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -12,6 +13,8 @@ struct Options {
     slot: u64,
     /// The number of different values that the nodes decide.
     values: u32,
+    /// If set, it promises to tolerate this many nodes that forge messages.
+    liars: Option<u32>,
 }
 
 /// It decides without asking any other node.
@@ -43,15 +46,18 @@ impl Protocol for Loner {
         "each node decides alone"
     }
 
-    fn describe(_: Configured<'_, Self>) -> Description<'_, Self> {
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let liars = options.liars;
+        let faults = if liars.is_some() { &[FaultKind::Forge] } else { CRASH_RECOVERY };
         Description::<Self>::new()
-            .promise(CRASH_RECOVERY, &[AGREEMENT])
+            .promise(faults, &[AGREEMENT])
+            .byzantine_nodes(move |_| liars.unwrap_or(0))
             .without(&[LIVE_AGAIN, CATCH_UP])
     }
 }
 
 fn search(slot: u64, values: u32) -> Fuzz<Loner> {
-    fuzz::<Loner>().config(Options { slot, values }).without_nemesis().seeds(0..3)
+    fuzz::<Loner>().config(Options { slot, values, liars: None }).without_nemesis().seeds(0..3)
 }
 
 #[test]
@@ -65,12 +71,27 @@ fn different_values_violate_agreement_in_any_slot() {
 }
 
 #[test]
-fn a_protocol_that_never_decides_fails_only_the_strict_form() {
-    search(0, 0).check();
+fn a_protocol_that_never_decides_fails() {
+    let message = panic_of(|| search(0, 0).check());
+    assert!(message.contains("NOT JUDGED") && message.contains("agreement"), "{message}");
+    assert_eq!(panic_of(|| search(0, 0).find()), message);
+}
 
-    let message = panic_of(|| search(0, 0).strict().check());
-    assert!(message.contains("every promise is judged (agreement"), "{message}");
-    assert_eq!(panic_of(|| search(0, 0).strict().find()), message);
+#[test]
+fn a_planted_bug_without_its_fault_fails() {
+    let calm = fuzz::<Raft<Kv>>().without_nemesis().duration(Span::secs(1)).seeds(0..2);
+    let message = panic_of(|| calm.bugs(&["vote-not-persisted"]).check());
+    assert!(message.contains("the planted bug vote-not-persisted"), "{message}");
+}
+
+#[test]
+fn promised_lies_that_cannot_occur_fail() {
+    let promising = |liars| {
+        let options = Options { slot: 0, values: 1, liars: Some(liars) };
+        fuzz::<Loner>().config(options).seeds(0..3).check()
+    };
+    assert!(panic_of(|| promising(0)).contains("`byzantine_nodes` and `Byzantine::lies`"));
+    assert!(panic_of(|| promising(1)).contains("`Byzantine::lies`"));
 }
 
 #[test]

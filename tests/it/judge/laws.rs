@@ -36,15 +36,15 @@ fn long_formats_searches_and_shares_agree() {
         let word = ["HOLDS", "NOT JUDGED", "UNDECIDED", "BROKEN"][summary.verdict() as usize];
         let report = text::run(&summary, &[], false, Colour::Never);
         demand(report.starts_with(word), "the text does", made)?;
-        let names_strict = report.contains("add --strict");
-        demand(names_strict == (word == "NOT JUDGED"), "NOT JUDGED names --strict", made)?;
         demand(
             shown["headline"].as_str().is_some_and(|it| it.len() < 130),
             "the headline is short",
             made,
         )?;
-        let has_failure = junit::report(&[], &[(&summary, Vec::new())]).contains("<failure ");
-        demand(has_failure == (word == "BROKEN"), "JUnit does", made)?;
+        let xml = junit::report(&[], &[(&summary, Vec::new())]);
+        demand(xml.contains("<failure ") == (word == "BROKEN"), "JUnit does", made)?;
+        let is_red = xml.contains("<failure ") || xml.contains("<error ");
+        demand(is_red == (word != "HOLDS"), "JUnit is green only for HOLDS", made)?;
         let mut merged = Collector::default();
         for shard in [1, 0] {
             let portion = Portion { seeds: scenario.own_seeds(), shard, shards: 2 };
