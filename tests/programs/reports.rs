@@ -8,7 +8,7 @@ pub fn all() -> Vec<Test> {
     tests![
         Python long_an_error_is_shown_with_its_code_and_text,
         Python an_error_without_a_code_leaves_the_result_unknown,
-        Python long_a_reply_of_a_wrong_form_is_named_and_the_run_goes_on,
+        Python a_reply_of_a_wrong_form_is_broken,
         Python long_a_reply_with_other_steps_fails,
         Python long_each_kind_of_request_of_kafka_must_succeed,
         Python long_a_service_has_its_own_name_and_its_old_answers_are_marked,
@@ -42,11 +42,14 @@ fn an_error_without_a_code_leaves_the_result_unknown() {
     assert_eq!(result["measures"]["unknown"]["total"], 1);
 }
 
-fn long_a_reply_of_a_wrong_form_is_named_and_the_run_goes_on() {
+fn a_reply_of_a_wrong_form_is_broken() {
     let fields = "{} if n == 3 else {'id': n}";
-    let report = answering(fields, "-w unique-ids").ended(0).out;
-    has(&report, &["HOLDS", "well-formed failed, but it is not promised", "\"id\" is missing"]);
-    has(&answering(fields, "-w unique-ids --strict").ended(1).out, &["every reply is well-formed"]);
+    for faults in ["", "--nemesis pause"] {
+        let result =
+            answering(fields, &format!("-w unique-ids --format json {faults}")).ended(1).json();
+        assert_eq!(result["broken"][0]["property"], "well-formed");
+        has(result["broken"][0]["why"].as_str().expect("a text"), &["\"id\" is missing"]);
+    }
 }
 
 fn long_a_reply_with_other_steps_fails() {

@@ -12,6 +12,7 @@ pub fn all() -> Vec<Test> {
         NativePython long_a_register_that_goes_back_is_broken_or_not_judged,
         NativePython long_a_refusal_before_readiness_is_no_answer_and_no_outage,
         Python a_maelstrom_node_must_keep_its_writes_even_without_faults,
+        Python long_faults_that_never_end_excuse_only_a_missing_final_reply,
     ]
 }
 
@@ -100,4 +101,40 @@ fn a_maelstrom_node_must_keep_its_writes_even_without_faults() {
     room.write("node.py", FORGETFUL);
     let test = "test -w txn-rw-register --bin node.py --node-count 2 --time-limit 2 --seeds 1 --format json";
     assert_loss(&room.run(&format!("{test} --consistency-models read-committed")).ended(1).json());
+}
+
+/// A register in memory. With an argument, it answers no read of key 1.
+const REGISTER: &str = "import node, sys
+values = {}
+for request, body in node.requests():
+    if body['type'] == 'write':
+        values[body['key']] = body['value']
+        node.reply(request)
+    elif len(sys.argv) == 1 or body['key'] != 1:
+        node.reply(request, value=values.get(body['key']))
+";
+
+fn long_faults_that_never_end_excuse_only_a_missing_final_reply() {
+    let room = room_with("tests/programs/nodes");
+    room.write("one.py", REGISTER);
+    let verdict = |args: &str, faults: &str, network: &str| {
+        let scenario = format!(
+            "title = 't'\nprotocol = 'program'\nnodes = 2\nduration = '2s'\nseeds = 1\n\
+             program = {{ bin = 'one.py', args = [{args}] }}\n\
+             clients = {{ count = 1, load = 'lin-kv' }}\n\
+             operations = [{{ at = '300ms', client = 'c1', do = 'write 1 5' }},\n\
+             {{ at = '600ms', client = 'c1', do = 'read 2' }}]\nfaults = [{faults}]\n{network}"
+        );
+        room.write("s.toml", scenario);
+        room.run("--allow one.py run s.toml --format json").json()["verdict"].clone()
+    };
+
+    let crash = "{ at = '1s', crash = 'n0', for = '100ms' },";
+    let lost_node = "{ at = '1s', crash = 'n1', for = 'forever' },";
+    for (endless, network) in [("", "network.loss = '0.001%'"), (lost_node, "")] {
+        assert_eq!(verdict("", &format!("{crash}{endless}"), network), "broken", "{endless}");
+        assert_eq!(verdict("", endless, network), "holds", "{endless}");
+        assert_eq!(verdict("'silent'", endless, network), "holds", "{endless}");
+    }
+    assert_eq!(verdict("'silent'", crash, ""), "broken");
 }

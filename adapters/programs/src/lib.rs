@@ -28,7 +28,6 @@ pub use launch::program::permission::{allow, is_allowed, seal};
 #[doc(hidden)]
 pub use launch::program::{as_recorded, engine_for_disk_faults, runs_natively};
 pub use launch::program::{is_building, needs_permission, note};
-pub use workload::WELL_FORMED;
 pub use workload::operations::{Consistency, Topology, Workload};
 #[doc(hidden)]
 pub use workload::operations::{Delivery, Load};

@@ -58,9 +58,7 @@ const AVAILABLE: &str = "available";
 const COMMITS: &str = "committed-offsets";
 const EACH_KIND: &str = "each-kind-served";
 const SAME_STEPS: &str = "same-steps";
-/// The property that each reply has the form that the workload demands. As in Maelstrom, it is not promised.
-#[doc(hidden)]
-pub const WELL_FORMED: &str = "well-formed";
+const WELL_FORMED: &str = "well-formed";
 
 /// The properties of histories, with the names that `splitbrain check` has for them.
 const JUDGED: [(&str, &str); 16] = [
@@ -152,6 +150,7 @@ impl Model for Requests {
         const {
             &[
                 always(EACH_KIND, "each kind of request succeeds at least once"),
+                always(WELL_FORMED, "each reply has the form that its request demands"),
                 always(SAME_STEPS, "the reply to a transaction has the steps of its request"),
                 always(COMMITS, "a consumer that resumes skips no message that was not committed"),
                 always(AVAILABLE, "the required share of the operations succeeds"),

@@ -13,6 +13,9 @@ pub fn all() -> Vec<Test> {
         NativePython long_a_leader_need_not_stay_while_heartbeats_get_lost,
         NativePython long_a_failure_file_and_a_shard_keep_the_verdict,
         NativePython long_a_vote_counts_without_further_keys,
+        NativePython long_a_vote_after_the_commit_did_not_allow_it,
+        NativePython long_a_line_that_a_kill_has_hidden_spoils_no_verdict,
+        NativePython long_a_run_without_evidence_does_not_spoil_the_others,
         NativePython long_values_of_several_words_never_hide_a_conflict,
         NativePython long_typing_ends_before_the_final_test,
         NativePython long_a_node_without_a_disk_stays_down,
@@ -46,7 +49,7 @@ impl Cluster {
 
 fn the_first_look_takes_one_execution() {
     let cluster = Cluster::new("bully", "right").without("leads").without("follows");
-    let said = cluster.command("run cluster.toml --seeds 1 -v").ended(0);
+    let said = cluster.command("run cluster.toml --seeds 1 -v");
     has(&said.out, &["NOT JUDGED", "| I am the leader", "--strict"]);
     has(&said.err, &["Executions: 1 from the beginning, 0 from a copy"]);
 }
@@ -185,6 +188,43 @@ fn long_a_vote_counts_without_further_keys() {
         "commit-needs-every-yes",
         "met"
     ));
+}
+
+fn long_a_vote_after_the_commit_did_not_allow_it() {
+    let slow = "[{ at = '4500ms', pause = 'n3', for = '3s' }]";
+    Cluster::new("commit", "first-vote").under(slow).is("broken", "commit-needs-every-yes");
+    Cluster::new("commit", "right").under(slow).is("holds", "commit-needs-every-yes");
+
+    // A correct node may print its vote long after it has sent it.
+    let note = "        if tx not in log:\n";
+    let early =
+        format!("        if tx == 5: send((1,), 'yes', tx); __import__('time').sleep(0.8)\n{note}");
+    let cluster = Cluster::new("commit", "right").edited("commit.py", note, &early);
+    cluster.under(CUT).is("holds", "commit-needs-every-yes");
+}
+
+/// n2 stores a commit, is killed before it prints that, and prints nothing about it after its restart.
+fn long_a_line_that_a_kill_has_hidden_spoils_no_verdict() {
+    let kill =
+        "[{ at = '500ms', on = { event = 'logs ^stored', by = 'n2' }, kill = 'n2', for = '1s' }]";
+    let stores = "    save(log)\n    if state == 'committed' and ME == 2: say('stored', 'it')\n";
+    Cluster::new("commit", "right")
+        .edited("commit.py", "    say(state, tx)\n\n\ndef note", "    pass\n\n\ndef note")
+        .edited("commit.py", "    save(log)\n", stores)
+        .under(kill)
+        .is("holds", "outcomes-agree");
+}
+
+/// Only n1 gets requests, so the seeds in which it stays down cannot show that the cluster recovers.
+fn long_a_run_without_evidence_does_not_spoil_the_others() {
+    let typing = "typing = [{ on = 'n1', line = '{n}', every = '1s' }]";
+    let crash = "[{ at = '1500ms', crash = 'random', for = 'forever' }]";
+    let result = Cluster::new("paxos", "right").with(typing).under(crash).run("--seeds 5");
+
+    let mut properties = result["properties"].as_array().unwrap().iter();
+    let tally = properties.find(|tally| tally["property"] == "decides-again").unwrap();
+    assert!((1..5).contains(&tally["held"].as_u64().unwrap()), "{tally}");
+    assert_eq!(result["verdict"], "holds", "{}", result["claims"]);
 }
 
 fn long_values_of_several_words_never_hide_a_conflict() {

@@ -4,7 +4,7 @@ use super::commits::Commits;
 use super::hardness::Hardness;
 use super::served::{Blame, End, Served, Tally};
 use super::wire::{self, Flaw};
-use super::{AVAILABLE, COMMITS, EACH_KIND, FINAL_READS, SAME_STEPS};
+use super::{AVAILABLE, COMMITS, EACH_KIND, FINAL_READS, SAME_STEPS, WELL_FORMED};
 use super::{Load, Op, Requests, Workload, history};
 use crate::json::{Json, quoted};
 use crate::workload::run::{self, Run};
@@ -39,7 +39,7 @@ pub struct Check {
     final_reads: u64,
     commits: Commits,
     holders: Holders,
-    /// The first violations of `committed-offsets` and `same-steps`.
+    /// The first violations of `committed-offsets`, `same-steps` and `well-formed`.
     found: Vec<TimedViolation>,
     figures: RefCell<Vec<Figure>>,
 }
@@ -121,7 +121,9 @@ impl Check {
 
         // A failure counts only in a calm time, after the cluster has recovered. A bad reply may count anyway.
         self.is_recovering &= !is_ok;
-        let blame = if self.hardness.is_calm_since(sent) && !self.is_recovering {
+        let recovery = &run.recovery;
+        let may_fail = recovery.excuses_silence && recovery.calls.contains(&(act.client, sent));
+        let blame = if self.hardness.is_calm_since(sent) && !self.is_recovering && !may_fail {
             Blame::Counts
         } else {
             Blame::Excused
@@ -166,13 +168,11 @@ impl Check {
             let asked = quoted(&request.to_string());
             failure = format!("{node} answered {asked} with {}: {flaw}", quoted(&reply.0));
             blame = Some(Blame::Malformed);
-            match flaw {
-                Flaw::OtherSteps => self.report(timed(SAME_STEPS, failure.clone(), act)),
-                Flaw::Form(_) => {
-                    let first = || timed(super::WELL_FORMED, failure.clone(), act);
-                    run.clients.malformed.get_or_insert_with(first);
-                }
-            }
+            let property = match flaw {
+                Flaw::OtherSteps => SAME_STEPS,
+                Flaw::Form(_) => WELL_FORMED,
+            };
+            self.report(timed(property, failure.clone(), act));
         }
 
         // Keep the last error after the faults, which helps to explain a cluster that does not recover.
@@ -331,6 +331,8 @@ impl ClientCheck<Requests> for Check {
             }
             AVAILABLE => self.required().is_some(),
             COMMITS => self.load.workload == Workload::Kafka,
+            // Replies that only have the right form are no evidence that the program works.
+            WELL_FORMED => self.found.iter().any(|found| found.violation.property == WELL_FORMED),
             SAME_STEPS => self.load.workload.has_transactions(),
             _ => true,
         }

@@ -31,6 +31,7 @@ use lives::Lives;
 use sagas::SAGAS_END;
 use serde_json::Value;
 use sim_core::foreign::Foreign;
+use sim_core::judge::{self, Claim};
 use sim_core::{Context, Fact, NodeId, Property, Span, Time, Violation};
 use std::collections::BTreeMap;
 
@@ -71,6 +72,26 @@ pub struct Facts {
     has_checked_participants: bool,
     /// The violations that the next step reports, at most one of each property.
     found: Vec<Violation>,
+}
+
+/// The lines that were meant to state a fact, but could not be checked. Each has its node, and the reason.
+#[derive(Default)]
+pub struct UnreadLines(Vec<(NodeId, &'static str)>);
+
+impl UnreadLines {
+    /// `why` continues a sentence about the node.
+    pub fn add(&mut self, node: NodeId, why: &'static str) {
+        self.0.push((node, why));
+    }
+
+    /// Returns an open claim if a node has more such lines than its stops explain.
+    pub fn claim(&self, facts: &Facts) -> Option<Claim> {
+        let lines = |node: NodeId| self.0.iter().filter(|(other, _)| *other == node).count();
+        let (node, why) =
+            self.0.iter().find(|(node, _)| lines(*node) > facts.lives.stops(*node))?;
+        let why = format!("{node} {why}");
+        Some(Claim::open(judge::Source::Evidence, "each reported fact is checked", &why))
+    }
 }
 
 /// Programs name epochs, slots and transactions with any JSON value, and checkers with numbers.
@@ -135,6 +156,7 @@ fn read(line: &str, node: NodeId, nodes: u32, run: &mut Run) -> Option<Fact> {
         // A crash or another thread can cut a correct line short.
         let note = "reported an event that is not valid JSON, so it was not checked";
         run.notes.add(note, [node.to_string()]);
+        run.unread_lines.add(node, note);
     }
 
     for stated in objects {

@@ -55,8 +55,8 @@ struct Task {
     ready_attempts: u32,
     was_ready: bool,
     was_refused: bool,
-    /// Whether its operation has ever succeeded.
-    was_served: bool,
+    /// The nodes at which its operation has succeeded.
+    served_by: VecSet<NodeId>,
     due: Time,
 }
 
@@ -69,9 +69,13 @@ impl Task {
             ready_attempts: 0,
             was_ready: false,
             was_refused: false,
-            was_served: false,
+            served_by: VecSet::new(),
             due,
         }
+    }
+
+    fn was_served(&self) -> bool {
+        !self.served_by.is_empty()
     }
 
     /// Whether this client may do it.
@@ -102,6 +106,8 @@ pub struct Ended<'a> {
 #[derive(Default)]
 pub struct Recovery {
     pub scope: Scope,
+    /// Whether a read may get no reply: a program need not repeat a lost message, or serve without one of its nodes.
+    pub excuses_silence: bool,
     workload: Workload,
     /// No write starts after this time, so that the final reads can still follow.
     last_write: Time,
@@ -228,8 +234,12 @@ impl Recovery {
     /// The followers of a program may ignore clients, so one failure means nothing there.
     fn is_tried(&self, task: &Task) -> bool {
         match task.goal {
+            // A node that has not replied may have the key.
+            Goal::Key(_) if self.excuses_silence && task.served_by.len() < self.nodes as usize => {
+                false
+            }
             // A missing write may only be late, until each node was asked and the attempts have gone on for long.
-            Goal::Key(key) if task.was_served && self.survival.lacks(key) => {
+            Goal::Key(key) if task.was_served() && self.survival.lacks(key) => {
                 task.failures > self.nodes && task.due >= self.half_time
             }
             _ => task.failures > u32::from(self.scope == Scope::Keys),
@@ -244,6 +254,8 @@ impl Recovery {
     fn is_wanted(&self, task: &Task, now: Time) -> bool {
         match task.goal {
             Goal::Write => now <= self.last_write,
+            // Leave time for the load, which must show that the cluster serves other keys.
+            Goal::Key(_) if self.excuses_silence && !task.was_served() => now <= self.half_time,
             Goal::Key(_) | Goal::Witness(_) => true,
             Goal::Answer(node) | Goal::FinalRead(node) => !self.down.contains(&node),
         }
@@ -402,7 +414,7 @@ impl Recovery {
     }
 
     /// Opens a task again after an attempt that has not completed it.
-    fn retry(&mut self, task: Task, ended: &Ended<'_>, is_refusal: bool) {
+    fn retry(&mut self, mut task: Task, ended: &Ended<'_>, is_refusal: bool) {
         let Ended { ending, at, again, .. } = *ended;
         let is_ok = matches!(ending, Ending::Ok(_));
 
@@ -421,13 +433,10 @@ impl Recovery {
         };
         let is_stuck = self.scope == Scope::Keys && task.failures >= PATIENCE;
         let due = at + again.unwrap_or(if is_ok || is_stuck { REPEAT } else { RETRY });
-        let task = Task {
-            failures: task.failures + 1,
-            was_refused: is_refusal,
-            was_served: task.was_served || is_ok,
-            due,
-            ..task
-        };
+        if is_ok {
+            task.served_by.insert(ended.node);
+        }
+        let task = Task { failures: task.failures + 1, was_refused: is_refusal, due, ..task };
 
         // Put a task of keys first. The timeouts of programs are long, so only a few tasks can get enough attempts.
         let place = if self.scope == Scope::Keys { 0 } else { self.open.len() };
@@ -519,7 +528,7 @@ impl Recovery {
             Goal::Witness(_) => Debt::default(),
 
             // Some node must be able to read each key, and must have each acknowledged write.
-            Goal::Key(key) if task.was_served => match self.survival.describe(key, Fate::Lost) {
+            Goal::Key(key) if task.was_served() => match self.survival.describe(key, Fate::Lost) {
                 Some(write) => Debt::new(
                     FINAL_READS,
                     format!("lost-writes: {write}, but no final read showed it"),

@@ -3,18 +3,17 @@
 use super::Cluster;
 use super::WRITES_AGAIN;
 use super::bank::Bank;
-use super::facts::Facts;
+use super::facts::{Facts, UnreadLines};
 use super::operations::{Clients, FINAL_READS, Load, Op, Topology, Workload};
 use super::recovery::{Recovery, Scope};
 use super::store_answers::StoreAnswers;
 use super::survival::{Fate, Survival};
-use checkers::model::TimedViolation;
 use checkers::properties::{ALL_END, LEADER_AGAIN};
 use common::catalogue::base_options;
 use common::{Job, RunOutput};
 use sim_core::fault::{Disturbs, Fault, Lasts};
 use sim_core::judge::{Claim, Source};
-use sim_core::outcome::{Finding, Notes, Outcome, Verdict};
+use sim_core::outcome::{Notes, Outcome, Verdict};
 use sim_core::reason::Reason;
 use sim_core::trace::{Recorded, Trace};
 use sim_core::{NodeId, RequestId, Span, Time};
@@ -53,6 +52,7 @@ pub struct Run {
     /// The output and the stack of the node that ended the run. They may contain real paths, so the digest lacks them.
     pub crash: Option<Reason>,
     pub notes: Notes,
+    pub unread_lines: UnreadLines,
 }
 
 /// Only for the places where the engine calls in. All other code gets the run as an argument.
@@ -126,6 +126,7 @@ pub fn around(
         trace.details.recorded = recorded;
     }
     output.outcome.notes = std::mem::take(&mut run.notes);
+    output.outcome.open_claims.extend(run.unread_lines.claim(&run.facts));
     run.store_answers.report(&mut output.outcome);
     cluster.see_end(run);
     output
@@ -177,6 +178,8 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
         ..Run::default()
     };
     run.recovery.must_all_serve = cluster.must_all_serve();
+    run.recovery.excuses_silence =
+        !cluster.must_recover() && (is_lossy(job) || has_permanent_fault);
     run.recovery.survival = Survival::new(workload, consistency);
     run.recovery.half_time = job.plan.heal + Span(settle.0 / 2);
 
@@ -188,8 +191,7 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
     run.facts.terms.has_clients = job.clients.is_some();
     run.facts.terms.healed = job.plan.heal;
     run.facts.terms.settle = settle;
-    run.facts.terms.is_lossy =
-        job.settings.network.loss.0 > 0 || job.settings.network.corrupt.0 > 0;
+    run.facts.terms.is_lossy = is_lossy(job);
     run.facts.terms.has_endless_fault = job.plan.strikes.iter().any(|planned| {
         let kind = planned.fault.kind();
         planned.lasts == Lasts::Forever && !kind.is_crash() && kind.disturbs() != Disturbs::Clock
@@ -211,14 +213,14 @@ fn note_refusals(run: &mut Run, cluster: &dyn Cluster) {
     }
 }
 
-/// A program need not repeat a lost message, or serve without one of its nodes.
+fn is_lossy(job: &Job<'_>) -> bool {
+    job.settings.network.loss.0 > 0 || job.settings.network.corrupt.0 > 0
+}
+
+/// Chooses what the clients do after the faults.
 fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
     let faults = &job.plan.strikes;
-    let network = &job.settings.network;
-    let heals = network.loss.0 == 0
-        && network.corrupt.0 == 0
-        && faults.iter().all(|planned| planned.lasts != Lasts::Forever);
-    let has_faults = !faults.is_empty() || !job.plan.messages.is_empty();
+    let has_faults = !faults.is_empty() || !job.plan.messages.is_empty() || is_lossy(job);
     let reads_keys = match workload {
         // Without faults, a fixed list of operations has the reads that its author wants.
         Workload::LinKv => has_faults || !is_fixed(job),
@@ -226,7 +228,7 @@ fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
     };
     match cluster.must_recover() {
         true => Scope::All,
-        false if heals && reads_keys => Scope::Keys,
+        false if reads_keys => Scope::Keys,
         false => Scope::Nothing,
     }
 }
@@ -246,18 +248,31 @@ fn doubt_missing_writes(outcome: &mut Outcome, run: &Run) {
 
     let first = |fate| survival.keys().find_map(|key| survival.describe(key, fate));
 
-    let why = if let Some(write) = first(Fate::Doubtful) {
-        format!(
-            "{write}, but the key ended with an earlier value. The isolation level allows that order of the writes; \
-             the workload txn-list-append can show whether writes are lost"
-        )
-    } else if let Some(write) = first(Fate::Lost).filter(|_| run.recovery.is_untried(FINAL_READS)) {
-        format!("{write}, but the final reads had not shown it when the run ended; raise `settle`")
-    } else {
-        return;
-    };
-    let why = format!("in seed {}, {why}", run.seed);
-    outcome.open_claims.push(Claim::open(Source::Runs, "acknowledged writes survive", &why));
+    // A correct store may order its writes in this way, so other runs can show that it keeps them.
+    if let Some(write) = first(Fate::Doubtful) {
+        let why = format!(
+            "in seed {}, {write}, but the key ended with an earlier value. The isolation level \
+             allows that order of the writes; the workload txn-list-append can show \
+             whether writes are lost",
+            run.seed
+        );
+        outcome.open_claims.push(Claim::open(
+            Source::Evidence,
+            "acknowledged writes survive",
+            &why,
+        ));
+    }
+
+    // A write that no read has shown may be lost, whatever other runs show.
+    let was_hurried = run.recovery.is_untried(FINAL_READS) && !run.recovery.excuses_silence;
+    if let Some(write) = first(Fate::Lost).filter(|_| was_hurried) {
+        let why = format!(
+            "in seed {}, {write}, but the final reads had not shown it when the run ended; \
+             raise `settle`",
+            run.seed
+        );
+        outcome.open_claims.push(Claim::open(Source::Runs, "the final reads end", &why));
+    }
 }
 
 /// Corrects the outcome for votes that a restart has hidden. A program can crash after it has stored the outcome of a
@@ -271,8 +286,8 @@ fn judge_forgotten_votes(RunOutput { outcome, trace, .. }: &mut RunOutput, run: 
     let is_open = all_end.promised && all_end.verdict != Verdict::Broken;
     let transactions = &run.facts.transactions;
 
-    // Leave a claim open if a node has missed a commit, because it may have lost its vote.
-    if is_open && let Some(missed) = transactions.missed_commit() {
+    // A lost vote is a likely bug, so other runs do not make up for it. A hidden line only leaves this run unjudged.
+    if is_open && let Some(missed) = transactions.missed_commit(&run.facts.lives) {
         let why = format!(
             "in seed {}, {missed}. Store each vote; after a restart, print it or its outcome again",
             run.seed
@@ -326,17 +341,4 @@ fn explain(outcome: &mut Outcome, run: &Run) {
             reason.remarks.extend(run.clients.last_error.as_ref().map(as_remark));
         }
     });
-
-    // A reply of a wrong form is reported, but is not one of the promises.
-    if let Some(TimedViolation { violation, at, step }) = run.clients.malformed.clone() {
-        outcome.findings.push(Finding {
-            property: violation.property.to_owned(),
-            verdict: Verdict::Broken,
-            promised: false,
-            why: violation.why,
-            at: Some(at),
-            step: Some(step),
-            beyond: Vec::new(),
-        });
-    }
 }

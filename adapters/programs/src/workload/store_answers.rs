@@ -62,7 +62,7 @@ impl StoreAnswers {
             outcome.notes.add(&note, None);
         }
 
-        let claim = self.open_claim();
+        let mut claim = self.open_claim();
         for finding in
             outcome.findings.iter_mut().filter(|finding| finding.verdict == Verdict::Broken)
         {
@@ -70,7 +70,8 @@ impl StoreAnswers {
             let needs_answers = OF_PROGRESS.contains(&property)
                 || property == NODES_RECOVER.name && self.lessons.is_empty();
 
-            if needs_answers && claim.is_some() {
+            if needs_answers && let Some(claim) = &mut claim {
+                (claim.source, claim.name) = (Source::Runs, READABLE.into());
                 finding.verdict = Verdict::NotJudged;
                 finding.why = "the responses of the store could not be interpreted".into();
                 (finding.at, finding.step) = (None, None);
@@ -86,12 +87,17 @@ impl StoreAnswers {
     }
 
     fn open_claim(&self) -> Option<Claim> {
-        let (why, seen) = match &self.unreadable {
+        // Other runs can show that the store works, but not that a response had no wrong value.
+        let (source, name, why, seen) = match &self.unreadable {
             Some(answer) => (
+                Source::Runs,
+                READABLE,
                 "a response could not be interpreted, and may hide a wrong value; write your own `client`",
                 vec![answer.clone()],
             ),
             None if self.lessons.is_empty() && !self.attempt.is_empty() => (
+                Source::Evidence,
+                "the store returns a value",
                 "no node reliably returned a value that had just been written; check `put` and `get`, or write your \
                  own `client`",
                 self.attempt.clone(),
@@ -99,7 +105,7 @@ impl StoreAnswers {
             None => return None,
         };
 
-        let mut claim = Claim::open(Source::Runs, READABLE, why);
+        let mut claim = Claim::open(source, name, why);
         claim.seen = seen;
         Some(claim)
     }

@@ -404,9 +404,16 @@ impl Computer {
         if let Some(transcript) = &mut ctx.shared.evidence.transcript {
             transcript.see_arrived([from, self.id], packet, ctx.world.true_now());
         }
-        if packet.message().is_some() {
+        if let Some(message) = packet.message() {
             ctx.shared.ports.links.insert([from, self.id]);
             let facts = &mut ctx.run.facts;
+            if facts.terms.usual_participants().contains(&self.id) {
+                facts.transactions.requests.see_message(
+                    self.id,
+                    message.bytes,
+                    ctx.world.true_now(),
+                );
+            }
             match [from, self.id].map(|end| ctx.shared.settings.end(end).is_under_test) {
                 [true, true] => facts.see_message(from, self.id),
                 [false, true] => facts.see_work(self.id),

@@ -218,9 +218,7 @@ impl Server {
                 match standing {
                     Standing::Met => {}
                     Standing::Late(why) => all.push((*property, why.clone())),
-                    Standing::Untested(_) | Standing::Unclear(_) | Standing::Unasked => {
-                        all.push(("", String::new()))
-                    }
+                    _ => all.push(("", String::new())),
                 }
             }
             all

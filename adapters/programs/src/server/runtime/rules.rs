@@ -359,7 +359,6 @@ fn name_for(message: &str) -> String {
         "drivers",
         "eventually",
         "finally",
-        crate::WELL_FORMED,
         READABLE,
     ];
     if !name.contains(' ') && (own.contains(&&*name) || is_ours()) {

@@ -2,11 +2,14 @@
 //!
 //! A node can stop between an action and the line about it. So each stop explains one missing line, but no more.
 
+use sim_core::sorted::VecSet;
 use sim_core::{NodeId, Time};
 
 #[derive(Default)]
 pub struct Lives {
     pub now: Time,
+    /// The nodes that a fault other than one of the network has hit.
+    pub disturbed: VecSet<NodeId>,
     nodes: Vec<Life>,
     stops: Vec<Stop>,
 }

@@ -29,8 +29,10 @@ pub enum Standing {
     Late(String),
     /// Why this run does not test it.
     Untested(&'static str),
-    /// It is not met, and only the user knows whether it must be. This says what to write.
+    /// It is not met, but the scenario may not have allowed it. Another seed may test it. This says what to write.
     Unclear(String),
+    /// It is not met although the nodes had work, but that proves no violation. This says what to write.
+    Suspicious(String),
     /// The requests had run out before the faults ended. Another seed may test it.
     Unasked,
 }
@@ -218,7 +220,7 @@ impl Facts {
             last: transactions.last_commit,
         };
         match self.standstill(&output, is_due, nodes)? {
-            Standing::Late(_) if may_be_chance => Some(Standing::Unclear(format!(
+            Standing::Late(_) if may_be_chance => Some(Standing::Suspicious(format!(
                 "the last {aborts} transactions aborted, but some also abort without faults, so this may be chance; \
                  raise `settle`"
             ))),
@@ -284,7 +286,7 @@ impl Facts {
             return Some(if has_resumed { Standing::Met } else { Standing::Unasked });
         }
 
-        Some(Standing::Unclear(format!(
+        Some(Standing::Suspicious(format!(
             "the nodes stopped after {} of the {} results that they log without faults. That may be a bug; to find \
              out, keep sending them requests until the run ends",
             output.count, output.fault_free_count

@@ -11,7 +11,7 @@ use checkers::properties::{
     ONE_LEADER, OUTCOME_STANDS, OUTCOMES_AGREE, SINGLE_LEADER,
 };
 use common::{Description, Protocol};
-use sim_core::fault::FaultKind;
+use sim_core::fault::{Disturbs, FaultKind};
 use sim_core::observe::{FaultPhase, FaultStep};
 use sim_core::{Evidence, Invariant, NodeId, Nodes, Process, Property, Span, Step, Violation};
 
@@ -48,7 +48,7 @@ pub const OF_PROGRESS: [Property; 5] = [
 ];
 
 /// After this time without faults, a node that was paused has printed its vote.
-const LATE_LINE: Span = Span::millis(500);
+pub(super) const LATE_LINE: Span = Span::millis(500);
 
 impl Facts {
     /// Lists the promises about facts that are not met yet. An entry that names no property only keeps the run going.
@@ -82,7 +82,7 @@ impl Facts {
         if survivors.is_whole() {
             let doubt = transactions.in_doubt().or_else(|| transactions.surely_lost_vote(lives));
             unmet.extend(doubt.map(|why| (ALL_END.name, why)));
-            unmet.extend(transactions.missed_commit().map(|why| ("", why)));
+            unmet.extend(transactions.awaits_commit().then(|| ("", String::new())));
             let unknown = transactions.unknown_commit(terms.usual_participants(), terms);
             unmet.extend(unknown.map(|why| ("", why)));
         }
@@ -123,7 +123,7 @@ impl Facts {
             Standing::Met | Standing::Late(_) => None,
             Standing::Untested(why) => Some(why),
             Standing::Unasked => Some("the requests had ended before the faults did"),
-            Standing::Unclear(_) => Some(
+            Standing::Unclear(_) | Standing::Suspicious(_) => Some(
                 "the nodes did not make this progress, but the scenario may not have allowed it",
             ),
         }
@@ -161,11 +161,16 @@ impl Facts {
         let of_roles = self.leaders.see_roles(self.lives.now, &self.terms);
         self.report(of_roles);
 
+        let is_saga = self.terms.algorithm == Some(Algorithm::Saga);
+        let property = if is_saga { SAGA_ATOMICITY } else { EVERY_YES };
+        if let Some((name, why)) = self.transactions.take_late_vote(&self.terms.participants) {
+            self.subjects.turn_to(Topic::Transaction(name));
+            self.report(Some(property.violation(why)));
+        }
+
         let Facts { transactions, terms, lives, .. } = &*self;
         let is_due = lives.now >= (terms.healed + LATE_LINE).min(terms.recovery_at(50));
         if is_due && !self.has_checked_participants {
-            let is_saga = terms.algorithm == Some(Algorithm::Saga);
-            let property = if is_saga { SAGA_ATOMICITY } else { EVERY_YES };
             if let Some((name, why)) = transactions.find_absence(&terms.participants, terms, lives)
             {
                 self.subjects.turn_to(Topic::Transaction(name.into()));
@@ -212,6 +217,9 @@ impl<P: Process> Invariant<P> for Stated {
             facts.leaders.tenure.disturbed = step.at;
             if step.phase != FaultPhase::Idle {
                 facts.progress.last_fault = step.at;
+            }
+            if !matches!(step.kind.disturbs(), Disturbs::Links | Disturbs::Messages) {
+                facts.lives.disturbed.extend(step.hit.iter().copied());
             }
             for node in (0..nodes.len() as u32).map(NodeId).filter(|node| !live.contains(node)) {
                 facts.lives.see_stop(node);

@@ -1,5 +1,6 @@
 //! The votes on transactions, and their outcomes.
 
+mod requests;
 mod votes;
 
 use super::{Lives, Numbers};
@@ -40,6 +41,11 @@ pub struct Transactions {
     voters: Vec<NodeId>,
     /// Their commits without a yes of their own.
     unvoted: Vec<(NodeId, u64)>,
+    pub requests: requests::Requests,
+    /// The votes of nodes that first heard of the transaction after its commit.
+    late_votes: Vec<(NodeId, u64)>,
+    /// The votes that were printed long after the commit, by nodes whose messages do not show their requests.
+    late_lines: Vec<(NodeId, u64)>,
 }
 
 struct Forgotten {
@@ -100,13 +106,13 @@ impl Transactions {
     ) -> (Option<Fact>, Option<Violation>) {
         self.votes += 1;
         let transaction = self.number(name);
-        let state = &mut self.all[transaction as usize - 1];
-        if yes { &mut state.yes } else { &mut state.no }.push(node);
         if yes {
-            state.yes_times.push(self.now);
-            super::terms::include(&mut self.voters, node);
+            self.takes_part(node, name);
+        } else {
+            self.all[transaction as usize - 1].no.push(node);
         }
 
+        let state = &self.all[transaction as usize - 1];
         let is_open = !state.concluded.contains(&node);
         if yes && is_open && !state.is_late {
             self.doubts.push((node, transaction));
@@ -186,10 +192,18 @@ impl Transactions {
             .any(|forgotten| !forgotten.may_know_commit && self.is_committed(forgotten.vote.1))
     }
 
-    /// Describes a lost vote, or any unstated commit if no client checks the data.
-    pub fn missed_commit(&self) -> Option<String> {
-        let is_missed = |forgotten: &&Forgotten| {
-            self.is_committed(forgotten.vote.1) && !(forgotten.may_know_commit && self.has_clients)
+    /// Whether the run should wait for a line about an unstated commit. Clients can check the data instead.
+    pub fn awaits_commit(&self) -> bool {
+        if self.has_clients { self.has_lost_vote() } else { self.has_unstated_commit() }
+    }
+
+    /// Describes a lost vote, unless its node has stopped again when it may have stored the commit.
+    pub fn missed_commit(&self, lives: &Lives) -> Option<String> {
+        let is_missed = |&&Forgotten { vote: (node, number), may_know_commit }: &&Forgotten| {
+            let ended = self.all[number as usize - 1].ended;
+            self.is_committed(number)
+                && !may_know_commit
+                && lives.stops_after_input(node, ended) == 0
         };
         let (node, transaction) = self.forgotten.iter().find(is_missed)?.vote;
         Some(format!(
@@ -279,9 +293,10 @@ mod tests {
             assert_eq!(all.has_unstated_commit(), is_missed, "{events}");
             let is_lost = is_missed && !before.contains('c') && after.starts_with('r');
             assert_eq!(all.has_lost_vote(), is_lost, "{events}");
-            assert_eq!(all.missed_commit().is_some(), is_missed, "{events}");
+            assert_eq!(all.missed_commit(&Lives::default()).is_some(), is_lost, "{events}");
+            assert_eq!(all.awaits_commit(), is_missed, "{events}");
             all.has_clients = true;
-            assert_eq!(all.missed_commit().is_some(), is_lost, "{events}");
+            assert_eq!(all.awaits_commit(), is_lost, "{events}");
         }
     }
 }

@@ -5,7 +5,6 @@ use crate::json::Json;
 use crate::workload::Debt;
 use crate::workload::queue::Jobs;
 use crate::workload::refusal::Exchange;
-use checkers::model::TimedViolation;
 use serde_json::Value;
 use sim_core::NodeId;
 use sim_core::sorted::{VecMap, VecSet};
@@ -35,8 +34,6 @@ pub struct Clients {
     pub has_succeeded: VecMap<&'static str, bool>,
     /// For each client, a reply to its request that it ignores, because it has no `in_reply_to`.
     pub unnumbered: VecMap<NodeId, Json>,
-    /// The first reply that had a wrong form.
-    pub malformed: Option<TimedViolation>,
     /// The last error or wrong reply after all faults had healed.
     pub last_error: Option<String>,
     pub last_error_of_write: Option<String>,

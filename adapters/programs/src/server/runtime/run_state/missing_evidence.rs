@@ -1,6 +1,7 @@
 //! The claims that stay open if the nodes have run, but a check of their algorithm could not have failed.
 //!
-//! Any seed can meet a claim of `Source::Evidence`. One of `Source::Runs` needs an answer from the user.
+//! Any seed can meet a claim of `Source::Evidence`. One of `Source::Runs` means that a run has shown a sign of a bug,
+//! which other runs cannot take back, so it needs an answer from the user.
 
 use super::RunState;
 use crate::server::spec::patterns::Statement;
@@ -10,6 +11,7 @@ use sim_core::judge::{Claim, Source};
 use sim_core::outcome::{Notes, Outcome, Verdict};
 
 const THE_ALGORITHM: &str = "the algorithm";
+const STALL: &str = "the work goes on";
 const EACH_TAKES_PART: &str = "each participant takes part";
 
 fn open(name: &str, why: &str, seen: Vec<String>) -> Claim {
@@ -128,7 +130,8 @@ impl RunState {
             let is_excused = *property == "sagas-end" && !self.run.is_whole;
             match standing {
                 _ if !is_promised(property) || is_excused => {}
-                Standing::Unclear(why) => claims.push(open_in(outcome.seed, property, why)),
+                Standing::Unclear(why) => claims.push(open(property, why, Vec::new())),
+                Standing::Suspicious(why) => claims.push(open_in(outcome.seed, STALL, why)),
                 Standing::Unasked => {
                     let why = "the requests ended before the faults did; keep sending them until the run ends";
                     claims.push(open("work after the faults", why, Vec::new()));
@@ -161,7 +164,10 @@ impl RunState {
         let nodes = terms.usual_participants();
         let unknown =
             if self.run.is_whole { transactions.unknown_commit(nodes, terms) } else { None };
-        let mut why = transactions.absence(nodes, terms, lives).or(unknown)?;
+        let mut why = transactions
+            .absence(nodes, terms, lives)
+            .or(unknown)
+            .or(transactions.doubtful_vote(nodes, lives))?;
         if terms.participants.is_empty() {
             why += ". List the nodes that each transaction needs in `participants`";
         }

@@ -215,6 +215,7 @@ impl Supervisor {
         let only_one = ctx.run.facts.terms.has_one_transaction.then_some("1");
         let Some(name) = self.transaction.as_deref().or(only_one) else {
             let note = "printed a vote or an outcome before it had named a transaction, so that line was not checked";
+            ctx.run.unread_lines.add(self.id, note);
             return ctx.run.notes.add(note, [self.id.to_string()]);
         };
 

@@ -2,18 +2,55 @@
 
 use super::{EVERY_YES, Transactions};
 use crate::json::quoted;
+use crate::workload::facts::promises::LATE_LINE;
 use crate::workload::facts::terms::{Baseline, include};
 use crate::workload::facts::{Algorithm, Lives, Terms};
 use sim_core::{NodeId, Time, Violation};
 
 impl Transactions {
-    /// A step of a saga counts like a yes, but leaves no doubt.
+    /// Records a yes, or a step of a saga, which counts like one.
     pub fn takes_part(&mut self, node: NodeId, name: &str) {
         let number = self.number(name);
         let transaction = &mut self.all[number as usize - 1];
+
+        // A commit that came before the request cannot rest on this yes.
+        let arrival = self.requests.arrival(node, name);
+        let is_after_commit = transaction.committed_by.is_some_and(|committer| committer != node);
+        if is_after_commit && !transaction.yes.contains(&node) {
+            match arrival {
+                Some(at) if at > transaction.ended => self.late_votes.push((node, number)),
+                None if self.now > transaction.ended + LATE_LINE => {
+                    self.late_lines.push((node, number))
+                }
+                _ => {}
+            }
+        }
+
         transaction.yes.push(node);
         transaction.yes_times.push(self.now);
         include(&mut self.voters, node);
+    }
+
+    /// Takes a vote of one of these nodes that came too late for its commit. Returns the name of the transaction, and a
+    /// description.
+    pub fn take_late_vote(&mut self, nodes: &[NodeId]) -> Option<(String, String)> {
+        let place = self.late_votes.iter().position(|(node, _)| nodes.contains(node))?;
+        let vote = self.late_votes.remove(place);
+        let why = self.describe_late(vote, "had received any message about it")?;
+        Some((self.numbers.name(vote.1).to_owned(), why))
+    }
+
+    /// Describes a vote of one of these nodes that may have come too late. A fault of a node can delay its lines.
+    pub fn doubtful_vote(&self, nodes: &[NodeId], lives: &Lives) -> Option<String> {
+        let delayed = self.late_lines.iter().filter(|(node, _)| !lives.disturbed.contains(node));
+        let vote = self.late_votes.iter().chain(delayed).find(|(node, _)| nodes.contains(node))?;
+        self.describe_late(*vote, "logged its part in it")
+    }
+
+    fn describe_late(&self, (node, number): (NodeId, u64), event: &str) -> Option<String> {
+        let committer = self.all[number as usize - 1].committed_by?;
+        let name = quoted(self.numbers.name(number));
+        Some(format!("{committer} committed transaction {name} before {node} {event}"))
     }
 
     /// Checks the votes after a line about a commit. A node that votes on other transactions must have voted yes on
