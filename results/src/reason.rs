@@ -16,11 +16,9 @@ pub struct Reason {
     pub what: String,
     /// What the program wrote, if it is about one.
     pub output: Option<Output>,
-    /// The number of failed cases, if the program is a test suite that counts them.
-    pub failed_cases: u64,
-    /// The number of its failures that belong to no case, such as a failed build or a timeout of the whole suite.
+    /// The test command that has failed, as the scenario writes it.
     #[doc(hidden)]
-    pub failures_outside_cases: u64,
+    pub command: Option<String>,
     /// The program kept running after this many of its lines, so they do not say why it has failed.
     #[doc(hidden)]
     pub outlived_lines: usize,
@@ -70,8 +68,7 @@ impl Reason {
             self.output = other.output;
             self.outlived_lines = other.outlived_lines;
         }
-        self.failed_cases += other.failed_cases;
-        self.failures_outside_cases += other.failures_outside_cases;
+        self.command = other.command.or(self.command.take());
         self.later.append(&mut other.later);
         self.crash = other.crash.or(self.crash.take());
         self.likely_causes.append(&mut other.likely_causes);

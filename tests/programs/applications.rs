@@ -1,7 +1,7 @@
 //! Services with names, and the tests and rules of an application. All programs are scripts for the shell.
 
 use crate::sandbox::{Room, Said};
-use crate::{Test, has, tests};
+use crate::{CHECKED, Test, has, tests};
 
 pub fn all() -> Vec<Test> {
     tests![
@@ -53,6 +53,7 @@ const RULE: &str = r#"rule() {
 
 pub fn write(room: &Room, service: &str, changes: &[&str]) {
     room.write("service.sh", format!("{RULE}\necho up\n{service}\nsleep 1000"));
+    room.write("checked", CHECKED);
     room.write("s.toml", format!("{SCENARIO}{}", changes.join("\n")));
 }
 
@@ -67,9 +68,9 @@ fn tests_run_in_their_order_and_share_files_that_the_host_never_gets() {
     room.write("order", "host\n");
     let steps = [
         "server.test.first = ['getent hosts db web web-2 n3', 'echo first >> order']",
-        "server.test.drivers = 'echo driver >> order'",
-        "server.test.eventually = 'echo late >> order; test $(grep -c late order) = 3'",
-        r#"server.test.finally = 'test "$(uniq order | xargs)" = "host first driver late"'"#,
+        "server.test.drivers = '. ./checked; echo driver >> order'",
+        "server.test.eventually = '. ./checked; echo late >> order; test $(grep -c late order) = 3'",
+        r#"server.test.finally = '. ./checked; test "$(uniq order | xargs)" = "host first driver late"'"#,
         "faults = [{ at = '1s', crash = 'all', for = '1s' }]",
     ];
     write(&room, "", &steps);
@@ -92,14 +93,19 @@ fn long_a_test_that_fails_or_never_ends_is_no_pass() {
         ("finally = ['sleep 7', 'sleep 2']", 3, "a longer `settle`"),
         ("first = 'sleep 1000'", 3, "had not ended"),
         ("drivers = 'test $(date +%S) -lt 5'", 1, "\"drivers\" did not hold"),
-        ("finally = 'echo === 2 skipped in 0.1s ==='", 0, "skipped all its cases"),
-        ("drivers = 'echo \"# pass 0\"'", 0, "or found none"),
-        ("finally = 'false | tee log'", 0, "the shell hides a failure"),
-        ("drivers = 'sleep 4'", 0, "not judged: \"drivers\" (`settle` is too short"),
+        ("finally = 'false | tee log'", 1, "before a `|`"),
         ("first = 'false'", 3, "in `first`"),
         ("eventually = 'no-such-program'", 3, "missing or not executable"),
     ] {
         has(&run(&room, "", &[&format!("server.test.{step}")]).ended(code).out, &[text]);
+    }
+
+    for (step, text) in [
+        ("finally = '. ./checked; echo === 2 skipped in 0.1s ==='", "skipped all its cases"),
+        ("drivers = '. ./checked; echo \"# pass 0\"'", "or found none"),
+        ("drivers = '. ./checked; sleep 4'", "`settle` is too short"),
+    ] {
+        has(&run(&room, "", &[&format!("server.test.{step}")]).out, &["NOT JUDGED", text]);
     }
 }
 
@@ -107,7 +113,7 @@ fn long_a_failure_of_a_driver_can_be_allowed_only_while_faults_explain_it() {
     let (room, kill) = (Room::new(), "faults = [{ at = '1s', kill = 'db', for = '2s' }]");
     let failing = |seconds| {
         format!(
-            "server.test.drivers = 'case $(date +%S) in {seconds}) echo Connection refused; exit 7; esac'"
+            "server.test.drivers = '. ./checked; case $(date +%S) in {seconds}) echo Connection refused; exit 7; esac'"
         )
     };
     let advice = ["fault 1 (kill db)", "allowed-output = \"Connection refused\""];
@@ -129,7 +135,7 @@ fn long_a_failure_of_a_driver_can_be_allowed_only_while_faults_explain_it() {
 /// The driver stands for a service that drops one dead connection with each request.
 fn long_a_failed_driver_keeps_its_pace_in_the_recovery() {
     let keys = [
-        "server.test.drivers = 'test $(date +%S) -lt 4 || { echo >> tries; test $(wc -l < tries) -gt 20; }'",
+        "server.test.drivers = '. ./checked; test $(date +%S) -lt 4 || { echo >> tries; test $(wc -l < tries) -gt 20; }'",
         "server.test.allowed-codes = [1]",
         "server.test.pause = '250ms'",
         "faults = [{ at = '1s', kill = 'db', for = '1s' }]",
@@ -140,7 +146,7 @@ fn long_a_failed_driver_keeps_its_pace_in_the_recovery() {
 fn long_a_template_runs_its_commands_by_their_names() {
     let room = Room::new();
     let add = |name: &str, text: &str| {
-        room.write(&format!("suite/{name}"), format!("#!/bin/sh -e\n{text}"));
+        room.write(&format!("suite/{name}"), format!("#!/bin/sh -e\n{CHECKED}{text}"));
         assert!(
             std::process::Command::new("chmod")
                 .arg("+x")
@@ -166,11 +172,13 @@ fn long_a_template_runs_its_commands_by_their_names() {
         room.run("--allow sh run s.toml --seeds 10")
     };
     assert!(!run(service).ended(0).out.contains("setup_complete"));
+    let few = room.run("--allow sh run s.toml --format json").json();
+    assert_eq!(few["verdict"], "not-judged");
+    has(&few["claims"].to_string(), &["it was not drawn"]);
+
     add("final_check", "false");
-    has(
-        &room.run("--allow sh run s.toml --strict").ended(1).out,
-        &["runs: it was not reached", "`final_check`"],
-    );
+    has(&room.run("--allow sh run s.toml").refused().err, &["final_check", "would never run"]);
+    std::fs::remove_file(room.path("suite/final_check")).unwrap();
     add("eventually_a", "false");
     has(&run("").ended(1).out, &["suite/eventually_a", "of 10 runs failed", "setup_complete"]);
 }
@@ -207,8 +215,8 @@ fn long_lines_that_are_no_rules_give_a_note() {
         "(echo '{'; head -c 3000000 /dev/zero) > /dev/rules/sdk.jsonl; rule always 1 a",
     );
     let notes =
-        ["no JSON object", "more than 1 MiB", "without a valid", "not judged: readable-rules"];
-    has(&run(&room, lines, &[]).ended(0).out, &notes);
+        ["no JSON object", "more than 1 MiB", "without a valid", "NOT JUDGED", "readable-rules"];
+    has(&run(&room, lines, &[]).out, &notes);
     run(&room, &format!("{lines}; rule always false next"), &[]).ended(1);
 }
 

@@ -77,6 +77,7 @@ pub fn write(room: &Room, services: &[&str], script: &str) {
         "compose.yaml",
         format!("x-app: &app {{ image: app, volumes: ['./own:/own'] }}\nservices:\n  {services}"),
     );
+    room.write("own/checked", crate::CHECKED);
     room.write("own/main.sh", format!("{script}\nsleep 1000 & wait"));
 }
 
@@ -117,7 +118,7 @@ old"
         getent hosts Web.One; getent hosts 10.0.0.1; if getent hosts none; then exit 1; fi"#;
     let service = "Web.One: { APP, user: app, hostname: box, environment: ['B=${V}', 'HOST=${PWD}'], \
                    volumes: ['./own:/own:ro', './src:/app', /app/modules] }";
-    let test = "server.test = { from = 'Web.One', finally = 'test $B$(cat f) = sethost -a -e /here/s.toml' }";
+    let test = "server.test = { from = 'Web.One', finally = '. /own/checked; test $B$(cat f) = sethost -a -e /here/s.toml' }";
     has(
         &run(&room, &[service], script, &["server.values.V = 'set'", test]).ended(0).out,
         &["finally"],

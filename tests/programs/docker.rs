@@ -53,7 +53,7 @@ fn long_the_name_of_a_service_that_is_down_does_not_resolve() {
         ]
     };
     // The tests always find a name.
-    let tests = "server.test = { from = 'worker', drivers = 'getent hosts api' }";
+    let tests = "server.test = { from = 'worker', drivers = '. /own/checked; getent hosts api' }";
 
     for fault in ["kill", "stop", "crash"] {
         let fault = format!("faults = [{{ at = '6s', {fault} = 'api', for = '2s' }}]");

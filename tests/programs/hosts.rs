@@ -22,6 +22,7 @@ const IDLE: &str = "args = ['-c', 'sleep 999']\nready = 'at-once'";
 
 fn run(room: &Room, server: &str, env: &[(&str, &str)], code: i32) -> Value {
     let head = "title = 'A'\nprotocol = 'server'\nnodes = 1\nduration = '20s'\nclients.count = 0";
+    room.write("checked", crate::CHECKED);
     room.write("s.toml", format!("{head}\n[server]\nbin = 'sh'\n{server}"));
     let words = ["--allow=sh", "run", "s.toml", "--seed=0", "--format=json"];
     room.run_with(env!("CARGO_BIN_EXE_splitbrain").as_ref(), &words, env).ended(code).json()
@@ -35,7 +36,7 @@ fn the_search_of_the_loader_changes_no_run() {
         );
         run(
             &Room::new(),
-            &format!("{IDLE}\ntest = {{ finally = 'date +%N', env = {{ {env} }} }}"),
+            &format!("{IDLE}\ntest = {{ finally = '. ./checked; date +%N', env = {{ {env} }} }}"),
             &[],
             0,
         )
@@ -48,7 +49,12 @@ fn an_unused_runtime_changes_no_run() {
     std::fs::copy("/bin/false", tools.path("node")).unwrap();
     let longer = format!("{}:/usr/bin:/bin", tools.path("").display());
     let with = |path, test, code| {
-        run(&room, &format!("{IDLE}\ntest.finally = '{test}'"), &[("PATH", path)], code)
+        run(
+            &room,
+            &format!("{IDLE}\ntest.finally = '. ./checked; {test}'"),
+            &[("PATH", path)],
+            code,
+        )
     };
     let [one, other] = ["/usr/bin:/bin", &longer].map(|path| with(path, "env date +%N", 0));
     assert_eq!(one["digest"].as_str().unwrap(), other["digest"]);
@@ -73,7 +79,8 @@ fn long_a_plain_container_has_the_same_addresses() {
     let container = container(&room, "personality");
     let head = "title = 'A'\nprotocol = 'server'\nnodes = 1\nduration = '1s'\nclients.count = 0";
     // The second run of the program comes from the simulated disk, where Linux loads only its loader.
-    let test = "./addresses > a; cp addresses copy; ./copy > b; sync a b";
+    room.write("checked", crate::CHECKED);
+    let test = ". ./checked; ./addresses > a; cp addresses copy; ./copy > b; sync a b";
     room.write("s.toml", format!("{head}\n[server]\nbin = 'sh'\n{IDLE}\ntest.finally = '{test}'"));
     let words =
         [crate::sandbox::SPLITBRAIN, "--allow=sh", "run", "s.toml", "--seed=0", "--format=json"];
@@ -121,14 +128,17 @@ fn long_shared_ports_and_mapped_files_are_those_of_linux() {
     let room = crate::room_with("tests/programs/hosts");
     room.run_with("python3".as_ref(), &["linux.py"], &[]).ended(0);
     assert_eq!(
-        run(&room, &format!("{IDLE}\ntest.finally = 'python3 linux.py'"), &[], 0)["verdict"],
+        run(&room, &format!("{IDLE}\ntest.finally = '. ./checked; python3 linux.py'"), &[], 0)["verdict"],
         "holds"
     );
 }
 
 fn long_a_template_can_stop_the_faults() {
     let room = Room::new();
-    room.write("suite/singleton_driver_a", "#!/bin/sh\nsleep 3; \"$ANTITHESIS_STOP_FAULTS\" 4");
+    room.write(
+        "suite/singleton_driver_a",
+        "#!/bin/sh\n. ./checked; sleep 3; \"$ANTITHESIS_STOP_FAULTS\" 4",
+    );
     room.run_with("chmod".as_ref(), &["+x", "suite/singleton_driver_a"], &[]).ended(0);
     let faults =
         [6, 10, 14].map(|at| format!("[[faults]]\nat = '{at}s'\nkill = 'n1'\nfor = '3s'\n"));

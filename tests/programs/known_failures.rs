@@ -1,12 +1,12 @@
 //! A known failure accepts only itself, and what was not judged does not pass `--strict`.
 
 use crate::sandbox::Room;
-use crate::{Test, has, tests};
+use crate::{CHECKED, Test, has, tests};
 use serde_json::Value;
 
 pub fn all() -> Vec<Test> {
     tests![
-        Native long_a_known_case_hides_no_other_failure_of_its_suite,
+        Native a_known_failure_excuses_only_the_command_that_it_names,
         Native long_a_known_command_hides_no_later_one,
         Native a_line_that_the_program_outlived_is_no_part_of_its_crash,
         Native long_go_packages_without_tests_are_not_judged,
@@ -24,10 +24,12 @@ seeds    = 1
 server.terminals = ["sh node.sh"]
 "#;
 
-fn entry(property: &str) -> String {
-    format!(
-        "known-failures.old = {{ property = '{property}', message = 'old bug', reason = 'open' }}\n"
-    )
+fn entry(keys: &str) -> String {
+    format!("known-failures.old = {{ {keys}, message = 'old bug', reason = 'open' }}\n")
+}
+
+fn of_test(place: usize) -> String {
+    entry(&format!("property = 'finally', command = 'sh {place}.sh'"))
 }
 
 /// A room whose node runs this script, and whose tests are these scripts.
@@ -35,7 +37,7 @@ fn room_with(node: &str, tests: &[&str], keys: &str) -> Room {
     let room = Room::new();
     let mut commands = Vec::new();
     for (place, test) in tests.iter().enumerate() {
-        room.write(&format!("{place}.sh"), test);
+        room.write(&format!("{place}.sh"), format!("{CHECKED}{test}"));
         commands.push(format!("sh {place}.sh"));
     }
     room.write("node.sh", format!("{node}\nsleep 1000"));
@@ -47,32 +49,35 @@ fn result(room: &Room) -> Value {
     room.run("--allow sh run s.toml --format json").json()
 }
 
-fn long_a_known_case_hides_no_other_failure_of_its_suite() {
-    const GO: &str = "echo '--- FAIL: TestA (0.00s)'; echo '    a_test.go:3: old bug'";
-    const NODE: &str = "echo 'error: old bug'; echo '# fail 1'";
-    const SUBTEST: &str = "echo '--- FAIL: TestA (0.00s)'; echo '  --- FAIL: TestA/b (0.00s)'";
+fn a_known_failure_excuses_only_the_command_that_it_names() {
+    let suite = "echo FAILED test_a: old bug; echo 1 failed in 1s; exit 1";
 
-    for (suite, verdict) in [
-        (format!("{SUBTEST}; echo old bug; echo FAIL"), "not-judged"),
-        (format!("{GO}; echo 'panic: test timed out after 10s'"), "broken"),
-        (format!("{GO}; echo FAIL; echo 'FAIL shop/db [build failed]'"), "broken"),
-        (format!("{GO}; sleep 1000"), "broken"),
-        (format!("{GO}; kill -9 $$"), "broken"),
-        (format!("{NODE}; echo '# cancelled 0'"), "not-judged"),
-        (format!("{NODE}; echo '# cancelled 1'"), "broken"),
-    ] {
-        let result = result(&room_with("", &[&format!("{suite}; exit 1")], &entry("finally")));
-        assert_eq!(result["verdict"], verdict, "{suite}");
-        assert_eq!(result["known-failures"][0]["runs"], 1, "{suite}");
+    // Without a command, the entry matches nothing, and the report says what to add.
+    for keys in ["property = 'finally'", "property = 'finally', cases = 2"] {
+        let said = room_with("", &[suite], &entry(keys)).run("--allow sh run s.toml").ended(1);
+        has(&said.out, &["command = \"sh 0.sh\""]);
     }
+
+    for (tests, verdict) in [
+        ([suite, "true"], "not-judged"),
+        ([suite, suite], "broken"),
+        (["true", suite], "broken"),
+        (["echo new bug; exit 1", "true"], "broken"),
+    ] {
+        assert_eq!(result(&room_with("", &tests, &of_test(0)))["verdict"], verdict, "{tests:?}");
+    }
+
+    let counted = entry("property = 'finally', command = 'sh 0.sh', cases = 1");
+    has(
+        &room_with("", &[suite], &counted).run("--allow sh run s.toml").refused().err,
+        &["`cases`"],
+    );
 }
 
 fn long_a_known_command_hides_no_later_one() {
     let (old, new) = ("echo error: old bug; exit 1", "echo error: new bug; exit 2");
-    assert_eq!(result(&room_with("", &[old, "true"], &entry("finally")))["verdict"], "not-judged");
-
-    for tests in [[old, new], [new, old]] {
-        let result = result(&room_with("", &tests, &entry("finally")));
+    for (place, tests) in [[old, new], [new, old]].iter().enumerate() {
+        let result = result(&room_with("", tests, &of_test(place)));
         assert_eq!(result["verdict"], "broken");
         assert_eq!(result["known-failures"][0]["runs"], 1);
         has(result["broken"][0]["why"].as_str().expect("a text"), &["new bug"]);
@@ -87,7 +92,7 @@ fn a_line_that_the_program_outlived_is_no_part_of_its_crash() {
         ("sleep 1; echo the log has a gap; exit 1", "broken"),
     ] {
         let node = format!("sleep 2; echo error: old bug; {end}");
-        let room = room_with(&node, &["true"], &entry("no-panic"));
+        let room = room_with(&node, &["true"], &entry("property = 'no-panic'"));
         let result = room.run("--allow sh run s.toml --set duration=5s --format json").json();
         assert_eq!(result["verdict"], verdict, "{end}");
     }
@@ -103,13 +108,14 @@ fn long_go_packages_without_tests_are_not_judged() {
 
 fn long_a_regression_that_was_not_judged_fails_strict() {
     // Only the regression runs the test that has the known failure.
-    let room = room_with("", &["echo error: new bug; exit 1"], &entry("finally"));
+    let room = room_with("", &["echo error: new bug; exit 1"], &of_test(0));
     room.run("--allow sh run s.toml").ended(1);
     room.run("--allow sh shrink last -o regressions/r.toml --nearby 0").ended(0);
     assert!(!room.read("regressions/r.toml").contains("known-failures"));
     room.write("0.sh", "echo error: old bug; exit 1");
-    let passing = format!("{SCENARIO}server.test.finally = 'true'\n");
-    room.write("s.toml", passing.clone() + &entry("finally"));
+    room.write("checked", CHECKED);
+    let passing = format!("{SCENARIO}server.test.finally = 'sh checked'\n");
+    room.write("s.toml", passing.clone() + &of_test(0));
 
     room.run("--allow sh fuzz s.toml --seeds 1 --json 1.json").ended(0);
     for command in ["run s.toml", "fuzz s.toml --seeds 1", "merge 1.json"] {

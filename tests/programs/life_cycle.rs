@@ -103,7 +103,7 @@ fn long_random_faults_get_their_time_after_the_start() {
     has(&room.run("--allow compose.yaml replay last").ended(1).out, &["exited with code 5"]);
     room.run("--allow compose.yaml shrink last --nearby 1").ended(0);
     let faults = "faults = [{ at = '5s', kill = 'web', for = '2s' }, { at = '6s', cut = 'web | test', for = '2s' }]";
-    let test = "server.test = { from = 'web', drivers = 'true', pause = '1s' }";
+    let test = "server.test = { from = 'web', drivers = '. /own/checked', pause = '1s' }";
     let said = run(&room, &["web: { APP }"], "", &[faults, test]);
     has(
         &said.ended(0).out,

@@ -20,6 +20,7 @@
 //! | [`causes`] | what a report on servers shows of the cause |
 //! | [`collection`] | servers with one typical mistake each, under the default swarm |
 //! | [`applications`] | services, and the tests and rules of an application |
+//! | [`test_commands`] | pipes, and commands that reach no service |
 //! | [`compose`] | root folders, images and compose files |
 //! | [`docker`] | the restarts, names, addresses and files of containers; musl; limits of the host |
 //! | [`life_cycle`] | readiness, restarts and rehearsals of services, and what their reports say |
@@ -83,6 +84,7 @@ mod starts;
 mod stores;
 mod survival;
 mod terminals;
+mod test_commands;
 mod verdicts;
 mod workloads;
 
@@ -113,6 +115,12 @@ enum Needs {
     /// `Collection`, with the C library of Alpine.
     Musl,
 }
+
+/// A line for the shell that reports an assertion. A test command then counts, although it reaches no service.
+const CHECKED: &str = r#"echo \
+    '{"antithesis_assert":{"assert_type":"reachability","message":"a test ran"}}' \
+    >> $ANTITHESIS_SDK_LOCAL_OUTPUT
+"#;
 
 const GOPATH: &str = "/usr/share/gocode";
 
@@ -232,6 +240,7 @@ fn main() -> ExitCode {
         jobs::all(),
         collection::all(),
         applications::all(),
+        test_commands::all(),
         operation::all(),
         outages::all(),
         maintenance::all(),

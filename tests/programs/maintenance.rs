@@ -46,28 +46,23 @@ fn long_a_known_failure_hides_no_other_in_the_same_output() {
     const ERRORS: [&[&str]; 4] = [&["gap"], &["crc"], &["gap", "crc"], &["crc", "gap"]];
 
     let room = Room::new();
-    let is_accepted = |service: &str, key: &str, property: &str, listed: &[&str]| {
+    let is_accepted = |service: &str, listed: &[&str]| {
         let entry = |name| {
             format!(
-                "[known-failures.{name}]\nproperty = '{property}'\nmessage = '{name}'\nreason = 'old'\n"
+                "[known-failures.{name}]\nproperty = 'no-panic'\nmessage = '{name}'\nreason = 'old'\n"
             )
         };
-        write(&room, service, &[key, &String::from_iter(listed.iter().map(entry))]);
+        write(&room, service, &[&String::from_iter(listed.iter().map(entry))]);
         result(&room, "")["verdict"] == "not-judged"
     };
 
     for errors in ERRORS {
         let lines = String::from_iter(errors.iter().map(|name| format!("echo error: {name}; ")));
         let server = format!("sleep 2; {lines} exit 1");
-        room.write("suite.sh", format!("{lines} echo {} failed in 1s; exit 1", errors.len()));
 
         for listed in [ERRORS[0], ERRORS[2]] {
             let has_last = listed.contains(&errors[errors.len() - 1]);
-            assert_eq!(is_accepted(&server, "", "no-panic", listed), has_last, "{errors:?}");
-
-            let has_all = errors.iter().all(|name| listed.contains(name));
-            let suite = "server.test.finally = 'sh suite.sh'";
-            assert_eq!(is_accepted("", suite, "finally", listed), has_all, "{errors:?}");
+            assert_eq!(is_accepted(&server, listed), has_last, "{errors:?}");
         }
     }
 }

@@ -152,7 +152,11 @@ fn long_the_swarm_draws_new_kinds_and_spares_a_service() {
     let service =
         "if [ $1 = db ] && [ $(date +%S) != 00 ]; then rule always false 'db stays up'; fi";
     let json = |nemesis, code| {
-        write(&room, service, &["nemesis.swarm = true", "server.test.finally = 'true'", nemesis]);
+        write(
+            &room,
+            service,
+            &["nemesis.swarm = true", "server.test.finally = '. ./checked'", nemesis],
+        );
         room.run("--allow sh run s.toml --seeds 25 --format json").ended(code).json()["fired"]
             .to_string()
     };

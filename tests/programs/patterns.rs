@@ -82,7 +82,7 @@ fn swarm(kind: &str) -> String {
 
 fn idle_room() -> Room {
     let room = Room::new();
-    write(&room, "", &["nemesis.swarm = true", "server.test.finally = 'true'"]);
+    write(&room, "", &["nemesis.swarm = true", "server.test.finally = '. ./checked'"]);
     room
 }
 

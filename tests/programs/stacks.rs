@@ -147,9 +147,14 @@ fn long_only_what_services_exchange_is_shared() {
                 "b: {{ APP, volumes: ['./own:/own:ro', '{mount}'] }}\nvolumes: {{ private: }}"
             ),
         ];
-        let out = run(&room, &services, "", &["server.test = { from = 'a', finally = 'ls /v' }"])
-            .ended(0)
-            .out;
+        let out = run(
+            &room,
+            &services,
+            "",
+            &["server.test = { from = 'a', finally = '. /own/checked; ls /v' }"],
+        )
+        .ended(0)
+        .out;
         assert_eq!(out.contains("`src` is shared"), is_shared, "{out}");
         has(&out, &["test looked into \"/v\", but has its own volume"]);
     }
@@ -164,7 +169,7 @@ fn long_names_dates_and_additions() {
     ];
     let keys = [
         "server.date = '2031-02-03'\nserver.groups.a.mounts = { '/x' = 'own' }\nserver.test.from = 'web'",
-        "server.test.finally = 'true > t; test $(stat -c %.10y t) = 2031-02-03; \
+        "server.test.finally = '. /own/checked; true > t; test $(stat -c %.10y t) = 2031-02-03; \
          test \"$(echo $(getent hosts db))\" = \"10.0.0.2 db\"'",
     ];
     has(
@@ -191,7 +196,7 @@ fn long_a_project_for_antithesis_runs() {
     ] {
         let script = format!(
             "cc -shared lib/v.c -o lib/libvoidstar.so; cc own/a.c -Llib -lvoidstar -o own/a; rm -rf t; mkdir t
-             echo '{driver}' > t/parallel_driver_a; echo true > t/{last}; chmod +x t/*"
+             echo '. /own/checked; {driver}' > t/parallel_driver_a; echo . /own/checked > t/{last}; chmod +x t/*"
         );
         room.run_with("sh".as_ref(), &["-ec", &script], &[]).ended(0);
         let test = "server.test = { from = 'web', template = '/opt/t' }";

@@ -275,13 +275,14 @@ fn long_sockets_behave_as_on_one_computer() {
         ("option", 2, ""),
         ("twice", 2, ""),
     ] {
+        room.write("checked", crate::CHECKED);
         let commands =
             Vec::from_iter((1..=nodes).map(|it| format!("python3 -S node.py {case} {it}")));
         let result = run(
             &room,
             1,
             top,
-            &format!("terminals = {commands:?}\nready = 'at-once'\ntest.finally = 'true'"),
+            &format!("terminals = {commands:?}\nready = 'at-once'\ntest.finally = 'sh checked'"),
         );
 
         claim(&result, "holds", "no-panic", "met");

@@ -1,7 +1,7 @@
 //! The laws of verdicts for real programs.
 
 use crate::sandbox::{Room, SPLITBRAIN};
-use crate::{Test, tests};
+use crate::{CHECKED, Test, tests};
 use serde_json::Value;
 use splitbrain::sim_core::Rng;
 
@@ -25,18 +25,21 @@ fn verdict([server, on_exit]: [&str; 2], test: &str, keys: &str, command: &str) 
     let room = Room::new();
     let text = format!(
         "title = 't'\nprotocol = 'server'\nnodes = 1\nduration = '3s'\nsettle = '30s'\nseeds = 1\n{keys}\n[server]\n\
-         bin = 'sh'\nargs = ['-c', '{server}']\nready = 'at-once'\non-exit = '{on_exit}'\ntest.finally = '{test}'"
+         bin = 'sh'\nargs = ['-c', '{server}']\nready = 'at-once'\non-exit = '{on_exit}'\n\
+         test.finally = '. ./checked; {test}'"
     );
+    room.write("checked", CHECKED);
     room.write("s.toml", text);
     let said = room.run(&format!("--allow sh {command} --format json"));
     let verdict = serde_json::from_str::<Value>(&said.out).expect(&said.err)["verdict"].clone();
-    said.ended((verdict == "broken").into());
+    assert_eq!(said.code == Some(1), verdict == "broken", "{}", said.err);
     verdict
 }
 
 fn a_final_test_that_skips_in_some_runs_is_not_judged() {
     let room = Room::new();
-    let test = "[ $(od -An -N1 -tu1 /dev/urandom) -lt 128 ] && echo 1 passed in 1s || echo 1 skipped in 1s";
+    room.write("checked", CHECKED);
+    let test = ". ./checked; [ $(od -An -N1 -tu1 /dev/urandom) -lt 128 ] && echo 1 passed in 1s || echo 1 skipped in 1s";
     room.write("s.toml", format!(
         "title = 't'\nprotocol = 'server'\nnodes = 1\nduration = '1s'\nseeds = 8\n[server]\nbin = 'sh'\n\
          args = ['-c', '{STAYS}']\nready = 'at-once'\ntest.finally = '{test}'"
@@ -114,7 +117,7 @@ fn long_a_weaker_engine_says_what_it_did_not_test() {
     };
     let test = "test -w g-set --bin node.py --nemesis kill --node-count 1 --time-limit 4 --seeds 1 --format json";
     room.run(test).ended(1);
-    assert_eq!(inside(test).ended(0).json()["verdict"], "not-judged");
+    assert_eq!(inside(test).json()["verdict"], "not-judged");
     inside(&format!("{test} --strict")).ended(1);
     assert_eq!(inside(&format!("{test} --engine lock-step")).ended(0).json()["verdict"], "holds");
     inside("--allow node.py replay last --nearby 0").ended(3);

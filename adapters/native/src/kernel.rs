@@ -7,6 +7,7 @@
 //! | `instructions` | the instructions that read the real world without a call |
 //! | `thread` `process` `signals` | threads and what they wait for; processes; the way of a signal |
 //! | `jobs` `stops` | the start and the end of the programs of the machine; stopped processes |
+//! | `test_commands` | whether a test has reached the system, and how the parts of its pipes have ended |
 //! | `clock` `timers` | the clocks; timers that send signals or make a descriptor ready |
 //! | `descriptor` `pipe` | what a descriptor refers to; pipes |
 //! | `socket` `network` | a socket; the way of its packets |
@@ -66,6 +67,7 @@ pub mod socket;
 mod spins;
 pub mod status;
 mod stops;
+pub mod test_commands;
 pub mod thread;
 pub mod timers;
 pub mod user;
@@ -130,6 +132,8 @@ pub struct Kernel {
     jobs: VecMap<Id, Option<c_int>>,
     /// The running jobs that end with their first process. They are not in `jobs`.
     tests: VecSet<Id>,
+    /// None unless it is the machine of the tests.
+    pub test_commands: Option<test_commands::TestCommands>,
     /// The process with which a container ends, and the signal that asks it to stop.
     service: Option<(Id, c_int)>,
     /// The commands of the container that the next turn loads.
@@ -146,7 +150,7 @@ pub struct Kernel {
     pub segments: Vec<Segment>,
     pub network: Network,
     /// Numbers events in their order.
-    stamps: u64,
+    pub stamps: u64,
     /// Whether something has changed for which a thread may wait.
     has_changed: bool,
     stdin: Rc<RefCell<Pipe>>,
@@ -216,6 +220,7 @@ impl Kernel {
             main: None,
             jobs: VecMap::new(),
             tests: VecSet::new(),
+            test_commands: None,
             service: None,
             unloaded: Vec::new(),
             job_signals: Vec::new(),

@@ -188,6 +188,9 @@ pub struct Turn {
     /// The lines that its programs wrote to the files of `/dev/rules`, without their line ends.
     #[doc(hidden)]
     pub rules: Vec<Vec<u8>>,
+    /// What its test commands have done, if it [observes them](Machine::observe_tests).
+    #[doc(hidden)]
+    pub test_events: Vec<(Job, TestEvent)>,
     /// The packets for other machines.
     pub packets: Vec<(NodeId, Packet)>,
     /// Whether it has opened a port for other machines.
@@ -237,6 +240,35 @@ pub struct Turn {
     pub wake: Option<u64>,
     /// Why it gets no further turn.
     pub end: Option<End>,
+}
+
+/// Something that a test command has done.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum TestEvent {
+    /// It has reached another machine or a shared volume, or has read what such a command has written.
+    Reached,
+    /// It has written the line with this index in [`Turn::rules`].
+    Rule(usize),
+    PartEnded(PipePart),
+}
+
+/// A process that the shell of a test command has connected to a pipe.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PipePart {
+    /// The process that has started it. All parts of a pipe have the same one.
+    pub shell: i32,
+    /// The numbers of the pipes that are its standard input and its standard output.
+    pub reads: Option<u64>,
+    pub writes: Option<u64>,
+    /// The file name of its executable.
+    pub program: String,
+    pub end: End,
+    /// Whether it has died of `SIGPIPE`.
+    pub has_lost_reader: bool,
+    /// Whether the output of its shell goes to a pipe too, as within `$(…)`.
+    pub is_captured: bool,
 }
 
 /// An instruction of a loop in a file of the host.

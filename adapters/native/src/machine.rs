@@ -217,6 +217,12 @@ impl Machine {
         self.0.ends_turns_at_lines = is_on;
     }
 
+    /// From now on, each job is a test command, and turns report its [events](Turn::test_events).
+    #[doc(hidden)]
+    pub fn observe_tests(&mut self) {
+        self.0.test_commands = Some(Default::default());
+    }
+
     /// From now on, a turn ends before and after each call that changes a file or uses a connection.
     #[doc(hidden)]
     pub fn end_turns_at_crash_points(&mut self) {

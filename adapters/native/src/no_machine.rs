@@ -107,6 +107,8 @@ impl Machine {
     pub fn provide(&mut self, _: &'static str, _: &'static str) {}
     #[doc(hidden)]
     pub fn end_turns_at_lines(&mut self, _: bool) {}
+    #[doc(hidden)]
+    pub fn observe_tests(&mut self) {}
 
     /// From now on, a turn ends before and after each call that changes a file or uses a connection.
     #[doc(hidden)]

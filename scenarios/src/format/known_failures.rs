@@ -21,20 +21,19 @@ pub struct Accepted {
     pub property: String,
     /// Why you accept the failure, such as a link to the bug report.
     pub reason: String,
+    /// For a test: its command, as written in `[server.test]`. Without this key, the entry matches no test command.
+    pub command: Option<String>,
     /// The fingerprint of the failure: the six hexadecimal digits at the end of the name of its failure file.
     pub fingerprint: Option<String>,
-    /// Text that the description of the violation must contain. If that includes a program's output, only the lines
-    /// from its last error on are searched, and none after which the program kept running.
+    /// Text that the description of the violation must contain. If that includes a server's output, only the lines
+    /// from its last error on are searched, and none after which the server kept running.
     pub message: Option<String>,
     /// Text that some node must have logged before the violation.
     pub log: Option<String>,
-    /// If the failure is that of a test suite, how many of its test cases may fail at most.
-    #[serde(default = "one_case")]
-    pub cases: u32,
-}
-
-fn one_case() -> u32 {
-    1
+    /// Stored scenarios have this key. It has no effect.
+    #[serde(default, skip_serializing)]
+    #[schemars(skip)]
+    cases: Option<u32>,
 }
 
 /// Reads the section, and reports entries that would accept too much or nothing.
@@ -92,7 +91,14 @@ impl Accepted {
                 "nondeterminism cannot be a known failure, because it makes every other check unreliable",
                 "remove this entry",
             ))
-        } else if self.fingerprint.is_none() && self.message.is_none() {
+        } else if self.command.is_some() && self.cases.is_some() {
+            let help = "remove `cases`, and give the known test a command of its own";
+            Some((
+                "cases",
+                "an entry accepts a whole command, however many of its cases fail",
+                help,
+            ))
+        } else if self.fingerprint.is_none() && self.message.is_none() && self.command.is_none() {
             let message = "this would accept every failure of the property";
             Some(("property", message, "add `fingerprint` or `message`"))
         } else if !self.fingerprint.as_ref().is_none_or(is_fingerprint) {

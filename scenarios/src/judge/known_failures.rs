@@ -17,7 +17,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 impl Accepted {
-    /// Whether this entry matches a violation, apart from its keys `log` and `cases`.
+    /// Whether this entry matches a violation, apart from its keys `log` and `command`.
     fn describes(&self, property: &str, reason: &Reason) -> bool {
         let has_print = |print: &String| {
             print.eq_ignore_ascii_case(&fingerprint(property, &reason.to_string()))
@@ -32,29 +32,20 @@ impl Accepted {
     }
 }
 
-/// A program has survived the lines after which it kept running, and what it wrote before its last error. But a suite
+/// A server has survived the lines after which it kept running, and what it wrote before its last error. But a test
 /// prints each of its failures when it occurs.
 fn without_circumstances(mut reason: Reason) -> Reason {
     reason.threads.clear();
     reason.remarks.clear();
     reason.likely_causes.clear();
 
-    let is_suite = reason.failed_cases > 0 || reason.failures_outside_cases > 1;
-    if let Some(Output(lines)) = reason.output.as_mut().filter(|_| !is_suite) {
+    let is_test = reason.command.is_some();
+    if let Some(Output(lines)) = reason.output.as_mut().filter(|_| !is_test) {
         lines.retain(|(number, _)| *number > reason.outlived_lines);
         let last_error = lines.iter().rposition(|(_, line)| logs::weight(line) == Weight::Error);
         lines.drain(..last_error.unwrap_or(lines.len().saturating_sub(1)));
     }
     reason
-}
-
-/// Whether these entries, which all match a violation, account for each failure in it. One outside of the cases of a
-/// suite needs an entry of its own, because `cases` only allows test cases to fail.
-fn cover(entries: &[(&String, &Accepted)], reason: &Reason) -> bool {
-    let mut cases = Vec::from_iter(entries.iter().map(|(_, entry)| u64::from(entry.cases)));
-    cases.sort_unstable();
-    let Some(left) = cases.get(reason.failures_outside_cases as usize..) else { return false };
-    !entries.is_empty() && left.iter().sum::<u64>() >= reason.failed_cases
 }
 
 /// The failures behind a finding, each with its time. A stage of tests has one for each command that failed.
@@ -104,22 +95,33 @@ pub(crate) fn set_aside(
             continue;
         }
 
-        // Find the entries that match its failures, and the first failure that they do not account for.
+        // Find the entries that match its failures, and the first failure that none of them matches.
         let mut names = BTreeSet::new();
         let mut first_new = None;
         for (at, reason) in failures_of(outcome, &finding) {
-            let mut entries = Vec::from_iter(runner.known_failures());
-            entries.retain(|(_, entry)| {
-                entry.describes(&finding.property, &reason)
-                    && entry.log.as_ref().is_none_or(|part| is_logged(part, at))
-            });
-            names.extend(entries.iter().map(|(name, _)| (*name).clone()));
-
-            if first_new.is_none() && !cover(&entries, &reason) {
-                if !entries.is_empty() {
-                    outcome.notes.add(why_not_covered(&reason), None);
+            let mut is_known = false;
+            let mut without_command = None;
+            for (name, entry) in runner.known_failures() {
+                let is_described = entry.describes(&finding.property, &reason)
+                    && entry.log.as_ref().is_none_or(|part| is_logged(part, at));
+                if !is_described {
+                    continue;
                 }
-                first_new = Some((at, reason));
+
+                // What a test prints cannot show that it has no further failure, so the entry must name the command.
+                if entry.command.as_deref().map(str::trim) == reason.command.as_deref() {
+                    names.insert(name.clone());
+                    is_known = true;
+                } else if entry.command.is_none() {
+                    without_command = Some(name);
+                }
+            }
+
+            if !is_known {
+                if let Some((name, command)) = without_command.zip(reason.command.as_ref()) {
+                    outcome.notes.add(&how_to_accept(name, command), None);
+                }
+                first_new.get_or_insert((at, reason));
             }
         }
 
@@ -141,12 +143,12 @@ pub(crate) fn set_aside(
     }
 }
 
-fn why_not_covered(reason: &Reason) -> &'static str {
-    if reason.failures_outside_cases > 0 {
-        "beside a known failure, a test suite failed outside of its cases, for example by a timeout or a failed build"
-    } else {
-        "more test cases failed than [known-failures] accepts; list the others, or raise `cases`"
-    }
+fn how_to_accept(name: &str, command: &str) -> String {
+    format!(
+        "the known failure `{name}` names no test command, so it matches none. To accept this \
+         command, whichever of its cases fail, add command = {}",
+        serde_json::Value::from(command)
+    )
 }
 
 /// Whether a line has this part before the time of a violation.

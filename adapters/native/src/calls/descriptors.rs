@@ -63,7 +63,9 @@ impl Kernel {
     pub(super) fn dup3(&mut self, old: Fd, new: Fd, flags: c_int) -> Result<Fd> {
         require(!has(flags, !O_CLOEXEC) && old != new, EINVAL)?;
         require(u64::from(new.0 as u32) < self.descriptor_limit(), EBADF)?;
-        Ok(self.install(new, self.any_open_file(old)?, has(flags, O_CLOEXEC)))
+        let open_file = self.any_open_file(old)?;
+        self.see_redirection(&open_file, new);
+        Ok(self.install(new, open_file, has(flags, O_CLOEXEC)))
     }
 
     /// See fcntl(2).
@@ -180,7 +182,9 @@ impl Kernel {
 
     pub(super) fn pipe(&mut self, at: Address, flags: c_int) -> Result {
         require(flags & !(O_CLOEXEC | O_NONBLOCK) == 0, EINVAL)?;
-        let pipe = Some(Pipe::new(PIPE_CAPACITY, false));
+        let pipe = Pipe::new(PIPE_CAPACITY, false);
+        pipe.borrow_mut().id = self.stamps;
+        let pipe = Some(pipe);
         let reader =
             (Object::Stream(Stream { reads: pipe.clone(), writes: None }), O_RDONLY | flags);
         self.open_pair(

@@ -140,6 +140,7 @@ impl Kernel {
             memory: 0,
             borrows_memory,
             work: 0,
+            piping: copy.piping.of_child(),
             ..copy
         };
         self.processes.insert(id, process);

@@ -146,7 +146,11 @@ impl Kernel {
         if variable("HOME=").is_none() {
             env.push(format!("HOME={home}"));
         }
-        self.execute_in_path(args, &env, variable("PATH=").unwrap_or_default())
+        self.execute_in_path(args, &env, variable("PATH=").unwrap_or_default())?;
+        if self.processes.contains_key(&self.current) {
+            self.see_shell();
+        }
+        Ok(())
     }
 
     /// Removes what does not outlive a start of the container.

@@ -93,6 +93,7 @@ impl Kernel {
         self.process().directory = directory;
         self.jobs.remove(&job);
         self.tests.insert(job);
+        self.see_shell();
         Ok(job)
     }
 
@@ -188,7 +189,7 @@ impl Kernel {
     }
 }
 
-fn end_of(status: c_int) -> End {
+pub(super) fn end_of(status: c_int) -> End {
     match WIFEXITED(status) {
         true => End::Exited(WEXITSTATUS(status)),
         false => End::Crashed(format!("it got the signal {}", signal_name(status))),

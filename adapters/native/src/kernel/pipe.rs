@@ -18,6 +18,8 @@ pub type Credentials = (super::Id, [u32; 2]);
 
 #[derive(Clone)]
 pub struct Pipe {
+    /// For one of pipe(2): a number that no other one of its machine has.
+    pub id: u64,
     pub bytes: VecDeque<u8>,
     pub capacity: usize,
     /// If it keeps the bounds of messages: their lengths.
@@ -51,6 +53,7 @@ pub struct Name {
 impl Pipe {
     pub fn new(capacity: usize, has_messages: bool) -> Rc<RefCell<Pipe>> {
         Rc::new(RefCell::new(Pipe {
+            id: 0,
             bytes: VecDeque::new(),
             capacity,
             lengths: has_messages.then(VecDeque::new),

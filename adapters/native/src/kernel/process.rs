@@ -4,6 +4,7 @@ use super::aio::Context;
 use super::breakpoints::Breakpoints;
 use super::descriptor::Descriptor;
 use super::signals::{Action, Pending, Signal, signal_name};
+use super::test_commands::Piping;
 use super::thread::{State, Wait};
 use super::user::User;
 use super::{Id, Kernel};
@@ -40,6 +41,7 @@ pub struct Process {
     pub executable: String,
     /// Whether it has loaded the runtime of .NET.
     pub is_dotnet: bool,
+    pub piping: Piping,
     pub directory: String,
     pub umask: u32,
     pub descriptors: VecMap<Fd, Descriptor>,
@@ -90,6 +92,7 @@ impl Process {
             contexts: VecMap::new(),
             executable: String::new(),
             is_dotnet: false,
+            piping: Piping::default(),
 
             // The process starts with the usual settings, and without descriptors or signals.
             directory: HOME.to_owned(),
@@ -140,6 +143,7 @@ impl Kernel {
         self.note_host_file(real.as_ref().unwrap_or(&path), is_of_user);
         self.process().executable = path;
         self.process().is_dotnet = false;
+        self.process().piping.is_shell = false;
     }
 
     /// Ends the real process, and removes its threads.
@@ -171,6 +175,8 @@ impl Kernel {
         } else if WEXITSTATUS(status) != 0 && self.threads_of(pid).any(|id| id == self.current) {
             self.tell_probe(pid, Event::Fails(WEXITSTATUS(status)));
         }
+
+        self.see_end_in_pipe(pid, status);
 
         // End its threads. Their robust mutexes lie in its memory, so release those first.
         for id in Vec::from_iter(self.threads_of(pid)) {

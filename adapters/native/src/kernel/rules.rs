@@ -39,6 +39,7 @@ impl Kernel {
             self.rules.bytes += length;
             if whole.is_some() {
                 self.finish_rule(open_file.id);
+                self.see_rule_of_test();
                 if let Some(line) = self.turn.rules.last() {
                     self.tell_probe(self.pid(), Event::States(line));
                 }

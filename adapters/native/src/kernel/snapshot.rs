@@ -123,6 +123,7 @@ impl Kernel {
             jobs: self.jobs.clone(),
             unloaded: self.unloaded.clone(),
             tests: self.tests.clone(),
+            test_commands: self.test_commands.clone(),
             job_signals: self.job_signals.clone(),
             timers: self.timers.clone(),
             locks: self.locks.clone(),

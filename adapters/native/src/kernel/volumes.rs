@@ -147,6 +147,9 @@ impl Kernel {
 
     /// Notes whether a call uses a shared file. With a mapped one, each call can lie between two uses.
     pub fn see_call(&mut self, descriptor: Option<Fd>) {
+        if let Some(fd) = descriptor {
+            self.see_use_by_test(fd);
+        }
         if self.files.mounts.is_some() {
             let open_file = descriptor.and_then(|fd| self.any_open_file(fd).ok());
             self.files.has_shared |= open_file
@@ -165,12 +168,16 @@ impl Kernel {
         let Some(mount) = self.overlay.root.as_ref().map(|root| root.mount_of(path)) else {
             return;
         };
-        self.files.has_shared |= mount.shared.is_some();
+        let is_shared = mount.shared.is_some();
+        self.files.has_shared |= is_shared;
         if mount.is_substitute {
             let target = mount.target.clone();
             self.report(format!(
                 "looked into {target:?}, but has its own volume there, without the service's files"
             ));
+        }
+        if is_shared {
+            self.see_system_reached();
         }
     }
 

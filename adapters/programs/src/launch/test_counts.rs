@@ -1,19 +1,13 @@
-//! Reads from the output of a test suite how many cases it has executed, and what has failed.
+//! Reads from the output of a test suite how many cases it has executed. This can only cast doubt on a pass.
 //!
 //! The rule: a suite is empty if it prints counts, and no more tests have passed than there are groups. Go and Node.js
 //! count a test as passed even if all its subtests were skipped.
-
-mod failures;
-
-use failures::FailureReader;
-pub use failures::Failures;
 
 /// What the lines of a suite have said so far.
 #[derive(Default)]
 pub struct Counts {
     /// None until a line has a count.
     passed: Option<u64>,
-    failures: FailureReader,
     /// The tests that have subtests, and those of them that are not in `passed`.
     groups: u64,
     uncounted_groups: u64,
@@ -32,7 +26,6 @@ impl Counts {
         let depth = line.len() - line.trim_start().len();
 
         self.read_groups(&words, depth);
-        self.failures.read(line, &words);
         if let Some(count) = self.passed_in_go(&words).or_else(|| self.passed_in(&words)) {
             *self.passed.get_or_insert(0) += count;
         }
@@ -42,10 +35,6 @@ impl Counts {
     pub fn is_empty_suite(&self) -> bool {
         let groups = self.groups.saturating_sub(self.uncounted_groups);
         self.passed.is_some_and(|passed| passed <= groups)
-    }
-
-    pub fn failures(&self) -> Failures {
-        self.failures.found()
     }
 
     /// The number of passed tests that a line of Go reports. Without `-v`, a package that passes counts as one.
@@ -139,14 +128,10 @@ fn is_duration(word: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    pub fn read(output: &str) -> super::Counts {
+    fn is_empty(output: &str) -> bool {
         let mut counts = super::Counts::default();
         output.lines().for_each(|line| counts.read(line));
-        counts
-    }
-
-    fn is_empty(output: &str) -> bool {
-        read(output).is_empty_suite()
+        counts.is_empty_suite()
     }
 
     /// Each real output follows a line that says whether the suite has executed `some` cases or `none`.

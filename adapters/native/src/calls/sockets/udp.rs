@@ -83,6 +83,9 @@ impl Kernel {
             self.answer_at_closed_port(socket, peer, bytes);
         }
         let (peer_machine, _) = peer;
+        if !self.network.is_own(peer_machine) {
+            self.see_system_reached();
+        }
         self.send_packet(peer_machine, packet);
         Ok(())
     }

@@ -109,6 +109,7 @@ pub fn empty_machine(host: Host, seed: u64, shared: &RunState) -> Result<Machine
     machine.provide("splitbrain.py", PYTHON_MODULE);
     if shared.settings.tester == Some(host.id) {
         machine.provide(STOP_FAULTS, STOP_FAULTS_SCRIPT);
+        machine.observe_tests();
     }
 
     machine.limit_cpu(shared.settings.cpu_limit);

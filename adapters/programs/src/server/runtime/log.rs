@@ -4,7 +4,7 @@ use super::process::Ctx;
 use super::rules::Values;
 use crate::json::printable;
 use crate::launch::output::{Lines, is_frame_of_go, is_reason};
-use crate::launch::test_counts::{Counts, Failures};
+use crate::launch::test_counts::Counts;
 use crate::workload::facts;
 use native::End;
 use sim_core::logs::{self, Weight};
@@ -59,7 +59,7 @@ pub struct Log {
 }
 
 /// Whether a signal has ended a program. A shell reports that as a code above 128.
-pub fn is_killed(end: &End) -> bool {
+fn is_killed(end: &End) -> bool {
     !matches!(end, End::Exited(code) if !(129..160).contains(code))
 }
 
@@ -109,9 +109,8 @@ impl Log {
         self.recent.push_back((now, self.count));
     }
 
-    /// The number of lines after which the program kept running. It has ended now in this way, or not at all.
-    pub fn outlived_lines(&self, end: Option<&End>, now: Time) -> usize {
-        let Some(end) = end else { return self.count };
+    /// The number of lines after which the program kept running. It has ended now in this way.
+    pub fn outlived_lines(&self, end: &End, now: Time) -> usize {
         let longest = if is_killed(end) { UNTIL_SIGNAL } else { UNTIL_EXIT };
         let last_output = self.recent.iter().find(|(at, _)| now.since(*at) <= longest);
         last_output.map_or(self.count, |(_, earlier_lines)| *earlier_lines)
@@ -138,10 +137,6 @@ impl Log {
 
     pub fn has_passed_no_test(&self) -> bool {
         self.counts.as_ref().is_some_and(|counts| counts.is_empty_suite())
-    }
-
-    pub fn failures(&self) -> Failures {
-        self.counts.as_ref().map(|counts| counts.failures()).unwrap_or_default()
     }
 
     /// The words with which it last said that it could not reach a service.

@@ -38,7 +38,7 @@ pub struct Rules {
 struct State {
     rule: Rule,
     /// Why it is not judged, unless it is met or violated.
-    doubt: &'static str,
+    doubt: String,
     is_met: bool,
     /// The first one.
     violation: Option<(Time, Reason)>,
@@ -134,7 +134,7 @@ impl Rules {
         };
         self.by_name.entry(name.into()).or_insert(State {
             rule,
-            doubt,
+            doubt: doubt.into(),
             is_met: false,
             violation: None,
         });
@@ -144,8 +144,8 @@ impl Rules {
         self.by_name.get_mut(name).into_iter().for_each(|state| state.is_met = true);
     }
 
-    pub fn doubt(&mut self, name: &str, why: &'static str) {
-        self.by_name.get_mut(name).into_iter().for_each(|state| state.doubt = why);
+    pub fn doubt(&mut self, name: &str, why: &str) {
+        self.by_name.get_mut(name).into_iter().for_each(|state| state.doubt = why.into());
     }
 
     /// No other run makes up for this one, because a test may skip just where the service is broken.
@@ -177,7 +177,11 @@ impl Rules {
         };
 
         // Keep the later failures too, because the first may be a known one.
-        let is_same = |kept: &Reason| kept.what == reason.what && kept.output == reason.output;
+        let is_same = |kept: &Reason| {
+            kept.command == reason.command
+                && kept.what == reason.what
+                && kept.output == reason.output
+        };
         if !is_same(first) && !first.later.iter().any(|(_, later)| is_same(later)) {
             first.later.push((at, reason));
         }
@@ -274,7 +278,7 @@ impl Rules {
         self.declare(&name, rule.clone());
         let state = self.by_name.get_mut(&name).expect("it was declared");
         if is_hit {
-            state.doubt = "its condition was never true";
+            state.doubt = "its condition was never true".into();
         }
         let has_passed = is_hit && is_true;
         let is_optional = !assertion.must_be_hit() && kind != RuleKind::Sometimes;
@@ -302,7 +306,7 @@ impl Rules {
                     (Verdict::Broken, Some(at), why)
                 }
                 None if is_met => (Verdict::Holds, None, String::new()),
-                None => (Verdict::NotJudged, None, doubt.into()),
+                None => (Verdict::NotJudged, None, doubt),
             };
 
             outcome.rules.push((property.clone(), rule));
@@ -326,6 +330,14 @@ pub fn violated_rule(line: &[u8]) -> Option<String> {
         Line::Violation(_) => rules.by_name.keys().next().cloned(),
         _ => None,
     }
+}
+
+/// Whether a line reports an assertion that its program has evaluated, and not only declared.
+pub fn is_evaluated(line: &[u8]) -> bool {
+    let assertion = lenient::parse(String::from_utf8_lossy(line).trim())
+        .and_then(|mut line| line.remove("antithesis_assert"))
+        .and_then(|assertion| serde_json::from_value::<Assertion>(assertion).ok());
+    assertion.is_some_and(|assertion| assertion.is_hit())
 }
 
 const MALFORMED: &str = "wrote a rule without a valid `antithesis_assert`, `assert_type`, `message` or `condition`, \
@@ -352,15 +364,7 @@ fn name_for(message: &str) -> String {
     // Through `dyn Entry`, this crate would compile all methods of the entry.
     let entry = common::catalogue::Named::<super::process::Server>::new("server");
     let is_ours = || common::Entry::properties(&entry).contains(&&*name);
-    let own = [
-        "",
-        "started",
-        "deterministic",
-        "drivers",
-        "eventually",
-        "finally",
-        READABLE,
-    ];
+    let own = ["", "started", "deterministic", "drivers", "eventually", "finally", READABLE];
     if !name.contains(' ') && (own.contains(&&*name) || is_ours()) {
         format!("the rule '{name}'")
     } else {

@@ -2,6 +2,7 @@
 
 mod exits;
 mod long_drivers;
+mod pipes;
 mod transitions;
 
 use super::computer::{Computer, describe};
@@ -9,11 +10,12 @@ use super::deadlines::Deadlines;
 use super::log::Log;
 use super::process::{Ctx, Step, Stop};
 use super::rehearsal::Question;
+use super::rules;
 use super::shared_start::Phase;
 use crate::json::{printable, quoted};
 use crate::server::spec::installed::Installed;
 use crate::server::spec::steps::{Concurrency, Stage, Steps};
-use native::Job;
+use native::{Job, PipePart, TestEvent, Turn};
 use sim_core::outcome::{Rule, RuleKind};
 use sim_core::reason::Reason;
 use sim_core::sorted::{VecMap, VecSet};
@@ -42,6 +44,10 @@ pub struct Tester {
     failures: VecMap<usize, u32>,
     /// For each command of this stage that has passed: whether it ever executed a case.
     has_cases: VecMap<usize, bool>,
+    /// The commands that have ever reached the system under test.
+    reached: VecSet<usize>,
+    /// The command of each job so far. A process that outlives its command can still reach the system.
+    jobs: VecMap<Job, usize>,
     /// The rounds of all drivers that are left after the faults: one for each node of the largest service.
     rounds: usize,
     /// Whether the time was too short for one of them.
@@ -65,6 +71,8 @@ struct Running {
     log: Log,
     /// Whether a line has matched `allowed-output`.
     is_allowed: bool,
+    /// The parts of its pipes that have ended.
+    parts: Vec<PipePart>,
 }
 
 impl Running {
@@ -84,16 +92,21 @@ impl Tester {
             shared.evidence.coverage.drivers_passed = Some(0);
         }
 
-        // Each command that is drawn from a template must be reached in some run.
+        // Each command that is drawn from a template must test the system in some run. A first one tests nothing.
         for command in template.iter().filter(|command| command.is_drawn()) {
-            let rule = Rule::new(RuleKind::Reachable, String::new(), None);
-            shared.evidence.rules.declare(&command.rule(), rule);
+            let rules = &mut shared.evidence.rules;
+            if command.stage == Stage::First {
+                rules.declare(&command.rule(), Rule::new(RuleKind::Reachable, String::new(), None));
+            } else {
+                rules.declare(
+                    &command.rule(),
+                    Rule::new(RuleKind::Test, command.text.clone(), None),
+                );
+                rules.doubt(&command.rule(), "it was not drawn, or never reached a service");
+            }
         }
-
-        // Warn about commands that cannot fail, and about files of the template that never run.
-        let hidden_failures = steps.commands.iter().filter_map(|command| command.hidden_failure());
-        for note in hidden_failures.chain(unused.clone()) {
-            run.notes.add(&note, None);
+        if let Some(note) = unused {
+            run.notes.add(note, None);
         }
 
         Tester::declare_stages(&steps, ctx);
@@ -102,6 +115,8 @@ impl Tester {
             steps,
             stage: None,
             has_cases: VecMap::new(),
+            reached: VecSet::new(),
+            jobs: VecMap::new(),
             pending: VecSet::new(),
             running: VecMap::new(),
             free: Vec::new(),
@@ -156,6 +171,7 @@ impl Tester {
             return Err(format!("the machine of the tests {}", describe(end)).into());
         }
 
+        self.observe(&turn, ctx);
         self.time_drivers(&turn, ctx);
         for (job, end) in &turn.exits {
             self.read(*job, b"\n", ctx);
@@ -176,6 +192,25 @@ impl Tester {
             computer.wake_at(ctx.now() + pause, ctx);
         }
         Ok(())
+    }
+
+    /// Records which commands have reached the system in this turn, and which parts of their pipes have ended.
+    fn observe(&mut self, turn: &Turn, ctx: &mut Ctx<'_>) {
+        for (job, event) in &turn.test_events {
+            match event {
+                TestEvent::PartEnded(part) => {
+                    if let Some(running) = self.running.get_mut(job) {
+                        running.parts.push(part.clone());
+                    }
+                }
+                TestEvent::Rule(line) if !rules::is_evaluated(&turn.rules[*line]) => {}
+                TestEvent::Rule(_) | TestEvent::Reached => {
+                    let Some(&command) = self.jobs.get(job) else { continue };
+                    self.reached.insert(command);
+                    ctx.shared.evidence.rules.meet(&self.steps.commands[command].rule());
+                }
+            }
+        }
     }
 
     fn read(&mut self, job: Job, bytes: &[u8], ctx: &mut Ctx<'_>) {
@@ -242,12 +277,15 @@ impl Tester {
         ctx: &mut Ctx<'_>,
     ) -> Step {
         let start = ctx.true_now();
-        ctx.shared.evidence.rules.meet(&self.steps.commands[command].rule());
+        if self.stage == Some(Stage::First) {
+            ctx.shared.evidence.rules.meet(&self.steps.commands[command].rule());
+        }
         ctx.log(format!("({} starts)", self.name(command)));
         let shell = self.steps.surroundings.shell(&self.steps.commands[command].text);
         let job = computer.spawn_test(&shell, ctx)?;
-        self.running
-            .insert(job, Running { command, start, log: Log::of_test(), is_allowed: false });
+        let log = Log::of_test();
+        self.running.insert(job, Running { command, start, log, is_allowed: false, parts: vec![] });
+        self.jobs.insert(job, command);
         computer.wake_at(ctx.now(), ctx);
         Ok(())
     }
@@ -341,21 +379,31 @@ impl Tester {
         let now = ctx.true_now();
         let hurried = "`settle` is too short to run each load generator (`drivers`) again after the faults. Make it \
                        at least three times as long as they took under faults";
+
+        // A pass is evidence only if the command has reached the system. Its output can only add a doubt.
         let mut is_skipped = false;
-        for (command, _) in
-            std::mem::take(&mut self.has_cases).iter().filter(|(_, has_cases)| !**has_cases)
-        {
+        let mut idle = None;
+        for (command, has_cases) in std::mem::take(&mut self.has_cases).iter() {
             let name = self.name(*command);
-            ctx.run.notes.add(
-                &format!("{name} passed, but seems to have skipped all its cases, or found none"),
-                None,
-            );
-            is_skipped = true;
+            if !has_cases {
+                let note = format!(
+                    "{name} passed, but seems to have skipped all its cases, or found none"
+                );
+                ctx.run.notes.add(&note, None);
+                is_skipped = true;
+            } else if !self.reached.contains(command) {
+                idle.get_or_insert(format!(
+                    "{name} passed without reaching a service, a shared volume or an assertion"
+                ));
+            }
         }
 
         match stage {
             Stage::First => ctx.shared.see_preparation(now),
             _ if is_skipped => ctx.shared.evidence.rules.skip(stage.name()),
+            _ if idle.is_some() => {
+                ctx.shared.evidence.rules.doubt(stage.name(), &idle.unwrap_or_default())
+            }
             Stage::Drivers if self.is_hurried => {
                 ctx.shared.evidence.rules.doubt(stage.name(), hurried)
             }

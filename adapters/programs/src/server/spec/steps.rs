@@ -9,6 +9,7 @@ use crate::launch::program::permission::as_word;
 use regex_lite::Regex;
 use sim_core::CompactSort;
 use sim_core::{Rng, SpanRange};
+use std::path::Path;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
@@ -46,6 +47,8 @@ pub struct TestCommand {
     pub stage: Stage,
     pub concurrency: Concurrency,
     pub text: String,
+    /// The text before its placeholders were filled in. A known failure names the command by it.
+    pub written: String,
 }
 
 impl TestCommand {
@@ -62,20 +65,6 @@ impl TestCommand {
     /// The rule that names it if all runs have left it out.
     pub fn rule(&self) -> String {
         format!("{} runs", self.text)
-    }
-
-    /// A note, if the shell would not report that its test has failed.
-    pub fn hidden_failure(&self) -> Option<String> {
-        let last = self.text.rsplit_once('|').and_then(|(_, last)| last.split_whitespace().next());
-        let is_hidden = last
-            .is_some_and(|program| ["tee", "tail", "head", "cat"].contains(&program))
-            || self.text.ends_with('&');
-        (is_hidden && self.stage != Stage::First).then(|| {
-            format!(
-                "the shell hides a failure of {}; remove its last pipe or `&`",
-                crate::json::quoted(&self.text)
-            )
-        })
     }
 }
 
@@ -133,15 +122,16 @@ impl Steps {
     /// Checks `[server.test]`, and fills in its placeholders.
     pub fn new(test: &Test, names: Placeholders<'_>) -> Result<Steps, String> {
         let mut commands = Vec::new();
-        for (stage, text) in test.commands() {
-            let text = in_key(&format!("test.{}", stage.name()), names.fill(text.trim()))?;
+        for (stage, written) in test.commands() {
+            let written = written.trim().to_owned();
+            let text = in_key(&format!("test.{}", stage.name()), names.fill(&written))?;
             if text.is_empty() {
                 return Err(format!(
                     "`test.{}` has an empty command; write one, or remove the key",
                     stage.name()
                 ));
             }
-            commands.push(TestCommand { stage, concurrency: Concurrency::Parallel, text });
+            commands.push(TestCommand { stage, concurrency: Concurrency::Parallel, text, written });
         }
 
         // Reject the settings with which the tests could not run, or could not fail.
@@ -241,7 +231,12 @@ pub fn read_template(
         let is_helper = name.starts_with(['.', '_']) || name.starts_with("helper");
         if let Some(&(_, stage, concurrency)) = known {
             let text = as_word(&format!("{}/{name}", folder.trim_end_matches('/')));
-            commands.push(TestCommand { stage, concurrency, text });
+            commands.push(TestCommand { stage, concurrency, written: text.clone(), text });
+        } else if !is_helper && is_executable(&Path::new(folder).join(&name)) {
+            return Err(format!(
+                "the program {name:?} in `test.template` would never run; start its name with a \
+                 prefix such as finally_, or with helper_ if it is no test"
+            ));
         } else if !is_helper {
             unused.push(name);
         }
@@ -263,6 +258,17 @@ pub fn read_template(
          prefix: {unused}"
     );
     Ok((commands, Some(note)))
+}
+
+#[cfg(unix)]
+fn is_executable(path: &Path) -> bool {
+    use std::os::unix::fs::PermissionsExt as _;
+    path.metadata().is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0)
+}
+
+#[cfg(not(unix))]
+fn is_executable(_: &Path) -> bool {
+    false
 }
 
 /// Lists the sorted names in a folder. It looks into the image first, if the path is absolute, and then at the host.

@@ -1,6 +1,7 @@
 //! Runs the actions of the fault `command`, and takes the node out of its cluster after those that say so.
 
 use super::Supervisor;
+use crate::json::printable;
 use crate::server::runtime::computer::{Computer, describe, highlight};
 use crate::server::runtime::life_cycle::{Event, RETRY, Status};
 use crate::server::runtime::log::Log;
@@ -56,8 +57,9 @@ impl Supervisor {
 
     fn spawn_action(&mut self, name: String, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
         // An action that always fails has tested nothing.
-        let rule = Rule::new(RuleKind::Sometimes, String::new(), None);
+        let rule = Rule::new(RuleKind::Test, printable(&self.role.actions[&name].run, 120), None);
         ctx.shared.evidence.rules.declare(&property(&name), rule);
+        ctx.shared.evidence.rules.doubt(&property(&name), "it never succeeded");
 
         let job =
             computer.spawn(&self.role.server.shell(&self.role.actions[&name].run), false, ctx)?;

@@ -38,7 +38,7 @@ impl Task {
     /// Returns whether it has succeeded.
     pub fn finish(&mut self, end: &End, ctx: &mut Ctx<'_>) -> bool {
         self.log.add(b"\n", ctx);
-        self.outlived_lines = self.log.outlived_lines(Some(end), ctx.true_now());
+        self.outlived_lines = self.log.outlived_lines(end, ctx.true_now());
         (self.job, self.start, self.failure) = (None, ctx.now(), None);
         if *end != End::Exited(0) {
             self.failure = Some(Failure::Ended(end.clone(), Box::new(self.reason(describe(end)))));

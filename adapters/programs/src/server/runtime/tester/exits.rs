@@ -1,18 +1,17 @@
 //! Judges a command that has ended, or that has not ended in time.
 
 use super::transitions::{self, Ending, Tolerance};
-use super::{CALM, Running, Tester};
+use super::{CALM, Running, Tester, pipes};
 use crate::STARTED;
 use crate::server::runtime::computer::{Computer, describe, highlight};
 use crate::server::runtime::life_cycle::Status;
-use crate::server::runtime::log::{Log, is_killed};
 use crate::server::runtime::process::{Ctx, Step};
 use crate::server::runtime::rehearsal::{ATTEMPTS, Question};
 use crate::server::spec::steps::Stage;
 use native::End;
+use sim_core::Span;
 use sim_core::reason::Reason;
 use sim_core::sorted::VecMap;
-use sim_core::{Span, Time};
 use std::fmt::Display;
 
 /// The shortest and the longest pause before a command is repeated.
@@ -25,27 +24,14 @@ fn suspect_hang(property: &'static str, ctx: &mut Ctx<'_>) {
     }
 }
 
-/// Describes how a command has ended, with its output. The text continues a sentence that starts with its name.
-fn describe_failure(running: &Running, end: &End, now: Time) -> Reason {
-    let mut reason = with_failures(format!(" {}", describe(end)), &running.log, Some(end), now);
-    reason.values = running.log.values();
-    reason
-}
-
-/// Adds a command's output to a sentence, and counts the failures in it. `end` is none if the command still runs.
-fn with_failures(what: String, log: &Log, end: Option<&End>, now: Time) -> Reason {
-    let mut reason = Reason::with_output(what, log.output_of_test());
-    reason.outlived_lines = log.outlived_lines(end, now);
-
-    // A failed case does not explain why a suite hangs, or why a signal or `timeout` has ended it.
-    let is_cut_off = end.is_none_or(|end| is_killed(end) || *end == End::Exited(124));
-    let failures = log.failures();
-    reason.failed_cases = failures.cases;
-    reason.failures_outside_cases = failures.outside_cases.max(u64::from(is_cut_off));
-    reason
-}
-
 impl Tester {
+    /// Adds the command and its output to a sentence about it.
+    fn reason(&self, running: &Running, what: String) -> Reason {
+        let mut reason = Reason::with_output(what, running.log.output_of_test());
+        reason.command = Some(self.steps.commands[running.command].written.clone());
+        reason
+    }
+
     /// Judges a command that has exited: it has passed, must run again, or fails its stage.
     pub(super) fn ended(&mut self, running: &Running, end: &End, ctx: &mut Ctx<'_>) -> Step {
         let Running { command, start, .. } = *running;
@@ -59,11 +45,24 @@ impl Tester {
         self.pending.remove(&command);
         let first_attempt = self.attempts.take().map_or(start, |(since, _)| since);
 
+        // If the shell has passed, a part of a pipe that has failed gives the command its result.
+        let text = &self.steps.commands[command].text;
+        let hidden = pipes::failed_part(&running.parts, text).filter(|_| *end == End::Exited(0));
+        let end = hidden.map_or(end, |part| &part.end);
+
         // Classify the exit, and describe it in case it is a failure.
         let name = self.name(command);
         let tolerance = self.tolerance(running, end);
         let ending = transitions::ending(stage, end, tolerance, ctx.shared.has_faults);
-        let mut reason = describe_failure(running, end, now);
+        let mut reason = self.reason(running, format!(" {}", describe(end)));
+        reason.values = running.log.values();
+        if let Some(part) = hidden {
+            reason.remarks.push(format!(
+                "That is the result of `{}` before a `|`. If this part of the pipe may fail, \
+                 write it as {{ … || true; }}",
+                part.program
+            ));
+        }
 
         // Decide whether a hung service may be the cause. One that was never ready is not: it refuses at once, and has
         // let no driver pass.
@@ -238,9 +237,9 @@ impl Tester {
         let within = format!("within {} after all faults had healed", self.deadlines.settle);
         let hung = self.running.values().next().filter(|running| is_late(running.start));
         let reason = match (hung, repeated) {
-            (Some(Running { command, log, .. }), _) => {
-                let what = format!("{} did not end {within}", self.name(*command));
-                let mut reason = with_failures(what, log, None, now);
+            (Some(running), _) => {
+                let what = format!("{} did not end {within}", self.name(running.command));
+                let mut reason = self.reason(running, what);
                 reason.threads = computer.threads(ctx.shared).lines;
                 reason
             }
