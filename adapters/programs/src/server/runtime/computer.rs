@@ -109,6 +109,7 @@ pub fn empty_machine(host: Host, seed: u64, shared: &RunState) -> Result<Machine
     machine.provide("splitbrain.py", PYTHON_MODULE);
     if shared.settings.tester == Some(host.id) {
         machine.provide(STOP_FAULTS, STOP_FAULTS_SCRIPT);
+        machine.observe_tests();
     }
 
     machine.limit_cpu(shared.settings.cpu_limit);
@@ -404,9 +405,16 @@ impl Computer {
         if let Some(transcript) = &mut ctx.shared.evidence.transcript {
             transcript.see_arrived([from, self.id], packet, ctx.world.true_now());
         }
-        if packet.message().is_some() {
+        if let Some(message) = packet.message() {
             ctx.shared.ports.links.insert([from, self.id]);
             let facts = &mut ctx.run.facts;
+            if facts.terms.usual_participants().contains(&self.id) {
+                facts.transactions.requests.see_message(
+                    self.id,
+                    message.bytes,
+                    ctx.world.true_now(),
+                );
+            }
             match [from, self.id].map(|end| ctx.shared.settings.end(end).is_under_test) {
                 [true, true] => facts.see_message(from, self.id),
                 [false, true] => facts.see_work(self.id),
