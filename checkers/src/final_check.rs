@@ -68,8 +68,10 @@ pub struct Exam {
     pub is_lossy: bool,
     /// Why the cluster need not answer.
     pub obstacle: Option<&'static str>,
-    /// Whether `live-again` also demands that each key works.
+    /// Whether each key is tried.
     pub tries_keys: bool,
+    /// Whether `live-again` also demands that each key works.
+    pub must_answer: bool,
     /// Whether the run had no operation like the last one. The protocol may not offer it.
     pub is_new_question: bool,
     /// The verdicts.

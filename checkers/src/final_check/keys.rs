@@ -58,9 +58,9 @@ pub(super) fn demand<S: Service>(cluster: &mut dyn Cluster<S>, exam: &mut Exam, 
     }
 }
 
-/// Reports an operation that never succeeded. Loss excuses the missing response, but not the other keys.
+/// Reports an operation that never succeeded. No further one is tried, because each would take as long.
 pub(super) fn report(exam: &mut Exam, op: &str) {
-    if !exam.is_lossy && std::mem::take(&mut exam.tries_keys) && exam.obstacle.is_none() {
+    if std::mem::take(&mut exam.tries_keys) && exam.must_answer && exam.obstacle.is_none() {
         let why = format!(
             "a part of the data stays out of use: after the run, one client tried `{op}` alone for {}, without success",
             exam.time.short()

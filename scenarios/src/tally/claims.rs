@@ -43,7 +43,7 @@ impl Collector {
 
         remove_tested_by_others(&mut claims, runner, summary.first_seed);
         if self.tally.run < needs {
-            for claim in claims.iter_mut().filter(|claim| depends_on_seed(claim, runner)) {
+            for claim in claims.iter_mut().filter(|claim| depends_on_seed(claim, runner, summary)) {
                 claim.state = State::Pending;
             }
         }
@@ -183,15 +183,19 @@ fn name_of(warning: &WarningSummary) -> String {
     warning.written.as_ref().map_or(key.clone(), |value| format!("{key} = {value}"))
 }
 
-/// Whether further seeds could meet a claim. The patterns of a program may be mistyped, which no seed would change.
-fn depends_on_seed(claim: &Claim, runner: &Runner<'_>) -> bool {
+/// Whether further seeds could meet a claim. Of a program, that is true only for the evidence for a
+/// property, because its other claims are about its set-up, such as a mistyped pattern.
+fn depends_on_seed(claim: &Claim, runner: &Runner<'_>, summary: &Summary) -> bool {
     let scenario = runner.scenario;
     let draws_settings =
         !scenario.swarm.draws.is_empty() || matches!(scenario.nodes, Count::Any(_));
     match claim.source {
         Source::Fault | Source::Bug => true,
         Source::Setting => draws_settings,
-        Source::Evidence => runner.external().is_none() && scenario.nemesis.is_some(),
+        Source::Evidence => {
+            let is_property = summary.properties.iter().any(|tally| tally.property == claim.name);
+            scenario.nemesis.is_some() && (is_property || runner.external().is_none())
+        }
         _ => false,
     }
 }

@@ -224,13 +224,17 @@ fn prepare_exam(sim: &dyn Simulation, job: &Job<'_>, was_stopped: bool, outcome:
     let lost = env.fired().of(FaultKind::Loss) + env.fired().of(FaultKind::Corrupt);
     exam.is_lossy = can_lose && lost > 0;
 
-    // Try each key only after faults from which the whole cluster has recovered as promised.
+    // Try each key after faults, if the cluster is whole again. One that has not recovered has failed already.
     let is_healthy = exam.obstacle.is_none() && exam.is_whole;
     let had_faults = env.fired().by(Time::NEVER).next().is_some();
-    let has_recovered = outcome
-        .finding(LIVE_AGAIN.name)
-        .is_some_and(|finding| finding.promised && finding.verdict == Verdict::Holds);
-    exam.tries_keys = is_healthy && had_faults && has_recovered;
+    let recovery = outcome.finding(LIVE_AGAIN.name);
+    let is_late = recovery.is_some_and(|finding| finding.verdict >= Verdict::Unknown);
+    exam.tries_keys = is_healthy && had_faults && !is_late;
+
+    // A missing response is a violation only if the cluster has recovered as promised, and the network loses nothing.
+    let has_recovered =
+        recovery.is_some_and(|finding| finding.promised && finding.verdict == Verdict::Holds);
+    exam.must_answer = has_recovered && !exam.is_lossy;
     exam.live = live.members();
     exam
 }
