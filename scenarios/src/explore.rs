@@ -46,7 +46,7 @@ pub fn with_witnesses<'a>(
     stops: Stops<'_>,
 ) -> (Exploration, Vec<(Case<'a>, Option<Failure>)>) {
     let mut result = started(runner, &setup);
-    let Setup { case, model, handlers, bounds, scope, reach, properties, .. } = setup;
+    let Setup { case, model, handlers, bounds, scope, reach, properties, set_bounds, .. } = setup;
     let judge = Judge { runner, case, properties };
 
     // Search in stages with growing bounds, until one of them ends the search. `watch` runs and judges each order.
@@ -87,7 +87,7 @@ pub fn with_witnesses<'a>(
     result.ran_out = found.ran_out;
     result.fails_beyond = found.fails_beyond.iter().cloned().collect();
     let runs = add_witnesses(&mut result, &judge, witnesses(&judge, &found, &reach), text);
-    verdict::conclude(&mut result, &judge, &found, &reach);
+    verdict::conclude(&mut result, &judge, &found, &reach, &set_bounds);
     (result, runs)
 }
 

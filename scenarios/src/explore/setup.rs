@@ -38,6 +38,8 @@ pub struct Setup<'a> {
     pub(super) requests: Vec<String>,
     pub(super) reach: Vec<String>,
     pub(super) properties: Properties,
+    /// The names of the bounds that the user has set.
+    pub(super) set_bounds: Vec<&'static str>,
 }
 
 impl<'a> Setup<'a> {
@@ -119,8 +121,14 @@ impl<'a> Setup<'a> {
             scope,
             reach,
             properties,
+            set_bounds: set_bounds(keys),
         })
     }
+}
+
+fn set_bounds(keys: &crate::format::Explore) -> Vec<&'static str> {
+    let all = [keys.operations, keys.timeouts, keys.crashes, keys.duplicates, keys.lies];
+    Bounds::NAMES.into_iter().zip(all).filter_map(|(name, bound)| bound.and(Some(name))).collect()
 }
 
 /// The nodes, the requests and the links of the search, and how often it tries random choices.

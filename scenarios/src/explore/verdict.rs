@@ -7,6 +7,7 @@ use crate::format::FaultKinds;
 use crate::tally::Collector;
 use common::run::DETERMINISTIC;
 use sim_core::fault::FaultKind;
+use sim_core::judge::{Claim, Source};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::summary::{Expectation, Summary};
 use sim_core::words::join;
@@ -22,6 +23,7 @@ pub(super) fn conclude(
     judge: &Judge<'_>,
     found: &Found,
     reach: &[String],
+    set_bounds: &[&str],
 ) {
     // Treat an undecided check as a stop of the search. After a violation, a stop does not matter.
     let mut outcome = as_outcome(result, found);
@@ -51,6 +53,19 @@ pub(super) fn conclude(
     let mut summary = sum_up(outcome, &result.idle_bugs, judge);
     summary.never = untried(judge);
     result.untried = summary.never.iter().map(ToString::to_string).collect();
+
+    // What the user wrote must be part of the search.
+    for bound in result.idle_bounds.iter().filter(|bound| set_bounds.contains(&bound.as_str())) {
+        let name = format!("explore.{bound}");
+        summary.open_claims.push(Claim::open(Source::Setting, &name, "it had no effect"));
+    }
+    let faults = &judge.runner.scenario.faults;
+    for &kind in &summary.never {
+        if faults.iter().any(|line| line.what.kind() == kind) {
+            let why = "`explore` cannot inject it";
+            summary.open_claims.push(Claim::open(Source::Fault, &Claim::of_kind(kind), why));
+        }
+    }
 
     // Add each fact of `reach` as an expectation, and word all expectations for a search.
     for (place, text) in reach.iter().enumerate() {
@@ -103,6 +118,7 @@ fn sum_up(outcome: Outcome, idle_bugs: &[String], judge: &Judge<'_>) -> Summary 
 
     let mut summary = collector.sum_up_of(judge.runner, 0, (expect, 1));
     summary.missing_faults = Vec::new();
+    summary.open_claims.retain(|claim| claim.source != Source::Fault);
     summary
 }
 

@@ -9,8 +9,8 @@ use clap::Args;
 #[command(mut_arg(
     "strict",
     help(
-        "Also fail if a bound or a planted bug had no effect, a fault was not tried, or a \
-         promise was never checked"
+        "Also exit with 3 if a default bound had no effect, a kind of random fault was not \
+         tried, or a promise was never checked"
     )
 ))]
 #[command(mut_arg(
