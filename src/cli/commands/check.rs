@@ -60,7 +60,7 @@ pub fn run(app: &App, args: &Check) -> Exit {
             }
         };
 
-        exit = exit.and(report(app, args, &checked, style));
+        exit = exit.and(report(app, &checked, style));
 
         // Keep the first history with the worst verdict for the page of `--report`.
         let is_worst = results.page.as_ref().is_none_or(|(worst, _)| checked.verdict > *worst);
@@ -105,7 +105,7 @@ fn read_and_judge(
 }
 
 /// Prints the verdict of one history, and returns the exit code that follows.
-fn report(app: &App, args: &Check, checked: &Checked, (colour, width): (Colour, usize)) -> Exit {
+fn report(app: &App, checked: &Checked, (colour, width): (Colour, usize)) -> Exit {
     if app.is_json() {
         app.say(&serde_json::to_string(checked).expect("plain data"));
     } else if !app.manner.quiet || checked.verdict != Verdict::Holds {

@@ -12,7 +12,7 @@ exists!(reports::explored: limits);
 exists!(reports::export: PCAP all);
 exists!(reports::junit: explored);
 exists!(reports::story: reached);
-exists!(reports::text: untried_crash_points without_effect);
+exists!(reports::text: without_effect);
 exists!(results: logs);
 exists!(results::explored: Shows Witness);
 exists!(results::explored::Shows: Expected Reached Unpromised Violation);

@@ -53,4 +53,4 @@ exists!(splitbrain::failures::file::Shell: Cmd GitBash PowerShell Unix);
 exists!(splitbrain::failures::story: about_unpromised);
 exists!(splitbrain::in_page: Page check command start);
 exists!(splitbrain::storage: Watcher exists is_dir is_file list modified open touch use_memory);
-exists!(splitbrain::strict: require require_between require_of_search);
+exists!(splitbrain::strict: require require_of_search);
