@@ -81,7 +81,8 @@ impl Headline {
         let room = LONGEST.min(LONGEST_WITH_NAME.saturating_sub(summary.scenario.len()));
         let as_caveat = |part: &str| part.trim_start_matches([',', ';', ' ']).to_owned();
         let is_untested = verdict == Verdict::NotJudged;
-        let bugs = if is_untested && !summary.idle_bugs.is_empty() { String::new() } else { bugs };
+        let has_idle_bug = summary.open_claims.iter().any(|claim| claim.source == Source::Bug);
+        let bugs = if is_untested && has_idle_bug { String::new() } else { bugs };
         let circumstances =
             if is_untested { vec![] } else { vec![faults(summary), requests(summary)] };
         for part in circumstances {

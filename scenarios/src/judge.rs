@@ -90,7 +90,7 @@ impl crate::failure::Failure {
             .retain(|claim| !matches!(claim.source, Source::Fault | Source::Bug | Source::Setting));
         for claim in claims.iter_mut().filter(|claim| claim.name == *name) {
             if claim.state == State::Open && claim.source == Source::Promise {
-                claim.source = Source::Regression;
+                claim.source = Source::Runs;
             }
         }
 

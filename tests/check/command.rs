@@ -52,7 +52,7 @@ fn verdicts_have_their_exit_codes() {
     assert_eq!(room.run("check good --quiet").ended(0).out, "");
     assert!(room.run("check open").ended(3).out.starts_with("open: not judged"));
     room.run("check open --strict --junit out.xml").ended(3);
-    assert!(room.read("out.xml").contains("<failure "));
+    assert!(room.read("out.xml").contains("<error "));
     room.run("check stale.jsonl --level sequential").ended(0);
     room.run("check stale.jsonl --ignore read").ended(3);
     room.run("check stale.jsonl --no-explain").ended(1);

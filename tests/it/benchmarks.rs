@@ -12,9 +12,13 @@ use results::compared::table::Overview;
 /// The comparison of a scenario with these lines, in 3 seeds.
 #[track_caller]
 fn table(lines: &str, options: &str) -> Overview {
+    table_ending_with(0, lines, options)
+}
+
+fn table_ending_with(code: i32, lines: &str, options: &str) -> Overview {
     let room = Room::new();
     room.write("s.toml", format!("title = 'T'\nseeds = 3\n{lines}"));
-    overview(&room.run(&format!("compare s.toml --format json{options}")).ended(0).json())
+    overview(&room.run(&format!("compare s.toml --format json{options}")).ended(code).json())
 }
 
 /// Times are milliseconds.

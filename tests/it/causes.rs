@@ -41,8 +41,8 @@ fn a_violation_during_a_cut_says_that_the_cut_lasts() {
 fn a_planted_bug_is_named_wherever_it_was_planted() {
     says("planted-bug-not-named", 1, &["with the planted bug watches-holder"]);
     for (protocol, bug, code) in [
-        ("etcd", "vote-not-persisted", 0),
-        ("etcd", "token-not-checked", 0),
+        ("etcd", "vote-not-persisted", 3),
+        ("etcd", "token-not-checked", 3),
         ("saga-choreographed", "terminal-redelivery-reruns", 1),
     ] {
         let scenario = format!("protocol = '{protocol}'\n{protocol}.bugs = ['{bug}']");
@@ -54,21 +54,20 @@ fn a_planted_bug_is_named_wherever_it_was_planted() {
 }
 
 #[test]
-fn a_bug_that_never_acts_gets_a_warning_and_fails_strict() {
-    let text = says("bug-cannot-strike", 0, &["terminal-redelivery-reruns has no effect"]);
-    assert!(text.contains("but the planted bug terminal-redelivery-reruns never acted"), "{text}");
-    run("bug-cannot-strike", "run s.toml --strict", 1);
-    run("bug-cannot-strike", "fuzz s.toml --strict", 1);
+fn a_bug_that_never_acts_gets_a_warning_and_is_not_judged() {
+    let text = says("bug-cannot-strike", 3, &["terminal-redelivery-reruns has no effect"]);
+    assert!(text.contains("no run tested the planted bug terminal-redelivery-reruns"), "{text}");
+    run("bug-cannot-strike", "fuzz s.toml", 3);
     // The digests of etcd depend on its bugs, also on those that do not act.
     for (protocol, bug) in [("raft", "commit-old-term-entries"), ("etcd", "token-not-checked")] {
-        let said = run(&format!("protocol = '{protocol}'"), &format!("run s.toml --bug {bug}"), 0);
+        let said = run(&format!("protocol = '{protocol}'"), &format!("run s.toml --bug {bug}"), 3);
         assert!(flat(&said.out).contains(&format!("--bug {bug} has no effect")), "{}", said.out);
     }
 }
 
 #[test]
 fn a_bug_that_acts_gets_a_warning_only_if_it_lacks_its_fault() {
-    let said = run("protocol = 'raft'", "run s.toml --bug vote-not-persisted --strict", 1);
+    let said = run("protocol = 'raft'", "run s.toml --bug vote-not-persisted", 3);
     assert!(
         flat(&said.out).contains("it needs a fault that never occurred: `crash`"),
         "{}",
@@ -82,7 +81,6 @@ fn a_bug_that_acts_gets_a_warning_only_if_it_lacks_its_fault() {
 
 #[test]
 fn a_delay_of_messages_that_are_never_sent_gets_a_warning() {
-    says("delay-of-never-sent", 0, &["network.delay-of.pre-vote = \"1s\" has no effect"]);
-    run("delay-of-never-sent", "run s.toml --strict", 1);
+    says("delay-of-never-sent", 3, &["network.delay-of.pre-vote = \"1s\" has no effect"]);
     run("protocol = 'raft'\nnetwork.delay-of.pre-vote = '2ms'", "run s.toml --strict", 0);
 }

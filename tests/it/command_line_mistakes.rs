@@ -182,7 +182,7 @@ fn long_regressions_are_a_directory_and_planted_bugs_in_them_are_no_failures() {
     room.run("shrink last --runs 200 -o regressions").ended(0);
     assert_eq!(room.files("regressions").len(), 1, "a directory with one scenario");
     let said = room.run("run raft/minority-leader --seeds 2").ended(0);
-    assert!(said.out.starts_with("REGRESSIONS      1 of 1 pass\n"), "{}", said.out);
+    assert!(said.out.contains("0 of 1 pass, and 1 fails as expected"), "{}", said.out);
     let said = room.run("run raft/minority-leader --seeds 2 -v").ended(0);
     assert!(said.out.contains("because it plants a bug"), "{}", said.out);
     let said = room.run(&format!("run raft/minority-leader --seeds 2 --bug {BUG}")).ended(1);

@@ -326,7 +326,7 @@ fn compared(lines: &str, code: i32) -> Overview {
 fn a_comparison_holds_only_where_a_run_does() {
     let dead = "protocol = 'swim'\nnodes = 3\nsettle = '5s'\n[variants.up]\n[variants.dead]
                 faults = [{ at = '0s', crash = 'all', for = 'forever' }]";
-    let said = compared(dead, 0);
+    let said = compared(dead, 3);
     assert_eq!(texts(&said, "promises in this scenario"), ["kept", "not judged"]);
     let said = compared(
         "protocol = 'raft'\nnodes = 3\n[variants.a]\n[variants.b]\nexpect.each.ok = '< 1'",
@@ -350,7 +350,7 @@ fn long_marks_show_only_differences_that_are_known() {
     let said = compared(
         "protocols = ['saga', 'saga-choreographed']\nnodes = 5\nclients.load = 'good-orders'
          faults = [{ at = '1s', crash = 'n4', for = 'forever' }]",
-        0,
+        3,
     );
     let outages = row(&said, "longest outage");
     assert!(

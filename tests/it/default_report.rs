@@ -50,16 +50,17 @@ fn starts_with_a_failure(report: &str, summary: &Value, is_promised: bool) {
 #[track_caller]
 fn fails_without_a_promise(scenario: &str, verdict: &str) -> String {
     let room = room_with(scenario);
-    let summary = room.run("run s.toml --format json").ended(0).json();
+    let code = if verdict == "holds" { 0 } else { 3 };
+    let summary = room.run("run s.toml --format json").ended(code).json();
     assert_eq!(summary["verdict"], verdict);
 
-    let report = room.run("run s.toml").ended(0).out;
+    let report = room.run("run s.toml").ended(code).out;
     starts_with_a_failure(&report, &summary, false);
 
     // With `--quiet`, a run that holds has only a warning. Any other verdict keeps its report.
     let headline = summary["headline"].as_str().expect("a sentence");
     assert!(headline.contains("not promised"), "{headline}");
-    let quiet = room.run("run s.toml --quiet").ended(0);
+    let quiet = room.run("run s.toml --quiet").ended(code);
     if verdict == "holds" {
         assert_eq!(quiet.out, "");
         assert!(quiet.err.contains(&format!("warning: s.toml: {headline}")), "{}", quiet.err);
@@ -81,8 +82,8 @@ fn fails_without_a_promise(scenario: &str, verdict: &str) -> String {
 }
 
 #[test]
-fn raft_with_wiped_disks_holds_but_its_failure_comes_first() {
-    let report = fails_without_a_promise(WIPED_DISKS, "holds");
+fn raft_with_wiped_disks_is_not_judged_and_its_failure_comes_first() {
+    let report = fails_without_a_promise(WIPED_DISKS, "not-judged");
     assert!(report.contains("does not include `wiped-crash`"), "{report}");
 }
 
@@ -181,7 +182,7 @@ fn only_a_verbose_report_says_how_often_each_check_was_exercised() {
 
 #[test]
 fn a_replay_blames_the_number_of_byzantine_nodes_and_not_their_kind() {
-    let replayed = room_with(TWO_BYZANTINE_NODES).run("replay s.toml --seed 1").ended(0).out;
+    let replayed = room_with(TWO_BYZANTINE_NODES).run("replay s.toml --seed 1").ended(3).out;
     assert!(flat(&replayed).contains("because more nodes were Byzantine"), "{replayed}");
 }
 

@@ -68,7 +68,7 @@ fn each_reason_names_operations_that_conflict() {
 #[test]
 fn a_client_that_was_told_of_a_success_that_did_not_happen_was_not_told_the_truth() {
     let summary = summary(
-        0,
+        3,
         "protocol = \"two-phase-commit\"\nnodes = 2\nduration = \"3s\"\nseeds = 5\n\
          [clients]\ncount = 1\noperations = 1\nload = \"transfers\"\n\
          [[faults]]\nat = \"0s\"\nloss = { links = \"n1 > n2\", kinds = [\"decision\"], rate = \"100%\" }\n\
@@ -101,7 +101,18 @@ fn faults_without_effect_are_listed_with_the_reason() {
                   [[faults]]\nat = \"6s\"\ncrash = \"n1\"\nfor = \"2s\"\n\
                   [[faults]]\nid = 40\nat = \"7s\"\ncrash = \"n1\"\nfor = \"500ms\"\n";
     let room = Room::new();
-    room.write("s.toml", format!("title = \"Faults\"\n{RAFT}{faults}"));
+    let scenario = format!("title = \"Faults\"\n{RAFT}{faults}");
+    room.write("s.toml", &scenario);
+    assert!(room.run("run s.toml").refused().err.contains("fault 2 (delay) changes nothing"));
+
+    // A stored failure can still have such faults.
+    room.write(
+        "s.toml",
+        format!(
+            "seed = 0\n{}[regression]\nproperty = 'linearizable'\nnearby = 0",
+            scenario.replace("seeds = 5", "")
+        ),
+    );
     let summary = room.run("run s.toml --format json").ended(0).json_lines().swap_remove(0);
     let expected = [
         (1, "its sides have no link between them"),
@@ -116,9 +127,7 @@ fn faults_without_effect_are_listed_with_the_reason() {
         .iter()
         .map(|void| (void["fault"].as_u64(), void["why"].as_str(), void["seeds"].as_u64()))
         .collect();
-    assert_eq!(listed, expected.map(|(fault, why)| (Some(fault), Some(why), Some(5))));
-    let strict = room.run("run s.toml --strict").ended(1);
-    assert!(strict.out.contains("its sides have no link between them"), "{}", strict.out);
+    assert_eq!(listed, expected.map(|(fault, why)| (Some(fault), Some(why), Some(1))));
 }
 
 #[test]

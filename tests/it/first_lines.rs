@@ -126,9 +126,9 @@ fn long_a_bug_is_planted_or_gets_a_warning() {
     let room = room("protocol = 'etcd'\nnodes = 3\nduration = '1s'\nseeds = 1");
     let of_its_log = room.run("run s.toml --bug snapshot-omits-sessions --format json").json();
     assert_eq!(of_its_log["planted"][0], "snapshot-omits-sessions");
-    assert!(room.run("run s.toml --bug unlocks-early").ended(0).err.contains("has no effect"));
+    assert!(room.run("run s.toml --bug unlocks-early").ended(2).err.contains("unlocks-early"));
     room.run("run raft/minority-leader --seeds 2 --strict").ended(0);
-    room.run("run raft/minority-leader --seeds 2 --strict --bug unlocks-early").ended(1);
+    room.run("run raft/minority-leader --seeds 2 --bug unlocks-early").ended(2);
     let compared = room.run("compare etcd keeper --seeds 1 --bug vote-ignores-log --format json");
     assert!(compared.out.contains("vote-ignores-log"), "{}", compared.err);
 }
@@ -169,7 +169,7 @@ fn long_runs_without_a_promise_say_so_and_why() {
             "protocol = '{protocol}'\nnodes = 3\nduration = '1s'\nseeds = 2\nnetwork.delay = '{}'",
             if protocol == "generals" { "2s" } else { "30ms" }
         ));
-        let text = flat(&room.run("run s.toml --junit all.xml").ended(0).out);
+        let text = flat(&room.run("run s.toml --junit all.xml").ended(3).out);
         let why = format!("(network.delay), but {protocol}.{option} allows only");
         assert!(
             text.starts_with("NOT JUDGED") && text.contains("- nothing is promised, because"),
@@ -179,18 +179,18 @@ fn long_runs_without_a_promise_say_so_and_why() {
         assert!(room.read("all.xml").contains("<skipped>nothing is promised"));
         assert!(
             room.run("replay s.toml --seed 0")
-                .ended(0)
+                .ended(3)
                 .out
                 .contains("nothing is promised under `delay`")
         );
-        assert_eq!(room.run("run s.toml --format json").ended(0).json()["verdict"], "not-judged");
-        assert!(flat(&room.run("run s.toml --strict").ended(1).out).contains(&why));
+        assert_eq!(room.run("run s.toml --format json").ended(3).json()["verdict"], "not-judged");
+        assert!(flat(&room.run("run s.toml --strict").ended(3).out).contains(&why));
     }
     let room = room(
         "protocol = 'bully'\nnodes = 3\nduration = '1s'\nseeds = 1
          [variants.fast]\n[variants.slow]\nnetwork.delay = '1ms..13ms'",
     );
-    let said = flat(&room.run("compare s.toml").ended(0).out);
+    let said = flat(&room.run("compare s.toml").ended(3).out);
     assert!(said.contains("slow: nothing is promised, because"), "{said}");
 }
 
@@ -199,12 +199,11 @@ fn what_clients_can_see_is_listed_also_when_it_held() {
     let lost = "protocol = 'raft'\nnodes = 3\nduration = '6s'\nseeds = 2
         faults = [{ at = '2s', lying-sync = 'all' }, { at = '4s', crash = 'a-follower', for = '1s' }]";
     let unpromised = room(lost);
-    let text = unpromised.run("run s.toml").ended(0).out;
+    let text = unpromised.run("run s.toml").ended(3).out;
     let row = text.lines().find(|line| line.starts_with("  linearizable"));
     assert!(row.is_some_and(|row| row.ends_with("  held") && !row.contains("failed")), "{text}");
     assert!(flat(&text).contains("only no-panic is promised, because the fault model of raft"));
-    unpromised.run("run s.toml --strict").ended(1);
-    room(&format!("expect.each.ok = '> 1'\n{lost}")).run("run s.toml --strict").ended(0);
+    room(&format!("expect.each.ok = '> 1'\n{lost}")).run("run s.toml").ended(3);
     let required = room(&format!("expect.holds = ['monotonicity']\n{lost}"));
     let text = flat(&required.run("run s.toml --verbose").ended(1).out);
     let held = "held in all 2 runs include catch-up, linearizable and live-again.";

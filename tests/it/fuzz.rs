@@ -212,9 +212,8 @@ fn long_a_report_that_cannot_be_written_hides_no_failure_of_run_or_compare() {
 fn a_share_without_seeds_is_no_result() {
     let room = with_swarm();
     for seeds in ["--seeds 1", "--seeds 40 --search guided"] {
-        let said = room.run(&format!("fuzz swarm.toml {seeds} --shard 2/4")).ended(0);
+        let said = room.run(&format!("fuzz swarm.toml {seeds} --shard 2/4")).ended(3);
         assert!(said.err.contains("this shard has no seeds"), "{}", said.err);
-        room.run(&format!("fuzz swarm.toml {seeds} --shard 2/4 --strict")).ended(2);
     }
 }
 
@@ -327,15 +326,15 @@ fn long_shrunk_failures_are_played_first() {
     room.write("regressions/typo.toml", "titel = 1");
     let said = room.run("run swarm.toml --seeds 2").ended(2);
     assert!(said.out.contains("CANNOT REPLAY    regressions/typo.toml"), "{}", said.out);
-    room.run("run swarm.toml --seeds 2 --regressions elsewhere").ended(0);
+    room.run("run swarm.toml --seeds 2 --regressions elsewhere").ended(2);
 }
 
 #[test]
 fn a_campaign_that_time_cuts_says_where() {
     let room = with_swarm();
-    let said = room.run("fuzz swarm.toml --max-time 1ms").ended(0);
+    let said = room.run("fuzz swarm.toml --max-time 0s").ended(3);
     assert!(said.out.contains("Stopped before seed"), "{}", said.out);
-    let json = room.run("fuzz swarm.toml --max-time 1ms --format json").ended(0).json();
+    let json = room.run("fuzz swarm.toml --max-time 0s --format json").ended(3).json();
     assert!(json["hunt"]["cut"].is_number(), "{json}");
 }
 
@@ -350,9 +349,9 @@ fn a_kind_of_fault_that_never_struck_is_told_and_strict_fails() {
     );
     let said = room.run("fuzz swarm.toml --seeds 2 --search uniform").ended(0);
     assert!(said.out.contains("not occur in any run"), "{}", said.out);
-    let said = room.run("fuzz swarm.toml --seeds 2 --search uniform --strict").ended(1);
+    let said = room.run("fuzz swarm.toml --seeds 2 --search uniform --strict").ended(3);
     assert!(
-        said.out.starts_with("BROKEN") && said.out.contains("never occurred: crash"),
+        said.out.starts_with("NOT JUDGED") && said.out.contains("never occurred: crash"),
         "{}",
         said.out
     );

@@ -79,9 +79,9 @@ faults   = [{ at = "1s", crash = { nodes = "all", disk = "wiped" }, for = "100ms
 "#,
     );
 
-    let ran = room.run("run wiped.toml --seed 0").ended(0).out;
+    let ran = room.run("run wiped.toml --seed 0").ended(3).out;
     assert!(ran.contains("wiped.toml: linearizable and"), "{ran}");
-    assert_eq!(lead(&room.run("replay wiped.toml --seed 0").ended(0).out), "linearizable");
+    assert_eq!(lead(&room.run("replay wiped.toml --seed 0").ended(3).out), "linearizable");
 }
 
 #[test]

@@ -170,7 +170,7 @@ fn long_a_scenario_sets_the_other_sections() {
     );
     let is_down =
         "[[faults]]\nat = '0s'\ncrash = 'n1'\nfor = 'forever'\n[expect]\nholds = ['live-again']";
-    assert!(panic_of(|| hasty(is_down).find()).contains("no run could check it"));
+    assert!(panic_of(|| hasty(is_down).find()).contains("NOT JUDGED"));
 }
 
 #[test]
@@ -188,7 +188,10 @@ fn faults_occur_at_exact_times_and_must_count() {
         panic_of(|| with(&["at = '1s', hold = 'n1'"]))
             .contains("no promise covers the fault `delay`")
     );
-    assert!(panic_of(|| with(&["at = '1s', crash = 'leader'"])).contains("no effect in any run"));
+    assert!(
+        panic_of(|| with(&["at = '1s', crash = 'leader'"]))
+            .contains("no run tested fault 1 (crash)")
+    );
 }
 
 #[test]

@@ -13,11 +13,10 @@ duration = '100h'\nclients.count = 0\n";
 fn max_time_ends_a_running_seed() {
     let room = Room::new();
     room.write("s.toml", LONG);
-    let said = room.run("fuzz s.toml@long --max-time 200ms --strict").ended(3);
+    let said = room.run("fuzz s.toml@long --max-time 200ms").ended(3);
     assert_eq!(
         said.out,
-        "NOT JUDGED s.toml@long: no run was completed\n       T\n       \
-         In CI, add --strict, so that NOT JUDGED fails the build.\nStopped before seed 0.\n"
+        "NOT JUDGED s.toml@long: no run was completed\n       T\nStopped before seed 0.\n"
     );
     assert!(said.took < ENDLESS);
 }
@@ -50,7 +49,7 @@ fn a_signal_ends_a_running_seed_and_keeps_the_others() {
 
 #[test]
 fn max_time_ends_the_search_in_a_large_cluster() {
-    let said = Room::new().run("fuzz gossip/million@nodes-100000 -j1 --max-time 200ms").ended(0);
+    let said = Room::new().run("fuzz gossip/million@nodes-100000 -j1 --max-time 200ms").ended(3);
     assert!(said.took < ENDLESS);
 }
 

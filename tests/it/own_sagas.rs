@@ -161,7 +161,7 @@ fn long_a_step_that_only_reads_is_not_compensated() {
 fn a_saga_that_can_never_complete_does_not_hold() {
     for (style, limit) in STYLES.into_iter().zip(["step-timeout", "watchdog"]) {
         let room = trip(style, ", duration = '3s'", "seeds = 2");
-        let report = room.run("run s.toml --strict").ended(1).out;
+        let report = room.run("run s.toml").ended(3).out;
         assert!(report.contains("never finishes in time") && report.contains(limit), "{report}");
         room.run(&format!("run s.toml --strict --set own-saga.{limit}=4s")).ended(0);
 

@@ -150,7 +150,7 @@ fn a_crashed_holder_forgets_its_lock_and_a_slow_one_keeps_it_too_long() {
 #[test]
 fn clients_that_cannot_crash_say_so() {
     let lines = "protocol = \"etcd\"\nclients.load = \"copies\"\nfaults = [{ at = \"1s\", crash = \"c1\" }]";
-    let out = text(&Room::new(), lines, 0);
+    let out = text(&Room::new(), lines, 3);
     assert!(out.contains("cannot crash"), "{out}");
 }
 
@@ -238,7 +238,7 @@ fn settings_and_faults_that_a_run_cannot_follow_are_reported() {
         ("lock-service", wipe.to_owned(), "no disk that can be wiped"),
         ("redis", wait.to_owned(), "write a shorter wait-timeout"),
     ] {
-        let out = text(&room, &format!("protocol = \"{protocol}\"\n{lines}"), 0);
+        let out = text(&room, &format!("protocol = \"{protocol}\"\n{lines}"), 3);
         assert!(out.contains(words), "{lines}\n{out}");
     }
 }

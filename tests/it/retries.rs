@@ -15,16 +15,17 @@ fn long_the_clients_of_every_protocol_back_off() {
         support::one_in(5, protocols::all().iter().filter(|entry| !entry.loads().is_empty()))
     {
         let (name, nodes) = (entry.name(), 4.clamp(*entry.sizes().start(), *entry.sizes().end()));
-        let summary = |clients: &str| {
+        let summary = |clients: &str, code| {
             let lines = format!(
                 "protocol = '{name}'\nnodes = {nodes}\nduration = '4s'\nseeds = 1\n\
                  faults = [{{ at = '1s', cut = 'clients | rest' }}]\n\
                  [clients]\ntimeout = '200ms'\n{clients}"
             );
-            run(&room, &lines, "--format json").ended(0).json()
+            run(&room, &lines, "--format json").ended(code).json()
         };
-        assert_ne!(summary("")["digest"], summary("backoff = '100ms..2s'")["digest"], "{name}");
-        let warnings = summary("jitter = true")["warnings"].to_string();
+        let [plain, patient] = ["", "backoff = '100ms..2s'"].map(|clients| summary(clients, 0));
+        assert_ne!(plain["digest"], patient["digest"], "{name}");
+        let warnings = summary("jitter = true", 3)["warnings"].to_string();
         assert!(warnings.contains("`backoff` is not set"), "{name}: {warnings}");
     }
 }
@@ -82,7 +83,7 @@ fn long_a_holder_that_continues_overlaps_with_the_next_and_is_fenced() {
     }
     let barrier = "protocol = 'etcd-recipes'\nnodes = 3\nduration = '2s'\nseeds = 1\n\
                    clients = { load = 'barrier', on-lost = 'continue' }";
-    run(&room, barrier, "--strict").ended(1);
+    run(&room, barrier, "").ended(3);
 }
 
 #[test]

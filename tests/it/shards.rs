@@ -47,7 +47,7 @@ fn a_regression_that_fails_in_the_shares_fails_the_merge() {
     room.write("regressions/once-lost.toml", required);
     let words = "fuzz swarm.toml --seeds 8";
     let whole = room.run(&format!("{words} --junit whole.xml")).ended(1);
-    assert!(whole.out.contains("FAILS AGAIN") && whole.out.contains("HOLDS"), "{}", whole.out);
+    assert!(whole.out.contains("FAILS AGAIN") && !whole.out.contains("HOLDS"), "{}", whole.out);
     for at in 1..=2 {
         room.run(&format!("{words} --shard {at}/2 --json s{at}.json")).ended(1);
     }
@@ -62,7 +62,7 @@ fn the_merge_counts_the_runs_of_shares_that_went_further_than_the_first_cut() {
     let room = with_swarm();
     let words = "fuzz swarm.toml --seeds 100..120";
     room.run(&format!("{words} --shard 1/2 --json s1.json")).ended(0);
-    room.run(&format!("{words} --shard 2/2 --json s2.json --max-time 0s")).ended(0);
+    room.run(&format!("{words} --shard 2/2 --json s2.json --max-time 0s")).ended(3);
     let hunt = &room.run("merge s1.json s2.json --format json").ended(0).json()["hunt"];
     assert_eq!((&hunt["cut"], &hunt["after-cut"]), (&101.into(), &9.into()), "{hunt}");
 }
@@ -108,14 +108,14 @@ fn the_second_scenario_does_not_wait_for_500_runs_of_the_first() {
 }
 
 #[test]
-fn a_scenario_without_a_run_fails_a_strict_merge_and_shows_in_junit() {
+fn a_scenario_without_a_run_fails_a_merge_and_shows_in_junit() {
     let room = with_swarm();
     room.write("other.toml", SWARM);
     room.run("fuzz swarm.toml --json ran.json").ended(0);
-    room.run("fuzz other.toml --max-time 0s --json cut.json").ended(0);
-    let said = room.run("merge ran.json cut.json --strict --junit report.xml").ended(3);
+    room.run("fuzz other.toml --max-time 0s --json cut.json").ended(3);
+    let said = room.run("merge ran.json cut.json --junit report.xml").ended(3);
     assert!(said.err.contains("other.toml: no run finished"), "{}", said.err);
-    assert!(room.read("report.xml").contains("<skipped>no run was completed<"));
+    assert!(room.read("report.xml").contains("not judged: no run was completed</error>"));
 }
 
 #[test]
@@ -124,8 +124,9 @@ fn a_search_of_nothing_is_refused_and_what_is_left_out_is_named() {
     let said = room.run("fuzz swarm.toml --protocol pbft").refused();
     assert!(said.err.contains("swarm.toml does not run pbft"), "{}", said.err);
     room.write("swarm.toml", format!("{SWARM}[expect.all]\nlatency.p99 = \"< 1h\"\n"));
-    let said = room.run("fuzz swarm.toml --seeds 2 --regressions typo --junit report.xml").ended(0);
+    let said = room.run("fuzz swarm.toml --seeds 2 --regressions typo").refused();
     assert!(said.err.contains("typo does not exist"), "{}", said.err);
+    room.run("fuzz swarm.toml --seeds 2 --junit report.xml").ended(0);
     assert!(room.read("report.xml").contains("<skipped>not judged: too few runs<"));
 }
 

@@ -43,7 +43,7 @@ fn batches_with_the_same_first_request_have_different_texts() {
 #[test]
 fn the_tables_of_many_elections_stay_short() {
     let room = room("ring", 4, "faults = [{ at = '1s', cut = 'n4 > rest', for = 'forever' }]");
-    let report = room.run("run s.toml").ended(0).out;
+    let report = room.run("run s.toml").ended(3).out;
     assert_eq!(report.matches("\n  election ").count(), 14, "{report}");
     assert_eq!(report.matches("\n  elections 6 to ").count(), 2, "{report}");
 }

@@ -268,7 +268,7 @@ fn a_vote_against_a_forgotten_promise_can_choose_a_second_value() {
         { at = '150ms', crash = { nodes = 'n2', disk = 'wiped' }, for = '5ms' }]
         operations = [{ at = '100ms', do = 'propose 1 7 @ n1' },
         { at = '120ms', client = 'c2', do = 'propose 1 9 @ n3' }]";
-    let report = posed("paxos", 3, rest).run("replay s.toml --seed 0").ended(0).out;
+    let report = posed("paxos", 3, rest).run("replay s.toml --seed 0").ended(3).out;
     assert!(
         report.contains("violation of agreement") && !report.contains("no value was chosen"),
         "{report}"
@@ -279,7 +279,7 @@ fn a_vote_against_a_forgotten_promise_can_choose_a_second_value() {
 fn a_saga_that_cannot_compensate_is_still_open() {
     let rest = asks("place 1 by 0 for 1 of 4 to 5 @ n1")
         + "faults = [{ at = '1020ms', crash = 'n2', for = 'forever' }]";
-    let report = posed("saga", 5, &rest).run("run s.toml").ended(0).out;
+    let report = posed("saga", 5, &rest).run("run s.toml").ended(3).out;
     assert!(report.contains("still open at the end"), "{report}");
 }
 
@@ -307,7 +307,9 @@ fn the_report_says_how_each_node_ends_and_why() {
         ("bully", split.to_owned(), "while n3 still believes that it leads"),
     ];
     for (protocol, rest, wanted) in rows {
-        let text = posed(protocol, 3, &rest).run("run s.toml").ended(0).out;
+        // Bully promises nothing that a partition without an end could test.
+        let code = if protocol == "bully" { 3 } else { 0 };
+        let text = posed(protocol, 3, &rest).run("run s.toml").ended(code).out;
         assert!(
             crate::verdicts::flat(&text.replace(['│', '·'], "")).contains(wanted),
             "{wanted}: {text}"

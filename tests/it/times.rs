@@ -72,7 +72,7 @@ fn a_leader_that_gives_way_to_another_leaves_no_vacancy() {
 
 #[test]
 fn a_failover_ends_with_the_first_commit_also_if_the_log_was_lost() {
-    measures("failover-after-lost-log", 0, &[("failover", 1.1..1.4)]);
+    measures("failover-after-lost-log", 3, &[("failover", 1.1..1.4)]);
 }
 
 #[test]
@@ -122,9 +122,9 @@ fn a_short_pause_does_not_erase_a_long_catch_up() {
 }
 
 #[test]
-fn a_limit_on_outages_fails_without_clients() {
+fn a_limit_on_outages_is_not_judged_without_clients() {
     let scenario = "protocol = 'lease-leader'\nexpect.each.unavailable.max = '< 1s'";
-    says(scenario, 1, &["nothing measured"]);
+    says(scenario, 3, &["nothing measured"]);
 }
 
 #[test]
@@ -184,5 +184,5 @@ fn rivals_for_the_first_election_are_no_failover() {
 fn a_limit_on_latency_names_the_requests_that_were_given_up() {
     let scenario = "protocol = 'raft'\nfaults = [{ at = '1s', crash = 'all', for = '1s' }]\n\
                     clients.patience = '300ms'\nexpect.each.latency.max = '< 1s'";
-    says(scenario, 0, &["NOT JUDGED", "requests without a response"]);
+    says(scenario, 3, &["NOT JUDGED", "requests without a response"]);
 }

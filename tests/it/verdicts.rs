@@ -36,7 +36,7 @@ pub fn says(scenario: &str, code: i32, parts: &[&str]) -> String {
 /// Checks that no run judged these promises, and that `--strict` fails.
 #[track_caller]
 fn not_judged(scenario: &str, names: &[&str]) -> Value {
-    let summary = run(scenario, "run s.toml --strict --format json", 1).json();
+    let summary = run(scenario, "run s.toml --strict --format json", 3).json();
     for name in names {
         let all = summary["properties"].as_array().expect("a list");
         let found = all
@@ -144,11 +144,12 @@ fn long_a_setting_that_is_changed_or_ignored_is_named() {
         ("protocol = 'raft'\nclients = { count = 0, keys = 2 }", "clients.keys = 2 has no effect"),
         ("protocol = 'raft'\nswarm.raft.voters = [8, 9]", "raft.voters was changed to 3"),
     ] {
-        says(scenario, 0, &[&format!("Warning: {warning}, because")]);
-        assert!(run(scenario, "run s.toml --strict", 1).out.contains("every setting is used"));
+        // A seed may have to adjust a value that it has drawn.
+        let code = if scenario.contains("swarm.") { 0 } else { 3 };
+        says(scenario, code, &[&format!("Warning: {warning}, because")]);
     }
     assert!(
-        run("quorum-lowered", "run s.toml --quiet", 0)
+        run("quorum-lowered", "run s.toml --quiet", 3)
             .err
             .contains("dynamo.n = 3 was changed to 1")
     );
@@ -179,7 +180,7 @@ fn a_report_shows_its_subject() {
 fn run_lists_the_faults_that_never_occurred() {
     let scenario =
         "protocol = 'raft'\nnemesis = { kinds = ['crash', 'pause', 'cut'], every = '2s' }";
-    says(scenario, 0, &["Random faults that did not occur in any run:"]);
+    says(scenario, 3, &["Random faults that did not occur in any run:"]);
 }
 
 #[test]
@@ -195,7 +196,7 @@ fn the_wait_of_a_paused_client_is_no_failure_of_the_cluster() {
 #[test]
 fn siblings_are_not_called_a_value_that_no_client_wrote() {
     assert!(
-        !says("quorum-lowered", 0, &["returned the siblings"]).contains("no client ever wrote")
+        !says("quorum-lowered", 3, &["returned the siblings"]).contains("no client ever wrote")
     );
 }
 
@@ -272,7 +273,7 @@ fn a_run_shows_the_deaths_that_a_permanent_fault_causes() {
 fn a_report_names_the_lost_service_and_counts_the_unfinished_sagas() {
     let scenario = "protocol = 'saga'\nclients.load = 'good-orders'
                     faults = [{ at = '1s', crash = 'n3', for = 'forever' }]";
-    says(scenario, 0, &["n3 hosts the payment and shipping services", "transactions unfinished"]);
+    says(scenario, 3, &["n3 hosts the payment and shipping services", "transactions unfinished"]);
 }
 
 #[test]
@@ -291,10 +292,10 @@ fn a_headline_names_its_protocol_if_there_are_several() {
 }
 
 #[test]
-fn too_many_byzantine_nodes_are_the_reason_and_a_missing_failure_is_no_pass() {
+fn too_many_byzantine_nodes_are_the_reason_and_a_missing_failure_stays_pending() {
     let command = "run pbft/beyond-f --nodes 6 --seeds 1 --set duration=2s";
     let text = flat(&Room::new().run(command).ended(0).out);
-    assert!(text.starts_with("NOT JUDGED"), "{text}");
+    assert!(text.contains("almost nothing is promised"), "{text}");
     for part in
         ["than pbft tolerates (at most 1 of 6)", "more runs are needed to see agreement fail"]
     {
@@ -323,15 +324,15 @@ fn a_limit_on_all_runs_fails_as_soon_as_more_runs_cannot_meet_it() {
         ("latency.min = '> 1h'", 1),
         ("latency.min = '< 1ns'", 0),
         ("latency.count = '1..2'", 1),
-        ("latency.mean = '< 1ms'", 0),
+        ("latency.mean = '< 1ms'", 3),
         ("ok = 1", 1),
         ("ok = 1000000", 0),
-        ("messages-per-op = '< 1'", 0),
+        ("messages-per-op = '< 1'", 3),
     ] {
         let scenario = format!("protocol = 'raft'\nexpect.all.{limit}");
         let text = flat(&run(&scenario, "run s.toml --seeds 1", code).out);
         let is_open = text.contains("not judged") || text.contains("was not checked");
-        assert_eq!(is_open, code == 0, "{text}");
+        assert_eq!(is_open, code != 1, "{text}");
     }
 }
 

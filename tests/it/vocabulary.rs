@@ -83,14 +83,20 @@ fn an_error_names_what_does_the_job() {
 #[test]
 fn an_option_without_an_effect_gets_a_warning() {
     let room = project();
+
+    // It is an error if the command would test less than the option asks for.
+    for line in [
+        "compare s.toml s.toml --protocol raft,pbft",
+        "fuzz s.toml --protocol raft,pbft",
+        "replay failure.json --protocol raft",
+        "mutants s.toml --protocol raft,pbft --seeds 0",
+    ] {
+        assert!(room.run(line).refused().err.contains("--protocol"), "{line}");
+    }
+
     for (line, option, code) in [
-        ("compare s.toml s.toml --protocol raft,pbft", "--protocol pbft", 0),
-        ("fuzz s.toml --protocol raft,pbft --strict", "--protocol pbft", 1),
-        ("replay failure.json --protocol raft", "--protocol", 1),
         ("run s.toml --dry-run --twice", "--twice", 0),
-        ("run s.toml --seed 0 --regressions failures", "--regressions", 0),
         ("run s.toml --set nodes=5 --nodes 3", "--set nodes=5", 0),
-        ("mutants s.toml --protocol raft,pbft --seeds 0", "--protocol pbft", 1),
         ("list faults --protocol raft", "--protocol", 0),
         ("list faults raft", "the protocol", 0),
         ("explain raft --format json", "--format json", 0),

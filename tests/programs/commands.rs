@@ -46,16 +46,12 @@ fn options_that_cannot_apply_are_named() {
     let room = examples();
     let test =
         |options: &str| room.run(&format!("test -w echo --bin fixed.py --dry-run {options}"));
-    let warnings = test("--no-ssh --topology line --key-count 2 --nemesis-interval 1").ended(0).err;
-    has(
-        &warnings,
-        &[
-            "--no-ssh has no",
-            "--topology has no",
-            "--key-count has no",
-            "--nemesis-interval has no",
-        ],
-    );
+    has(&test("--no-ssh").ended(0).err, &["--no-ssh has no"]);
+    for (option, value) in
+        [("--topology", "line"), ("--key-count", "2"), ("--nemesis-interval", "1")]
+    {
+        has(&test(&format!("{option} {value}")).refused().err, &[&format!("{option} has no")]);
+    }
     has(&test("--nodes a,b").refused().err, &["use --node-count"]);
     has(
         &test("--consistency-models causal").refused().err,

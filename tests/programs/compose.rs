@@ -100,7 +100,7 @@ fn new_leads_from_a_compose_file_to_a_verdict() {
     );
     has(&room.run(command).ended(2).err, &["cannot find the image", "app:latest", "docker save"]);
     write(&room, &["web: { APP, ports: ['80:80'] }"], "");
-    has(&room.run(command).ended(0).out, &["no effect: ports", "web had no health check"]);
+    has(&room.run(command).ended(3).out, &["no effect: ports", "web had no health check"]);
     write(&room, &["web: { APP, network_mode: host }"], "");
     has(&room.run(command).ended(2).err, &["compose.yaml:3", "network_mode"]);
 }

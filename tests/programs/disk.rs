@@ -145,17 +145,17 @@ fn long_each_open_file_learns_of_a_failed_sync_once() {
     run(&room, &service, &[]).ended(1);
 }
 
-fn a_fault_that_no_call_meets_and_untried_points_fail_a_strict_run() {
+fn a_fault_that_no_call_meets_and_untried_points_are_not_judged() {
     for (line, part) in [
         (
             "faults = [{ at = '1ms', io-error = { nodes = 'db', files = 'b' } }]",
             "no such file was synced",
         ),
-        ("nemesis.crash-points = 'all'", "crash points were not tried"),
+        ("nemesis.crash-points = 'all'", "no run tested all crash points"),
     ] {
         let room = Room::new();
         write(&room, "sleep 3; echo new > a; sync a", &[line]);
-        has(&room.run("--allow sh run s.toml --strict").ended(1).out, &[part]);
+        has(&room.run("--allow sh run s.toml").ended(3).out, &[part]);
     }
 }
 

@@ -59,7 +59,7 @@ fn a_known_failure_excuses_only_the_command_that_it_names() {
     }
 
     for (tests, verdict) in [
-        ([suite, "true"], "not-judged"),
+        ([suite, "true"], "holds"),
         ([suite, suite], "broken"),
         (["true", suite], "broken"),
         (["echo new bug; exit 1", "true"], "broken"),
@@ -86,8 +86,8 @@ fn long_a_known_command_hides_no_later_one() {
 
 fn a_line_that_the_program_outlived_is_no_part_of_its_crash() {
     for (end, verdict) in [
-        ("exit 1", "not-judged"),
-        ("sleep 0.3; exit 1", "not-judged"),
+        ("exit 1", "holds"),
+        ("sleep 0.3; exit 1", "holds"),
         ("sleep 0.3; kill -ABRT $$", "broken"),
         ("sleep 1; echo the log has a gap; exit 1", "broken"),
     ] {

@@ -27,8 +27,8 @@ fn a_known_exit_must_match_its_message_and_its_log() {
     let room = Room::new();
     let service = "echo the disk is slow; seq 20; sleep 2; echo gap in the log; exit 1";
     for (keys, verdict) in [
-        ("message = 'gap in'", "not-judged"),
-        ("message = 'gap in'\nlog = 'disk is slow'", "not-judged"),
+        ("message = 'gap in'", "holds"),
+        ("message = 'gap in'\nlog = 'disk is slow'", "holds"),
         ("message = 'gap in'\nlog = 'disk is full'", "broken"),
         ("message = 'wrong term'", "broken"),
     ] {

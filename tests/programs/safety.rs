@@ -79,7 +79,7 @@ fn no_command_starts_the_program_of_a_file_without_permission() {
     room.run("test -w echo --bin other.sh").ended(1);
     assert!(!room.path("started").exists());
     // `--bin` allows the program only with the arguments of the command line.
-    has(&room.run("test -w echo --bin node.sh x").ended(1).err, &["Skipped regressions/r.toml"]);
+    has(&room.run("test -w echo --bin node.sh x").ended(1).out, &["NOT JUDGED regressions/r.toml"]);
 }
 
 fn arguments_do_not_pass_through_a_shell() {

@@ -9,33 +9,43 @@ use results::summary::Summary;
 /// The most claims that get a line of their own.
 const MOST: usize = 5;
 
-/// The first line of the verdict NOT JUDGED. A claim that names its cure comes first, because it is often the cause of
-/// the others.
-pub fn sentence(judgement: &Judgement) -> String {
+/// The open claim that the first line names. One that has its cure comes first, because it often causes the others.
+fn first(judgement: &Judgement) -> Option<&Claim> {
     let open = judgement.claims.iter().filter(|claim| claim.withholds());
-    let first = open.min_by_key(|claim| {
+    open.min_by_key(|claim| {
         (claim.source == Source::Strict, claim.name == Claim::PROMISES, claim.advice.is_empty())
-    });
-    let Some(claim) = first else { return "no run tested a promise".to_owned() };
+    })
+}
+
+/// The first line of the verdict NOT JUDGED.
+pub fn sentence(judgement: &Judgement) -> String {
+    let Some(claim) = first(judgement) else { return "no run tested a promise".to_owned() };
 
     let Claim { name, why, advice, .. } = claim;
     let what = match claim.source {
         Source::Strict => format!("--strict requires that {name}"),
-        Source::Regression => format!("{name} shows no fix"),
+        Source::Regression => return format!("no run shows a fix of {name}; correct or delete it"),
         _ if name == Claim::PROMISES => "no run tested a promise".to_owned(),
         _ => format!("no run tested {}", name_of(claim)),
     };
-    match (advice.as_str(), why.as_str()) {
-        ("", "") => what,
-        ("", why) => cut(&format!("{what}: {why}"), LONGEST),
-        (advice, _) => format!("{what}; {advice}"),
-    }
+
+    // The reason follows in a line of its own. Without advice, it is the best hint for the first line too.
+    let (what, advice) = match claim.source {
+        _ if !advice.is_empty() => (what, advice.as_str()),
+        Source::Operation => (what, "let its client run, or raise `duration`"),
+        Source::Expectation => (
+            format!("the runs cannot decide {}", name_of(claim)),
+            "change it, the faults or `seeds`",
+        ),
+        _ if why.is_empty() => return what,
+        _ => return cut(&format!("{what}: {why}"), LONGEST),
+    };
+    format!("{}; {advice}", cut(&what, LONGEST.saturating_sub(advice.len()).max(LONGEST / 2)))
 }
 
-/// Whether nothing is open but the claim that the runs have tested any promise.
+/// Whether the runs have tested no promise, and nothing else is open.
 pub(super) fn lacks_only_promises(judgement: &Judgement) -> bool {
-    let mut open = judgement.claims.iter().filter(|claim| claim.withholds());
-    open.all(|claim| claim.name == Claim::PROMISES || claim.source == Source::Strict)
+    first(judgement).is_some_and(|claim| claim.name == Claim::PROMISES)
 }
 
 /// A line for each open claim that keeps the verdict from HOLDS.

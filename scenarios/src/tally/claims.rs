@@ -87,8 +87,10 @@ impl Collector {
                 claims.push(claim.advising(&format!("`explain {bug}` says what it needs")));
             } else if let Some(kinds) = self.lacking_faults(runner, &bug) {
                 let why = warnings::needs_fault(&kinds);
-                claims
-                    .push(Claim::open(Source::Bug, &name, &why).advising(&format!("add {kinds}")));
+                claims.push(
+                    Claim::open(Source::Bug, &name, &why)
+                        .advising(&format!("add the fault {kinds}")),
+                );
             }
         }
         claims
@@ -108,8 +110,8 @@ impl Collector {
     }
 }
 
-/// The protocols of a scenario share its faults and settings, and a protocol without a disk cannot feel a slow one. So it
-/// is enough if the first seed of another protocol tests them.
+/// The protocols of a scenario share its faults and settings, and a protocol without a disk cannot feel a slow one.
+/// So it is enough if the first seed of another protocol tests them.
 fn remove_tested_by_others(claims: &mut Vec<Claim>, runner: &Runner<'_>, seed: u64) {
     let own_section = format!("{}.", runner.entry().name());
     let is_shared = |claim: &Claim| {
@@ -171,7 +173,8 @@ fn unused_setting(
     }
 
     let advice = match &warning.warning.used {
-        Some(used) => format!("write {used}, or remove it"),
+        Some(used) if warning.written.is_some() => format!("write {used}, or remove it"),
+        Some(_) => "change or remove it".to_owned(),
         None => "remove it".to_owned(),
     };
     Some(Claim::open(Source::Setting, &name_of(warning), &warning.warning.why).advising(&advice))

@@ -190,7 +190,7 @@ impl Collector {
             list.push(self.of_all_runs(runner, wanted, unit_of(wanted), needs));
         }
 
-        // A limit on a metric that no run has measured is untested. In a regression, the lack of a value is the failure.
+        // A limit on a metric that no run has measured is untested. In a regression, that is the failure.
         let limits = expect.each.iter().chain(&expect.all);
         let first_limit = expect.holds.len() + expect.breaks.len();
         for (wanted, expectation) in limits.zip(&mut list[first_limit..]) {

@@ -113,9 +113,11 @@ impl Warnings {
             all.remove("clients.interval");
         }
 
-        // The clients do ask for their expiry, and real servers would limit it in the same way.
-        if let Some(expiry) = all.get_mut("clients.expiry") {
-            expiry.strict &= expiry.warning.used.is_none();
+        // The clients do ask for these times, and the real product would limit them in the same way.
+        for key in ["clients.expiry", "clients.patience"] {
+            if let Some(time) = all.get_mut(key) {
+                time.strict &= time.warning.used.is_none();
+            }
         }
 
         // That wrong clocks do no harm is a result too. The shipped scenarios are meant to show it.

@@ -200,8 +200,7 @@ fn hold_and_repeat(seeds: u64, repeat_every: usize) {
     });
 }
 
-/// A node counts as Byzantine from the moment that a fault makes it so, and is not checked any more. Other nodes may
-/// still act on its earlier, honest messages. This violates no promise.
+/// Multi-Paxos tolerates no Byzantine node, so its checks still see the votes of one.
 #[test]
 fn no_promise_holds_with_too_many_byzantine_nodes() {
     let scenario = scenario(named("survival/matrix").expect("it ships"));
@@ -209,9 +208,8 @@ fn no_promise_holds_with_too_many_byzantine_nodes() {
     let subject = many_liars.subjects.iter().find(|one| one.protocol == "multi-paxos");
     let runner = Runner::new(crate::all(), "", &many_liars, subject.expect("it runs"), &[]);
     let outcome = runner.expect("no bugs").run(2, Extras::default()).outcome;
-    let broken = outcome.finding("learner-consistency").expect("it is checked");
-    assert_eq!(broken.verdict, Verdict::Broken, "the seed is no good any more");
-    assert!(!broken.promised, "{broken:?}");
+    let finding = outcome.finding("learner-consistency").expect("it is checked");
+    assert_eq!((finding.verdict, finding.promised), (Verdict::Holds, false), "{finding:?}");
 }
 
 /// If replicas change the leader for seconds after all faults have healed, clients must continue to wait for their

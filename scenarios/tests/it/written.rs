@@ -106,7 +106,10 @@ fn written_runs_are_the_same(every: usize) {
 
 /// Everything that is measured, judged and counted in a run.
 fn came_to(outcome: &Outcome) -> impl PartialEq + std::fmt::Debug {
-    let Outcome { findings, fired, counts, samples, lasted, operations, .. } = outcome.clone();
+    let Outcome { findings, fired, counts, mut samples, lasted, operations, .. } = outcome.clone();
+
+    // A swarm does not measure this.
+    samples.remove("client-outage");
     (findings, fired, counts, samples, lasted, operations)
 }
 

@@ -22,7 +22,7 @@ use scenarios::run::Runner;
 use sim_core::Span;
 use sim_core::fault::FaultKind;
 use sim_core::judge::{self, Claim, State};
-use sim_core::summary::{Hunt, SeedViolation, Summary};
+use sim_core::summary::{Expectation, Hunt, SeedViolation, Summary};
 use std::path::Path;
 
 /// The end of the seeds of a search that only its time limits.
@@ -244,7 +244,9 @@ fn sum_up(runner: &Runner<'_>, hunted: &Hunted, is_strict: bool) -> Summary {
     };
 
     summary.never.clone_from(&hunt.never);
-    if is_whole && hunted.cut.is_some() {
+    if !is_whole {
+        leave_to_merge(&mut summary.expectations, runner.scenario.seeds);
+    } else if hunted.cut.is_some() {
         stop_waiting(&mut summary, runner);
     }
     if is_strict {
@@ -255,6 +257,15 @@ fn sum_up(runner: &Runner<'_>, hunted: &Hunted, is_strict: bool) -> Summary {
     // The parts of a search do not store single runs, and their merged report must be the same.
     summary.small = None;
     summary
+}
+
+/// A shard has only a sample of the runs. If that misses an expectation for all runs, only `merge` can decide it.
+fn leave_to_merge(expectations: &mut [Expectation], seeds: u64) {
+    for expectation in expectations {
+        if ["all", "between"].contains(&&*expectation.scope) && expectation.met.is_none() {
+            expectation.needs = Some(seeds);
+        }
+    }
 }
 
 /// Judges and prints what each scenario expects between its targets.
@@ -279,7 +290,10 @@ pub fn between(app: &App, stores: &[FailureStore<'_>], reported: &mut [Reported]
         for (store, target) in &*targets {
             sides.push((store.runner.scenario.variant.clone(), target.summary.clone()));
         }
-        let expectations = expect_between::results(&source, &sides);
+        let mut expectations = expect_between::results(&source, &sides);
+        if sides.iter().any(|(_, side)| side.hunt.as_ref().is_some_and(|it| it.shard.is_some())) {
+            leave_to_merge(&mut expectations, source.scenario.seeds);
+        }
         exit = exit.and(expect_between::print(app, &source, &expectations));
         app.junit.add(|report| report.add_between(&source.name, &expectations));
 

@@ -30,14 +30,14 @@ fn a_fast_site_does_not_decide_the_median() {
 fn a_column_has_its_settings_and_its_warnings() {
     let lines = "protocol = 'raft'\nnodes = 3\nduration = '2s'\nfaults = [{ at = '10ms', timeout = 'n1' }]
         variants = { a = {}, b = { raft = { reads = 'lease', batch = 2 }, clients.timeout = '1s' } }";
-    let table = table(lines, "");
+    let table = super::table_ending_with(3, lines, "");
 
     assert_eq!(
         [texts(&table, "batch"), texts(&table, "clients.timeout")],
         [["256", "2"], ["500ms", "1s"]]
     );
     assert!(
-        table.notes[0].starts_with("Note for b: fault 1 (timeout) had no effect"),
+        table.notes[0].starts_with("Note for b: not judged: fault 1 (timeout)"),
         "{:?}",
         table.notes
     );
@@ -64,7 +64,10 @@ fn a_crash_that_wipes_a_disk_voids_the_guarantee_for_crashes() {
     let lines = "protocol = '2pc'\nnodes = 3\nduration = '1s'\noperations = [{ at = '100ms', do = 'transfer 1 2 5' }]
         variants.kept = {}
         variants.wiped.faults = [{ at = '10ms', crash = { nodes = 'n1', disk = 'wiped' }, for = '10ms' }]";
-    assert_eq!(texts(&table(lines, ""), "all or nothing in a crash"), ["promised", "no promise"]);
+    assert_eq!(
+        texts(&super::table_ending_with(3, lines, ""), "all or nothing in a crash"),
+        ["promised", "no promise"]
+    );
 }
 
 #[test]

@@ -20,8 +20,7 @@ fn expectations_count_as_in_a_run() {
 #[ignore = "`.ci/run` runs it"]
 fn long_what_had_no_effect_is_in_the_verdict() {
     let words = "explore raft --nodes 4 --timeouts 1 --crashes 0 --duplicates 1 --bug duplicate-vote-counted";
-    says(words, 0, &["but the bound on duplicates had no effect", "never changed anything"]);
-    says(&format!("{words} --strict"), 1, &["every bound has an effect"]);
+    says(words, 3, &["but the bound on duplicates had no effect", "never changed anything"]);
     says(
         &format!("{words} --set explore.ordered=false"),
         1,
@@ -34,17 +33,12 @@ fn a_requirement_is_checked_or_named() {
     says("explore explore-all-end.toml", 0, &["^HOLDS", "No dead end for live-again and all-end"]);
     says(
         "explore explore-all-end.toml --set explore.dead-ends=false",
-        0,
+        3,
         &["^NOT JUDGED", "not check all-end"],
     );
-    says(
-        "explore explore-wiped.toml --timeouts 0",
-        0,
-        &["^NOT JUDGED", "did not try wiped-crash", "add --strict"],
-    );
-    says("explore explore-wiped.toml --timeouts 0 --strict", 1, &[]);
+    says("explore explore-wiped.toml --timeouts 0", 3, &["^NOT JUDGED", "did not try wiped-crash"]);
     let audits = "--set clients.load=transfers --set expect.holds=['audits-add-up']";
-    says(&format!("run explore-all-end.toml --seeds 1 {audits} --strict"), 1, &["never checked"]);
+    says(&format!("run explore-all-end.toml --seeds 1 {audits}"), 3, &["never checked"]);
 }
 
 #[test]

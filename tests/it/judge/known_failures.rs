@@ -90,7 +90,12 @@ fn each_command_accepts_a_known_failure_except_compare() {
         room.run(&format!("fuzz s.toml --shard {share}/2 --json {share}.json")).ended(0);
     }
     for command in ["run s.toml --strict", "fuzz s.toml --corpus c", "merge 1.json 2.json"] {
-        let result = room.run(&format!("{command} --format json")).ended(0).json();
+        let result = room
+            .run(&format!("{command} --format json"))
+            .ended(0)
+            .json_lines()
+            .pop()
+            .expect("a report");
         let known = &result["known-failures"];
         assert_eq!(result["verdict"], "holds", "{command}");
         assert_eq!(known[0]["first-seed"], Value::Null, "{command}");

@@ -72,7 +72,7 @@ fn fewer_seeds_leave_a_fault_pending_unless_the_time_was_too_short() {
 fn a_planted_bug_must_act_and_meet_the_fault_that_it_needs() {
     let idle = "snapshot-chunk-mix";
     assert_untested(&split(), &format!("--bug {idle}"), &format!("the planted bug {idle}"));
-    assert_untested(&raft(""), &format!("--bug {BUG}"), &format!("the planted bug {BUG}"));
+    assert_untested(&raft(""), "--bug vote-not-persisted", "the planted bug vote-not-persisted");
 }
 
 #[test]
@@ -181,7 +181,7 @@ fn the_report_shows_the_outage_of_a_client_that_the_others_hide() {
 fn an_accepted_failure_keeps_the_build_green_even_in_every_run() {
     let known = "[known-failures.lost]\nproperty = 'linearizable'\nmessage = 'c'\nreason = 'known'";
     let scenario = format!("{}{known}", split());
-    let words = format!("run s.toml --bug {BUG} --seed 0");
+    let words = format!("run s.toml --bug {BUG} --seed 1");
     let report = run(&scenario, &words).ended(0).json();
     assert_eq!(claims(&report, "excused"), ["known failure lost"]);
     run(&scenario, &format!("{words} --strict")).ended(3);

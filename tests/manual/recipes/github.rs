@@ -140,7 +140,7 @@ pub fn the_action_says_held_only_with_evidence() {
 
             let inputs = format!("command: {command}, arguments: {arguments} {format}");
             let with = parse(&format!("{{ program: splitbrain, {inputs} }}"));
-            assert!(action(&mut build, &mut shell, &with), "{}", build.log);
+            assert_eq!(action(&mut build, &mut shell, &with), verdict == "held", "{}", build.log);
             let output = shell.expect(0, "cat GITHUB_OUTPUT");
             assert_eq!(output, format!("verdict={verdict}\n"), "{}", build.log);
         }

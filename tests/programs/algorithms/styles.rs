@@ -50,7 +50,7 @@ impl Cluster {
 fn the_first_look_takes_one_execution() {
     let cluster = Cluster::new("bully", "right").without("leads").without("follows");
     let said = cluster.command("run cluster.toml --seeds 1 -v");
-    has(&said.out, &["NOT JUDGED", "| I am the leader", "--strict"]);
+    has(&said.out, &["NOT JUDGED", "| I am the leader"]);
     has(&said.err, &["Executions: 1 from the beginning, 0 from a copy"]);
 }
 

@@ -95,8 +95,8 @@ impl General {
     }
 }
 
-/// The invariants of a protocol without Byzantine promises expect to see every vote, so hiding a node would make a false
-/// violation. Its state is sound, because the world changes only its messages. Twins are different: they have two states.
+/// The invariants of a protocol without Byzantine promises expect to see every vote, so hiding a node would make a
+/// false violation. Its state is sound, because the world changes only its messages. Only twins have two states.
 fn checks_liars(job: &Job<'_>, promises: &[crate::Promise]) -> bool {
     let has_twins = job.plan.strikes.iter().any(|planned| planned.fault.kind() == FaultKind::Twins);
     !has_twins && promises.iter().flat_map(|promise| &promise.under).all(|kind| !kind.makes_liars())
