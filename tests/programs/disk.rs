@@ -13,7 +13,7 @@ pub fn all() -> Vec<Test> {
         Native a_repair_runs_before_each_later_start,
         Collection a_store_behind_a_mapped_file_and_unaligned_direct_writes_fail,
         Collection long_each_open_file_learns_of_a_failed_sync_once,
-        Native a_fault_that_no_call_meets_and_untried_points_fail_a_strict_run,
+        Native a_fault_that_no_call_meets_and_untried_points_are_not_judged,
         Nothing models_refuse_what_is_for_files,
     ]
 }
