@@ -83,8 +83,14 @@ impl Headline {
         let is_untested = verdict == Verdict::NotJudged;
         let has_idle_bug = summary.open_claims.iter().any(|claim| claim.source == Source::Bug);
         let bugs = if is_untested && has_idle_bug { String::new() } else { bugs };
-        let circumstances =
-            if is_untested { vec![] } else { vec![faults(summary), requests(summary)] };
+        // A stored failure and an extra run have other faults than these runs.
+        let fails_elsewhere = summary.seeds.broken == 0
+            && summary.open_claims.iter().any(|claim| claim.state == judge::State::Failed);
+        let circumstances = if is_untested || fails_elsewhere {
+            vec![]
+        } else {
+            vec![faults(summary), requests(summary)]
+        };
         for part in circumstances {
             if text.len() + part.len() + bugs.len() <= room {
                 text += &part;

@@ -158,7 +158,9 @@ fn long_stories_have_the_facts_and_the_words_of_their_protocol() {
 #[ignore = "`.ci/run` runs it"]
 fn long_what_has_no_effect_is_named_by_each_command() {
     for (command, seeds) in [("run", "--seeds 1"), ("fuzz", "--seeds 1"), ("replay", "--seed 0")] {
-        says(&format!("{command} idle-cut.toml {seeds}"), 3, &["it affected no message"]);
+        // In one of its further seeds, the cut could have an effect.
+        let code = if command == "replay" { 3 } else { 0 };
+        says(&format!("{command} idle-cut.toml {seeds}"), code, &["it affected no message"]);
         let with_bug = |bug| format!("{command} votes.toml {seeds} --bug {bug}");
         says(&with_bug("raft/quorum-half"), 3, &["it never changed anything"]);
         says(&with_bug("zab/quorum-half"), 2, &["`zab/quorum-half`"]);

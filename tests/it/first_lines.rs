@@ -176,7 +176,7 @@ fn long_runs_without_a_promise_say_so_and_why() {
             "{text}"
         );
         assert!(text.contains(&why) && !text.contains("kept every promise"), "{text}");
-        assert!(room.read("all.xml").contains("<skipped>nothing is promised"));
+        assert!(room.read("all.xml").contains("<error message=\"not judged: "));
         assert!(
             room.run("replay s.toml --seed 0")
                 .ended(3)

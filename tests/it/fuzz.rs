@@ -224,7 +224,7 @@ fn long_a_bad_file_in_the_corpus_ends_no_campaign() {
     room.write("corpus/bad.json", "{ \"schema\": ");
     let said = room.run("fuzz swarm.toml --seeds 20 --corpus corpus --junit report.xml").ended(2);
     assert!(said.out.contains("CANNOT REPLAY    corpus/bad.json"), "{}", said.out);
-    assert!(said.out.contains("HOLDS"), "{}", said.out);
+    assert!(said.out.contains("NOT JUDGED") && said.out.contains("all 20 runs"), "{}", said.out);
     assert!(room.read("report.xml").contains("<error message="), "{}", room.read("report.xml"));
     let said = room.run(&format!("{BUGGY} --corpus corpus")).ended(1);
     assert!(said.out.contains("CANNOT REPLAY") && said.out.contains("BROKEN"), "{}", said.out);

@@ -145,7 +145,10 @@ fn long_no_ratio_crosses_two_axes() {
         let room = Room::new();
         room.write(
             "s.toml",
-            format!("title = 'T'\nduration = '1s'\nseeds = 1\n{}", lines.join("\n")),
+            format!(
+                "title = 'T'\nduration = '1s'\nseeds = 1\nexpect.holds = ['no-panic']\n{}",
+                lines.join("\n")
+            ),
         );
         let json = room.run("compare s.toml --format json").ended(0).json();
         let place = |at: usize| {

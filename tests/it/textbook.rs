@@ -184,7 +184,8 @@ fn long_idle_time_changes_no_cost_and_all_commands_give_the_same() {
 #[test]
 #[ignore = "`.ci/run` runs it"]
 fn long_the_parts_add_up_to_what_the_world_counted() {
-    let faults = "faults = [{ at = '0s', loss = { links = 'all', rate = '10%' } },
+    let faults = "expect.holds = ['no-panic']
+        faults = [{ at = '0s', loss = { links = 'all', rate = '10%' } },
         { at = '1012ms', crash = 'n1', for = '1s' }, { at = '1020ms', crash = 'n3', for = '300ms' }]";
     for (protocol, nodes, request) in
         REQUESTS.into_iter().chain([("bully", 3, "leader"), ("ring", 3, "leader")])

@@ -150,7 +150,7 @@ fn long_a_setting_that_is_changed_or_ignored_is_named() {
     }
     assert!(
         run("quorum-lowered", "run s.toml --quiet", 3)
-            .err
+            .out
             .contains("dynamo.n = 3 was changed to 1")
     );
     assert!(!says("protocol = 'raft'\nraft.voters = 3", 0, &[]).contains("Warning"));

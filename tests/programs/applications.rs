@@ -135,7 +135,7 @@ fn long_a_failure_of_a_driver_can_be_allowed_only_while_faults_explain_it() {
 /// The driver stands for a service that drops one dead connection with each request.
 fn long_a_failed_driver_keeps_its_pace_in_the_recovery() {
     let keys = [
-        "server.test.drivers = '. ./checked; test $(date +%S) -lt 4 || { echo >> tries; test $(wc -l < tries) -gt 20; }'",
+        "server.test.drivers = '. ./checked; test $(date +%S) -lt 4 || { echo >> n; test $(wc -l < n) -gt 20; }'",
         "server.test.allowed-codes = [1]",
         "server.test.pause = '250ms'",
         "faults = [{ at = '1s', kill = 'db', for = '1s' }]",
@@ -191,7 +191,7 @@ fn long_rules_are_rows_and_cases_and_their_text_stays_text() {
         "not judged: \"it is retried\" (its condition was never true)",
     ];
     has(&run(&room, rules, &[]).ended(0).out, &rows);
-    room.run("--allow sh run s.toml --strict").ended(1);
+    room.run("--allow sh run s.toml --strict").ended(3);
     let hostile = r#"rule always false '../</script><img src=x>\u001b[2J' '"]]><img src=y>"'
         rule always false started"#;
     write(&room, hostile, &[]);

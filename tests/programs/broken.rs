@@ -131,6 +131,7 @@ fn long_other_text_and_malformed_replies_are_explained() {
         ("send(m['src'], type='echo_ok', in_reply_to=number)", "\"echo\" is missing"),
         ("send(m['src'], type='echo', in_reply_to=number)", "must be \"echo_ok\" or \"error\""),
         ("send(m['src'], type='echo_ok', echo=1)", "\"in_reply_to\" must be"),
+        ("send(m['src'], type='error', code='20', in_reply_to=number)", "\"code\" must be"),
     ] {
         let room = Room::new();
         room.write("node.py", node(action));

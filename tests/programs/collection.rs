@@ -104,7 +104,12 @@ fn long_a_store_of_equal_bytes_makes_a_failed_page_dirty_again() {
 }
 
 fn the_correct_server_holds(server: &str) {
-    has(&run(&room(), &format!("correct.toml@{server}")).ended(0).out, &["HOLDS"]);
+    // The point of this server is that a full disk has no effect on it, and such a fault counts as not tested.
+    let (code, verdict) = match server {
+        "reserved-space" => (3, "no run tested fault 1 (full-disk)"),
+        _ => (0, "HOLDS"),
+    };
+    has(&run(&room(), &format!("correct.toml@{server}")).ended(code).out, &[verdict]);
 }
 
 fn slow_collection_nine_of_ten_mistakes_are_found() {

@@ -118,7 +118,8 @@ old"
         getent hosts Web.One; getent hosts 10.0.0.1; if getent hosts none; then exit 1; fi"#;
     let service = "Web.One: { APP, user: app, hostname: box, environment: ['B=${V}', 'HOST=${PWD}'], \
                    volumes: ['./own:/own:ro', './src:/app', /app/modules] }";
-    let test = "server.test = { from = 'Web.One', finally = '. /own/checked; test $B$(cat f) = sethost -a -e /here/s.toml' }";
+    let test = "server.test = { from = 'Web.One', finally = '. /own/checked; \
+                test $B$(cat f) = sethost -a -e /here/s.toml' }";
     has(
         &run(&room, &[service], script, &["server.values.V = 'set'", test]).ended(0).out,
         &["finally"],

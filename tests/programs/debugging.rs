@@ -181,7 +181,7 @@ fn long_shrink_turns_a_lucky_time_into_a_crash_point() {
     has(&room.read("r.toml"), &["crash-point after", "failed = 4"]);
     // With another name, the point is gone, but the mistake is not.
     room.write("r.toml", room.read("r.toml").replace("-e a", "-e c").replace("> a", "> c"));
-    sb(&room, "run r.toml --nearby 0", &[]).ended(0);
+    sb(&room, "run r.toml --nearby 0", &[]).ended(3);
     assert!(sb(&room, "run r.toml", &[]).ended(1).out.starts_with("FAILS AGAIN"));
 }
 

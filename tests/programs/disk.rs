@@ -36,7 +36,8 @@ fn long_a_failure_says_what_was_lost_and_shrink_tries_ext4() {
         "POSIX, which are weaker than those of ext4",
     ];
     write(&room, &service, &[POWER_CUT, "nemesis = { swarm = true, kinds = ['delay'] }"]);
-    room.run("--allow sh run s.toml --seed 0").ended(0);
+    // Seed 0 loses nothing, but these nodes send no message that could be delayed.
+    room.run("--allow sh run s.toml --seed 0").ended(3);
     has(&room.run("--allow sh run s.toml --seed 1").ended(1).out, &parts);
     for rules in [posix, "server.journal = false"] {
         has(&run(&room, &service, &[POWER_CUT, rules]).ended(1).out, &parts);
@@ -72,15 +73,15 @@ fn long_a_sync_after_a_failed_one_stores_nothing() {
 
 fn long_damage_hits_a_file_of_its_pattern_and_shows_after_a_kill() {
     let service = once("echo new > a; echo other > b; sync");
-    for (pattern, part) in
-        [("a*", "of `data/a`, in which a bit has flipped"), ("b", "HOLDS"), ("c", "no such file")]
-    {
+    for (pattern, code, part) in [
+        ("a*", 1, "of `data/a`, in which a bit has flipped"),
+        ("b", 0, "HOLDS"),
+        ("c", 3, "no such file"),
+    ] {
         let damage = format!("{{ at = '1s', damage = {{ nodes = 'db', files = '{pattern}' }} }}");
         let faults = format!("faults = [{damage}, {{ at = '2s', kill = 'db', for = '1s' }}]");
         has(
-            &run(&Room::new(), &service, &[&faults, "expect.holds = ['kept']"])
-                .ended(i32::from(pattern == "a*"))
-                .out,
+            &run(&Room::new(), &service, &[&faults, "expect.holds = ['kept']"]).ended(code).out,
             &[part],
         );
     }

@@ -12,7 +12,7 @@ pub fn all() -> Vec<Test> {
         Python long_the_shares_of_overlap_and_of_faults_agree_with_the_trace,
         Python long_messages_take_a_short_time_unless_the_scenario_says_otherwise,
         Python a_message_to_the_node_itself_takes_the_latency,
-        Python long_a_named_fault_that_never_occurs_is_in_the_headline_and_fails_strict,
+        Python long_a_named_fault_that_cannot_occur_is_refused,
         Python long_a_partition_for_the_whole_run_excuses_failed_requests,
     ]
 }
@@ -86,8 +86,11 @@ fn shares(trace: &str, limit: u64) -> [u64; 2] {
 
 fn long_the_shares_of_overlap_and_of_faults_agree_with_the_trace() {
     let room = nodes();
-    let test = "test --bin lin_kv.py --node-count 3 --time-limit 6 --rate 50 --nemesis-interval 1";
-    room.run(&format!("{test} --nemesis partition,pause,kill --save s.toml --dry-run")).ended(0);
+    let test = "test --bin lin_kv.py --node-count 3 --time-limit 6 --rate 50";
+    room.run(&format!(
+        "{test} --nemesis partition,pause,kill --nemesis-interval 1 --save s.toml --dry-run"
+    ))
+    .ended(0);
     for seed in 0..3 {
         let run = format!("--allow lin_kv.py run s.toml --seed {seed} --trace steps --format json");
         let result = room.run(&run).ended(0).json();
@@ -140,15 +143,10 @@ for request, body in node.requests():
     assert!((200_000_000..202_000_000).contains(&latency), "{latency}");
 }
 
-fn long_a_named_fault_that_never_occurs_is_in_the_headline_and_fails_strict() {
+fn long_a_named_fault_that_cannot_occur_is_refused() {
     let room = nodes();
     let test = "test -w echo --bin echo.py --node-count 1 --time-limit 2 --seeds 1 --nemesis partition,pause";
-    let passed = room.run(test).ended(0).out;
-    has(
-        &passed,
-        &["kept every promise, but the fault cut never occurred", "Faults injected: pause"],
-    );
-    has(&room.run(&format!("{test} --strict")).ended(1).out, &["never occurred: cut"]);
+    has(&room.run(test).ended(2).err, &["--nemesis partition has no effect", "only one node"]);
 }
 
 fn long_a_partition_for_the_whole_run_excuses_failed_requests() {

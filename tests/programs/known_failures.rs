@@ -10,7 +10,7 @@ pub fn all() -> Vec<Test> {
         Native long_a_known_command_hides_no_later_one,
         Native a_line_that_the_program_outlived_is_no_part_of_its_crash,
         Native long_go_packages_without_tests_are_not_judged,
-        Native long_a_regression_that_was_not_judged_fails_strict,
+        Native long_a_regression_may_end_in_a_known_failure,
         Native long_shards_of_different_programs_are_not_merged,
     ]
 }
@@ -106,7 +106,7 @@ fn long_go_packages_without_tests_are_not_judged() {
     assert_eq!(result(&room_with("", &[&other], ""))["verdict"], "holds");
 }
 
-fn long_a_regression_that_was_not_judged_fails_strict() {
+fn long_a_regression_may_end_in_a_known_failure() {
     // Only the regression runs the test that has the known failure.
     let room = room_with("", &["echo error: new bug; exit 1"], &of_test(0));
     room.run("--allow sh run s.toml").ended(1);
@@ -119,10 +119,8 @@ fn long_a_regression_that_was_not_judged_fails_strict() {
 
     room.run("--allow sh fuzz s.toml --seeds 1 --json 1.json").ended(0);
     for command in ["run s.toml", "fuzz s.toml --seeds 1", "merge 1.json"] {
-        let lenient = room.run(&format!("--allow sh {command}")).ended(0);
-        has(&lenient.err, &["Skipped regressions/r.toml"]);
-        let strict = room.run(&format!("--allow sh {command} --strict")).ended(1);
-        has(&strict.out, &["NOT JUDGED regressions/r.toml", "known failure old"]);
+        let said = room.run(&format!("--allow sh {command}")).ended(0);
+        has(&said.out, &["AS EXPECTED regressions/r.toml", "known failure old"]);
     }
 
     room.write("s.toml", passing);

@@ -37,11 +37,11 @@ fn long_a_slow_service_is_awaited_and_must_be_ready_again() {
     }
     let late = format!("sleep 11; {LISTEN}");
     has(
-        &run(&room, &["web: { APP }"], &late, &[KILL]).ended(0).out,
+        &run(&room, &["web: { APP }"], &late, &[KILL]).ended(3).out,
         &["not judged", "only after the faults"],
     );
     has(
-        &run(&room, &["web: { APP, ports: [80] }"], "", &[KILL]).ended(0).out,
+        &run(&room, &["web: { APP, ports: [80] }"], "", &[KILL]).ended(3).out,
         &["not judged", "never opened"],
     );
     let locked = format!("test ! -e lock || sleep 99; : > lock; sleep 7; {LISTEN}");
@@ -106,8 +106,9 @@ fn long_random_faults_get_their_time_after_the_start() {
     let test = "server.test = { from = 'web', drivers = '. /own/checked', pause = '1s' }";
     let said = run(&room, &["web: { APP }"], "", &[faults, test]);
     has(
-        &said.ended(0).out,
+        &said.ended(3).out,
         &[
+            "no run tested fault 2 (cut)",
             "injected 2 faults",
             "At least one was active for 3s",
             "a load generator succeeded 7 times",

@@ -53,7 +53,7 @@ fn long_a_known_failure_hides_no_other_in_the_same_output() {
             )
         };
         write(&room, service, &[&String::from_iter(listed.iter().map(entry))]);
-        result(&room, "")["verdict"] == "not-judged"
+        result(&room, "")["verdict"] == "holds"
     };
 
     for errors in ERRORS {

@@ -67,7 +67,7 @@ fn long_an_action_runs_on_the_leader_and_must_succeed_once() {
     );
     room.run("--allow sh run s.toml --strict").ended(0);
     write(&room, "echo I am $1", &[leads, faults, "server.actions.a = 'false'"]);
-    has(&room.run("--allow sh run s.toml --strict").ended(1).out, &["the action a succeeds"]);
+    has(&room.run("--allow sh run s.toml").ended(3).out, &["the action a succeeds"]);
 }
 
 fn a_fault_at_a_log_line_comes_before_the_next_call() {
@@ -114,10 +114,7 @@ fn long_a_freeze_can_hit_one_process() {
 
     // A wrong name must not pass for a fault that the server has survived.
     write(&room, service, &[&freeze("agnet.sh")]);
-    has(
-        &room.run("--allow sh run s.toml --seed 0 --strict").ended(1).out,
-        &["no process ran a program"],
-    );
+    has(&room.run("--allow sh run s.toml --seed 0").ended(3).out, &["no process ran a program"]);
 }
 
 fn long_root_is_told_what_the_network_lacks() {

@@ -141,8 +141,8 @@ fn long_idle_services_have_a_fault_in_each_seed_and_pass_strict() {
     }
     write(&room, "", &["nemesis = { swarm = true, kinds = ['kill', 'reset'] }"]);
     has(
-        &room.run("--allow sh run s.toml --strict --seeds 16").ended(1).out,
-        &["never occurred: reset"],
+        &room.run("--allow sh run s.toml --seeds 16").ended(3).out,
+        &["no run tested the fault reset"],
     );
 }
 
@@ -270,7 +270,7 @@ fn long_short_names_of_points_match_as_they_were_released() {
     let code = "db = connect(); db.send(b'COMMIT'); time.sleep(0.1); seen = [ask(b'a', db)]";
     check("on = 'crash-point before COMMIT to port 80 in web', reset = 'doer'", code, "[None]");
     let room = room("ask(b'rename it')", "faults = [{ on = 'crash-point rename', kill = 'doer' }]");
-    has(&room.run("--allow sh run s.toml").ended(0).out, &["its event did not happen"]);
+    has(&room.run("--allow sh run s.toml").ended(3).out, &["its event did not happen"]);
 }
 
 fn long_a_wrong_name_of_a_request_gets_a_hint() {
@@ -279,7 +279,7 @@ fn long_a_wrong_name_of_a_request_gets_a_hint() {
         "faults = [{ on = 'crash-point before answer [pay nw]', reset = 'doer' }]",
     );
     has(
-        &room.run("--allow sh run s.toml").ended(0).out,
+        &room.run("--allow sh run s.toml").ended(3).out,
         &["the most similar one that was reached is `before answer [pay]"],
     );
     // Stored scenarios have the longer name.

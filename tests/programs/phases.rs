@@ -78,7 +78,9 @@ fn long_late_is_not_lost() {
 fn long_what_fails_during_a_recovery_is_no_violation() {
     let kills =
         "duration = '9s'\nfaults = [{ at = '1s', every = '1500ms', crash = 'n1', for = '100ms' }]";
-    run(&room(), "", &[SHORT, SET, &first("sleep 2"), kills]).ended(0);
+
+    // The server is never up for long enough to serve a client, so the run tests no promise.
+    run(&room(), "", &[SHORT, SET, &first("sleep 2"), kills]).ended(3);
 }
 
 fn long_a_full_disk_excuses_only_an_exit_that_follows_it_closely() {

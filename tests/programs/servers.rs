@@ -120,10 +120,9 @@ fn long_a_run_that_tests_too_little_does_not_hold() {
     has(&run(&room, "never-swaps", &[]).ended(0).out, &["not judged: each-kind-served"]);
     let early = ["server.groups.late = { nodes = 'n1', at = '2500ms' }", POWER_CUT];
     has(
-        &run(&room, "no-sync", &early).ended(0).out,
+        &run(&room, "no-sync", &early).ended(3).out,
         &["NOT JUDGED", "all faults had ended before"],
     );
-    room.run(&format!("{ALLOW} run s.toml --strict")).ended(1);
 }
 
 fn a_lock_needs_one_holder_and_rising_tokens() {

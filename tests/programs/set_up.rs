@@ -125,8 +125,7 @@ fn long_a_listing_ends_at_a_limit_if_a_program_spins() {
         "20s",
         "[server]\nterminals = ['while :; do echo nothing to retry; done']\nready = 'retry'",
     );
-    let result = room.run(&format!("{ALLOW} run s.toml --format json")).ended(0).json();
-    assert_eq!(result["verdict"], "not-judged");
+    let result = room.run(&format!("{ALLOW} run s.toml --format json")).ended(3).json();
     has(&result["claims"].to_string(), &["n1 | nothing to retry"]);
     has(&result["notes"].to_string(), &["n1 never waits", "prints line after line"]);
 }

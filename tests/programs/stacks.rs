@@ -166,6 +166,8 @@ fn long_names_dates_and_additions() {
         "a: { APP, networks: { one: { aliases: [db] } } }",
         "b: { APP, networks: { two: { aliases: [db] } }, entrypoint: [sh, -ec, 'test $$# = 1; sleep 99', sh, ''] }",
         "web: { APP, networks: [two], depends_on: { a: { condition: service_healthy } } }",
+        // The end of `services`.
+        "\nnetworks: { one: {}, two: {} }",
     ];
     let keys = [
         "server.date = '2031-02-03'\nserver.groups.a.mounts = { '/x' = 'own' }\nserver.test.from = 'web'",

@@ -309,7 +309,7 @@ fn long_each_program_needs_its_permission() {
     for allowed in ["./node", "sh"] {
         room.run(&format!("--allow {allowed} run cluster.toml --seeds 1")).ended(2);
     }
-    room.run(&format!("{ALLOW} run cluster.toml --seeds 1")).ended(0);
+    room.run(&format!("{ALLOW} run cluster.toml --seeds 1")).ended(3);
     assert!(!room.path("ring.log").exists());
 }
 

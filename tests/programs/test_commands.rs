@@ -51,6 +51,9 @@ fn a_failure_in_any_part_of_a_pipe_is_broken() {
         "false | tee log || exit 1",
         "if ! false | tee log; then exit 1; fi",
         "false | cat; false | cat || true",
+        "false | tee log # not || true",
+        "grep -c node node.sh | cat; echo a | grep b | tee log",
+        "timeout 5 sh -c 'false | tee log'",
         // `pipefail` would let this one pass.
         "if sh -c 'echo lost; exit 1' | grep -q lost; then exit 1; fi",
     ] {
@@ -74,6 +77,8 @@ fn a_pipe_whose_failure_is_handled_holds() {
         "grep -c lost node.sh | grep -qx 0",
         "test $(grep lost node.sh | wc -l) = 0",
         "test -z $(false)",
+        "sh -c 'false | cat || true'",
+        "grep -ic lost node.sh | cat # none is fine",
         "echo a | while read line; do /bin/false || true; done | cat",
     ] {
         assert_eq!(verdict_of(command), "holds", "{command}");

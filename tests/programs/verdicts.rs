@@ -7,6 +7,7 @@ use splitbrain::sim_core::Rng;
 
 pub fn all() -> Vec<Test> {
     tests![
+        Native a_late_vote_is_no_evidence_without_participants,
         Native a_final_test_that_skips_in_some_runs_is_not_judged,
         Native long_only_the_server_and_its_test_decide_the_verdict,
         Native long_a_server_that_does_not_stay_up_does_not_hold,
@@ -39,7 +40,8 @@ fn verdict([server, on_exit]: [&str; 2], test: &str, keys: &str, command: &str) 
 fn a_final_test_that_skips_in_some_runs_is_not_judged() {
     let room = Room::new();
     room.write("checked", CHECKED);
-    let test = ". ./checked; [ $(od -An -N1 -tu1 /dev/urandom) -lt 128 ] && echo 1 passed in 1s || echo 1 skipped in 1s";
+    let test = ". ./checked; [ $(od -An -N1 -tu1 /dev/urandom) -lt 128 ] \
+                && echo 1 passed in 1s || echo 1 skipped in 1s";
     room.write("s.toml", format!(
         "title = 't'\nprotocol = 'server'\nnodes = 1\nduration = '1s'\nseeds = 8\n[server]\nbin = 'sh'\n\
          args = ['-c', '{STAYS}']\nready = 'at-once'\ntest.finally = '{test}'"
@@ -117,8 +119,27 @@ fn long_a_weaker_engine_says_what_it_did_not_test() {
     };
     let test = "test -w g-set --bin node.py --nemesis kill --node-count 1 --time-limit 4 --seeds 1 --format json";
     room.run(test).ended(1);
-    assert_eq!(inside(test).json()["verdict"], "not-judged");
-    inside(&format!("{test} --strict")).ended(1);
+    assert_eq!(inside(test).ended(3).json()["verdict"], "not-judged");
     assert_eq!(inside(&format!("{test} --engine lock-step")).ended(0).json()["verdict"], "holds");
     inside("--allow node.py replay last --nearby 0").ended(3);
+}
+
+fn a_late_vote_is_no_evidence_without_participants() {
+    let room = Room::new();
+    room.write(
+        "node.sh",
+        r#"sleep $1; echo '{"splitbrain":"votes","transaction":1,"yes":true}' >&2
+        sleep 0.5; echo '{"splitbrain":"concludes","transaction":1,"commits":true}' >&2
+        sleep 999"#,
+    );
+    for (delay, code) in [("0.6", 0), ("2", 3)] {
+        let group = |name, delay| {
+            format!(
+                "server.groups.{name} = {{ bin = 'sh', args = ['{{here}}/node.sh', '{delay}'] }}\n"
+            )
+        };
+        let head = "title = 'T'\nprotocol = 'server'\nduration = '4s'\nseeds = 1\nserver.ready = 'at-once'\n";
+        room.write("s.toml", head.to_owned() + &group("a", "0.5") + &group("b", delay));
+        room.run("--allow sh run s.toml").ended(code);
+    }
 }

@@ -262,8 +262,8 @@ pub struct PipePart {
     /// The numbers of the pipes that are its standard input and its standard output.
     pub reads: Option<u64>,
     pub writes: Option<u64>,
-    /// The file name of its executable.
-    pub program: String,
+    /// Its arguments, starting with the name of its program. A subshell may have none.
+    pub words: Vec<String>,
     pub end: End,
     /// Whether it has died of `SIGPIPE`.
     pub has_lost_reader: bool,

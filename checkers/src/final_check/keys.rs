@@ -27,21 +27,20 @@ pub(crate) fn check<S: Service>(
     exam: &mut Exam,
     read: fn(u32) -> Option<S::Op>,
 ) {
-    if !exam.tries_keys
-        || !cluster
-            .history()
-            .iter()
-            .any(|operation| S::is_read(&operation.op) && has_succeeded(operation))
-    {
+    let mut reads = cluster.history().iter().filter(|operation| S::is_read(&operation.op));
+    let has_asked = reads.clone().next().is_some();
+    if !exam.tries_keys || has_asked && !reads.any(has_succeeded) {
         return;
     }
 
+    // If the clients have only written, read all keys. The protocol may not serve reads, so it need not answer.
+    exam.is_new_question = !has_asked;
+    exam.must_answer &= has_asked;
+
     let mut used = Used::default();
     for operation in cluster.history() {
-        used.see(
-            S::key(&operation.op),
-            operation.invoked >= exam.healed && has_succeeded(operation),
-        );
+        let works = operation.invoked >= exam.healed && has_succeeded(operation);
+        used.see(S::key(&operation.op), has_asked && works);
     }
     for op in used.doubtful().into_iter().filter_map(read) {
         demand(cluster, exam, &op);

@@ -21,10 +21,18 @@ fn first(judgement: &Judgement) -> Option<&Claim> {
 pub fn sentence(judgement: &Judgement) -> String {
     let Some(claim) = first(judgement) else { return "no run tested a promise".to_owned() };
 
+    // If the scenario requires a promise, the claim of that promise says best why it is open.
+    let is_required = |other: &&Claim| {
+        claim.source == Source::Expectation
+            && other.source == Source::Promise
+            && other.name == claim.name
+    };
+    let claim = judgement.with(State::Open).find(is_required).unwrap_or(claim);
+
     let Claim { name, why, advice, .. } = claim;
     let what = match claim.source {
         Source::Strict => format!("--strict requires that {name}"),
-        Source::Regression => return format!("no run shows a fix of {name}; correct or delete it"),
+        Source::Regression => format!("no run shows a fix of {name}"),
         _ if name == Claim::PROMISES => "no run tested a promise".to_owned(),
         _ => format!("no run tested {}", name_of(claim)),
     };
@@ -32,6 +40,10 @@ pub fn sentence(judgement: &Judgement) -> String {
     // The reason follows in a line of its own. Without advice, it is the best hint for the first line too.
     let (what, advice) = match claim.source {
         _ if !advice.is_empty() => (what, advice.as_str()),
+        Source::Regression => return format!("{what}; make it run as it did, or delete it"),
+        Source::Test if what.len() + why.len() >= LONGEST => {
+            (what, "make sure that it runs and reaches the system")
+        }
         Source::Operation => (what, "let its client run, or raise `duration`"),
         Source::Expectation => (
             format!("the runs cannot decide {}", name_of(claim)),

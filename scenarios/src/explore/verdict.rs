@@ -61,7 +61,9 @@ pub(super) fn conclude(
     }
     let faults = &judge.runner.scenario.faults;
     for &kind in &summary.never {
-        if faults.iter().any(|line| line.what.kind() == kind) {
+        // Who writes `crashes = 0` has chosen a search without the crashes of the scenario.
+        let is_left_out = kind == FaultKind::Crash && set_bounds.contains(&"crashes");
+        if !is_left_out && faults.iter().any(|line| line.what.kind() == kind) {
             let why = "`explore` cannot inject it";
             summary.open_claims.push(Claim::open(Source::Fault, &Claim::of_kind(kind), why));
         }

@@ -88,6 +88,11 @@ fn whole(text: &str, catalogue: &Catalogue, found: &mut Diagnostics) -> Option<S
         }
     }
 
+    let siblings: std::sync::Arc<[Scenario]> = variants.as_slice().into();
+    for variant in &mut variants {
+        variant.keys.siblings = siblings.clone();
+    }
+
     // Let the first variant stand for the whole file, but with the file's title, because a variant may have its own.
     let mut first = variants.first()?.clone();
     first.keys.axes.clear();

@@ -3,6 +3,7 @@
 use sim_core::Span;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::sync::Arc;
 use toml::de::{DeTable, DeValue};
 
 /// Values that are longer are not quoted.
@@ -17,6 +18,8 @@ pub struct Keys {
     pub(crate) drawn: BTreeSet<String>,
     /// Those of `[sweep]`.
     pub(crate) axes: super::variants::Axes,
+    /// In a variant: all variants of its file.
+    pub(crate) siblings: Arc<[super::Scenario]>,
     /// The value of `nemesis.partitions`. `Nemesis` cannot get a field for it, because programs write it as a literal.
     pub(crate) partitions: Option<Span>,
     /// The value of `nemesis.aim`.

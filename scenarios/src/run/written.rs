@@ -3,7 +3,7 @@
 use super::{Case, Runner};
 use crate::format::{Count, FaultKinds, FaultLine, What};
 use crate::nemesis::{self, ClusterInfo};
-use sim_core::fault::FaultKind;
+use sim_core::fault::{FaultKind, Lasts, PlannedFault, Random};
 use sim_core::judge::{Claim, Source};
 use sim_core::outcome::Outcome;
 
@@ -39,8 +39,13 @@ impl Runner<'_> {
             return None;
         }
         let possible = self.possible_kinds();
-        let is_impossible =
-            |kind: &&FaultKind| !possible.contains(kind) && !nemesis.except.contains(kind);
+
+        // Commands and restarts are drawn apart from the other kinds, and the reader has checked them.
+        let is_impossible = |kind: &&FaultKind| {
+            kind.random() != Random::Never
+                && !possible.contains(kind)
+                && !nemesis.except.contains(kind)
+        };
         let kind = *named.iter().find(is_impossible)?;
         let (why, advice) = self.why_impossible(kind);
         Some(format!("`{kind}` in nemesis.kinds cannot occur, because {why}; {advice}"))
@@ -122,6 +127,15 @@ impl Runner<'_> {
             let idle = outcome.no_effect.iter().filter(|idle| idle.id.fault == line.id);
             let planned = case.plan.strikes.iter().filter(|planned| planned.id.fault == line.id);
 
+            if self.external().is_none()
+                && planned.clone().next().is_some_and(|first| stays_hidden(first, case))
+            {
+                let claim =
+                    Claim::open(Source::Fault, &name_of(line), "only a restart shows its effect");
+                outcome.open_claims.push(claim.advising("add a `crash` of the node after it"));
+                continue;
+            }
+
             // A run that ends early does not list the faults that it has never reached.
             let has_occurred = outcome.fired.of(line.what.kind()) > 0;
             let may_have_acted = has_occurred || !outcome.known_failures.is_empty();
@@ -139,6 +153,21 @@ impl Runner<'_> {
                 .push(Claim::open(Source::Fault, &name_of(line), why).advising(advice));
         }
     }
+}
+
+/// A Rust protocol reads its disk only when it restarts, so damage without a later restart harms nobody.
+fn stays_hidden(damage: &PlannedFault, case: &Case<'_>) -> bool {
+    let may_restart_later = |other: &PlannedFault| {
+        let kind = other.fault.kind();
+        let ends_later = match other.lasts {
+            Lasts::For(span) => other.on.is_some() || other.at + span >= damage.at,
+            Lasts::UntilHealed => kind.is_crash() || other.on.is_some() || other.at >= damage.at,
+            Lasts::Forever => false,
+        };
+        (kind.is_crash() || kind == FaultKind::Restart) && ends_later
+    };
+    matches!(damage.fault.kind(), FaultKind::BitRot | FaultKind::LyingSync)
+        && !case.plan.strikes.iter().any(may_restart_later)
 }
 
 fn name_of(line: &FaultLine) -> String {

@@ -42,6 +42,7 @@ impl Collector {
         }
 
         remove_tested_by_others(&mut claims, runner, summary.first_seed);
+        remove_used_by_variants(&mut claims, runner, summary);
         if self.tally.run < needs {
             for claim in claims.iter_mut().filter(|claim| depends_on_seed(claim, runner, summary)) {
                 claim.state = State::Pending;
@@ -102,8 +103,9 @@ impl Collector {
             return None;
         }
 
-        let needs =
-            runner.entry().plantable_bugs().into_iter().find(|known| known.id == bug)?.needs;
+        // A service such as etcd lists only its own bugs, but can also plant those of the protocol below it.
+        let entries = [runner.entry()].into_iter().chain(runner.catalogue.iter());
+        let needs = entries.flat_map(|it| it.plantable_bugs()).find(|known| known.id == bug)?.needs;
         let has_occurred = |kind: &FaultKind| self.fired.keys().any(|it| it.verb() == kind.verb());
         let names = Vec::from_iter(needs.iter().map(|kind| format!("`{kind}`")));
         (!needs.is_empty() && !needs.iter().any(has_occurred)).then(|| names.join(" or "))
@@ -129,18 +131,56 @@ fn remove_tested_by_others(claims: &mut Vec<Claim>, runner: &Runner<'_>, seed: u
             continue;
         };
 
-        let case = other.case(seed);
-        let outcome = other.run_case(&case, Extras::default()).outcome;
-        let mut warnings = Warnings::default();
-        warnings.add(&outcome.warnings);
-
-        let mut untested = Vec::from_iter(outcome.open_claims.into_iter().map(|claim| claim.name));
-        untested.extend(warnings.sum_up(&other, 1).iter().map(name_of));
-        let possible = other.allowed(&case);
-        untested
-            .extend(FaultKind::every().filter(|kind| !possible.contains(kind)).map(Claim::of_kind));
+        let untested = untested_in(&other, seed);
         claims.retain(|claim| !is_shared(claim) || untested.contains(&claim.name));
     }
+}
+
+/// A variant cannot remove a setting of its file. So it may ignore one, if the first seed of another variant uses it.
+fn remove_used_by_variants(claims: &mut Vec<Claim>, runner: &Runner<'_>, summary: &Summary) {
+    let scenario = runner.scenario;
+    for sibling in scenario.keys.siblings.iter().filter(|it| it.variant != scenario.variant) {
+        let is_shared = |it: &&WarningSummary| {
+            let key = &it.warning.key;
+            it.warning.used.is_none() && sibling.keys.set.get(key) == scenario.keys.set.get(key)
+        };
+        let shared = Vec::from_iter(summary.warnings.iter().filter(is_shared).map(name_of));
+        if !claims
+            .iter()
+            .any(|claim| claim.source == Source::Setting && shared.contains(&claim.name))
+        {
+            continue;
+        }
+
+        // A variant with another protocol does not read the section of this one, and so has no warning about it.
+        for subject in &sibling.subjects {
+            let Ok(other) = Runner::new(runner.catalogue, "", sibling, subject, &[]) else {
+                continue;
+            };
+            let untested = untested_in(&other, summary.first_seed);
+            let section = format!("{}.", runner.entry().name());
+            let is_read = |name: &String| {
+                subject.protocol == runner.subject.protocol || !name.starts_with(&section)
+            };
+            claims.retain(|Claim { name, .. }| {
+                !shared.contains(name) || !is_read(name) || untested.contains(name)
+            });
+        }
+    }
+}
+
+/// Runs one seed, and returns the names of the faults and settings that it does not test.
+fn untested_in(runner: &Runner<'_>, seed: u64) -> Vec<String> {
+    let case = runner.case(seed);
+    let outcome = runner.run_case(&case, Extras::default()).outcome;
+    let mut warnings = Warnings::default();
+    warnings.add(&outcome.warnings);
+
+    let mut untested = Vec::from_iter(outcome.open_claims.into_iter().map(|claim| claim.name));
+    untested.extend(warnings.sum_up(runner, 1).iter().map(name_of));
+    let possible = runner.allowed(&case);
+    untested.extend(FaultKind::every().filter(|kind| !possible.contains(kind)).map(Claim::of_kind));
+    untested
 }
 
 /// The kinds in `nemesis.kinds` that have occurred in no run.
@@ -148,9 +188,15 @@ fn missing_kinds(runner: &Runner<'_>, summary: &Summary) -> Vec<Claim> {
     let kinds = runner.scenario.nemesis.as_ref().map(|nemesis| &nemesis.kinds);
     let Some(FaultKinds::These(named)) = kinds else { return Vec::new() };
 
+    // The list of missing faults has no commands, because they are drawn apart from the other kinds.
+    let has_command =
+        summary.fired.iter().any(|fault| fault.kind == FaultKind::Command && fault.times > 0);
+    let command = (!has_command).then_some(&FaultKind::Command);
+
     let mut claims = Vec::new();
-    for kind in summary.missing_faults.iter().filter(|kind| named.contains(kind)) {
-        let claim = Claim::open(Source::Fault, &Claim::of_kind(*kind), "it never occurred");
+    for kind in summary.missing_faults.iter().chain(command).filter(|kind| named.contains(kind)) {
+        let claim =
+            Claim::open(Source::Fault, &Claim::of_kind(*kind), "it had no effect in any run");
         claims.push(claim.advising("raise `seeds`, or remove it from nemesis.kinds"));
     }
     claims

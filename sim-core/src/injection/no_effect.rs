@@ -45,7 +45,7 @@ pub fn never_acts(fault: &Fault) -> Option<&'static str> {
     changes_nothing(fault, None)
 }
 
-/// Returns why a fault changes nothing, or none if it can have an effect. `hit` has its targets, once it has found them.
+/// Returns why a fault changes nothing, or none if it can have an effect. `hit` has its targets, once they are known.
 pub(super) fn changes_nothing(fault: &Fault, hit: Option<&Hit>) -> Option<&'static str> {
     const SAME_CLOCK: &str = "it does not change the clock";
 

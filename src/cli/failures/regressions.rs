@@ -121,7 +121,7 @@ impl Regressions<'_> {
                 break;
             }
 
-            // A pass of this one run may be an accident, so try the nearby runs too. They can also test what it has not.
+            // A pass of this run may be an accident, so try the nearby runs too. They can also test what it has not.
             let mut known = of_scenario(scenario, &summary);
             if known.fate != Fate::Expected && plants_others(&runner, self.bugs) {
                 expect_failure(&mut known, has_shown_a_bug(&summary));

@@ -210,8 +210,8 @@ pub fn report(
     Reported { exit: Exit::of(&summary), summary, reduced }
 }
 
-/// Opens the claims that need more seeds than the time has allowed. Of a shipped scenario, the user has written only the
-/// planted bugs.
+/// Opens the claims that need more seeds than the time has allowed. Of a shipped scenario, the user has written only
+/// the planted bugs.
 pub fn stop_waiting(summary: &mut Summary, runner: &Runner<'_>) {
     let is_shipped = library::is_shipped(&runner.name);
     for claim in summary.open_claims.iter_mut().filter(|claim| claim.state == State::Pending) {

@@ -74,15 +74,16 @@ fn a_crash_that_wipes_a_disk_voids_the_guarantee_for_crashes() {
 #[ignore = "`.ci/run` runs it"]
 fn long_a_file_and_a_model_run_in_forms_that_fit() {
     let room = Room::new();
-    for (own, rival, heads) in [
-        ("raft", "paxos", ["raft", "multi-paxos"]),
-        ("raft", "bully", ["raft-election", "bully"]),
-        ("saga", "2pc", ["saga-transfer", "two-phase-commit"]),
+    for (own, rival, heads, code) in [
+        ("raft", "paxos", ["raft", "multi-paxos"], 0),
+        // Bully promises nothing under the message loss of the template.
+        ("raft", "bully", ["raft-election", "bully"], 3),
+        ("saga", "2pc", ["saga-transfer", "two-phase-commit"], 0),
     ] {
         room.run(&format!("new with-{rival}.toml --protocol {own}")).ended(0);
         let json = room
             .run(&format!("compare with-{rival}.toml {rival} --seeds 1 --format json"))
-            .ended(0)
+            .ended(code)
             .json();
         assert_eq!(overview(&json).tables[0].heads, heads);
     }

@@ -178,54 +178,54 @@ fn long_what_is_unknown_is_not_met() {
     let two =
         "raft 3 2; variants.calm = {}; variants.crash.faults = [{ at = '1s', crash = 'leader' }]";
     let written = "raft 3 2; clients.count = 1";
-    for (scenario, keys, verdict, strict) in [
-        (outage, "expect.each.latency.max = '< 1s'", "not-judged", 1),
-        (outage, "expect.all.latency.max = '< 799ms'", "broken", 1),
+    for (scenario, keys, verdict) in [
+        (outage, "expect.each.latency.max = '< 1s'", "not-judged"),
+        (outage, "expect.all.latency.max = '< 799ms'", "broken"),
         (
             outage,
             "variants = { a.clients.patience = '300ms', b = {} }; expect.between.latency.max = 'a < b'",
             "not-judged",
-            1,
         ),
-        (outage, "expect.all.latency.mean = '< 1s'", "not-judged", 1),
-        (outage, "expect.each.latency.p50 = '< 1s'", "holds", 0),
-        (outage, "expect.each.latency.max = '> 1ms'", "holds", 0),
-        (blocked, "expect.each.in-doubt.max = '< 1m'", "not-judged", 1),
-        (blocked, "expect.each.in-doubt.max = '< 1s'", "broken", 1),
-        (few, "expect.each.latency.max = '< 1s'", "holds", 0),
-        (few, "expect.all.latency.p50 = '< 1ms'", "not-judged", 1),
-        (few, "expect.all.latency.p50 = '< 1s'", "holds", 0),
-        (few, "expect.all.ok = '> 200000'", "holds", 0),
-        (few, "expect.breaks = ['linearizable']", "holds", 0),
-        (two, "expect.between.failover.max = 'calm < crash'", "not-judged", 1),
-        (two, "seeds = 9; expect.between.ok = 'calm < crash'", "not-judged", 1),
-        (two, "seeds = 9; expect.between.ok = 'calm > crash'", "not-judged", 0),
+        (outage, "expect.all.latency.mean = '< 1s'", "not-judged"),
+        (outage, "expect.each.latency.p50 = '< 1s'", "holds"),
+        (outage, "expect.each.latency.max = '> 1ms'", "holds"),
+        (blocked, "expect.each.in-doubt.max = '< 1m'", "not-judged"),
+        (blocked, "expect.each.in-doubt.max = '< 1s'", "broken"),
+        (few, "expect.each.latency.max = '< 1s'", "holds"),
+        (few, "expect.all.latency.p50 = '< 1ms'", "not-judged"),
+        (few, "expect.all.latency.p50 = '< 1s'", "holds"),
+        (few, "expect.all.ok = '> 200000'", "holds"),
+        (few, "expect.breaks = ['linearizable']", "holds"),
+        (two, "expect.between.failover.max = 'calm < crash'", "not-judged"),
+        (two, "seeds = 9; expect.between.ok = 'calm < crash'", "not-judged"),
+        (two, "seeds = 9; expect.between.ok = 'calm > crash'", "holds"),
         (
             written,
             "operations = [{ at = '2100ms', do = 'put x 1' }, { at = '5s', do = 'get x' }]",
             "holds",
-            0,
         ),
         (
             written,
             "operations = [{ at = '1s', do = 'put x 1' }, { at = '1900ms', do = 'get x' }]; \
              faults = [{ at = '1500ms', crash = 'c1', for = 'forever' }]",
             "not-judged",
-            1,
         ),
         (
             written,
             "operations = [{ at = '1s', do = 'put x 1' }, { at = '1500ms', do = 'get x' }]",
             "holds",
-            0,
         ),
     ] {
         let room = Room::new();
         room.write("s.toml", text(&format!("{scenario}; {keys}")));
-        let said =
-            room.run("run s.toml --seeds 2 --format json").ended((verdict == "broken").into());
+        let code = match verdict {
+            "holds" => 0,
+            "broken" => 1,
+            _ => 3,
+        };
+        let said = room.run("run s.toml --seeds 2 --format json").ended(code);
         assert_eq!(said.json_lines().pop().expect("a line")["verdict"], verdict, "{keys}");
-        room.run("fuzz s.toml --seeds 2 --strict --no-shrink").ended(strict);
+        room.run("fuzz s.toml --seeds 2 --strict --no-shrink").ended(code);
         if verdict == "not-judged" && !keys.contains("between") {
             assert!(room.run("compare s.toml s.toml --seeds 2").out.contains("judged:"), "{keys}");
         }

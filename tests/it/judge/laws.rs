@@ -96,10 +96,10 @@ fn sized_a_failed_seed_shrinks_to_a_scenario_that_fails() {
         let (case, property) = (&runner.case(first.seed), &first.property);
         let task = Task { catalogue: splitbrain::all(), course: runner, case, property, budget: 8 };
         let shrunk = shrink(&task, &AtomicBool::new(false), &|_, _| ());
-        let verdict = shrunk.map(|it| run_all(&runners(&it.scenario)[0]).verdict());
+        let after = run_all(&runners(&shrunk?.scenario)[0]);
         demand(
-            verdict == Ok(Verdict::Broken),
-            &format!("the reduced scenario fails: {verdict:?}"),
+            after.verdict() == Verdict::Broken,
+            &format!("the reduced scenario fails: {}", json(&after)["caveats"]),
             made,
         )?;
         Ok(true)

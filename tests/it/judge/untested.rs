@@ -137,6 +137,41 @@ fn one_protocol_of_a_scenario_can_test_a_shared_fault() {
 }
 
 #[test]
+fn a_variant_may_ignore_a_setting_that_another_one_uses() {
+    let keys = "raft.lease-drift = 10000\nvariants.log.raft.reads = 'log'";
+    run(&raft(&format!("{keys}\nvariants.lease.raft.reads = 'lease'")), "run s.toml").ended(0);
+    run(&raft(&format!("{keys}\nvariants.other.nodes = 5")), "run s.toml").ended(3);
+}
+
+#[test]
+fn damage_of_a_disk_needs_a_later_restart() {
+    for damage in ["bit-rot = 'n1'", "lying-sync = 'n1', for = '1s'"] {
+        let with_crash = |at| {
+            let crash = format!("{{ at = '{at}', crash = 'n1', for = '100ms' }}");
+            raft(&format!(
+                "expect.holds = ['no-panic']\nfaults = [{{ at = '1s', {damage} }}, {crash}]"
+            ))
+        };
+        let report = run(&with_crash("500ms"), "run s.toml").ended(3).json();
+        assert!(claims(&report, "open")[0].starts_with("fault 1"), "{report}");
+        run(&with_crash("1500ms"), "run s.toml").ended(0);
+    }
+}
+
+#[test]
+fn writes_alone_do_not_test_linearizability() {
+    let put = "expect.holds = ['linearizable']\noperations = [{ at = '1s', do = 'put x 1' }]";
+    run(&raft(put), "run s.toml").ended(3);
+
+    // After a fault, the final reads test it.
+    let cut =
+        raft(&format!("{put}\nfaults = [{{ at = '990ms', cut = 'leader | rest', for = '1s' }}]"));
+    run(&cut, "run s.toml").ended(0);
+    let report = run(&cut, &format!("run s.toml --bug {BUG}")).ended(1).json();
+    assert_eq!(report["broken"][0]["property"], "linearizable");
+}
+
+#[test]
 fn a_byzantine_node_hides_no_vote_from_a_protocol_that_tolerates_none() {
     let keys = "faults = [{ at = '500ms', silence = 'n2', for = '1s' }]\n\
         expect.holds = ['learner-consistency']";
@@ -161,7 +196,7 @@ fn a_half_done_saga_has_not_kept_atomicity() {
         { name = 'ship', duration = '200ms', kind = 'pivot' }]";
     assert_untested(scenario, "", "saga-atomicity");
     let report = run(scenario, "run s.toml").json();
-    assert!(report["headline"].as_str().expect("a text").contains("step 2 (charge)"));
+    assert!(report["caveats"].to_string().contains("step 2 (charge)"));
 
     run(&scenario.replace("'forever'", "'1s'"), "run s.toml").ended(0);
 }

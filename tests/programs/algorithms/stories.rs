@@ -113,7 +113,7 @@ fn long_catch_up_is_not_judged_if_it_skips_a_node() {
     let cluster = Cluster::new("paxos", "right").edited("paxos.py", line, &skipping);
     let result = cluster.under("[{ at = '2s', crash = 'n1', for = '1s' }]").run("--strict");
     assert!(!super::has_claim(&result, "catch-up", "met"), "{}", result["claims"]);
-    assert!(super::has_claim(&result, "every promise is judged", "failed"), "{}", result["claims"]);
+    assert!(super::has_claim(&result, "every promise is judged", "open"), "{}", result["claims"]);
 }
 
 fn long_a_leader_that_finishes_is_no_outage() {

@@ -56,7 +56,7 @@ fn the_first_look_takes_one_execution() {
 
 fn long_an_algorithm_brings_its_faults_and_names_what_is_unchecked() {
     let cluster = Cluster::new("bully", "right").under(CUT);
-    let said = cluster.command("run cluster.toml").ended(0);
+    let said = cluster.command("run cluster.toml").ended(3);
     has(
         &said.out,
         &[
@@ -65,7 +65,7 @@ fn long_an_algorithm_brings_its_faults_and_names_what_is_unchecked() {
         ],
     );
     assert!(!said.out.contains("truthful-answers"), "{}", said.out);
-    let verbose = cluster.command("run cluster.toml --verbose").ended(0);
+    let verbose = cluster.command("run cluster.toml --verbose").ended(3);
     has(&verbose.out, &["the log lines cannot show bounded-wait", "truthful-answers"]);
     cluster.without("algorithm").is("broken", "leader-again");
 }

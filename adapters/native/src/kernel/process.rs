@@ -143,7 +143,7 @@ impl Kernel {
         self.note_host_file(real.as_ref().unwrap_or(&path), is_of_user);
         self.process().executable = path;
         self.process().is_dotnet = false;
-        self.process().piping.is_shell = false;
+        self.see_program();
     }
 
     /// Ends the real process, and removes its threads.

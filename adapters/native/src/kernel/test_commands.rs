@@ -9,6 +9,7 @@ use crate::abi::*;
 use crate::{PipePart, TestEvent};
 use sim_core::files::FileId;
 use sim_core::sorted::VecSet;
+use std::sync::Arc;
 
 /// Only the machine of the tests has this state.
 #[derive(Clone, Default)]
@@ -20,18 +21,23 @@ pub struct TestCommands {
 }
 
 /// The place of a process in the command line of its test.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Default)]
 pub struct Piping {
-    /// Whether it is the shell of the command, or a fork of that shell that has executed no other program.
-    pub is_shell: bool,
+    /// Whether it is the shell of the command, a shell that runs a part of its text, or a fork of such a shell that has
+    /// executed no other program.
+    is_shell: bool,
+    /// The text of the command. Other processes have none.
+    command: Option<Arc<str>>,
+    /// Its arguments, starting with the name of its program.
+    words: Vec<String>,
     /// The pipes that the shell has made its standard input and its standard output.
     ends: [Option<u64>; 2],
 }
 
 impl Piping {
     /// A child inherits the descriptors of a pipe, but is no part of it.
-    pub fn of_child(self) -> Piping {
-        Piping { is_shell: self.is_shell, ends: [None; 2] }
+    pub fn of_child(&self) -> Piping {
+        Piping { ends: [None; 2], ..self.clone() }
     }
 }
 
@@ -43,7 +49,33 @@ fn is_cache(open_file: &OpenFile) -> bool {
 impl Kernel {
     /// The current process has just loaded the first program of its job, which for a test is the shell.
     pub(super) fn see_shell(&mut self) {
-        self.process().piping.is_shell = self.test_commands.is_some();
+        if self.test_commands.is_some() {
+            let text = String::from_utf8_lossy(&self.process().command_line()).into();
+            self.process().piping =
+                Piping { is_shell: true, command: Some(text), ..Piping::default() };
+        }
+    }
+
+    /// The current process has just loaded a program. The pipes of `bash -c "…"` belong to the command, but not those
+    /// of a script.
+    pub(super) fn see_program(&mut self) {
+        let process = self.process();
+        let Some(command) = &process.piping.command else { return };
+        let line = process.command_line();
+        let words =
+            Vec::from_iter(String::from_utf8_lossy(&line).split_terminator('\0').map(String::from));
+
+        // The outer shell has removed quotes and replaced variables, so look only for the `|` and the word after it.
+        let is_in_command = |script: &String| {
+            let mut readers =
+                script.split('|').skip(1).filter_map(|rest| rest.split_whitespace().next());
+            readers.any(|reader| {
+                command.split('|').skip(1).any(|rest| rest.trim_start().starts_with(reader))
+            })
+        };
+        let is_shell = words.first().is_some_and(|name| name.ends_with("sh"));
+        process.piping.is_shell = is_shell && words.iter().any(is_in_command);
+        process.piping.words = words;
     }
 
     /// The current process copies an open file to this descriptor, which is how a shell builds a pipe.
@@ -70,7 +102,7 @@ impl Kernel {
             shell,
             reads,
             writes,
-            program: process.executable.rsplit('/').next().unwrap_or_default().to_owned(),
+            words: process.piping.words.clone(),
             end: end_of(status),
             has_lost_reader,
             is_captured: self.processes[&shell].piping.ends[1].is_some(),

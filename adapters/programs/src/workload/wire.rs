@@ -128,7 +128,8 @@ fn check_form(request: &Value, reply: &Value, workload: Workload) -> Result<(), 
 
     // An error needs no code: the library for Go leaves out the code 0.
     if reply["type"] == "error" {
-        return Ok(());
+        let fits = reply["code"].is_null() || reply["code"].is_i64();
+        return if fits { Ok(()) } else { Err("\"code\" must be a whole number".into()) };
     }
     if reply["type"] != format!("{kind}_ok") {
         return Err(format!("\"type\" must be \"{kind}_ok\" or \"error\""));

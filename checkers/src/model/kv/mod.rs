@@ -273,6 +273,10 @@ impl Model for Kv {
         }
     }
 
+    fn is_blind(op: &KvOp) -> bool {
+        matches!(op, KvOp::Put { .. } | KvOp::Append { .. })
+    }
+
     fn inert(act: Act<'_, Self>) -> bool {
         Self::is_read(act.op) || act.reply == Some(&KvReply::Swapped(false))
     }

@@ -85,12 +85,21 @@ fn ask_questions(sim: &mut dyn Simulation, exam: &mut Exam, properties: &[Proper
 }
 
 /// Checks the history again with the answers to the final reads, because only these may show that a write was lost.
-fn check_answers(sim: &dyn Simulation, job: &Job<'_>, exam: &mut Exam, outcome: &Outcome) {
-    if outcome.finding(LINEARIZABLE.name).is_some_and(|finding| finding.verdict == Verdict::Holds) {
-        let judged = sim.judge_history(job.budget, &|| true);
-        if judged.verdict == Verdict::Broken {
-            exam.verdicts.push(FinalVerdict::new(LINEARIZABLE, Verdict::Broken, &judged.why));
-        }
+fn check_answers(sim: &dyn Simulation, job: &Job<'_>, exam: &mut Exam, outcome: &mut Outcome) {
+    let has_successes = outcome.counts.get("ok").is_some_and(|count| *count > 0);
+    let mut findings = outcome.findings.iter_mut();
+    let Some(finding) = findings.find(|it| it.property == LINEARIZABLE.name) else { return };
+    if finding.verdict >= Verdict::Unknown {
+        return;
+    }
+
+    let judged = sim.judge_history(job.budget, &|| true);
+    if judged.verdict == Verdict::Broken {
+        exam.verdicts.push(FinalVerdict::new(LINEARIZABLE, Verdict::Broken, &judged.why));
+    } else if judged.verdict == Verdict::Holds && has_successes {
+        // If the clients have only written, these reads are the evidence.
+        finding.verdict = Verdict::Holds;
+        finding.why.clear();
     }
 }
 

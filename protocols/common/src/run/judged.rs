@@ -20,7 +20,7 @@ pub(super) fn judge<S: Model>(
 ) -> HistoryVerdict {
     // Run the checker that the service has chosen. The `const` conditions keep unused checkers out of its code.
     let judged = S::judged();
-    let verdicts = match judged {
+    let mut verdicts = match judged {
         _ if !go_on() => HistoryVerdict {
             verdict: Verdict::Unknown,
             why: "the run was stopped".to_owned(),
@@ -50,6 +50,18 @@ pub(super) fn judge<S: Model>(
             _ => true,
         }
     });
+
+    // Writes alone fit every order, even if all of them were lost.
+    let shows_state = |operation: &Operation<S>| {
+        matches!(operation.returned, Some((_, Ending::Ok(_)))) && !S::is_blind(&operation.op)
+    };
+    if verdicts.verdict == Verdict::Holds
+        && has_replies
+        && !history.operations.iter().any(shows_state)
+    {
+        verdicts.verdict = Verdict::NotJudged;
+        verdicts.why = "only writes succeeded; add a read".to_owned();
+    }
 
     HistoryVerdict { property: judged.property().or(verdicts.property), has_replies, ..verdicts }
 }

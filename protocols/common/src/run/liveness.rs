@@ -182,7 +182,8 @@ impl Findings<'_> {
             {
                 finding.verdict = Verdict::NotJudged;
                 finding.why.clone_from(why);
-                self.open_claims.push(Claim::open(Source::Evidence, property, why));
+                let claim = Claim::open(Source::Evidence, property, why);
+                self.open_claims.push(claim.advising("let the faults heal, or raise `settle`"));
             }
         }
     }

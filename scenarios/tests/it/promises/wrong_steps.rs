@@ -7,6 +7,7 @@ use protocols::bully::Bully;
 use protocols::multi_paxos::MultiPaxos;
 use protocols::multi_paxos::log::{Command, Value};
 use protocols::multi_paxos::message::Message;
+use protocols::paxos::{self, Paxos};
 use protocols::raft::Raft;
 use protocols::ring::Ring;
 use sim_core::context::Kinds;
@@ -21,8 +22,9 @@ use sim_core::{
 type Test = fn(Property);
 
 /// The model, its promise, and the test.
-pub const ALL: [(&str, &str, Test); 5] = [
+pub const ALL: [(&str, &str, Test); 6] = [
     ("raft", "leader-append-only", a_leader_loses_its_last_entry),
+    ("paxos", "validity", a_proposer_invents_a_value),
     ("multi-paxos", "validity", a_leader_proposes_what_no_client_sent),
     ("multi-paxos", "prefix-execution", the_servers_skip_a_slot),
     ("bully", "truthful-answers", the_answers_name_a_node_that_never_led),
@@ -37,6 +39,16 @@ fn each_wrong_step_violates_its_promise() {
     for (_, property, test) in ALL {
         test(Property::safety(property, ""));
     }
+}
+
+fn a_proposer_invents_a_value(property: Property) {
+    Checks::<Paxos>::assert_finds(&Default::default(), property, &|effect| {
+        if let Effect::Send { message: paxos::message::Message::Accept { value, .. }, .. } = effect
+        {
+            *value = u64::MAX;
+        }
+        false
+    });
 }
 
 fn a_leader_proposes_what_no_client_sent(property: Property) {

@@ -49,7 +49,7 @@ impl Process {
     }
 
     /// Reads its arguments, or the title that it has written over them.
-    fn command_line(&self) -> Vec<u8> {
+    pub fn command_line(&self) -> Vec<u8> {
         let [start, env_start, env_end] = self.texts;
         let arguments = self.bytes_between(start, env_start);
         if arguments.last().is_none_or(|byte| *byte == 0) {

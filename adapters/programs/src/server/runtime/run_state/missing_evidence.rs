@@ -157,17 +157,14 @@ impl RunState {
 
     /// Returns an open claim if a transaction has ended without a line from one of its participants.
     fn find_absent_participant(&self, seed: u64) -> Option<Claim> {
-        if !self.has_any_pattern(&[Statement::Votes, Statement::Does]) {
-            return None;
-        }
         let Facts { transactions, terms, lives, .. } = &self.run.facts;
         let nodes = terms.usual_participants();
         let unknown =
             if self.run.is_whole { transactions.unknown_commit(nodes, terms) } else { None };
-        let mut why = transactions
-            .absence(nodes, terms, lives)
-            .or(unknown)
-            .or(transactions.doubtful_vote(nodes, lives))?;
+        let has_patterns = self.has_any_pattern(&[Statement::Votes, Statement::Does]);
+        let absence =
+            transactions.absence(nodes, terms, lives).or(unknown).filter(|_| has_patterns);
+        let mut why = absence.or(transactions.doubtful_vote(nodes, lives))?;
         if terms.participants.is_empty() {
             why += ". List the nodes that each transaction needs in `participants`";
         }

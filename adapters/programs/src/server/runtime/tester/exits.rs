@@ -57,10 +57,13 @@ impl Tester {
         let mut reason = self.reason(running, format!(" {}", describe(end)));
         reason.values = running.log.values();
         if let Some(part) = hidden {
+            let what = match &part.words[..] {
+                [] => "a subshell".to_owned(),
+                words => format!("`{}`", words[..words.len().min(2)].join(" ")),
+            };
             reason.remarks.push(format!(
-                "That is the result of `{}` before a `|`. If this part of the pipe may fail, \
-                 write it as {{ … || true; }}",
-                part.program
+                "That is the result of {what} before a `|`. If this part of the pipe may fail, \
+                 write it as {{ … || true; }}"
             ));
         }
 
