@@ -53,6 +53,12 @@ pub fn left_out(protocol: &str) -> Option<String> {
     })
 }
 
+/// Whether a name, which may have a variant, is that of a shipped scenario.
+#[doc(hidden)]
+pub fn is_shipped(name: &str) -> bool {
+    name.split('@').next().and_then(named).is_some()
+}
+
 #[cfg(test)]
 mod tests {
     #[test]
@@ -60,10 +66,4 @@ mod tests {
         assert!(["pbft", "saga", "ring"].iter().all(|name| super::left_out(name).is_some()));
         assert_eq!(super::left_out("pbtf"), None);
     }
-}
-
-/// Whether a name, which may have a variant, is that of a shipped scenario.
-#[doc(hidden)]
-pub fn is_shipped(name: &str) -> bool {
-    name.split('@').next().and_then(named).is_some()
 }

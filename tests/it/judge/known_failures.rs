@@ -4,6 +4,7 @@ use super::generate::{self, Code, Faults};
 use super::{demand, for_all, run};
 use crate::sandbox::Room;
 use serde_json::{Value, json};
+use sim_core::judge::Source;
 use splitbrain::reports::junit;
 use splitbrain::sim_core::outcome::Verdict;
 use splitbrain::sim_core::summary::Summary;
