@@ -158,14 +158,14 @@ fn long_stories_have_the_facts_and_the_words_of_their_protocol() {
 #[ignore = "`.ci/run` runs it"]
 fn long_what_has_no_effect_is_named_by_each_command() {
     for (command, seeds) in [("run", "--seeds 1"), ("fuzz", "--seeds 1"), ("replay", "--seed 0")] {
-        // In one of its further seeds, the cut could have an effect.
-        let code = if command == "replay" { 3 } else { 0 };
-        says(&format!("{command} idle-cut.toml {seeds}"), code, &["it affected no message"]);
+        // In one of its further seeds, the cut or the bug could have an effect.
+        says(&format!("{command} idle-cut.toml {seeds}"), 0, &["it affected no message"]);
         let with_bug = |bug| format!("{command} votes.toml {seeds} --bug {bug}");
-        says(&with_bug("raft/quorum-half"), 3, &["it never changed anything"]);
+        says(&with_bug("raft/quorum-half"), 0, &["it never changed anything"]);
         says(&with_bug("zab/quorum-half"), 2, &["`zab/quorum-half`"]);
         says(&with_bug("vote-ignores-log"), 0, &["raft.pre-vote was changed to false"]);
     }
+    says("run votes.toml --bug raft/quorum-half", 3, &["^NOT JUDGED", "it never changed anything"]);
     says("run idle-disk.toml", 3, &["did not use their disks"]);
     says("run idle-cut.toml", 3, &["^NOT JUDGED", "it affected no message"]);
 }

@@ -2,7 +2,9 @@
 
 use crate::sandbox::{Room, SMALL};
 
-const HISTORY: &str = "{\"client\":0,\"op\":\"write\",\"value\":1,\"start\":10,\"end\":20}\n";
+const HISTORY: &str = r#"{"client":0,"op":"write","value":1,"start":10,"end":20}
+{"client":0,"op":"read","value":1,"start":30,"end":40}
+"#;
 pub const FAILS: &str =
     "title = 'T'\nprotocol = 'unreplicated'\nnodes = 3\nduration = '300ms'\nseeds = 2
 clients.count = 3\nexpect.holds = ['linearizable']\n";

@@ -161,7 +161,8 @@ fn a_protocol_that_declares_nothing_has_costs_too() {
     let example = crate::library_example::example();
     for n in [2, 3, 5] {
         let said = posed("mine", n, &asks("put x 1")).run_with(&example, &["run", "s.toml"], &[]);
-        assert_eq!(row(&said.ended(0).out, "c1#1"), [n - 1, n, n + 1]);
+        // A write alone does not test its only promise.
+        assert_eq!(row(&said.ended(3).out, "c1#1"), [n - 1, n, n + 1]);
     }
 }
 

@@ -182,7 +182,7 @@ fn long_shrink_turns_a_lucky_time_into_a_crash_point() {
     // With another name, the point is gone, but the mistake is not.
     room.write("r.toml", room.read("r.toml").replace("-e a", "-e c").replace("> a", "> c"));
     sb(&room, "run r.toml --nearby 0", &[]).ended(3);
-    assert!(sb(&room, "run r.toml", &[]).ended(1).out.starts_with("FAILS AGAIN"));
+    has(&sb(&room, "run r.toml", &[]).ended(1).out, &["BROKEN r.toml", "FAILS AGAIN"]);
 }
 
 fn long_a_command_runs_in_the_image_and_an_edited_mount_is_named() {

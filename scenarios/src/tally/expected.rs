@@ -4,6 +4,7 @@ use super::values::position;
 use super::{Collector, ExpectationTally};
 use crate::format::{Expect, Quantity, Statistic, Wanted};
 use crate::judge::limits::{self, Reading, is_met, quantity};
+use crate::nearby;
 use crate::run::Runner;
 use sim_core::Span;
 use sim_core::measure::{Measure, OwnMeasure, Unit};
@@ -195,7 +196,7 @@ impl Collector {
         let first_limit = expect.holds.len() + expect.breaks.len();
         for (wanted, expectation) in limits.zip(&mut list[first_limit..]) {
             let is_measured = self.reading(wanted, unit_of(wanted)).is_some();
-            if !is_measured && runner.regression().is_none() {
+            if !is_measured && nearby::property_of(runner.scenario) != Some(&wanted.to_string()) {
                 (expectation.met, expectation.missed_by) = (None, None);
             }
         }

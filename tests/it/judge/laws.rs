@@ -96,7 +96,11 @@ fn sized_a_failed_seed_shrinks_to_a_scenario_that_fails() {
         let (case, property) = (&runner.case(first.seed), &first.property);
         let task = Task { catalogue: splitbrain::all(), course: runner, case, property, budget: 8 };
         let shrunk = shrink(&task, &AtomicBool::new(false), &|_, _| ());
-        let after = run_all(&runners(&shrunk?.scenario)[0]);
+
+        // The command names the property in the file. Otherwise, a limit without a value would only be untested.
+        let mut reduced = shrunk?.scenario;
+        reduced.keys.regression.property = Some(property.clone());
+        let after = run_all(&runners(&reduced)[0]);
         demand(
             after.verdict() == Verdict::Broken,
             &format!("the reduced scenario fails: {}", json(&after)["caveats"]),

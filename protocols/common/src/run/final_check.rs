@@ -95,7 +95,9 @@ fn check_answers(sim: &dyn Simulation, job: &Job<'_>, exam: &mut Exam, outcome: 
 
     let judged = sim.judge_history(job.budget, &|| true);
     if judged.verdict == Verdict::Broken {
-        exam.verdicts.push(FinalVerdict::new(LINEARIZABLE, Verdict::Broken, &judged.why));
+        // These words give it its own fingerprint, so that `shrink` keeps a read that the story can show.
+        let why = format!("after the run, {}", judged.why);
+        exam.verdicts.push(FinalVerdict::new(LINEARIZABLE, Verdict::Broken, &why));
     } else if judged.verdict == Verdict::Holds && has_successes {
         // If the clients have only written, these reads are the evidence.
         finding.verdict = Verdict::Holds;
