@@ -105,7 +105,7 @@ fn sized_no_offered_scenario_or_rival_is_refused() {
 
         for command in short.chain([&choices["run"], &choices["search"]]) {
             let said = room.run_words(&words(command, &options));
-            assert!(matches!(said.code, Some(0 | 1)), "{command}\n{scenario}\n{}", said.err);
+            assert!(matches!(said.code, Some(0 | 1 | 3)), "{command}\n{scenario}\n{}", said.err);
         }
     }
 }

@@ -7,6 +7,7 @@ use splitbrain::sim_core::Rng;
 
 pub fn all() -> Vec<Test> {
     tests![
+        Native an_expected_exit_holds_although_it_ends_each_run,
         Native a_late_vote_is_no_evidence_without_participants,
         Native a_final_test_that_skips_in_some_runs_is_not_judged,
         Native long_only_the_server_and_its_test_decide_the_verdict,
@@ -142,4 +143,17 @@ fn a_late_vote_is_no_evidence_without_participants() {
         room.write("s.toml", head.to_owned() + &group("a", "0.5") + &group("b", delay));
         room.run("--allow sh run s.toml").ended(code);
     }
+}
+
+fn an_expected_exit_holds_although_it_ends_each_run() {
+    let room = Room::new();
+    room.write("node.sh", "echo up; test ! -e started || exit 1; : > started; sync; sleep 999");
+    room.write(
+        "s.toml",
+        "title = 'T'\nprotocol = 'server'\nnodes = 1\nduration = '4s'\nseeds = 1
+        server = { bin = 'sh', args = ['{here}/node.sh'], ready = '^up' }
+        faults = [{ at = '1s', kill = 'n1', for = '1s' }]
+        expect.breaks = ['no-panic']",
+    );
+    room.run("--allow sh run s.toml").ended(0);
 }

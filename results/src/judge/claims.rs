@@ -231,6 +231,11 @@ impl Summary {
 
     /// The open claim of runs that say nothing about the protocol, although they may not have panicked.
     fn nothing_tested(&self) -> Option<Claim> {
+        // An expected failure is a result, even if it ends each run before anything else is judged.
+        if self.expectations.iter().any(|it| it.scope == "breaks" && it.met == Some(true)) {
+            return None;
+        }
+
         let open = |why: &str| Claim::open(Source::Runs, Claim::PROMISES, why);
         let has_scope = |scopes: [&str; 2]| {
             self.expectations.iter().any(|expectation| scopes.contains(&&*expectation.scope))
