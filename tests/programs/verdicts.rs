@@ -153,6 +153,7 @@ fn an_expected_exit_holds_although_it_ends_each_run() {
         "title = 'T'\nprotocol = 'server'\nnodes = 1\nduration = '4s'\nseeds = 1
         server = { bin = 'sh', args = ['{here}/node.sh'], ready = '^up' }
         faults = [{ at = '1s', kill = 'n1', for = '1s' }]
+        clients.count = 0
         expect.breaks = ['no-panic']",
     );
     room.run("--allow sh run s.toml").ended(0);
