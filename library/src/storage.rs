@@ -61,6 +61,12 @@ fn plain(path: &Path) -> PathBuf {
     path.components().filter(|part| *part != Component::CurDir).collect()
 }
 
+/// Whether the files are in memory.
+#[doc(hidden)]
+pub fn is_in_memory() -> bool {
+    MEMORY.get().is_some()
+}
+
 /// Whether this is a regular file.
 pub fn is_file(path: impl AsRef<Path>) -> bool {
     match MEMORY.get() {

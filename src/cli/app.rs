@@ -98,6 +98,8 @@ pub struct App {
     pub outputs: Outputs,
     /// The report of `--junit`.
     pub junit: Arc<Junit>,
+    /// Whether this command has decided which failure `last` means.
+    pub has_set_last: AtomicBool,
     /// Whether a file is written to standard output. Everything else goes to standard error then.
     out_is_file: bool,
     /// Why a result could not be printed.
@@ -112,6 +114,7 @@ impl App {
             manner,
             stop: Arc::default(),
             junit: Arc::new(Junit::new(junit.map(|file| file.path.clone()))),
+            has_set_last: AtomicBool::new(false),
             out_is_file: outputs.standard() > 0,
             unwritten: OnceLock::new(),
             outputs,

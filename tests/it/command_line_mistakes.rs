@@ -32,6 +32,7 @@ fn long_a_bug_can_be_named_as_the_list_prints_it() {
         "replay raft/minority-leader --seed 0",
         "fuzz raft/minority-leader --seeds 1",
         "compare raft/minority-leader raft/soak --seeds 1",
+        "run raft/minority-leader --seed 0",
         "shrink last --runs 20 -o small.toml",
         "mutants raft/minority-leader --seeds 20",
     ] {

@@ -181,20 +181,21 @@ fn long_a_file_of_an_earlier_campaign_yields_to_a_smaller_failure_or_when_it_rep
 #[ignore = "`.ci/run` runs it"]
 fn long_what_cannot_be_written_is_said_and_hides_no_broken_promise() {
     let room = with_swarm();
-    room.write("blocked", "a file, and no folder");
-    let words = format!("{BUGGY} --failures blocked --junit blocked/x.xml --json seen.json");
-    let said = room.run(&words).ended(1);
-    assert!(said.err.contains("cannot write blocked"), "{}", said.err);
-    assert!(!said.out.contains("replay blocked/"), "{}", said.out);
+    // The default folder is not checked before the runs, because a search that passes does not need it.
+    room.write("failures", "a file, and no folder");
+    let said = room.run(&format!("{BUGGY} --json seen.json")).ended(1);
+    assert!(said.err.contains("cannot write failures"), "{}", said.err);
+    assert!(!said.out.contains("replay failures/"), "{}", said.out);
     assert!(room.read("seen.json").starts_with('{'), "the rest is written");
-    room.run("fuzz swarm.toml --seeds 20 --junit blocked/x.xml").ended(2);
 }
 
+#[cfg(target_os = "linux")]
 #[test]
 #[ignore = "`.ci/run` runs it"]
 fn long_a_report_that_cannot_be_written_hides_no_failure_of_run_or_compare() {
     let room = with_swarm();
-    room.write("blocked", "a file, and no folder");
+    // No check can foresee that a disk is full.
+    std::os::unix::fs::symlink("/dev/full", room.path("full.html")).expect("a link");
 
     let cases = [
         ("run raft/soak --seeds 5 --bug vote-not-persisted", 1),
@@ -203,8 +204,8 @@ fn long_a_report_that_cannot_be_written_hides_no_failure_of_run_or_compare() {
         ("compare bully ring --seeds 1", 2),
     ];
     for (command, code) in cases {
-        let said = room.run(&format!("{command} --report blocked/x.html")).ended(code);
-        assert!(said.err.contains("cannot write blocked"), "{}", said.err);
+        let said = room.run(&format!("{command} --report full.html")).ended(code);
+        assert!(said.err.contains("cannot write full.html"), "{}", said.err);
     }
 }
 

@@ -79,6 +79,7 @@ mod interrupts;
 mod journeys;
 mod judge;
 mod junit;
+mod keeping;
 mod laws;
 mod library_example;
 mod locks;

@@ -173,11 +173,8 @@ fn nothing_runs_for_a_file_that_could_not_be_written() {
         assert!(said.err.contains("the file must end with .csv, .json or .md"), "{}", said.err);
     }
     room.run("run small.toml --dry-run --measures all.csv").ended(2);
-    // A file that cannot be written does not hide a violated promise.
     room.write("folder/file", "");
-    room.run("run small.toml --measures folder/file/all.csv").ended(2);
-    let broken = "run raft/minority-leader --bug follower-read-own-commit --seed 0";
-    room.run(&format!("{broken} --measures folder/file/all.csv")).ended(1);
+    room.run("run small.toml --measures folder/file/all.csv").refused();
 }
 
 #[cfg(unix)]

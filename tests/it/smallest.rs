@@ -65,9 +65,9 @@ fn long_the_text_the_page_and_the_last_failure_show_one_run() {
     let text = room.run(&format!("{SEARCH} --report page.html")).ended(1).out;
     let replay = |what: &str| room.run(&format!("replay {what} --format json")).ended(1).json();
     let file = format!("failures/{}", scenarios(&room)[0]);
-    let digest = replay(&file)["digest"].clone();
+    let digest = replay("last")["digest"].clone();
+    assert_eq!(digest, replay(&file)["digest"]);
     assert_ne!(digest, replay(&file.replace(".toml", ".json"))["digest"]);
-    assert_eq!(digest, replay("last")["digest"]);
     assert!(text.contains(&file), "{text}");
     let page = crate::stories::page(&room, "page.html");
     assert_eq!(page["head"]["digest"], digest.as_str().unwrap()[..12]);

@@ -33,6 +33,28 @@ pub fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
     replace(&target, text).map_err(failed)
 }
 
+/// Checks that files can be written to a folder, which need not exist yet. It leaves nothing behind.
+///
+/// # Errors
+///
+/// Why they cannot, as the end of a sentence.
+pub fn check_folder(folder: &Path) -> Result<(), String> {
+    if crate::storage::is_in_memory() {
+        return Ok(());
+    }
+
+    let existing = folder.ancestors().find(|it| it.symlink_metadata().is_ok());
+    let existing = existing.unwrap_or(Path::new("."));
+    if !existing.is_dir() {
+        return Err(format!("{} is not a directory", existing.display()));
+    }
+
+    let probe = existing.join(format!(".probe.{}.new", std::process::id()));
+    let written = fs::write(&probe, b"\n");
+    let removed = fs::remove_file(&probe);
+    written.and(removed).map_err(|e| format!("{} takes no files: {e}", existing.display()))
+}
+
 /// Writes to a temporary file in the same directory, which then gets the name.
 fn replace(path: &Path, text: &[u8]) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());

@@ -3,26 +3,27 @@
 //!
 //! Failures of one kind have the same property and the same fingerprint. Of these, the one with the lowest seed is
 //! kept, whichever is found first. The file of an earlier campaign stays if it still replays and needs no more faults.
-//! No file that existed before is ever deleted without a replacement.
+//! A file of another set-up is never replaced, and none is deleted without a replacement.
 
 mod command;
 pub mod file;
+pub mod names;
 pub mod page;
 pub mod story;
 
 use crate::storage;
 use file::{replay_command, write_whole};
+use names::SetUp;
 use reports::typical::{self, Candidate};
-use scenarios::failure::{Failure, LARGEST, Replayed, file_stem};
+use scenarios::failure::{Failure, Replayed, file_stem};
 use scenarios::run::{Case, Extras, Runner};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::{Expectation, SeedViolation, Summary};
 use sim_core::trace::Trace;
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Read as _;
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, PoisonError};
 
 /// The maximum number of kinds of failure that are kept for one scenario and protocol.
 const MOST_SHAPES: usize = 50;
@@ -57,6 +58,8 @@ pub struct FailureStore<'a> {
     pub by_seed: bool,
     stop: Option<&'a AtomicBool>,
     stored: Mutex<StoredFailures>,
+    /// The file that was chosen for each wanted name.
+    files: Mutex<BTreeMap<PathBuf, PathBuf>>,
     /// The runs from which the typical one is chosen, by seed, with their numbers of steps and of written faults
     /// without an effect.
     candidates: Mutex<BTreeMap<u64, (Candidate, u64, usize)>>,
@@ -109,6 +112,7 @@ impl<'a> FailureStore<'a> {
             by_seed: true,
             stop: None,
             stored: Mutex::default(),
+            files: Mutex::default(),
             candidates: Mutex::default(),
         }
     }
@@ -167,7 +171,7 @@ impl<'a> FailureStore<'a> {
             .filter(|finding| finding.verdict == Verdict::Broken)
         {
             let mut failure = Failure::of(self.runner, case, self.text, outcome, finding);
-            let path = self.folder.join(failure.file_stem() + ".json");
+            let path = self.path(&shape_of(&breach_of(&failure, outcome.seed)));
             let Ok(mut stored) = self.stored.lock() else { return };
             if !storage::exists(&path) && stored.failures.len() < MOST_SHAPES {
                 stored.earlier.insert(path, None);
@@ -235,16 +239,12 @@ impl<'a> FailureStore<'a> {
 
     /// The file of an earlier campaign.
     fn earlier(&self, path: &Path) -> Option<Earlier> {
-        let (mut file, _) = storage::open(path).ok().filter(|file| file.1 <= LARGEST as u64)?;
-        let mut text = Vec::new();
-        file.read_to_end(&mut text).ok()?;
+        let text = names::read(path)?;
 
-        // Its number of faults counts only if it is from the same setting, and still fails in the same way.
+        // Its number of faults counts only if it still fails in the same way.
         let failure = Failure::read(&text).ok().filter(|failure| {
-            failure.scenario == self.text
-                && self.may_run()
+            self.may_run()
                 && !self.runner.is_real_time()
-                && failure.overrides.bugs == self.runner.planted
                 && (failure.duration() == self.runner.scenario.duration
                     || self.runner.waits_for_start())
         });
@@ -314,7 +314,7 @@ impl<'a> FailureStore<'a> {
         let shape = shape_of(violation);
         if !self.stored.lock().is_ok_and(|stored| stored.left.contains(&shape)) {
             let story = story::for_file(self.runner, violation, trace);
-            let _ = write_whole(&self.path(&shape).with_extension("txt"), story.as_bytes());
+            self.write_beside(&shape, "txt", &story);
             self.write_log(violation, trace);
         }
     }
@@ -327,10 +327,15 @@ impl<'a> FailureStore<'a> {
                 reports::steps::Logged { received: false, written: true, sent: false },
             );
             let text = String::from_iter(lines.map(|line| line + "\n"));
-            let _ = write_whole(
-                &self.path(&shape_of(violation)).with_extension("log"),
-                text.as_bytes(),
-            );
+            self.write_beside(&shape_of(violation), "log", &text);
+        }
+    }
+
+    fn write_beside(&self, shape: &Shape, ending: &str, text: &str) {
+        if let Err(problem) = write_whole(&self.path(shape).with_extension(ending), text.as_bytes())
+            && let Ok(mut stored) = self.stored.lock()
+        {
+            stored.problem.get_or_insert(problem);
         }
     }
 
@@ -377,18 +382,24 @@ impl<'a> FailureStore<'a> {
     }
 
     /// The file for a kind of failure.
-    fn path(&self, (property, fingerprint): &Shape) -> PathBuf {
-        let protocol = self.runner.entry().name();
-        self.folder.join(file_stem(protocol, &self.runner.name, property, fingerprint) + ".json")
+    fn path(&self, shape: &Shape) -> PathBuf {
+        self.path_in(self.folder, shape)
     }
 
     /// All files for a kind of failure.
     fn paths(&self, shape: &Shape) -> Vec<PathBuf> {
-        let path = self.path(shape);
-        let name = path.file_name().map(PathBuf::from).unwrap_or_default();
-        let corpus = self.corpus.map(|folder| folder.join(name));
-        let corpus = corpus.filter(|also| *also != path);
-        std::iter::once(path).chain(corpus).collect()
+        let corpus = self.corpus.filter(|corpus| *corpus != self.folder);
+        [self.folder].into_iter().chain(corpus).map(|it| self.path_in(it, shape)).collect()
+    }
+
+    fn path_in(&self, folder: &Path, (property, fingerprint): &Shape) -> PathBuf {
+        let Runner { name, planted, .. } = self.runner;
+        let stem = file_stem(self.runner.entry().name(), name, property, fingerprint);
+        let set_up = SetUp { scenario: self.text, bugs: planted, is_explored: false };
+
+        // Choose only once, because that reads the files which have the name.
+        let mut files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
+        files.entry(folder.join(stem + ".json")).or_insert_with_key(|it| set_up.file(it)).clone()
     }
 }
 
@@ -430,7 +441,7 @@ pub fn breach_of(failure: &Failure, seed: u64) -> SeedViolation {
 
 /// Writes a failure that is not one of many. Returns its file.
 pub fn write_alone(failure: &mut Failure, folder: &Path, program: &str) -> Result<PathBuf, String> {
-    let path = folder.join(failure.file_stem() + ".json");
+    let path = SetUp::of(failure).file(&folder.join(failure.file_stem() + ".json"));
     failure.replay = replay_command(program, &path);
     let text = serde_json::to_string_pretty(failure).map_err(|e| e.to_string())? + "\n";
     write_whole(&path, text.as_bytes()).map(|()| path)

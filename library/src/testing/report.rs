@@ -5,6 +5,7 @@
 use super::known::number;
 use super::places::Places;
 use crate::failures::file::write_whole;
+use crate::failures::names::write_regression;
 use crate::failures::page::One;
 use crate::failures::{FailureStore, Find, breach_of, story};
 use protocols::Catalogue;
@@ -62,8 +63,11 @@ impl Reporter<'_> {
         );
 
         let regression = self.places.regressions.join(format!("{}.toml", failure.file_stem()));
-        if self.places.keeps && write_whole(&regression, text.as_bytes()).is_ok() {
-            report += &format!("Commit this regression test: {}\n", regression.display());
+        if self.places.keeps {
+            report += &match write_regression(&regression, &text) {
+                Ok(path) => format!("Commit this regression test: {}\n", path.display()),
+                Err(why) => format!("The regression test was not saved: {why}\n"),
+            };
         }
         Some(report + &next_steps)
     }
@@ -77,7 +81,9 @@ impl Reporter<'_> {
         let Find { seed, failure } = first_run(store).into_iter().next()?;
         let file = store.file_of(&breach_of(&failure, seed));
         let next_steps = file.map(|file| self.next_steps(store.runner, &failure, &file));
-        Some(Shown { story: stories(store)?, next_steps: next_steps.unwrap_or_default() })
+        let problem = store.problem().map(|why| format!("\nA file was not saved: {why}\n"));
+        let next_steps = problem.unwrap_or_default() + &next_steps.unwrap_or_default();
+        Some(Shown { story: stories(store)?, next_steps })
     }
 
     /// Writes the HTML report beside the file of a failure. Returns the lines that name it and the replay command.
@@ -85,8 +91,11 @@ impl Reporter<'_> {
         let replay = self.places.replay_command(file);
         let path = file.with_extension("html");
         let page = self.page(runner, failure, &replay);
-        match page.filter(|page| write_whole(&path, page.as_bytes()).is_ok()) {
-            Some(_) => format!("\nHTML report:  {}\nReplay it:  {replay}\n", path.display()),
+        match page.map(|page| write_whole(&path, page.as_bytes())) {
+            Some(Ok(())) => format!("\nHTML report:  {}\nReplay it:  {replay}\n", path.display()),
+            Some(Err(why)) => {
+                format!("\nThe HTML report was not saved: {why}\nReplay it:  {replay}\n")
+            }
             None => format!("\nReplay it:  {replay}\n"),
         }
     }

@@ -166,16 +166,26 @@ pub struct Jobs {
 #[derive(Debug, Args)]
 pub struct Failures {
     /// Directory in which failures are saved, and in which `last` is looked up
-    #[arg(id = "failures", long, value_name = "DIR", env = "SPLITBRAIN_FAILURES")]
-    #[arg(default_value = "failures")]
+    #[arg(id = "failures", long, value_name = "DIR", env = Failures::VARIABLE)]
+    #[arg(default_value = Failures::DEFAULT)]
     pub folder: PathBuf,
+}
+
+impl Failures {
+    const DEFAULT: &str = "failures";
+    const VARIABLE: &str = "SPLITBRAIN_FAILURES";
+
+    /// The folder of a command without this option.
+    pub fn usual() -> PathBuf {
+        std::env::var_os(Failures::VARIABLE).unwrap_or(Failures::DEFAULT.into()).into()
+    }
 }
 
 /// `--regressions`.
 #[derive(Debug, Args)]
 pub struct Regressions {
     /// Directory of regression scenarios; those for the same protocols run before any new seed
-    #[arg(id = "regressions", long, value_name = "DIR", env = "SPLITBRAIN_REGRESSIONS")]
+    #[arg(id = "regressions", long, value_name = "DIR", env = Regressions::VARIABLE)]
     #[arg(default_value = Regressions::DEFAULT)]
     pub folder: PathBuf,
     #[command(flatten)]
@@ -194,6 +204,12 @@ pub struct Nearby {
 impl Regressions {
     /// This folder need not exist.
     pub const DEFAULT: &str = "regressions";
+    const VARIABLE: &str = "SPLITBRAIN_REGRESSIONS";
+
+    /// The folder of a command without this option.
+    pub fn usual() -> PathBuf {
+        std::env::var_os(Regressions::VARIABLE).unwrap_or(Regressions::DEFAULT.into()).into()
+    }
 
     pub fn is_default(&self) -> bool {
         std::path::absolute(&self.folder).ok() == std::path::absolute(Self::DEFAULT).ok()

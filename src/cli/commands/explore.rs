@@ -3,7 +3,7 @@
 use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::Explore;
 use crate::cli::error::Error;
-use crate::cli::failures::failure_file;
+use crate::cli::failures::last;
 use crate::cli::output::progress::Counter;
 use crate::cli::output::single_run::{self, One, layout};
 use crate::cli::output::{invocation, terminal};
@@ -216,7 +216,7 @@ fn stories(
 fn keep(app: &App, args: &Explore, mut failure: Failure) -> SeedViolation {
     let path = write_alone(&mut failure, &args.failures.folder, invocation::stored())
         .inspect_err(|why| app.warn(why));
-    path.iter().for_each(|path| failure_file::mark_as_last(path));
+    path.iter().for_each(|path| last::mark(app, path, None));
     let replay = path.map(|path| replay_command(invocation::typed(), &path)).unwrap_or_default();
     SeedViolation { replay, ..breach_of(&failure, 0) }
 }

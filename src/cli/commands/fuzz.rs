@@ -45,7 +45,8 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
     // Search all targets. The watcher stores each failure as soon as it is found.
     let progress = progress(app, args, &targets);
     let watcher = Watcher { app, stores: &stores, progress, time_limit: args.max_time.limit };
-    let (results, jobs) = search(args, &targets, &corpora, &watcher)?;
+    let mut unsaved = Vec::new();
+    let (results, jobs) = search(args, &targets, &corpora, &watcher, &mut unsaved)?;
     watcher.progress.clear();
 
     // Print the report of each target, and then the speed of the whole search.
@@ -81,7 +82,7 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
         exit = exit.and(target.exit);
     }
     let views_written = campaign::write_views(app, &args.views, &reported, &stores);
-    let unsaved = stores.iter().filter_map(FailureStore::problem);
+    unsaved.extend(stores.iter().filter_map(FailureStore::problem));
     let exit = campaign::complain(app, exit, [json_written, Some(views_written)], unsaved);
     Ok(if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit })
 }
@@ -106,16 +107,17 @@ fn failure_stores<'a>(
 }
 
 /// Searches the targets on the worker threads, and saves their corpora. Returns the result of each target, and the
-/// number of threads.
+/// number of threads. `unsaved` gets the error of each corpus that could not be written.
 fn search(
     args: &Fuzz,
     targets: &[Target<'_>],
     corpora: &[Corpus],
     watcher: &Watcher<'_>,
+    unsaved: &mut Vec<String>,
 ) -> Result<(Vec<SearchResult>, usize), String> {
     let mut save_corpus = |place: usize, result: &SearchResult| {
         if args.corpus.is_some() {
-            corpora[place].write(&result.kept);
+            unsaved.extend(corpora[place].write(&result.kept).err());
         }
     };
 
@@ -170,7 +172,7 @@ fn stage<'a>(app: &App, args: &Fuzz, members: &[Member<'a>]) -> Result<Stage<'a>
         warnings::of_retries(app, &runner, &runner.drawn(portion(args, source).seeds.start));
 
         let read = |folder: &PathBuf| Corpus::read(folder, &runner, &source.text);
-        let corpus = args.corpus.as_ref().map(read).unwrap_or_default();
+        let corpus = args.corpus.as_ref().map(read).transpose()?.unwrap_or_default();
         let known = corpus.known().to_vec();
         targets.push(Target { course: runner, portion: portion(args, source), known });
         texts.push(source.text.as_str());

@@ -62,12 +62,18 @@ fn run_with(
     handle_signals(&app, &cli.command);
     app.junit.start();
 
+    // With exit code 1, these two report a history or a surviving bug, but no run that could be replayed.
+    let shows_runs = !matches!(cli.command, Command::Check(_) | Command::Mutants(_));
+
     // Run the command. If it panics, report that and keep the exit code of the report.
     let result = catch_unwind(AssertUnwindSafe(|| match prepare(&app, cli) {
         Ok(command) => app.after_printing(dispatch(&app, command)),
         Err(why) => app.complain(why),
     }));
     let result = result.map_err(|payload| app.report_panic(payload.as_ref()));
+    if shows_runs && result == Ok(Exit::Broken) {
+        crate::cli::failures::last::forget_unless_set(&app);
+    }
 
     // Finish the JUnit report. If it cannot be written, the command fails.
     let junit_exit = match app.junit.finish(exit_code(result)) {

@@ -5,7 +5,8 @@ use crate::cli::args::{Replay, Views};
 use crate::cli::debug::inspection::{self, Inspection};
 use crate::cli::error::Error;
 use crate::cli::failures::divergence::departs;
-use crate::cli::failures::failure_file::{FailureFile, failure_file, shown_reduction};
+use crate::cli::failures::failure_file::{FailureFile, failure_file};
+use crate::cli::failures::last;
 use crate::cli::failures::nearby_runs::Nearby;
 use crate::cli::failures::regressions;
 use crate::cli::output::page_events;
@@ -16,13 +17,16 @@ use crate::cli::runs::user_programs;
 use crate::cli::select::variants::{self, Member};
 use crate::cli::select::{protocol_names, scenario_files};
 use crate::failures::story::at_step;
+use crate::failures::write_alone;
+use crate::storage;
 use protocols::RunOutput;
 use reports::junit;
 use reports::known::{Kind, Known};
 use reports::{Colour, json, steps, story};
+use scenarios::failure::Failure;
 use scenarios::run::{Case, Runner};
 use sim_core::judge::{Claim, Judgement, Source, State, judge};
-use sim_core::outcome::Verdict;
+use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::Summary;
 use sim_core::trace::Trace;
 use sim_core::{Span, Time};
@@ -84,6 +88,17 @@ impl<'a> Task<'a> {
     }
 }
 
+/// Where the run of a replay comes from.
+#[derive(Clone, Copy)]
+enum Input<'a> {
+    /// A failure that the run should repeat.
+    File(&'a FailureFile),
+    /// A seed of the scenario with this text.
+    Seed(&'a str),
+    /// The reduced scenario that `last` means.
+    Last,
+}
+
 /// Replays a failure file, or else a seed of a scenario.
 fn replay(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
     let args = task.args;
@@ -97,15 +112,15 @@ fn replay(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
 
     // If the report has shown a reduced run of the failure, `last` means that run.
     let is_last = task.what.eq_ignore_ascii_case("last") && args.seed.number.is_none();
-    if let Some(reduced) = shown_reduction(&file.path).filter(|_| is_last) {
+    if let Some(reduced) = last::shown_reduction(&file.path).filter(|_| is_last) {
         let scenario = &scenario_files::find(app.catalogue, &reduced)?.scenario;
         let runner = Runner::new(app.catalogue, &reduced, scenario, &scenario.subjects[0], &[])?;
         let case = runner.case(scenario.own_seeds().start);
-        return Ok(show(app, task, &runner, &case, None)?);
+        return Ok(show(app, task, &runner, &case, Input::Last)?);
     }
 
     let runner = file.runner(app)?;
-    Ok(show(app, task, &runner, &file.case(&runner)?, Some(&file))?)
+    Ok(show(app, task, &runner, &file.case(&runner)?, Input::File(&file))?)
 }
 
 /// Replays a seed of a scenario: that of `--seed`, or the one that the scenario sets.
@@ -128,19 +143,20 @@ fn replay_seed(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
     for Member { scenario, subject, .. } in members {
         let bugs = protocol_names::all_bugs_of(app.catalogue, subject, &args.subjects.bug)?;
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
-        exit = exit.and(show(app, task, &runner, &runner.case(seed), None)?);
+        exit = exit.and(show(app, task, &runner, &runner.case(seed), Input::Seed(&source.text))?);
     }
     Ok(exit)
 }
 
-/// Runs a case and writes and prints what the arguments ask for. `file` is the failure that it should repeat.
+/// Runs a case and writes and prints what the arguments ask for.
 fn show(
     app: &App,
     task: &Task<'_>,
     runner: &Runner<'_>,
     case: &Case<'_>,
-    file: Option<&FailureFile>,
+    input: Input<'_>,
 ) -> Result<Exit, String> {
+    let file = if let Input::File(file) = input { Some(file) } else { None };
     let args = task.args;
     let views = &args.views;
     let path = |typed: &Path| task.path(typed);
@@ -218,6 +234,12 @@ fn show(
     let run =
         One { runner, case, outcome: &outcome, trace: &trace, reproduce, judgement, properties };
     report(app, task, run, &summary, file, inspection.is_some())?;
+    match input {
+        Input::File(file) if storage::is_file(&file.path) => last::mark(app, &file.path, None),
+        Input::File(_) => {}
+        Input::Seed(text) => save_as_last(app, args, (runner, case), text, &outcome),
+        Input::Last => last::keep(app),
+    }
 
     // Look inside the machines if the user has asked for it.
     let follow_up = match inspection {
@@ -227,6 +249,26 @@ fn show(
         None => regressions::tell(app, fix.as_slice()),
     };
     Ok(follow_up.and(judgement.verdict.into()))
+}
+
+/// Saves the earliest failure of a seed, if it has one, so that `last` can mean it. It gets a folder of its own,
+/// because it must not replace the better failure of a search.
+fn save_as_last(
+    app: &App,
+    args: &Replay,
+    (runner, case): (&Runner<'_>, &Case<'_>),
+    text: &str,
+    outcome: &Outcome,
+) {
+    let broken = runner.failures(outcome).into_iter().filter(|it| it.verdict == Verdict::Broken);
+    let earliest = broken.min_by_key(|finding| finding.step.unwrap_or(u64::MAX));
+    let Some(finding) = earliest.filter(|_| !storage::is_in_memory()) else { return };
+
+    let mut failure = Failure::of(runner, case, text, outcome, &finding);
+    match write_alone(&mut failure, &args.failures.folder.join("replayed"), invocation::stored()) {
+        Ok(path) => last::mark(app, &path, None),
+        Err(why) => app.warn(&why),
+    }
 }
 
 /// Writes the files of a judged run, prints its report, and adds it to the JUnit report.

@@ -295,7 +295,7 @@ impl Batch<'_> {
         // End with the result of `--twice`, and with any failure that could not be saved.
         self.report_second_runs(difference, summary.seeds.run);
         if let Some(problem) = store.problem() {
-            app.complain(problem);
+            self.exit = self.exit.and(app.complain(problem));
         }
         Ok(summary)
     }

@@ -1,7 +1,7 @@
 //! `shrink`: reduces a failure to the smallest scenario that still fails in the same way.
 
 use crate::cli::app::{App, Exit, on_cores};
-use crate::cli::args::{Shrink, Subjects};
+use crate::cli::args::{Regressions, Shrink, Subjects};
 use crate::cli::error::Error;
 use crate::cli::failures::divergence::departs;
 use crate::cli::failures::failure_file::{FailureFile, failure_file};
@@ -13,6 +13,7 @@ use crate::cli::output::{invocation, single_run};
 use crate::cli::select::variants::{self, Member};
 use crate::cli::select::{protocol_names, scenario_files};
 use crate::failures::file::replay_command;
+use crate::failures::names::write_regression;
 use crate::failures::story::about_property;
 use crate::storage;
 use protocols::RunOutput;
@@ -105,7 +106,6 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     let failure = &file.failure;
     let runner = file.runner(app)?;
     check_reducible(args, &file, &runner)?;
-    app.outputs.check_renamed(&["output"], &|path| place(path, failure))?;
     args.views.check(&runner)?;
     let case = file.case(&runner)?;
 
@@ -297,8 +297,7 @@ fn write(app: &App, args: &Shrink, failure: &Failure, shrunk: &Shrunk) -> Result
         return write_views(app, args, &scenario, shrunk, None);
     };
 
-    let path = place(output, failure);
-    write_whole(&path, text.as_bytes())?;
+    let path = save(app, output, failure, &text)?;
     write_views(app, args, &scenario, shrunk, Some(&path))?;
     if app.manner.quiet {
         return Ok(());
@@ -338,13 +337,25 @@ fn write_views(
     Ok(args.views.run_and_write(app, &runner, &case, origin, &replay, &Path::to_path_buf)?)
 }
 
-/// The file to write. In a directory, it gets the name of the failure.
-fn place(output: &Path, failure: &Failure) -> PathBuf {
+/// Writes the scenario, and returns its file. In a directory, it gets the name of the failure.
+fn save(app: &App, output: &Path, failure: &Failure, text: &str) -> Result<PathBuf, String> {
     // `run` and `fuzz` look for a directory with this name. A file would be in its place.
-    let is_usual = output.ends_with("regressions") && !storage::exists(output);
-    let is_folder =
-        is_usual || storage::is_dir(output) || output.to_string_lossy().ends_with(['/', '\\']);
-    if is_folder { output.join(format!("{}.toml", failure.file_stem())) } else { output.into() }
+    let is_usual = output.ends_with(Regressions::DEFAULT) && !storage::exists(output);
+    if is_usual || storage::is_dir(output) || output.to_string_lossy().ends_with(['/', '\\']) {
+        return write_regression(&output.join(format!("{}.toml", failure.file_stem())), text);
+    }
+
+    // The user has chosen the name. It may replace an earlier result, but not a regression.
+    let mut folders = output.ancestors().skip(1);
+    if !folders.any(|it| it.ends_with(Regressions::DEFAULT) || it == Regressions::usual()) {
+        return write_whole(output, text.as_bytes()).map(|()| output.to_owned());
+    }
+    let path = write_regression(output, text)?;
+    if path != output {
+        let (wanted, path) = (output.display(), path.display());
+        app.warn(&format!("{wanted} has another regression, so this one is in {path}"));
+    }
+    Ok(path)
 }
 
 fn why_not_minimal(shrunk: &Shrunk, is_interrupted: bool) -> Option<String> {

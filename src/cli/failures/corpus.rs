@@ -37,11 +37,17 @@ pub struct Corpus {
 
 impl Corpus {
     /// Reads the inputs of a target from a directory; none if they belong to another version of the scenario.
-    pub fn read(folder: &Path, runner: &Runner<'_>, text: &str) -> Corpus {
+    pub fn read(folder: &Path, runner: &Runner<'_>, text: &str) -> Result<Corpus, String> {
         let plain = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
         let name: String = runner.name.chars().map(plain).collect();
         let path = folder.join(format!("{}-{name}.inputs", runner.entry().name()));
         let scenario = hex(hash_of(&text));
+        if path.is_dir() {
+            return Err(format!(
+                "cannot write {}: it is a directory; move it away",
+                path.display()
+            ));
+        }
 
         let bytes = std::fs::read(&path).ok();
         let file = bytes.and_then(|bytes| serde_json::from_slice::<CorpusFile>(&bytes).ok());
@@ -54,7 +60,7 @@ impl Corpus {
             sizes.contains(&input.nodes) && input.plan.strikes.len() as u64 <= limits::STRIKES
         });
         known.truncate(MOST);
-        Corpus { path, scenario, known }
+        Ok(Corpus { path, scenario, known })
     }
 
     /// The inputs with which a search starts.
@@ -72,8 +78,7 @@ impl Corpus {
     }
 
     /// Writes the known inputs and the new ones: each input that reached a state which no earlier input had reached.
-    /// The search goes on if the file cannot be written.
-    pub fn write(&self, found: &[CorpusEntry]) {
+    pub fn write(&self, found: &[CorpusEntry]) -> Result<(), String> {
         let mut met = BTreeSet::new();
         let all = self.known.iter().chain(found).cloned();
         let mut brings =
@@ -91,6 +96,6 @@ impl Corpus {
         let inputs = inputs.into_iter().map(|(_, found)| found).collect();
         let file = CorpusFile { schema: SCHEMA.into(), scenario: self.scenario.clone(), inputs };
         let text = serde_json::to_string(&file).unwrap_or_default();
-        let _ = write_whole(&self.path, text.as_bytes());
+        write_whole(&self.path, text.as_bytes())
     }
 }

@@ -3,6 +3,7 @@
 use crate::cli::app::App;
 use crate::cli::args::Subjects;
 use crate::cli::error::Error;
+use crate::cli::failures::last;
 use crate::cli::files;
 use crate::cli::output::invocation;
 use crate::cli::select::scenario_files::{self, Source};
@@ -43,7 +44,7 @@ pub fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, Stri
         return Ok(files::is_json(path).then(|| path.to_path_buf()));
     }
     if storage::is_dir(path) && scenario_files::shipped(what).is_none() {
-        return newest(path).map(Some);
+        return last::newest(path).map(Some);
     }
     if storage::exists(path) {
         // The story of a failure is a text file beside the failure file.
@@ -58,7 +59,7 @@ pub fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, Stri
 
     // The argument is `last`, or the name of a scenario.
     if what.eq_ignore_ascii_case("last") {
-        return newest(failures).map(Some);
+        return last::find(failures).map(Some);
     }
     let file = what.rsplit_once('@').map_or(what, |(file, _)| file);
     if scenario_files::is_known(file) || storage::is_file(format!("{what}.toml")) {
@@ -75,7 +76,8 @@ pub fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, Stri
     let known = failure_files(failures);
     let known = known.iter().filter_map(|path| path.to_str());
     let help = near::did_you_mean(what, known);
-    let last = || format!("`{} replay last` replays the newest failure", invocation::typed());
+    let last =
+        || format!("`{} replay last` replays the failure that was shown last", invocation::typed());
     Err(format!("there is no failure file `{what}`; {}", help.unwrap_or_else(last)))
 }
 
@@ -190,27 +192,7 @@ impl FailureFile {
 }
 
 /// The failure files of a directory, in no particular order.
-fn failure_files(folder: &Path) -> Vec<PathBuf> {
+pub(super) fn failure_files(folder: &Path) -> Vec<PathBuf> {
     let paths = storage::list(folder).unwrap_or_default().into_iter();
     paths.filter(|path| path.extension().is_some_and(|ending| ending == "json")).collect()
-}
-
-/// Makes a file the one that `last` means. If this fails, `last` is the newest file.
-pub fn mark_as_last(path: &Path) {
-    storage::touch(path);
-}
-
-/// The reduced scenario beside a failure file, if the last report has shown that.
-pub fn shown_reduction(failure: &Path) -> Option<String> {
-    let scenario = failure.with_extension("toml");
-    let is_newer = storage::modified(&scenario)? >= storage::modified(failure)?;
-    is_newer.then(|| files::with_slashes(&scenario).display().to_string())
-}
-
-/// The newest failure file of a directory.
-fn newest(folder: &Path) -> Result<PathBuf, String> {
-    let files = failure_files(folder).into_iter();
-    let written = files.filter_map(|path| Some((storage::modified(&path)?, path)));
-    let newest = written.max().map(|(_, path)| path);
-    newest.ok_or_else(|| format!("there are no failure files in {}", folder.display()))
 }

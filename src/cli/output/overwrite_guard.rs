@@ -1,11 +1,13 @@
-//! Decides, for all commands and before any run, whether an output may replace a file.
+//! Decides, for all commands and before any run, whether an output can be written, and may replace a file.
 
 mod content;
 mod inputs;
 
 use crate::cli::args::{Cli, Command, Export};
 use crate::cli::files::is_standard;
+use crate::failures::file::check_folder;
 use clap::ArgMatches;
+use clap::parser::ValueSource;
 pub use content::Content;
 use inputs::Inputs;
 use std::path::{Path, PathBuf};
@@ -24,6 +26,8 @@ pub struct Output {
 pub struct Outputs {
     all: Vec<Output>,
     inputs: Inputs,
+    /// Whether the command saves its failures to a folder that the user has named.
+    needs_failures: bool,
 }
 
 impl Outputs {
@@ -71,7 +75,14 @@ impl Outputs {
         // Look for the inputs only if an output could replace one.
         let writes_files =
             all.iter().any(|output| output.content.is_some() || output.path.is_file());
-        Outputs { all, inputs: if writes_files { Inputs::of(cli) } else { Inputs::default() } }
+        let inputs = if writes_files { Inputs::of(cli) } else { Inputs::default() };
+
+        // A run that passes needs no folder of failures, so the default one may be read-only.
+        let reads_failures =
+            matches!(cli.command, Command::Replay(_) | Command::Shrink(_) | Command::Play(_));
+        let is_named = all.iter().any(|output| output.option == "failures")
+            && typed.value_source("failures") != Some(ValueSource::DefaultValue);
+        Outputs { all, inputs, needs_failures: is_named && !reads_failures }
     }
 
     /// The output of an option.
@@ -124,8 +135,28 @@ impl Outputs {
         })
     }
 
-    /// Checks that an output destroys no input.
-    pub fn check_one(&self, Output { option, path, content }: &Output) -> Result<(), String> {
+    /// Checks that an output destroys no input, and can be written.
+    pub fn check_one(&self, output: &Output) -> Result<(), String> {
+        self.check_overwriting(output)?;
+
+        let Output { option, path, content } = output;
+        if is_stream(path) || *option == "failures" && !self.needs_failures {
+            return Ok(());
+        }
+        let result = match content {
+            None => check_folder(path),
+            // `shrink` also takes a directory.
+            Some(Content::Reduced) if path.is_dir() => check_folder(path),
+            _ if path.is_dir() => Err("it is a directory".to_owned()),
+            _ if path.is_symlink() => check_folder(resolved(path).parent().unwrap_or(path)),
+            _ => check_folder(path.parent().unwrap_or(path)),
+        };
+        result.map_err(|why| {
+            format!("cannot write {}: {why}; give --{option} another path", path.display())
+        })
+    }
+
+    fn check_overwriting(&self, Output { option, path, content }: &Output) -> Result<(), String> {
         let file = &resolved(path);
         if is_stream(path) || !file.is_file() {
             return Ok(());

@@ -2,7 +2,7 @@
 
 use crate::cli::app::App;
 use crate::cli::failures::auto_shrink::{self, Smallest};
-use crate::cli::failures::failure_file;
+use crate::cli::failures::last;
 use crate::cli::output::single_run::{self, layout};
 use crate::cli::output::{invocation, origin, page_events, site_layout};
 use crate::cli::select::overrides;
@@ -40,7 +40,7 @@ pub fn print(
     }
     keep_causes(store, &mut summary);
     let stories = if app.is_json() { Vec::new() } else { stories(app, store, &summary, reduced) };
-    mark_first_as_last(store, &summary, reduced);
+    mark_first_as_last(app, store, &summary, reduced);
 
     if app.is_json() {
         app.say(&json::run(&summary));
@@ -202,15 +202,17 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
     Some(render(&ran.outcome, &trace, (runs_represented, &replay), layout(app)))
 }
 
-fn mark_first_as_last(store: &FailureStore<'_>, summary: &Summary, reduced: &[Smallest]) {
+fn mark_first_as_last(
+    app: &App,
+    store: &FailureStore<'_>,
+    summary: &Summary,
+    reduced: &[Smallest],
+) {
     let mut all = summary.broken.iter().chain(&summary.undecided);
     if let Some((first, file)) =
         all.find_map(|violation| Some((violation, store.file_of(violation)?)))
     {
-        failure_file::mark_as_last(&file);
-        if let Some(small) = auto_shrink::of(reduced, first) {
-            failure_file::mark_as_last(&small.path);
-        }
+        last::mark(app, &file, auto_shrink::of(reduced, first).map(|small| &*small.path));
     }
 }
 

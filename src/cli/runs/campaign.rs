@@ -4,7 +4,7 @@ use crate::cli::app::{App, Exit};
 use crate::cli::args::Views;
 use crate::cli::error::Error;
 use crate::cli::failures::auto_shrink::{self, Shrinking, Smallest};
-use crate::cli::failures::failure_file::mark_as_last;
+use crate::cli::failures::last;
 use crate::cli::failures::regressions;
 use crate::cli::files::write_whole;
 use crate::cli::output::single_run::Origin;
@@ -409,8 +409,7 @@ fn write_reduced_views(
     summary: &Summary,
 ) -> Result<(), String> {
     let Smallest { scenario, path, violation, .. } = smallest;
-    mark_as_last(&path.with_extension("json"));
-    mark_as_last(path);
+    last::mark(app, &path.with_extension("json"), Some(path));
 
     let name = path.to_string_lossy();
     let runner = Runner::new(app.catalogue, &name, scenario, &scenario.subjects[0], &[])?;
