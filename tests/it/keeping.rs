@@ -110,6 +110,12 @@ fn last_is_the_failure_that_was_shown_last_or_an_error() {
     }
     assert_eq!(bug_of_last(&room, "--failures other"), second);
 
+    let shrink = "--runs 5 --nearby 0";
+    room.run(&format!("shrink s.toml --seed 0 --bug {second} {shrink}")).ended(0);
+    assert_eq!(bug_of_last(&room, ""), second);
+    room.run(&format!("shrink {file} {shrink}")).ended(0);
+    assert_eq!(bug_of_last(&room, ""), first);
+
     // A comparison saves no failure.
     room.run(&format!("compare s.toml s.toml --bug {second}")).ended(1);
     for command in ["replay last", "shrink last"] {

@@ -37,7 +37,7 @@ pub fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
 ///
 /// # Errors
 ///
-/// Why they cannot, as the end of a sentence.
+/// If the folder is below a file, or if no file can be created in it.
 pub fn check_folder(folder: &Path) -> Result<(), String> {
     if crate::storage::is_in_memory() {
         return Ok(());
@@ -52,7 +52,9 @@ pub fn check_folder(folder: &Path) -> Result<(), String> {
     let probe = existing.join(format!(".probe.{}.new", std::process::id()));
     let written = fs::write(&probe, b"\n");
     let removed = fs::remove_file(&probe);
-    written.and(removed).map_err(|e| format!("{} takes no files: {e}", existing.display()))
+    written
+        .and(removed)
+        .map_err(|e| format!("no file can be created in {}: {e}", existing.display()))
 }
 
 /// Writes to a temporary file in the same directory, which then gets the name.

@@ -1,7 +1,7 @@
 //! Chooses names for files, so that saving a failure or a regression destroys no other one.
 //!
-//! A name says what has failed, and different bugs can fail in the same way. So a file that finds its name taken adds
-//! a digest of what makes it different. The same command then finds the same name again, and adds no copy.
+//! A name says what has failed, and different bugs can fail in the same way. If a name is taken, the new file
+//! gets a digest of its set-up or its content as a suffix. Repeating a command then gives the same name, and no copy.
 
 use super::file::write_whole;
 use crate::storage;
@@ -29,7 +29,7 @@ impl SetUp<'_> {
         }
     }
 
-    /// The file for a failure of this set-up: `wanted`, unless that has anything else.
+    /// The file for a failure of this set-up: `wanted`, unless another file has that name.
     pub fn file(&self, wanted: &Path) -> PathBuf {
         let identity = format!("{}\n{}\n{}", self.scenario, self.bugs.join(","), self.is_explored);
         let is_own = |old: &[u8]| Failure::read(old).is_ok_and(|old| SetUp::of(&old) == *self);

@@ -5,7 +5,7 @@ use crate::cli::args::{Replay, Views};
 use crate::cli::debug::inspection::{self, Inspection};
 use crate::cli::error::Error;
 use crate::cli::failures::divergence::departs;
-use crate::cli::failures::failure_file::{FailureFile, failure_file};
+use crate::cli::failures::failure_file::{FailureFile, earliest_violation, failure_file};
 use crate::cli::failures::last;
 use crate::cli::failures::nearby_runs::Nearby;
 use crate::cli::failures::regressions;
@@ -17,7 +17,6 @@ use crate::cli::runs::user_programs;
 use crate::cli::select::variants::{self, Member};
 use crate::cli::select::{protocol_names, scenario_files};
 use crate::failures::story::at_step;
-use crate::failures::write_alone;
 use crate::storage;
 use protocols::RunOutput;
 use reports::junit;
@@ -26,7 +25,7 @@ use reports::{Colour, json, steps, story};
 use scenarios::failure::Failure;
 use scenarios::run::{Case, Runner};
 use sim_core::judge::{Claim, Judgement, Source, State, judge};
-use sim_core::outcome::{Outcome, Verdict};
+use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
 use sim_core::trace::Trace;
 use sim_core::{Span, Time};
@@ -236,9 +235,14 @@ fn show(
     report(app, task, run, &summary, file, inspection.is_some())?;
     match input {
         Input::File(file) if storage::is_file(&file.path) => last::mark(app, &file.path, None),
-        Input::File(_) => {}
-        Input::Seed(text) => save_as_last(app, args, (runner, case), text, &outcome),
+        Input::Seed(text) if !runner.failures(&outcome).is_empty() => {
+            if let Some(finding) = earliest_violation(runner, &outcome) {
+                let failure = Failure::of(runner, case, text, &outcome, &finding);
+                last::save(app, &args.failures.folder, failure);
+            }
+        }
         Input::Last => last::keep(app),
+        Input::File(_) | Input::Seed(_) => {}
     }
 
     // Look inside the machines if the user has asked for it.
@@ -249,26 +253,6 @@ fn show(
         None => regressions::tell(app, fix.as_slice()),
     };
     Ok(follow_up.and(judgement.verdict.into()))
-}
-
-/// Saves the earliest failure of a seed, if it has one, so that `last` can mean it. It gets a folder of its own,
-/// because it must not replace the better failure of a search.
-fn save_as_last(
-    app: &App,
-    args: &Replay,
-    (runner, case): (&Runner<'_>, &Case<'_>),
-    text: &str,
-    outcome: &Outcome,
-) {
-    let broken = runner.failures(outcome).into_iter().filter(|it| it.verdict == Verdict::Broken);
-    let earliest = broken.min_by_key(|finding| finding.step.unwrap_or(u64::MAX));
-    let Some(finding) = earliest.filter(|_| !storage::is_in_memory()) else { return };
-
-    let mut failure = Failure::of(runner, case, text, outcome, &finding);
-    match write_alone(&mut failure, &args.failures.folder.join("replayed"), invocation::stored()) {
-        Ok(path) => last::mark(app, &path, None),
-        Err(why) => app.warn(&why),
-    }
 }
 
 /// Writes the files of a judged run, prints its report, and adds it to the JUnit report.

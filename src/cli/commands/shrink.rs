@@ -4,7 +4,8 @@ use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::{Regressions, Shrink, Subjects};
 use crate::cli::error::Error;
 use crate::cli::failures::divergence::departs;
-use crate::cli::failures::failure_file::{FailureFile, failure_file};
+use crate::cli::failures::failure_file::{FailureFile, earliest_violation, failure_file};
+use crate::cli::failures::last;
 use crate::cli::failures::reduced_scenario::{Reduced, extent, it_takes, taken_away};
 use crate::cli::files::write_whole;
 use crate::cli::host;
@@ -26,7 +27,6 @@ use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Breaks, End, ROUNDS, Shrunk, Size, Task, shrink};
 use scenarios::tally;
 use sim_core::Span;
-use sim_core::outcome::{Finding, Outcome, Verdict};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -55,7 +55,11 @@ fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
         Ok(Some(path)) => {
             // Leave out `--bug` here, because `reduce` has its own error for another bug.
             let subjects = Subjects { protocol: args.subjects.protocol.clone(), bug: Vec::new() };
-            return FailureFile::read_for(app, path, args.seed.number, &subjects);
+            let file = FailureFile::read_for(app, path, args.seed.number, &subjects)?;
+            if !args.what.eq_ignore_ascii_case("last") && storage::is_file(&file.path) {
+                last::mark(app, &file.path, None);
+            }
+            return Ok(file);
         }
         Err(why) if args.seed.number.is_none() => return Err(why.into()),
         _ => {}
@@ -82,21 +86,12 @@ fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
 
         if let Some(finding) = earliest_violation(&runner, &outcome) {
             let failure = Failure::of(&runner, &case, &source.text, &outcome, &finding);
+            last::save(app, &args.failures.folder, failure.clone());
             return FailureFile::of(app, args.what.clone().into(), failure);
         }
     }
 
     Err(format!("seed {seed} of {what} violates no promise. {advice}").into())
-}
-
-/// Returns the first violation of a run. If the run has no failure, one that the scenario expects counts too.
-fn earliest_violation(runner: &Runner<'_>, outcome: &Outcome) -> Option<Finding> {
-    let mut findings = runner.failures(outcome);
-    if findings.is_empty() {
-        findings.extend(outcome.findings.iter().filter(|finding| finding.promised).cloned());
-    }
-    let broken = findings.into_iter().filter(|finding| finding.verdict == Verdict::Broken);
-    broken.min_by_key(|finding| finding.step.unwrap_or(u64::MAX))
 }
 
 /// Shrinks the failure that the command line names, and writes the reduced scenario.

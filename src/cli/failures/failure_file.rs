@@ -14,6 +14,7 @@ use scenarios::format::{Scenario, other_name};
 use scenarios::near;
 use scenarios::run::{Case, Runner};
 use sim_core::Time;
+use sim_core::outcome::{Finding, Outcome, Verdict};
 use std::path::{Path, PathBuf};
 
 /// What to type instead of a failure file together with another seed.
@@ -79,6 +80,16 @@ pub fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, Stri
     let last =
         || format!("`{} replay last` replays the failure that was shown last", invocation::typed());
     Err(format!("there is no failure file `{what}`; {}", help.unwrap_or_else(last)))
+}
+
+/// Returns the first violation of a run. If the run has no failure, one that the scenario expects counts too.
+pub fn earliest_violation(runner: &Runner<'_>, outcome: &Outcome) -> Option<Finding> {
+    let mut findings = runner.failures(outcome);
+    if findings.is_empty() {
+        findings.extend(outcome.findings.iter().filter(|finding| finding.promised).cloned());
+    }
+    let broken = findings.into_iter().filter(|finding| finding.verdict == Verdict::Broken);
+    broken.min_by_key(|finding| finding.step.unwrap_or(u64::MAX))
 }
 
 /// A failure file that was read, with its scenario.

@@ -6,7 +6,10 @@
 use crate::cli::app::App;
 use crate::cli::args::Failures;
 use crate::cli::files::{self, write_whole};
+use crate::cli::output::invocation;
+use crate::failures::write_alone;
 use crate::storage;
+use scenarios::failure::Failure;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering::Relaxed;
 
@@ -27,6 +30,18 @@ pub fn mark(app: &App, failure: &Path, reduced: Option<&Path>) {
         }
     }
     keep(app);
+}
+
+/// Saves the failure of a single seed, and makes it the one that `last` means. It goes to a subfolder, so that it
+/// cannot replace a shorter failure that a search has found.
+pub fn save(app: &App, folder: &Path, mut failure: Failure) {
+    if storage::is_in_memory() {
+        return;
+    }
+    match write_alone(&mut failure, &folder.join("replayed"), invocation::stored()) {
+        Ok(path) => mark(app, &path, None),
+        Err(why) => app.warn(&why),
+    }
 }
 
 /// The command has shown the failure that `last` already means.
