@@ -106,11 +106,19 @@ fn judge_at(
 ) -> Result<Checked, Error> {
     let progress = Progress::default();
     let all = &history.operations;
-    let go_on = |ordered: u64| progress.ask(watch, ordered);
+    let is_cancelled = |ordered: u64| !progress.ask(watch, ordered);
     let notes = RefCell::new(history.notes.clone());
     let figures = RefCell::default();
-    let task =
-        Task { history, options, model, level, go_on: &go_on, progress: &progress, notes, figures };
+    let task = Task {
+        history,
+        options,
+        model,
+        level,
+        is_cancelled: &is_cancelled,
+        progress: &progress,
+        notes,
+        figures,
+    };
 
     // A history that was read only in part cannot be judged.
     let mut found = match &history.stopped {
@@ -213,15 +221,23 @@ fn holds_with(task: &Task<'_>, level: Level, initial: Value) -> bool {
     let options = Options { initial, no_explain: true, ..task.options.clone() };
     let most_turns = 200 + task.history.operations() / 20;
     let turns = std::cell::Cell::new(0);
-    let go_on = |ordered| {
+    let is_cancelled = |ordered| {
         turns.set(turns.get() + 1);
-        turns.get() <= most_turns && (task.go_on)(ordered)
+        turns.get() > most_turns || (task.is_cancelled)(ordered)
     };
 
     let notes = RefCell::default();
     let figures = RefCell::default();
     let progress = &Progress::default();
-    let task = Task { options: &options, level, go_on: &go_on, progress, notes, figures, ..*task };
+    let task = Task {
+        options: &options,
+        level,
+        is_cancelled: &is_cancelled,
+        progress,
+        notes,
+        figures,
+        ..*task
+    };
     models::judge(&task).is_ok_and(|found| found.verdict == Verdict::Holds)
 }
 

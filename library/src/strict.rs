@@ -11,7 +11,7 @@ use std::ops::Range;
 /// Adds what `--strict` requires to the expectations of a summary, so that every format shows it.
 pub fn require(summary: &mut Summary, runner: &Runner<'_>) {
     // Real servers get few seeds. Whether a short fault meets one of their messages is then a matter of chance.
-    let has_servers = runner.entry().adapter().services.is_some();
+    let has_servers = runner.entry().info().adapter.runs_servers();
     let is_sample =
         has_servers && runner.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm);
     let never =
@@ -21,7 +21,7 @@ pub fn require(summary: &mut Summary, runner: &Runner<'_>) {
 
 /// The kinds of fault that can occur in a search. Drawn settings can exclude a kind, so this asks several seeds.
 pub fn possible_faults(runner: &Runner<'_>, seeds: Range<u64>) -> Vec<FaultKind> {
-    let drawn = seeds.take(32).flat_map(|seed| runner.allowed(&runner.drawn(seed)));
+    let drawn = seeds.take(32).flat_map(|seed| runner.allowed(&runner.sample_case(seed)));
     let mut kinds: Vec<FaultKind> = drawn.collect();
     kinds.sort_unstable();
     kinds.dedup();

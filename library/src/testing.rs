@@ -17,7 +17,7 @@ mod watching;
 pub use explore::{Explore, explore};
 pub use fuzz::{Fuzz, fuzz};
 #[doc(inline)]
-pub use protocols::{Catalogue, Entry, RunOutput};
+pub use protocols::{Catalogue, DynProtocol, Monitor, RunOutput, TraceDetail};
 #[doc(inline)]
 pub use scenarios::campaign::Search;
 #[doc(inline)]

@@ -12,12 +12,12 @@ pub mod offers;
 
 use captions::Caption;
 use changes::Act;
-use common::{Catalogue, Entry, Job, RunOutput};
+use common::{Catalogue, DynProtocol, Monitor};
 use reports::page::About;
 use reports::page::live;
 use scenarios::explicit::as_it_ran;
 use scenarios::format::{self, Scenario};
-use scenarios::run::{Case, Extras, Runner};
+use scenarios::run::{Case, Extras, Runner, TraceDetail};
 use serde::{Deserialize, Serialize};
 use sim_core::judge::{Source, State};
 use sim_core::outcome::Outcome;
@@ -77,7 +77,7 @@ struct Requirement {
     why: String,
 }
 
-/// Runs what the page asks for. `go_on` is called from time to time; if it returns false, the run ends there.
+/// Runs what the page asks for. If the monitor cancels the run, it ends there.
 ///
 /// # Errors
 ///
@@ -86,7 +86,7 @@ pub fn answer(
     catalogue: Catalogue,
     program: &str,
     asked: &[u8],
-    go_on: &dyn Fn() -> bool,
+    monitor: &dyn Monitor,
 ) -> Result<Vec<u8>, String> {
     let asked: Asked = serde_json::from_slice(asked)
         .map_err(|why| format!("this is not a valid request for `splitbrain play`: {why}"))?;
@@ -115,15 +115,18 @@ pub fn answer(
     let runner = runner(catalogue, &scenario, &[])?;
     let case = runner.case(scenario.own_seeds().start);
     check_size(&case)?;
-    let job =
-        Job { limit: STEPS, ..case.job(Extras { trace: true, show: true, ..Extras::default() }) };
+    let mut job = case.job(Extras::traced(TraceDetail::States));
+    job.limits.steps = STEPS;
     let until = asked.until.map_or(Time::NEVER, Time);
-    let mut ran = runner.entry().run_while(&job, &|now| now < until && go_on());
+    let mut ran = runner.entry().run(&job, &|now| now >= until || monitor.is_cancelled(now));
     let trace = ran.trace.take().unwrap_or_default();
 
     // As in `run`, a control run decides whether a fault excuses a failure. Only a whole run is judged in this way.
-    let is_whole = asked.until.is_none() && go_on();
-    let RunOutput { outcome, .. } = if is_whole { runner.complete(&case, ran) } else { ran };
+    let is_whole = asked.until.is_none() && !monitor.is_cancelled(Time::ZERO);
+    if is_whole {
+        runner.complete(&case, &mut ran, &());
+    }
+    let outcome = ran.outcome;
 
     // The answer has the run, and beside it what the page needs for the next change.
     let about = About {
@@ -142,7 +145,7 @@ pub fn answer(
         scenario: &text,
         last_id,
         bugs: runner.entry().bugs().iter().map(|bug| (bug.id, bug.about)).collect(),
-        lies: runner.entry().lies(),
+        lies: runner.entry().info().lies,
         requests: requests(runner.entry(), &runner),
         captions: lesson.as_ref().map_or_else(Vec::new, |lesson| {
             captions::of(lesson.captions(), &scenario, &trace, &outcome)
@@ -193,16 +196,19 @@ fn not_promised(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> Opti
 }
 
 /// A scenario without faults, for users who name none.
-pub fn example(entry: &dyn Entry) -> String {
-    let least = *entry.sizes().start();
-    let most = *entry.sizes().end();
-    let clients = match entry.loads().is_empty() {
+pub fn example(entry: &dyn DynProtocol) -> String {
+    let least = *entry.info().sizes.start();
+    let most = *entry.info().sizes.end();
+    let clients = match entry.info().loads.is_empty() {
         true => "",
         false => "\n[clients]\ncount = 3\nthink = \"50ms..150ms\"\n",
     };
 
     // Messages are slow, so that users can follow them. But they stay well within the delay that the protocol assumes.
-    let bound = entry.delay_bound(&entry.default_options()).map_or(u64::MAX, |(bound, _)| bound.0);
+    let bound = entry
+        .contract(&entry.format().default_options())
+        .max_delay
+        .map_or(u64::MAX, |(bound, _)| bound.0);
     let longest = (bound / 4 * 3 / Span::millis(1).0).clamp(1, 18);
     let shortest = longest * 4 / 9;
 
@@ -256,7 +262,7 @@ fn check_size(case: &Case<'_>) -> Result<(), String> {
 }
 
 /// Examples of what a client can ask.
-fn requests(entry: &dyn Entry, runner: &Runner<'_>) -> Vec<String> {
-    let load = runner.load().or_else(|| entry.loads().first().copied());
-    load.map_or_else(Vec::new, |load| entry.example_ops(load))
+fn requests(entry: &dyn DynProtocol, runner: &Runner<'_>) -> Vec<String> {
+    let load = runner.load().or_else(|| entry.info().loads.first().copied());
+    load.map_or_else(Vec::new, |load| entry.format().example_ops(load))
 }

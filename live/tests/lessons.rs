@@ -3,8 +3,7 @@
 use serde_json::{Value, json};
 
 fn answer(asked: &Value) -> Value {
-    let answer =
-        live::answer(protocols::all(), "splitbrain", asked.to_string().as_bytes(), &|| true);
+    let answer = live::answer(protocols::all(), "splitbrain", asked.to_string().as_bytes(), &());
     let answer = answer.unwrap_or_else(|why| panic!("{asked}: {why}"));
     serde_json::from_slice(&answer).expect("JSON")
 }

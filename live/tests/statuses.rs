@@ -4,8 +4,7 @@ use scenarios::run::{Extras, Runner};
 use serde_json::{Value, json};
 
 fn answer(asked: &Value) -> Value {
-    let answer =
-        live::answer(protocols::all(), "splitbrain", asked.to_string().as_bytes(), &|| true);
+    let answer = live::answer(protocols::all(), "splitbrain", asked.to_string().as_bytes(), &());
     let answer = answer.unwrap_or_else(|why| panic!("{asked}: {why}"));
     serde_json::from_slice(&answer).expect("JSON")
 }
@@ -58,8 +57,8 @@ fn digest(text: &str) -> String {
     let (one, subject) = scenario.members().next().expect("a protocol");
     let runner = Runner::new(catalogue, "test", one, subject, &[]).expect("a runner");
     let case = runner.case(1);
-    let job = common::Job { digest: true, ..case.job(Extras::default()) };
-    format!("{:016x}", runner.entry().run_while(&job, &|_| true).outcome.digest)
+    let job = case.job(Extras::default());
+    format!("{:016x}", runner.entry().run(&job, &()).outcome.digest)
 }
 
 #[test]
@@ -69,7 +68,7 @@ fn products_and_added_options_survive_a_click_and_showing_changes_no_run() {
     let mut cases = vec![("etcd", "[clients]\nbackoff = \"70ms..90ms\"\n".to_owned(), "backoff")];
     for entry in protocols::all().iter() {
         let like = |name| (entry.name(), format!("like = {name:?}\n"), name);
-        cases.extend(entry.products().iter().map(|product| like(product.name)));
+        cases.extend(entry.format().products().iter().map(|product| like(product.name)));
     }
     for (protocol, keys, word) in cases {
         let clicked = answer(&json!({ "scenario": scenario(protocol, &keys), "acts": pause }));

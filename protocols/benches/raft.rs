@@ -11,12 +11,12 @@ mod setup;
 
 use checkers::model::kv::Kv;
 use cpu_time::ProcessTime;
+use protocols::Extras;
 use protocols::raft::Raft;
-use protocols::{Entry, Job, Options};
+use protocols::{DynProtocol, Job, Options};
 use sim_core::fault::Plan;
 use sim_core::settings::{Costs, Delay, NetworkSettings};
 use sim_core::{Client, ClientSettings, Service, Settings, Span, SpanRange, Time, World};
-use std::sync::Arc;
 
 const VIRTUAL: Span = Span::secs(4);
 const ROUNDS: usize = 15;
@@ -57,20 +57,19 @@ struct Rates {
     per_commit: f64,
 }
 
-fn checked(entry: &dyn Entry, clients: u32, digest: bool) -> Rates {
-    let options = entry.default_options();
-    let load: Options = Arc::new(load());
+fn checked(entry: &dyn DynProtocol, clients: u32, digest: bool) -> Rates {
+    let options = entry.format().default_options();
+    let load: Options = Options::new(load());
     let job = Job {
         clients: Some(client_settings(load)),
         plan: Plan { strikes: Vec::new(), messages: Vec::new(), heal: Time::ZERO + VIRTUAL },
-        settle: Some(Span::secs(1)),
-        budget: 2_000_000,
-        limit: u64::MAX,
-        digest,
+        recovery_time: Some(Span::secs(1)),
+        limits: protocols::RunLimits { steps: u64::MAX, checker_states: 2_000_000 },
+        extras: if digest { Extras::default() } else { Extras::attempt() },
         ..setup::calm(&options, settings(clients), 1)
     };
     let begun = ProcessTime::now();
-    let outcome = entry.run(&job).outcome;
+    let outcome = entry.run(&job, &()).outcome;
     let seconds = begun.elapsed().as_secs_f64();
     for finding in outcome.findings.iter().filter(|finding| !finding.why.is_empty()) {
         println!("      {}: {}", finding.property, finding.why);

@@ -4,7 +4,7 @@
 //! Times are seconds of one processor core.
 
 use cpu_time::ProcessTime;
-use protocols::{Catalogue, Entry};
+use protocols::{Catalogue, DynProtocol};
 use scenarios::format::{Scenario, read, write};
 use scenarios::library::LIBRARY;
 use scenarios::mutants::{Catch, Stage, hunt, serves};
@@ -89,7 +89,7 @@ fn main() {
 /// Plants and shrinks every bug of a protocol.
 fn shrink_all(
     catalogue: Catalogue,
-    entry: &'static dyn Entry,
+    entry: &'static dyn DynProtocol,
     is_wanted: &dyn Fn(&str) -> bool,
     library: &[(&str, Scenario)],
     rows: &mut Vec<Row>,
@@ -121,7 +121,7 @@ fn shrink_all(
 
 fn shrink_one(
     catalogue: Catalogue,
-    entry: &'static dyn Entry,
+    entry: &'static dyn DynProtocol,
     bug: &str,
     caught: &Catch,
     scenario: &Scenario,

@@ -21,10 +21,10 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     let mut options = case.options.clone();
     let load = case.load.clone();
     if runner.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm) {
-        options = (runner.entry().adapter().under_swarm)(&options);
+        options = runner.entry().info().adapter.under_swarm(&options);
     }
-    if let Some(span) = common::WarmUp::of(&case.options) {
-        options = (runner.entry().adapter().with_warm_up)(&options, span);
+    if let Some(span) = case.foreign.warm_up {
+        options = runner.entry().info().adapter.with_warm_up(&options, span);
     }
     scenario.subjects = vec![Subject { protocol, options, load }];
     scenario.clients.load = runner.load().map(str::to_owned).or(scenario.clients.load.take());
@@ -45,22 +45,22 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
 
     // Of the expected results, only `holds` applies to a single run.
     scenario.regression = Default::default();
-    let holds = std::mem::take(&mut scenario.expect.holds);
-    scenario.expect = Expect { holds, ..Expect::default() };
+    let Expect { holds, breaks, checked, .. } = scenario.expect;
+    scenario.expect = Expect { holds, checked: [breaks, checked].concat(), ..Expect::default() };
     scenario
 }
 
 /// Like [`explicit`], without the random faults that a run leaves out while servers start. Written faults would occur.
 /// For servers, this needs a run.
 pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
-    let adapter = runner.entry().adapter();
-    let has_random_faults = adapter.starts_slowly && case.scenario.nemesis.is_some();
-    if !has_random_faults && common::OtherSeeds::of(&case.options).0.is_empty() {
+    let adapter = runner.entry().info().adapter;
+    let has_random_faults = adapter.runs_servers() && case.scenario.nemesis.is_some();
+    if !has_random_faults && case.foreign.other_seeds.is_empty() {
         return explicit(runner, case);
     }
 
     let mut case = case.clone();
-    let outcome = runner.run_case(&case, Default::default()).outcome;
+    let outcome = runner.run_case(&case, Default::default(), &()).outcome;
     if has_random_faults {
         let idle = &outcome.no_effect;
         case.plan.strikes.retain(|fault| {
@@ -74,7 +74,7 @@ pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     // The new scenario has no other seeds, so it must say what they have proved.
     let mut scenario = explicit(runner, &case);
     let subject = &mut scenario.subjects[0];
-    subject.options = (adapter.with_proofs)(&subject.options, &outcome);
+    subject.options = adapter.with_proofs(&subject.options, &outcome);
     scenario
 }
 

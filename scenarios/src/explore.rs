@@ -140,7 +140,7 @@ fn witnesses<'f>(
     let mut broken = Vec::from_iter(
         found.worst.values().filter(|(finding, ..)| finding.verdict == Verdict::Broken),
     );
-    let listed = judge.runner.entry().properties();
+    let listed = &judge.runner.entry().info().properties;
     broken.sort_by_key(|(finding, order, _)| {
         let is_missed_goal = order.continuation().is_some();
         let place = listed.iter().position(|name| *name == finding.property);
@@ -185,10 +185,11 @@ fn started(runner: &Runner<'_>, setup: &Setup<'_>) -> Exploration {
 
 /// The smallest number of nodes that is worth a search.
 #[doc(hidden)]
-pub fn smallest_cluster(entry: &dyn common::Entry) -> u32 {
-    let nodes =
-        Some(entry.tolerating(1)).filter(|nodes| *nodes <= explorer::MOST.into()).unwrap_or(3);
-    nodes.clamp(*entry.sizes().start(), *entry.sizes().end())
+pub fn smallest_cluster(entry: &dyn common::DynProtocol) -> u32 {
+    let nodes = Some(entry.info().tolerating(1))
+        .filter(|nodes| *nodes <= explorer::MOST.into())
+        .unwrap_or(3);
+    nodes.clamp(*entry.info().sizes.start(), *entry.info().sizes.end())
 }
 
 /// Returns the assumptions of a search, as sentences for its report. The first one is about the messages.

@@ -6,8 +6,7 @@ use crate::campaign::corpus::Input;
 use crate::format::{Choices, limits};
 use crate::library;
 use crate::run::{Case, Runner};
-use common::run::ordered::{order_of, with_order};
-use common::{Entry, OtherRuns, Recorded};
+use common::{DynProtocol, OtherRuns, Recorded};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::bug::BugId;
@@ -148,7 +147,7 @@ impl Failure {
         finding: &Finding,
     ) -> Failure {
         // Store the choices and the nodes only if a search has changed the seed's random choice.
-        let drawn = runner.drawn(case.seed);
+        let drawn = runner.sample_case(case.seed);
         let has_other_choices = drawn.choices != case.choices;
         let choices = if has_other_choices { Some(case.choices.clone()) } else { None };
         let nodes =
@@ -170,7 +169,7 @@ impl Failure {
             scenario: text.into(),
             overrides: Overrides { bugs: runner.planted.clone(), choices, nodes },
             plan: case.plan.clone(),
-            order: order_of(&case.options),
+            order: case.mode.order().cloned(),
 
             // What the replay must show.
             verdict: Broke {
@@ -208,7 +207,7 @@ impl Failure {
 
     /// The input of the run.
     pub fn case<'a>(&self, runner: &Runner<'a>) -> Case<'a> {
-        let drawn = runner.drawn(self.seed);
+        let drawn = runner.sample_case(self.seed);
         let Overrides { choices, nodes, .. } = self.overrides.clone();
         let mut case = runner.case_of(&Input {
             seed: self.seed,
@@ -217,7 +216,7 @@ impl Failure {
             plan: self.plan.clone(),
         });
         if let Some(order) = &self.order {
-            case.options = with_order(&case.options, order.clone());
+            case.mode = common::RunMode::Follow(order.clone());
         }
         case
     }
@@ -308,8 +307,9 @@ impl Failure {
     }
 
     /// [`why_it_departs`](Failure::why_it_departs), or the versions of other software that have changed since.
-    pub fn why_it_departs_in(&self, entry: &dyn Entry) -> String {
-        self.changed_versions(&entry.versions()).unwrap_or_else(|| self.why_it_departs())
+    pub fn why_it_departs_in(&self, entry: &dyn DynProtocol) -> String {
+        self.changed_versions(&entry.info().adapter.versions())
+            .unwrap_or_else(|| self.why_it_departs())
     }
 
     /// Which of these versions differ from the recorded ones, if any does and the file is as it was written.
@@ -357,8 +357,9 @@ impl Failure {
             && self.verdict.property != common::run::DETERMINISTIC
             && self.is_as_written();
         let other_runs = self.other_runs.clone().unwrap_or_default();
-        let options = Recorded::add(digest, other_runs, &case.options);
-        can_repeat.then(|| Case { options, ..case.clone() })
+        let mut case = case.clone();
+        case.foreign.recorded = Some(Recorded { digest, other_runs });
+        can_repeat.then_some(case)
     }
 
     /// Gives its protocol another name, which does not change the run.

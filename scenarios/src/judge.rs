@@ -16,7 +16,7 @@ pub(crate) mod witness;
 use crate::format::{Expect, Scenario};
 use crate::run::{Case, Runner};
 use crate::tally::counts;
-use common::RunOutput;
+use common::{Monitor, RunOutput};
 use sim_core::Time;
 use sim_core::judge::{Claim, Judgement, Source, State, judge};
 use sim_core::outcome::{Finding, Outcome, Verdict};
@@ -44,13 +44,18 @@ pub fn earliest<'a>(findings: impl IntoIterator<Item = &'a Finding>) -> Option<&
 
 impl Runner<'_> {
     /// Decides which violations of a run count. Further runs may follow.
-    pub(crate) fn weigh(&self, case: &Case<'_>, output: &mut RunOutput, go_on: &dyn Fn() -> bool) {
+    pub(crate) fn test_excuses_and_known_failures(
+        &self,
+        case: &Case<'_>,
+        output: &mut RunOutput,
+        monitor: &dyn Monitor,
+    ) {
         let RunOutput { outcome, trace, .. } = output;
 
         // Only a run without a failure gets controls, and a control can add a known one.
         known_failures::set_aside(self, case, outcome, trace.as_ref());
         if !outcome.excuses.is_empty() {
-            control::test_excuses(self, case, outcome, go_on);
+            control::test_excuses(self, case, outcome, monitor);
             known_failures::set_aside(self, case, outcome, trace.as_ref());
         }
     }

@@ -8,7 +8,7 @@ use crate::campaign::corpus::Input;
 use crate::campaign::{self, Portion, Search, Target, Watch};
 use crate::format::Scenario;
 use crate::run::{Extras, Runner};
-use common::{BugAbout, Catalogue, Entry};
+use common::{BugAbout, Catalogue, DynProtocol};
 use rayon::prelude::*;
 use sim_core::outcome::{Outcome, Verdict};
 use std::ops::Range;
@@ -40,9 +40,9 @@ pub struct Catch {
 
 /// Whether a scenario can be used to detect bugs: it runs this protocol, expects no violation, and plants no bug
 /// itself.
-pub fn serves(entry: &dyn Entry, scenario: &Scenario) -> bool {
+pub fn serves(entry: &dyn DynProtocol, scenario: &Scenario) -> bool {
     let subject = scenario.subjects.iter().find(|subject| subject.protocol == entry.name());
-    subject.is_some_and(|subject| !entry.is_mutated(&subject.options))
+    subject.is_some_and(|subject| !entry.has_planted_bug(&subject.options))
         && scenario.expect.breaks.is_empty()
 }
 
@@ -54,7 +54,7 @@ pub fn serves(entry: &dyn Entry, scenario: &Scenario) -> bool {
 /// If the protocol has no such bug.
 pub fn hunt(
     catalogue: Catalogue,
-    entry: &dyn Entry,
+    entry: &dyn DynProtocol,
     bug: &BugAbout,
     stages: &[Stage<'_>],
     seeds: u64,
@@ -75,22 +75,23 @@ pub fn hunt(
     }
 
     // Number the runs seed by seed. They share all cores, but the result is the first catch in this order.
-    let is_stopped = || stop.load(Ordering::Relaxed);
     let scenarios = runners.len() as u64;
     let found = (0..seeds.saturating_mul(scenarios)).into_par_iter().find_map_first(|run| {
-        if is_stopped() {
+        if stop.load(Ordering::Relaxed) {
             return None;
         }
 
         // Run with the bug, and look for a violation that points to it.
         let (with_bug, without_bug) = &runners[(run % scenarios) as usize];
         let seed = run / scenarios;
-        let output = with_bug.run_unless(&with_bug.case(seed), Extras::default(), &is_stopped)?;
+        let output =
+            with_bug.run_case(&with_bug.case(seed), Extras::confirmed(), stop).if_complete()?;
         let (by, why) = convicts(entry, bug, &output.outcome)?;
 
         // Count the violation only if the same run passes without the bug.
-        let baseline =
-            without_bug.run_unless(&without_bug.case(seed), Extras::default(), &is_stopped)?;
+        let baseline = without_bug
+            .run_case(&without_bug.case(seed), Extras::confirmed(), stop)
+            .if_complete()?;
         if baseline.outcome.verdict() != Verdict::Holds {
             return None;
         }
@@ -100,13 +101,17 @@ pub fn hunt(
 }
 
 /// The property that a run violates because of the bug, and the reason.
-fn convicts(entry: &dyn Entry, bug: &BugAbout, outcome: &Outcome) -> Option<(String, String)> {
+fn convicts(
+    entry: &dyn DynProtocol,
+    bug: &BugAbout,
+    outcome: &Outcome,
+) -> Option<(String, String)> {
     let broken = |property: &str| {
         let finding = outcome.finding(property)?;
         (finding.verdict == Verdict::Broken && finding.promised)
             .then(|| (finding.property.clone(), finding.why.clone()))
     };
-    let implying = bug.breaks.iter().flat_map(|property| entry.implied_by(property));
+    let implying = bug.breaks.iter().flat_map(|property| entry.info().implied_by(property));
     bug.breaks.iter().chain(implying).find_map(|property| broken(property))
 }
 
@@ -117,7 +122,7 @@ fn convicts(entry: &dyn Entry, bug: &BugAbout, outcome: &Outcome) -> Option<(Str
 /// If the scenario does not run the protocol, or the protocol has no such bug.
 pub fn chase(
     catalogue: Catalogue,
-    entry: &dyn Entry,
+    entry: &dyn DynProtocol,
     bug: &BugAbout,
     stage: &Stage<'_>,
     search: Search,
@@ -138,7 +143,7 @@ pub fn chase(
 
 /// A campaign that ends when a bug is detected.
 struct Chase<'a> {
-    entry: &'a dyn Entry,
+    entry: &'a dyn DynProtocol,
     bug: &'a BugAbout,
     sound: Runner<'a>,
     first: u64,
@@ -150,7 +155,7 @@ impl Watch for Chase<'_> {
     fn seen(&self, run: &campaign::Run<'_>) {
         let Some((by, why)) = convicts(self.entry, self.bug, run.outcome) else { return };
         let same = self.sound.case_of(&Input::of(run.case.clone()));
-        let baseline = self.sound.run_case(&same, Extras::default()).outcome;
+        let baseline = self.sound.run_case(&same, Extras::default(), &()).outcome;
         let Ok(mut caught) = self.caught.lock() else { return };
         let runs = run.number - self.first + 1;
         if baseline.verdict() == Verdict::Holds

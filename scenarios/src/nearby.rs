@@ -6,7 +6,7 @@
 use crate::failure::{Broke, Failure};
 use crate::format::{self, FaultLine, LineLasts, Regression, Scenario};
 use crate::run::{Extras, Runner};
-use common::{Catalogue, Entry};
+use common::{Catalogue, DynProtocol};
 use rayon::prelude::*;
 use sim_core::foreign::CRASH_POINT;
 use sim_core::outcome::{Outcome, Verdict};
@@ -44,7 +44,7 @@ pub struct Search<'a> {
     /// Whether a run counts only for its earliest violation.
     pub is_by_earliest: bool,
     /// Ends the search early.
-    pub is_stopped: &'a (dyn Fn() -> bool + Sync),
+    pub monitor: &'a (dyn common::Monitor + Sync),
     /// Gets the number of runs that have ended, and that of all.
     pub seen: &'a (dyn Fn(u16, u16) + Sync),
 }
@@ -90,7 +90,7 @@ impl Runner<'_> {
         property_of(self.scenario).filter(|name| {
             regression.property.is_some()
                 || stored_text::tested_property(title) != Some(name)
-                || self.entry().properties().contains(name)
+                || self.entry().info().properties.contains(name)
         })
     }
 }
@@ -121,7 +121,7 @@ impl<'a> Search<'a> {
             property,
             usual,
             is_by_earliest: false,
-            is_stopped: &|| false,
+            monitor: &(),
             seen: &|_, _| (),
         }
     }
@@ -156,7 +156,7 @@ impl<'a> Search<'a> {
     }
 
     fn extend(&self, found: &mut Found, all: u16) {
-        while found.runs < all && !(self.is_stopped)() {
+        while found.runs < all && !self.monitor.is_cancelled(sim_core::Time::ZERO) {
             (self.seen)(found.runs, all);
             let batch = BATCH.max(rayon::current_num_threads() as u16).min(all - found.runs);
             let runs: Vec<_> = (found.runs..found.runs + batch)
@@ -195,7 +195,8 @@ impl<'a> Search<'a> {
 
         // Fail on any violation, but prefer one of the original property.
         let case = runner.case(scenario.own_seeds().start);
-        let outcome = runner.run_unless(&case, Extras::default(), self.is_stopped)?.outcome;
+        let outcome =
+            runner.run_case(&case, Extras::confirmed(), self.monitor).if_complete()?.outcome;
         let mut broken = runner.failures(&outcome);
         broken.retain(|finding| finding.verdict == Verdict::Broken);
         let original = broken.iter().find(|finding| finding.property == self.property);
@@ -298,14 +299,14 @@ impl Found {
 }
 
 /// The seed also chooses how the machines of servers behave, and the failure may need that.
-fn with_same_machines(entry: &dyn Entry, scenario: &Scenario) -> Scenario {
+fn with_same_machines(entry: &dyn DynProtocol, scenario: &Scenario) -> Scenario {
     let mut scenario = scenario.clone();
     scenario.subjects.retain(|subject| subject.protocol == entry.name());
-    if entry.adapter().services.is_some() {
-        let mut keys = entry.write_options(&scenario.subjects[0].options);
+    if entry.info().adapter.runs_servers() {
+        let mut keys = entry.format().write_options(&scenario.subjects[0].options);
         keys.entry("choices-of-seed").or_insert(scenario.own_seeds().start.into());
         if let Some(options) =
-            format::with_section(&keys, |section| entry.read_options(section).ok())
+            format::with_section(&keys, |section| entry.format().read_options(section).ok())
         {
             scenario.subjects[0].options = options;
         }

@@ -6,16 +6,16 @@
 use crate::format::{Count, FaultLine, LineLasts, Scenario, Wait};
 use crate::nemesis::{self, ClusterInfo, Profile, Setup};
 use crate::services::Hosts;
-use common::{Entry, Options};
+use common::{DynProtocol, Options};
 use sim_core::fault::{FaultId, Lasts, Moment, Plan, PlannedFault};
 use sim_core::random::{Rng, Stream, key};
 use sim_core::{Span, Time};
 
 /// The number of nodes on which a seed runs a protocol.
-pub fn nodes(count: &Count, entry: &dyn Entry, _: &Options, seed: u64) -> u32 {
+pub fn nodes(count: &Count, entry: &dyn DynProtocol, _: &Options, seed: u64) -> u32 {
     match count {
         Count::N(nodes) => *nodes,
-        Count::Tolerate(faults) => entry.tolerating(*faults),
+        Count::Tolerate(faults) => entry.info().tolerating(*faults),
         Count::Any(counts) => {
             let mut rng = Rng::named(key(seed, Stream::Scenario), 0);
             counts.get(rng.index(counts.len())).copied().unwrap_or(1)
@@ -27,7 +27,7 @@ pub fn nodes(count: &Count, entry: &dyn Entry, _: &Options, seed: u64) -> u32 {
 /// nemesis.
 pub fn draw(
     scenario: &Scenario,
-    entry: &dyn Entry,
+    entry: &dyn DynProtocol,
     options: &Options,
     seed: u64,
     nodes: u32,

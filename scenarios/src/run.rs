@@ -7,33 +7,28 @@ mod aim;
 mod assumptions;
 mod avoid;
 pub(crate) mod bugs;
+mod case;
 pub(crate) mod foreign;
 mod other_seeds;
 mod own_protocol;
+mod pipeline;
 mod seeds;
 mod start;
 mod story;
 mod written;
 
+pub use case::Case;
+pub use common::{Extras, TraceDetail};
+
 use crate::campaign::corpus::Input;
 use crate::format::known_failures::Accepted;
-use crate::format::{self, Bound, Choices, Clients, Expect, Scenario, Subject, Wanted};
-use crate::judge::known_failures;
+use crate::format::{self, Bound, Choices, Expect, Scenario, Subject, Wanted};
 use crate::nemesis::{self, ClusterInfo};
-use crate::tally::counts;
-use crate::{benchmark, plan, small};
-use common::{Catalogue, Entry, External, Job, Options, RunOutput};
+use crate::{benchmark, plan};
+use common::{Catalogue, DynProtocol, External, ForeignInputs, Monitor, Options, RunMode};
 use sim_core::fault::{FaultKind, Plan};
-use sim_core::outcome::{Finding, Outcome, Verdict};
-use sim_core::{ClientSettings, ScriptedOperation, Settings, Time};
 use std::borrow::Cow;
-use std::cell::Cell;
 use std::sync::atomic::{AtomicBool, Ordering};
-
-/// The maximum number of configurations that the linearizability checker examines for a key.
-pub const BUDGET: u64 = 500_000;
-/// The maximum number of events in a run.
-pub const LIMIT: u64 = 200_000_000;
 
 /// One protocol in one scenario.
 pub struct Runner<'a> {
@@ -45,7 +40,7 @@ pub struct Runner<'a> {
     pub subject: &'a Subject,
     /// Bugs that were planted in addition to those of the scenario.
     pub planted: Vec<String>,
-    entry: &'static dyn Entry,
+    entry: &'static dyn DynProtocol,
     change: Change,
     options: Options,
     pub(crate) catalogue: Catalogue,
@@ -70,7 +65,7 @@ enum Change {
 }
 
 impl Change {
-    fn apply(&self, entry: &dyn Entry, options: &Options) -> Result<Options, String> {
+    fn apply(&self, entry: &dyn DynProtocol, options: &Options) -> Result<Options, String> {
         let unknown = |bug: &str| format!("{} has no bug `{bug}`", entry.name());
         match self {
             Change::Plant(bugs) => bugs.iter().try_fold(options.clone(), |options, bug| {
@@ -81,7 +76,7 @@ impl Change {
     }
 
     /// The options without settings that would hide the bugs, and without the bugs.
-    fn without_bugs(&self, entry: &dyn Entry, options: &Options) -> Options {
+    fn without_bugs(&self, entry: &dyn DynProtocol, options: &Options) -> Options {
         let bugs = match self {
             Change::Plant(bugs) => bugs.as_slice(),
             Change::Unmask(bug) => std::slice::from_ref(bug),
@@ -92,45 +87,6 @@ impl Change {
     }
 }
 
-/// Everything that the run of one seed depends on: the values that the seed drew from the scenario, or replacements for
-/// them.
-#[derive(Clone)]
-pub struct Case<'a> {
-    /// The seed, which determines all random choices during the run.
-    pub seed: u64,
-    /// The values that were chosen for the keys of `[swarm]`.
-    pub choices: Choices,
-    /// The scenario with these values.
-    pub scenario: Cow<'a, Scenario>,
-    /// The options of the protocol, as drawn.
-    pub drawn: Options,
-    /// The drawn options with the planted bugs.
-    pub options: Options,
-    /// The options of the load.
-    pub load: Option<Options>,
-    /// The number of nodes.
-    pub nodes: u32,
-    /// The faults.
-    pub plan: Plan,
-}
-
-/// What a run records in addition to its outcome.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Extras {
-    /// Record a trace.
-    pub trace: bool,
-    /// Also record the state of the nodes and what clients saw.
-    pub show: bool,
-    /// Keep the digest after every step. Real servers then use nothing of an earlier run.
-    pub record: bool,
-    /// Record which states the run reached.
-    pub reach: bool,
-    /// Record the faults of single messages and the requests of clients.
-    pub write_out: bool,
-    /// End the run as soon as the cluster has recovered and all listed requests are done.
-    pub brief: bool,
-}
-
 /// A seed whose two runs differ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Unsteady {
@@ -138,70 +94,6 @@ pub struct Unsteady {
     pub seed: u64,
     /// The first step that differs; none if only the end differs.
     pub step: Option<u64>,
-}
-
-impl Case<'_> {
-    /// Returns all inputs of the run, as the catalogue of protocols takes them.
-    pub fn job(&self, extras: Extras) -> Job<'_> {
-        let Scenario { clients, network, costs, clocks, settle, operations, .. } =
-            self.scenario.as_ref();
-        // A case without clients has no load.
-        let load = if clients.count > 0 { self.load.as_ref() } else { None };
-        let client_settings = load.map(|load| ClientSettings {
-            think: clients.think,
-            interval: clients.interval,
-            timeout: clients.timeout,
-            patience: clients.patience,
-            persists_from: self.plan.heal,
-            operations: clients.operations,
-            until: Time::NEVER,
-            matching: Default::default(),
-            load: load.clone(),
-            written: written(clients, operations.as_deref()),
-        });
-
-        Job {
-            // These inputs determine the run.
-            seed: self.seed,
-            settings: Settings {
-                nodes: self.nodes,
-                clients: clients.count,
-                network: network.clone(),
-                costs: *costs,
-                clocks: *clocks,
-            },
-            options: &self.options,
-            clients: client_settings,
-            plan: self.plan.clone(),
-            settle: *settle,
-
-            // The rest says how much work the run may take, and what it records.
-            budget: BUDGET,
-            limit: LIMIT,
-            trace: extras.trace,
-            show: extras.show,
-            digest: true,
-            record: extras.record,
-            reach: extras.reach,
-            write_out: extras.write_out,
-            brief: extras.brief,
-        }
-    }
-}
-
-/// What each client does, if not all of them draw their operations.
-fn written(
-    clients: &Clients,
-    listed: Option<&[ScriptedOperation]>,
-) -> Option<Vec<ScriptedOperation>> {
-    let guests = clients.count.saturating_sub(clients.guests)..clients.count;
-    if listed.is_none() && guests.is_empty() {
-        return None;
-    }
-
-    let random = clients.random(listed).map(ScriptedOperation::random);
-    let listed = listed.unwrap_or_default().iter().cloned();
-    Some(listed.chain(random).chain(guests.map(ScriptedOperation::guest)).collect())
 }
 
 impl<'a> Runner<'a> {
@@ -248,8 +140,8 @@ impl<'a> Runner<'a> {
         let entry = catalogue
             .get(&subject.protocol)
             .ok_or_else(|| format!("there is no protocol `{}`", subject.protocol))?;
-        let options = foreign::fitted(change.apply(entry, &subject.options)?, entry, scenario);
-        let options = foreign::with_model(options, entry, &catalogue);
+        let options = change.apply(entry, &subject.options)?;
+        let options = foreign::fitted(options, entry, scenario, &catalogue);
 
         let planted = match &change {
             Change::Plant(bugs) => bugs.clone(),
@@ -262,13 +154,13 @@ impl<'a> Runner<'a> {
         scenario.name_nodes(entry, &options);
 
         // Refuse faults that the program or the protocol cannot take, before any seed runs.
-        let external = entry.external(&options).transpose()?;
+        let external = entry.contract(&options).external().transpose()?;
         if let Some(external) = &external
             && let Some(why) = foreign::refusal(scenario, entry, &options, external)
         {
             return Err(why);
         }
-        if let Some(why) = entry.refuses(FaultKind::Duplicate)
+        if let Some(why) = entry.info().refuses(FaultKind::Duplicate)
             && scenario.network.duplicate != sim_core::Chance::NEVER
         {
             return Err(format!("{} does not support `network.duplicate`: {why}", entry.name()));
@@ -308,27 +200,6 @@ impl<'a> Runner<'a> {
         all.filter(|_| !self.is_compared.load(Ordering::Relaxed))
     }
 
-    fn add_benchmark(&self, case: &Case<'_>, outcome: &mut Outcome) {
-        let Expect { each, all, between, .. } = &case.scenario.expect;
-        let limited = each.iter().chain(all).map(|limit| &limit.measure);
-        let mut expected = limited.chain(between.iter().map(|limit| &limit.measure));
-
-        let habits = || benchmark::Habits::of(self.entry, &case.scenario.clients);
-        if self.is_benchmark.load(Ordering::Relaxed)
-            || expected.any(|name| benchmark::has_measure(name))
-        {
-            return benchmark::add(case, habits(), outcome);
-        }
-
-        // The outage of the whole cluster hides that of a single client. A swarm only searches, so it saves this work.
-        let Scenario { faults, nemesis, clients, .. } = self.scenario;
-        let has_faults = nemesis.as_ref().map_or(!faults.is_empty(), |nemesis| !nemesis.swarm);
-        if has_faults && clients.count > 1 {
-            benchmark::add_client_outage(case, habits(), outcome);
-        }
-        outcome.requests.calls = Vec::new();
-    }
-
     /// The program that runs as the nodes, if it is not part of splitbrain.
     pub fn external(&self) -> Option<&External> {
         self.external.as_ref()
@@ -341,7 +212,10 @@ impl<'a> Runner<'a> {
 
     /// The versions of other software on which its runs depend, by name.
     pub fn versions(&self) -> Vec<(String, String)> {
-        self.external().map_or_else(|| self.entry.versions(), |external| external.versions.clone())
+        self.external().map_or_else(
+            || self.entry.info().adapter.versions(),
+            |external| external.versions.clone(),
+        )
     }
 
     /// Lets this thread print the names of nodes as the protocol has them. Drawing a case does this, too.
@@ -350,7 +224,7 @@ impl<'a> Runner<'a> {
     }
 
     /// The protocol.
-    pub fn entry(&self) -> &'static dyn Entry {
+    pub fn entry(&self) -> &'static dyn DynProtocol {
         self.entry
     }
 
@@ -382,7 +256,7 @@ impl<'a> Runner<'a> {
     /// The load of its clients; none if there are no clients.
     pub fn load(&self) -> Option<&str> {
         let clients = &self.scenario.clients;
-        let own = self.entry.loads().first().copied().filter(|_| clients.count > 0);
+        let own = self.entry.info().loads.first().copied().filter(|_| clients.count > 0);
         clients.load.as_deref().or(own)
     }
 
@@ -392,15 +266,16 @@ impl<'a> Runner<'a> {
     /// Settings that would hide the bugs are changed before. So the same faults occur in a run without the bugs but
     /// with these settings.
     pub fn case(&self, seed: u64) -> Case<'a> {
-        self.case_while(seed, &|_| true)
+        self.monitored_case(seed, &())
     }
 
-    fn case_while(&self, seed: u64, go_on: &dyn Fn(Time) -> bool) -> Case<'a> {
-        let mut case = self.drawn(seed);
+    /// The monitor can cancel the run that measures the start of servers.
+    fn monitored_case(&self, seed: u64, monitor: &dyn Monitor) -> Case<'a> {
+        let mut case = self.sample_case(seed);
         self.aim(&mut case);
         self.replace_leader(&mut case);
         self.avoid_fatal_crashes(&mut case);
-        let start = self.start_of(&case, go_on);
+        let start = self.start_of(&case, monitor);
         self.move_behind_start(&mut case, start);
         self.add_other_seeds(&mut case, start);
         case
@@ -408,10 +283,8 @@ impl<'a> Runner<'a> {
 
     /// The case of an input, for which nothing is drawn.
     pub fn case_of(&self, input: &Input) -> Case<'a> {
-        let (scenario, choices) = self.lay(input.choices.clone());
-        let (drawn, options, load) = self.options_in(&scenario);
-        let Input { seed, nodes, plan, .. } = input.clone();
-        let case = Case { seed, choices, drawn, options, load, nodes, plan, scenario };
+        let Input { seed, nodes, plan, choices } = input.clone();
+        let case = Case { nodes, plan, ..self.case_without_plan(seed, choices) };
 
         // The plan already includes the start. To measure it only for the other seeds would cost each replay a run.
         let mut case = self.with_warm_up(case);
@@ -420,7 +293,7 @@ impl<'a> Runner<'a> {
     }
 
     /// The scenario with the values that were chosen for the keys of `[swarm]`, and the choices that fit together.
-    fn lay(&self, choices: Choices) -> (Cow<'a, Scenario>, Choices) {
+    fn apply_choices(&self, choices: Choices) -> (Cow<'a, Scenario>, Choices) {
         self.name_nodes();
         let swarm = &self.scenario.swarm;
         let drawn = match choices.is_empty() {
@@ -433,25 +306,34 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// The options of the protocol in a drawn scenario, without and with the planted bugs, and the options of the load.
-    fn options_in(&self, scenario: &Scenario) -> (Options, Options, Option<Options>) {
+    /// The case with these values for the keys of `[swarm]`. It has no nodes and no faults yet.
+    fn case_without_plan(&self, seed: u64, choices: Choices) -> Case<'a> {
+        let (scenario, choices) = self.apply_choices(choices);
         let protocol = self.entry.name();
         let subject = scenario.subjects.iter().find(|subject| subject.protocol == protocol);
         let subject = subject.unwrap_or(self.subject);
 
-        // The runner was made only after a check that the protocol has these bugs.
         let options = self.change.apply(self.entry, &subject.options);
-        let options = options.unwrap_or_else(|_| subject.options.clone());
-        let mut options = foreign::fitted(self.with_own_starts(options), self.entry, self.scenario);
+        let options = options.expect("`Runner::changed` has checked that these bugs exist");
+        let options = self.with_own_starts(options);
+        let options_without_bugs = self.change.without_bugs(self.entry, &subject.options);
 
-        let expected = [scenario.expect.holds.as_slice(), &scenario.expect.breaks].concat();
-        if !expected.is_empty() && self.entry.is_mutated(&options) {
-            options = common::conduct::expecting(&options, expected);
+        // Random faults wait until servers have started, so the run must know which ones are random.
+        let runs_servers = self.entry.info().adapter.runs_servers();
+        let first_random_fault = runs_servers.then(|| plan::first_random(self.scenario));
+
+        Case {
+            seed,
+            choices,
+            options: foreign::fitted(options, self.entry, self.scenario, &self.catalogue),
+            options_without_bugs: self.entry.with_model(options_without_bugs, &self.catalogue),
+            load: subject.load.clone(),
+            nodes: 0,
+            plan: Plan::default(),
+            mode: RunMode::Full,
+            foreign: ForeignInputs { first_random_fault, ..ForeignInputs::default() },
+            scenario,
         }
-
-        let drawn = self.change.without_bugs(self.entry, &subject.options);
-        let with_model = |options| foreign::with_model(options, self.entry, &self.catalogue);
-        (with_model(drawn), with_model(options), subject.load.clone())
     }
 
     /// The expected results of a run with this number of nodes, which gives the formulas their values.
@@ -464,7 +346,7 @@ impl<'a> Runner<'a> {
 
         let mut expect = expect.clone();
         for wanted in expect.each.iter_mut().chain(&mut expect.all) {
-            let forms = self.entry.closed_forms();
+            let forms = self.entry.info().closed_forms;
             if let Bound::ClosedForm { gives, .. } = &mut wanted.bound {
                 let form = forms.iter().find(|form| form.measure == wanted.measure);
                 *gives = form.map(|form| (form.of)(u64::from(nodes)));
@@ -490,94 +372,13 @@ impl<'a> Runner<'a> {
 
     /// The cluster that the nemesis of a case works on.
     pub(crate) fn cluster<'b>(&'b self, case: &'b Case<'_>) -> ClusterInfo<'b> {
-        ClusterInfo::of(&case.scenario, self.entry, &case.drawn, case.nodes)
+        ClusterInfo::of(&case.scenario, self.entry, &case.options_without_bugs, case.nodes)
     }
 
     /// The events that a search can aim faults at.
     pub fn moments(&self) -> Vec<String> {
         let nemesis = self.scenario.nemesis.as_ref();
         nemesis.map_or_else(Vec::new, |nemesis| nemesis::moments(nemesis, self.entry))
-    }
-
-    /// Runs one seed.
-    pub fn run(&self, seed: u64, extras: Extras) -> RunOutput {
-        self.run_case(&self.case(seed), extras)
-    }
-
-    /// Runs a case: the inputs that a seed drew, or replacements for them.
-    pub fn run_case(&self, case: &Case<'_>, extras: Extras) -> RunOutput {
-        self.complete(case, self.entry.run(&case.job(extras)))
-    }
-
-    /// Runs a case, but gives it up as soon as `is_stopped` returns true.
-    pub fn run_unless(
-        &self,
-        case: &Case<'_>,
-        extras: Extras,
-        is_stopped: &dyn Fn() -> bool,
-    ) -> Option<RunOutput> {
-        let output = self.run_until(case, extras, &|_| is_stopped(), &|_| ());
-        output.filter(|output| !output.outcome.is_cut_short)
-    }
-
-    /// Like [`Self::run_unless`], but a run that has shown a violation is never given up: it is cut short. If a second
-    /// run must confirm the result, `unconfirmed` gets it before.
-    pub(crate) fn run_until(
-        &self,
-        case: &Case<'_>,
-        extras: Extras,
-        is_stopped: &dyn Fn(Time) -> bool,
-        unconfirmed: &dyn Fn(&Outcome),
-    ) -> Option<RunOutput> {
-        // Remember a stop, so that all later steps see it.
-        let was_stopped = Cell::new(false);
-        let go_on = |at| {
-            was_stopped.set(was_stopped.get() || is_stopped(at));
-            !was_stopped.get()
-        };
-        if !go_on(Time::ZERO) {
-            return None;
-        }
-
-        // Run the case. If a stop came before the first run ended, mark the outcome as cut short.
-        let has_ended = Cell::new(false);
-        let mut output = self.entry.run_watched(&case.job(extras), &go_on, &|outcome| {
-            has_ended.set(true);
-            if !known_failures::may_have(self, outcome) {
-                unconfirmed(outcome);
-            }
-        });
-        if was_stopped.get() && !has_ended.get() {
-            cut_short(&mut output.outcome);
-        }
-
-        if !was_stopped.get() && !extras.brief {
-            self.confirm(case, &mut output.outcome, &go_on);
-        }
-
-        // Decide which violations count, and add the notes and measures of the scenario.
-        let end = Time::ZERO + output.outcome.lasted;
-        self.weigh(case, &mut output, &|| go_on(end));
-        self.add_idle_faults(case, &mut output.outcome);
-        assumptions::add_notes(self, case, &mut output.outcome);
-        self.add_benchmark(case, &mut output.outcome);
-
-        // Repeat a small run with a trace, to find the costs of its operations. Other runs do not pay for this.
-        if !was_stopped.get() && small::is_small(self, case, &output.outcome) {
-            let again = self.entry.run_while(&case.job(Extras { trace: true, ..extras }), &go_on);
-            if !was_stopped.get() {
-                small::add(case, &mut output.outcome, &mut again.trace.unwrap_or_default());
-            }
-        }
-
-        // Drop a stopped run, unless it has a violation.
-        let fails = |finding: &Finding| {
-            finding.verdict == Verdict::Broken && counts(finding, &self.scenario.expect)
-        };
-        if was_stopped.get() && !output.outcome.findings.iter().any(fails) {
-            return None;
-        }
-        Some(output)
     }
 }
 
@@ -596,66 +397,16 @@ impl<'a> Runner<'a> {
     /// The path of the Rust type of a user's protocol. Stored files have it, because a test and a command can have
     /// different names for the protocol.
     pub fn rust_type(&self) -> Option<String> {
-        let is_own = !self.entry.is_shipped() && self.external.is_none();
-        is_own.then(|| self.entry.type_name().to_owned())
+        let is_own = !self.entry.info().is_built_in && self.external.is_none();
+        is_own.then(|| self.entry.info().type_name.to_owned())
     }
 
     /// Like [`case`](Self::case), but without the changes to the faults for which a program must run first.
-    pub fn drawn(&self, seed: u64) -> Case<'a> {
-        let (scenario, choices) = self.lay(self.scenario.swarm.draw(seed));
-        let (drawn, options, load) = self.options_in(&scenario);
-        let nodes = plan::nodes(&scenario.nodes, self.entry, &options, seed);
-        let cluster = nemesis::ClusterInfo::of(&scenario, self.entry, &drawn, nodes);
-        let (plan, _) = plan::with_patterns(&scenario, cluster, &options, seed, None);
-        self.with_warm_up(Case { seed, choices, drawn, options, load, nodes, plan, scenario })
+    pub fn sample_case(&self, seed: u64) -> Case<'a> {
+        let mut case = self.case_without_plan(seed, self.scenario.swarm.draw(seed));
+        case.nodes = plan::nodes(&case.scenario.nodes, self.entry, &case.options, seed);
+        let cluster = self.cluster(&case);
+        case.plan = plan::with_patterns(&case.scenario, cluster, &case.options, seed, None).0;
+        self.with_warm_up(case)
     }
-
-    /// Adds what the scenario knows to the output of a case's job. Control runs may follow.
-    pub fn complete(&self, case: &Case<'_>, mut output: RunOutput) -> RunOutput {
-        self.weigh(case, &mut output, &|| true);
-        self.add_idle_faults(case, &mut output.outcome);
-        assumptions::add_notes(self, case, &mut output.outcome);
-
-        self.add_benchmark(case, &mut output.outcome);
-        if let Some(trace) = &mut output.trace {
-            trace.details.breaks.clone_from(&case.scenario.expect.breaks);
-            story::add_details(self, case, &output.outcome, trace);
-            if small::is_small(self, case, &output.outcome) {
-                small::add(case, &mut output.outcome, trace);
-            }
-        }
-        output
-    }
-
-    /// Runs a case in one execution, which takes nothing from earlier ones. A debugger can stop before `step`.
-    pub fn run_once(&self, case: &Case<'_>, extras: Extras, step: Option<u64>) -> RunOutput {
-        let options = &step
-            .map_or(case.options.clone(), |step| common::run::with_breakpoint(&case.options, step));
-        // A failure of foreign code would run again to confirm its digest.
-        let mut output =
-            self.entry.run(&Job { options, digest: false, record: true, ..case.job(extras) });
-        output.outcome.digest = output.recording.as_ref().map_or(0, |recording| recording.digest());
-        output
-    }
-}
-
-/// Keeps of a stopped run only the violations that no later event could undo.
-fn cut_short(outcome: &mut Outcome) {
-    let Outcome { findings, rules, is_real_time, .. } = outcome;
-    findings.retain(|finding| {
-        let is_final =
-            finding.step.is_some() || rules.iter().any(|(name, _)| *name == finding.property);
-        // A signal may also have ended the programs.
-        finding.verdict == Verdict::Broken
-            && is_final
-            && finding.property != "no-panic"
-            && !*is_real_time
-    });
-
-    outcome.is_cut_short = true;
-    outcome.open_claims.clear();
-    outcome.excuses.clear();
-    outcome
-        .notes
-        .add("a run was stopped early, after its violation; a replay runs it to the end", None);
 }

@@ -4,14 +4,18 @@
 //! therefore keeps the name, in a [`Target::Site`], and the plan of each seed gets the node.
 
 use crate::format::Scenario;
-use common::{Entry, Options};
+use common::{DynProtocol, Options};
 use sim_core::NodeId;
 use sim_core::fault::{PlannedFault, Target, Targets};
 use sim_core::sites::Sites;
 
 /// Each service with its node. Spaces and signs separate targets, so faults call `Book hotel` `book-hotel`.
-pub(crate) fn hosts(entry: &dyn Entry, options: &Options, nodes: u32) -> Vec<(String, NodeId)> {
-    let mut hosts = entry.hosts(options, nodes);
+pub(crate) fn hosts(
+    entry: &dyn DynProtocol,
+    options: &Options,
+    nodes: u32,
+) -> Vec<(String, NodeId)> {
+    let mut hosts = entry.contract(options).hosts(nodes);
     for (name, _) in &mut hosts {
         let words = name.split(|sign: char| sign.is_whitespace() || ",|>".contains(sign));
         let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
@@ -27,7 +31,7 @@ impl Hosts {
     /// `options` include the planted bugs, which can choose the style of a saga.
     pub(crate) fn of(
         scenario: &Scenario,
-        entry: &dyn Entry,
+        entry: &dyn DynProtocol,
         options: &Options,
         nodes: u32,
     ) -> Hosts {

@@ -56,8 +56,8 @@ use crate::format::{Count, LineLasts, Scenario, What};
 use crate::judge::{control, limits};
 use crate::run::{Case, Extras, Runner};
 use bench::{Bench, Code};
-use common::run::WrittenOut;
-use common::{Catalogue, Job};
+use common::RandomEvents;
+use common::{Catalogue, RunMode};
 use rayon::prelude::*;
 use sim_core::fault::Fault;
 use sim_core::fault::FaultId;
@@ -216,9 +216,9 @@ pub fn shrink_within(
 
     // Repeat the failure. Real servers try a brief run first, unless the failure is a limit, which needs the whole run.
     let is_brief = runs_servers && !is_limit;
-    let mut failure = reproduce(task, is_brief);
+    let mut failure = reproduce(task, if is_brief { RunMode::Brief } else { RunMode::Full });
     if failure.is_none() && is_brief {
-        failure = reproduce(task, false);
+        failure = reproduce(task, RunMode::Full);
     }
 
     // If the violation has an excuse that a control run refutes, shrink that run, because it shows the bug alone.
@@ -256,8 +256,8 @@ pub fn shrink_within(
 
 /// Returns the case without the causes of its excuse, if the property fails there too.
 fn refuting_control<'a>(runner: &Runner<'_>, case: &Case<'a>, property: &str) -> Option<Case<'a>> {
-    let outcome = runner.entry().run(&case.job(Extras::default())).outcome;
-    let refutations = control::refutations(runner, case, &outcome, &|| true);
+    let outcome = runner.entry().run(&case.job(Extras::default()), &()).outcome;
+    let refutations = control::refutations(runner, case, &outcome, &());
     refutations.into_iter().find(|run| run.finding.property == property).map(|run| run.case)
 }
 
@@ -267,19 +267,21 @@ struct Reproduction {
     effort: u64,
     wanted: Breaks,
     /// The requests of its clients, and the faults of its single messages.
-    written: WrittenOut,
+    written: RandomEvents,
 }
 
 /// Runs the failure with more and more effort for the history checker, until the violation shows.
-fn reproduce(task: &Task<'_>, brief: bool) -> Option<Reproduction> {
+fn reproduce(task: &Task<'_>, mode: RunMode) -> Option<Reproduction> {
     let Task { course: runner, case, property, .. } = *task;
     bench::EFFORTS.into_iter().find_map(|effort| {
-        let job = case.job(Extras { write_out: true, brief, ..Extras::default() });
-        let mut output = runner.entry().run(&Job { budget: effort, ..job });
+        let mut job = case.job(Extras { random_events: true, ..Extras::default() });
+        job.mode = mode.clone();
+        job.limits.checker_states = effort;
+        let mut output = runner.entry().run(&job, &());
         runner.add_missed_limits(&mut output.outcome);
 
         let wanted = Breaks::of(&output.outcome, property)?;
-        Some(Reproduction { effort, wanted, written: output.written.unwrap_or_default() })
+        Some(Reproduction { effort, wanted, written: output.random_events.unwrap_or_default() })
     })
 }
 
@@ -339,9 +341,10 @@ fn seeds_with_same_failure(
     let Task { course: runner, case, property, .. } = *task;
     let breaks = |seed: &u64| {
         let case = runner.case(*seed);
-        let job = Job { budget: effort, digest: false, ..case.job(Extras::default()) };
+        let mut job = case.job(Extras::attempt());
+        job.limits.checker_states = effort;
         !stop.load(Ordering::Relaxed)
-            && Breaks::of(&runner.entry().run(&job).outcome, property).as_ref() == Some(wanted)
+            && Breaks::of(&runner.entry().run(&job, &()).outcome, property).as_ref() == Some(wanted)
     };
 
     let seeds = (0..ALIKE).into_par_iter().filter(|seed| *seed != case.seed);
@@ -554,10 +557,10 @@ impl Bench<'_> {
 
     /// Replaces the drawn requests of clients by a list of them.
     fn write_operations(&mut self) {
-        let extras = Extras { write_out: true, ..Extras::default() };
+        let extras = Extras { random_events: true, ..Extras::default() };
         if self.best.draws_operations() {
             self.runs += 1;
-            let written = self.rig.try_out(&self.best, extras).and_then(|ran| ran.written);
+            let written = self.rig.try_out(&self.best, extras).and_then(|ran| ran.random_events);
             let operations = written.unwrap_or_default().operations;
             self.keep_with(|scenario| {
                 scenario.operations = Some(operations);
@@ -568,11 +571,11 @@ impl Bench<'_> {
 
     /// Replaces random network behaviour by a list of its effects on single messages.
     pub(super) fn write_messages(&mut self) {
-        let extras = Extras { write_out: true, ..Extras::default() };
+        let extras = Extras { random_events: true, ..Extras::default() };
         self.keep_with(Scenario::calm_network);
         if self.best.disturbs_messages() {
             self.runs += 1;
-            let written = self.rig.try_out(&self.best, extras).and_then(|ran| ran.written);
+            let written = self.rig.try_out(&self.best, extras).and_then(|ran| ran.random_events);
             let messages = written.unwrap_or_default().messages;
             self.keep_with(|scenario| {
                 scenario.calm_network();

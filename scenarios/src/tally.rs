@@ -489,10 +489,10 @@ impl Collector {
         let run = self.tally.run;
         let scenario = runner.scenario;
         let written = scenario.faults.iter().map(|line| line.id).collect();
-        let own_measures = runner.entry().own_measures();
+        let own_measures = &runner.entry().info().measures;
         let measures = with_own(&own_measures);
         let tries_all_points = scenario.crash_points() == Some(CrashPoints::All);
-        let algorithm = common::Textbook::of(runner.options());
+        let algorithm = runner.entry().model(runner.options());
         let why_unserved = self.reasons.get(UNSERVED).map(|(_, why)| why.clone());
 
         let mut summary = Summary {
@@ -533,7 +533,7 @@ impl Collector {
             keys: self.keys,
             virtual_time: self.virtual_time,
             digest: if run == 1 { self.one } else { self.digest },
-            own_measures,
+            own_measures: own_measures.clone(),
 
             // The faults, bugs and settings that had an effect, or none.
             fired: self.sum_up_faults(),
@@ -592,14 +592,14 @@ impl Collector {
     /// Returns the results of all properties with their explanations, the promised ones first.
     fn sum_up_properties(&self, runner: &Runner<'_>) -> Vec<PropertyTally> {
         let run = self.tally.run;
-        let promises = runner.entry().promises(runner.options());
+        let promises = runner.entry().contract(runner.options()).promises();
         let is_promised =
             |property: &str| promises.iter().any(|promise| promise.property == property);
 
         let mut properties: Vec<PropertyTally> = self.properties.values().cloned().collect();
         for tally in &mut properties {
             tally.is_never_promised = !tally.promised && !is_promised(&tally.property);
-            tally.is_internal = runner.entry().is_internal(&tally.property);
+            tally.is_internal = runner.entry().info().is_internal(&tally.property);
 
             // Say why runs have not judged it. Some runs may not even have declared a rule.
             if tally.rule.is_some() {

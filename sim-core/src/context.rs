@@ -3,7 +3,6 @@
 //! The world collects the effects in order and carries them out after the handler has returned. Traces, sync
 //! barriers, scripts and all drivers therefore see the same steps.
 
-use crate::added::Added;
 use crate::drive::replay::Fold;
 use crate::drive::stable::add;
 use crate::fact::{Claim, Fact};
@@ -291,7 +290,6 @@ pub struct Context<P: Process> {
     /// The time of the world, and where its wall clocks start, for foreign code.
     pub(crate) true_now: Time,
     pub(crate) epoch: Span,
-    pub(crate) added: Added,
     /// What the node has said about this step. None unless a trace records it.
     pub(crate) deeds: Option<Vec<Deed>>,
 }
@@ -311,7 +309,7 @@ macro_rules! narrate {
 
 impl<P: Process> Context<P> {
     /// The context of a node in a cluster of this size, which the world fills in before each step.
-    pub(crate) fn new(nodes: u32, added: &Added) -> Box<Self> {
+    pub(crate) fn new(nodes: u32) -> Box<Self> {
         Box::new(Context {
             id: NodeId(0),
             nodes,
@@ -323,13 +321,8 @@ impl<P: Process> Context<P> {
             files: None,
             true_now: Time::ZERO,
             epoch: Span::ZERO,
-            added: added.clone(),
             deeds: None,
         })
-    }
-    /// The added options of the run.
-    pub fn added(&self) -> &Added {
-        &self.added
     }
     /// The node's own address.
     #[inline]
@@ -475,13 +468,12 @@ impl<P: Process> Context<P> {
             files: None,
             true_now: Time::ZERO,
             epoch: Span::ZERO,
-            added: std::mem::take(&mut self.added),
             // The inner process may have other names for the nodes, so its words could be wrong here.
             deeds: None,
         };
 
         let result = inner(&mut lent);
-        (self.rng, self.added) = (lent.rng, lent.added);
+        self.rng = lent.rng;
         self.effects.extend(lent.effects.into_iter().flat_map(translate));
         result
     }

@@ -5,7 +5,7 @@
 //!
 //! | modules | contents |
 //! |---|---|
-//! | [`process`] [`context`] [`service`] [`seal`] [`fact`] [`added`] | the interface between a protocol and the simulator |
+//! | [`process`] [`context`] [`service`] [`seal`] [`fact`] [`policy`] | the interface between a protocol and the simulator |
 //! | [`world`] [`environment`] [`nodes`] [`settings`] | the simulated system |
 //! | [`foreign`] [`files`] | what adapters need to run code that was not written for the simulator |
 //! | [`fault`] | the faults that can occur |
@@ -18,7 +18,6 @@
 //! The crate names no protocol and no service. It reads no files, no clock and no environment variables, and starts
 //! no threads.
 
-pub mod added;
 pub mod context;
 pub mod drive;
 pub mod environment;
@@ -30,6 +29,7 @@ pub mod measure;
 pub mod node_set;
 pub mod nodes;
 pub mod observe;
+pub mod policy;
 pub mod process;
 pub mod random;
 pub mod reach;
@@ -58,13 +58,13 @@ pub use results::{
     compared, fact, fault, id, matrix, measured, outcome, small, summary, time, words,
 };
 
-pub use added::Added;
 pub use context::{Context, Effect};
 pub use fact::{Claim, Fact, ReadPath};
 pub use invariant::{Invariant, Safety, Violation};
 pub use node_set::NodeSet;
 pub use nodes::Nodes;
 pub use observe::{Cause, ClientCause, ClientStep, FaultStep, Machine, Observer, Step};
+pub use policy::ClientPolicy;
 pub use process::Phrases;
 pub use process::{
     Abilities, Byzantine, Config, Data, NoOptions, NodeId, Op, Process, Reply, Reporting,

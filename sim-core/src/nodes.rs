@@ -5,7 +5,6 @@
 
 mod intent;
 
-use crate::added::Added;
 use crate::clock::Clock;
 use crate::context::Effect;
 use crate::disk::{Disk, System};
@@ -18,6 +17,7 @@ use crate::trace::Deed;
 use crate::world::Event;
 use smallvec::SmallVec;
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 /// A timer that is set, or was set.
 ///
@@ -146,23 +146,23 @@ pub struct Nodes<P: Process> {
     pub(crate) copies: Vec<NodeId>,
     /// What a correct wall clock shows at the start.
     pub(crate) epoch: Span,
-    pub(crate) added: Added,
+    pub(crate) config: Arc<P::Config>,
     /// What the node of the current step has said about it. None unless a trace records it.
     pub(crate) deeds: Option<Vec<Deed>>,
 }
 
 impl<P: Process> Nodes<P> {
-    pub(crate) fn new(count: u32, epoch: Span) -> Self {
+    pub(crate) fn new(count: u32, epoch: Span, config: P::Config) -> Self {
         let mut list = Vec::with_capacity(count as usize);
         for _ in 0..count {
             list.push(Node::new());
         }
-        Nodes { list, copies: Vec::new(), epoch, added: Added::default(), deeds: None }
+        Nodes { list, copies: Vec::new(), epoch, config: Arc::new(config), deeds: None }
     }
 
-    /// The added options of the run.
-    pub fn added(&self) -> &Added {
-        &self.added
+    /// The options with which all nodes start.
+    pub fn config(&self) -> &P::Config {
+        &self.config
     }
 
     /// The number of nodes, without copies.

@@ -8,7 +8,7 @@ use crate::cli::output::junit::Junit;
 use crate::cli::output::overwrite_guard::Outputs;
 use crate::cli::output::{invocation, terminal};
 use anstyle::AnsiColor;
-use protocols::{Catalogue, Entry};
+use protocols::{Catalogue, DynProtocol};
 use reports::Colour;
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
@@ -169,8 +169,8 @@ impl App {
         let words = words.or_else(|| payload.downcast_ref::<&str>().copied());
         let words = words.unwrap_or("no message");
         let name = invocation::name();
-        let is_ours = |entry: &dyn Entry| {
-            entry.is_shipped() || crate::cli::runs::user_programs::needs_path(entry)
+        let is_ours = |entry: &dyn DynProtocol| {
+            entry.info().is_built_in || crate::cli::runs::user_programs::needs_path(entry)
         };
         self.complain(match self.catalogue.iter().all(is_ours) {
             true => format!("{name} itself panicked; please report this: {words}"),

@@ -31,7 +31,7 @@ pub(crate) fn with_slashes(path: &Path) -> PathBuf {
 /// Whether a file contains a JSON object. A scenario, which is TOML, never starts with a brace.
 pub(crate) fn is_json(path: &Path) -> bool {
     let start = match is_standard(path) {
-        true => input(&|| true).unwrap_or_default().to_vec(),
+        true => input(&|| false).unwrap_or_default().to_vec(),
         false => {
             let mut start = Vec::new();
             let file = storage::open(path).map(|(file, _)| file.take(64));
@@ -60,22 +60,22 @@ pub(crate) fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
 ///
 /// If it cannot be read or is longer. The message does not name the file.
 pub(crate) fn read_whole(path: &Path, most: usize) -> Result<Vec<u8>, String> {
-    read_while(path, most, &|| true)
+    read_cancellable(path, most, &|| false)
 }
 
-/// Like [`read_whole`], but asks `go_on` after each megabyte.
+/// Like [`read_whole`], but asks `is_cancelled` after each megabyte.
 ///
 /// # Errors
 ///
-/// Also if `go_on` returns false.
-pub(crate) fn read_while(
+/// Also if `is_cancelled` returns true.
+pub(crate) fn read_cancellable(
     path: &Path,
     most: usize,
-    go_on: &dyn Fn() -> bool,
+    is_cancelled: &dyn Fn() -> bool,
 ) -> Result<Vec<u8>, String> {
     if is_standard(path) {
-        let bytes = input(go_on)?;
-        return read(bytes, bytes.len(), most, go_on);
+        let bytes = input(is_cancelled)?;
+        return read(bytes, bytes.len(), most, is_cancelled);
     }
     if storage::is_dir(path) {
         return Err("it is a directory".into());
@@ -84,29 +84,29 @@ pub(crate) fn read_while(
     if length > most as u64 {
         return Err(format!("it has {length} bytes; the maximum is {most}"));
     }
-    read(file, length as usize, most, go_on)
+    read(file, length as usize, most, is_cancelled)
 }
 
 /// Standard input. It can be read only once, but several arguments may be `-`.
-fn input(go_on: &dyn Fn() -> bool) -> Result<&'static [u8], &'static String> {
+fn input(is_cancelled: &dyn Fn() -> bool) -> Result<&'static [u8], &'static String> {
     static INPUT: OnceLock<Result<Vec<u8>, String>> = OnceLock::new();
-    INPUT.get_or_init(|| read(io::stdin().lock(), 0, MOST_INPUT, go_on)).as_deref()
+    INPUT.get_or_init(|| read(io::stdin().lock(), 0, MOST_INPUT, is_cancelled)).as_deref()
 }
 
 fn read(
     from: impl io::Read,
     expected: usize,
     most: usize,
-    go_on: &dyn Fn() -> bool,
+    is_cancelled: &dyn Fn() -> bool,
 ) -> Result<Vec<u8>, String> {
     const PART: u64 = 1 << 20;
     let mut from = from.take(most as u64 + 1);
     let mut bytes = Vec::new();
 
-    // If this fails, the vector grows in steps, and `go_on` can end the reading in time.
+    // If this fails, the vector grows in steps, and `is_cancelled` can end the reading in time.
     let _ = bytes.try_reserve_exact(expected);
     while from.by_ref().take(PART).read_to_end(&mut bytes).map_err(|e| e.to_string())? > 0 {
-        if bytes.len() as u64 >= PART && !go_on() {
+        if bytes.len() as u64 >= PART && is_cancelled() {
             return Err("reading was stopped".into());
         }
     }

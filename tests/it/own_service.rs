@@ -90,8 +90,9 @@ fn run_with(more: &str, operations: u32, budget: u64) -> (Outcome, String) {
     let scenario = read(text.as_bytes(), "own", &all).unwrap_or_else(|why| panic!("{why}"));
     let runner = Runner::new(all, "own", &scenario, &scenario.subjects[0], &[]).expect("known");
     let case = runner.case(7);
-    let outcome =
-        runner.entry().run(&protocols::Job { budget, ..case.job(Default::default()) }).outcome;
+    let mut job = case.job(Default::default());
+    job.limits.checker_states = budget;
+    let outcome = runner.entry().run(&job, &()).outcome;
     let mut collector = scenarios::tally::Collector::default();
     collector.add(outcome.clone(), &scenario.expect);
     (outcome, reports::text::run(&collector.sum_up(&runner, 7), &[], false, reports::Colour::Never))

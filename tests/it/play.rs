@@ -295,7 +295,7 @@ fn long_a_hundred_sessions_are_saved_as_they_were_shown_and_never_change_the_pas
     ];
     let answer = |asked: &Value| -> Value {
         let answer =
-            live::answer(protocols::all(), "splitbrain", asked.to_string().as_bytes(), &|| true);
+            live::answer(protocols::all(), "splitbrain", asked.to_string().as_bytes(), &());
         serde_json::from_slice(&answer.unwrap_or_else(|why| panic!("{asked}: {why}")))
             .expect("JSON")
     };

@@ -5,8 +5,7 @@
 #![allow(clippy::disallowed_methods)] // the environment configures what surrounds a run
 
 use crate::inside::{has_shims, print};
-use common::{Job, RunOutput};
-use sim_core::trace::Trace;
+use common::{DigestDetail, Extras, Job, Monitor, RunLimits, RunOutput, Simulate, TraceDetail};
 use sim_core::{NodeId, Rng, Time};
 use std::any::TypeId;
 use std::cell::Cell;
@@ -57,45 +56,44 @@ impl Drop for Step {
     }
 }
 
-type Simulate<'a> =
-    &'a (dyn Fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool) -> RunOutput + Sync);
-
 /// Runs a job on a new thread. `hang` describes a node that has not ended its step for some seconds.
 ///
 /// Before the first job of each protocol, a short run is thrown away. Libraries fill their statics in it. This can
 /// create hash maps, which changes the order of all later ones on the thread.
 pub fn isolated(
-    (protocol, hang): (TypeId, fn(NodeId, u64) -> String),
-    (job, trace): (&Job<'_>, Option<Trace>),
-    go_on: &dyn Fn(Time) -> bool,
+    protocol: TypeId,
+    hang: fn(NodeId, u64) -> String,
+    job: &Job<'_>,
+    monitor: &dyn Monitor,
     simulate: Simulate<'_>,
 ) -> RunOutput {
     static WARM: Mutex<BTreeSet<TypeId>> = Mutex::new(BTreeSet::new());
     let watchdog = Watchdog { seed: job.seed, hang, step: 0, waited: Duration::ZERO };
     let mut warm = WARM.lock().unwrap_or_else(PoisonError::into_inner);
     if warm.insert(protocol) {
-        let short = Job { limit: job.limit.min(WARM_UP), budget: 0, record: false, ..job.clone() };
-        on_new_thread((&short, None), watchdog, go_on, simulate);
+        let limits = RunLimits { steps: job.limits.steps.min(WARM_UP), checker_states: 0 };
+        let extras = Extras { trace: TraceDetail::Off, digest: DigestDetail::Final, ..job.extras };
+        on_new_thread(&Job { limits, extras, ..job.clone() }, watchdog, monitor, simulate);
     }
     drop(warm);
-    on_new_thread((job, trace), watchdog, go_on, simulate)
+    on_new_thread(job, watchdog, monitor, simulate)
 }
 
-/// Runs a job on a new thread, while this thread asks `go_on` and watches for a step that hangs.
+/// Runs a job on a new thread, while this thread asks the monitor and watches for a step that hangs.
 fn on_new_thread(
-    (job, trace): (&Job<'_>, Option<Trace>),
+    job: &Job<'_>,
     mut watchdog: Watchdog,
-    go_on: &dyn Fn(Time) -> bool,
+    monitor: &dyn Monitor,
     simulate: Simulate<'_>,
 ) -> RunOutput {
     // The run publishes its virtual time, and learns whether it must stop.
     let now = &AtomicU64::new(0);
-    let is_stopped = &AtomicBool::new(!go_on(Time::ZERO));
+    let is_cancelled = &AtomicBool::new(monitor.is_cancelled(Time::ZERO));
     let (running, ended) = mpsc::channel();
 
     let run = move || {
         let _ = running.send(STEP.with(Arc::clone));
-        IS_TRACING.set(trace.as_ref().is_some_and(|trace| !trace.is_outline()));
+        IS_TRACING.set(job.extras.trace >= TraceDetail::Steps);
 
         // Seed the hash maps of this thread from the job. The first `RandomState` draws their keys through the shims.
         if has_shims() {
@@ -105,9 +103,9 @@ fn on_new_thread(
             std::hint::black_box(shims::inside(answers, std::hash::RandomState::new));
         }
 
-        simulate(job, trace, &|at: Time| {
+        simulate(job, &|at: Time| {
             now.store(at.0, Relaxed);
-            !is_stopped.load(Relaxed)
+            is_cancelled.load(Relaxed)
         })
     };
 
@@ -118,8 +116,8 @@ fn on_new_thread(
         // Watch the run until it ends and so closes the channel. Its only message shares its current step.
         let step = ended.recv().unwrap_or_default();
         while let Err(RecvTimeoutError::Timeout) = ended.recv_timeout(POLL) {
-            let must_stop = !go_on(Time(now.load(Relaxed)));
-            is_stopped.fetch_or(must_stop, Relaxed);
+            let must_stop = monitor.is_cancelled(Time(now.load(Relaxed)));
+            is_cancelled.fetch_or(must_stop, Relaxed);
             watchdog.look(step.load(Relaxed));
         }
         thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))

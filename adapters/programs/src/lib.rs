@@ -20,7 +20,7 @@ pub use launch::capture::capture_packets;
 pub use launch::dump::{dump_calls, dump_files, dump_files_at};
 pub use launch::guest::is_stuck;
 pub use launch::options::Options;
-pub use launch::options::{Engine, Machine, own_options};
+pub use launch::options::{Engine, own_options};
 pub use launch::program::permission::{allow, is_allowed, seal};
 pub use launch::program::{as_recorded, runs_natively};
 pub use launch::program::{is_building, needs_permission, note};
@@ -48,7 +48,7 @@ const STARTED: &str = "started";
 /// The protocol that runs a program.
 #[inline]
 pub fn catalogue() -> common::Catalogue {
-    common::family! { "program" => maelstrom::Node; adds launch::options::ADDITIONS }
+    common::family! { "program" => maelstrom::Node }
 }
 
 /// The protocol that runs real servers.
@@ -59,5 +59,5 @@ pub fn servers() -> common::Catalogue {
 
 /// If these are options of `server`: whether the command line allows their programs.
 pub fn allows_servers(options: &common::Options) -> Option<bool> {
-    common::catalogue::options_as(options).map(server::is_allowed)
+    options.downcast().map(server::is_allowed)
 }

@@ -24,9 +24,11 @@ pub(crate) use node::Node;
 use crate::launch::dump::Dump;
 use crate::launch::options::Options;
 use crate::launch::{host_limit, loops, program, secrets};
+use crate::workload;
 use crate::workload::{Debt, READS_AT_THE_END, facts::Stated, run, with_workloads};
-use common::{Configured, Description, Job, Protocol};
+use common::{Adapter, Configured, Description, Job, Monitor, Protocol, RunOutput, Simulate};
 use sim_core::fault::FaultKind;
+use sim_core::outcome::{Outcome, Verdict};
 
 const USUAL_CAUSES: &str = "The usual causes are the instruction `rdrand`, and files of the host that change. With the \
                             engine `lock-step`, they are also addresses in memory, such as in the order of a set of \
@@ -68,36 +70,65 @@ impl Protocol for Node {
             .can_make_progress(are_enough_up)
             .roles(&common::protocol::election_roles())
             .validate(|options| complaint(&options))
-            .program(|| {
-                program::load(options.config, &options.added.get())
-                    .map(|program| program.external())
-            })
-            .adapter(|adapter| {
-                // Maelstrom numbers its nodes from n0.
-                adapter.first_node = 0;
-                adapter.usual_causes = USUAL_CAUSES;
-                adapter.runs_twice = runs_twice;
-                adapter.takes_only_named_faults = true;
-                adapter.has_unknown_messages = true;
-                adapter.has_blocking_clients = true;
+            .program(|| program::load(options.config).map(|program| program.external()))
+            .adapter(&MaelstromAdapter)
+    }
+}
 
-                // Only some programs state who leads.
-                adapter.has_roles = |_| false;
+struct MaelstromAdapter;
 
-                // These templates are the files of a first scenario.
-                adapter.first_files = &[
-                    ("program.toml", include_str!("../templates/program.toml")),
-                    ("node.py", include_str!("../templates/node.py")),
-                ];
+impl Adapter for MaelstromAdapter {
+    /// Each run gets the state that its nodes share, and is repeated if it finds a loop that never waits.
+    fn run(&self, job: &Job<'_>, monitor: &dyn Monitor, simulate: Simulate<'_>) -> RunOutput {
+        let once = || shared::around(job, || simulate(job, monitor));
+        secrets::redact_run(host_limit::around(&|| loops::around(once)))
+    }
 
-                // Each run gets the state that its nodes share, and is repeated if it finds a loop that never waits.
-                adapter.around_run = |job, trace, go_on, simulate| {
-                    let is_traced = trace.as_ref().is_some_and(|trace| !trace.is_outline());
-                    let once =
-                        || shared::around(job, is_traced, || simulate(job, trace.clone(), go_on));
-                    secrets::redact_run(host_limit::around(&|| loops::around(once)))
-                };
-            })
+    /// Beside each failure, one run of each program must show that the program depends only on the seed.
+    fn must_repeat(&self, job: &Job<'_>, outcome: &Outcome) -> bool {
+        let needs_proof = program::load(job.options.get()).is_ok_and(|it| it.needs_proof());
+        needs_proof || outcome.findings.iter().any(|finding| finding.verdict == Verdict::Broken)
+    }
+
+    fn usual_causes(&self) -> &'static str {
+        USUAL_CAUSES
+    }
+
+    /// Maelstrom numbers its nodes from n0.
+    fn first_node(&self) -> u32 {
+        0
+    }
+
+    fn first_files(&self) -> &'static [(&'static str, &'static str)] {
+        &[
+            ("program.toml", include_str!("../templates/program.toml")),
+            ("node.py", include_str!("../templates/node.py")),
+        ]
+    }
+
+    fn takes_only_named_faults(&self) -> bool {
+        true
+    }
+
+    fn has_unknown_messages(&self) -> bool {
+        true
+    }
+
+    fn refuses(&self, kind: FaultKind) -> Option<&'static str> {
+        workload::refuses(kind)
+    }
+
+    fn doubts(&self, property: &str) -> Option<String> {
+        workload::doubts(property)
+    }
+
+    fn has_blocking_clients(&self) -> bool {
+        true
+    }
+
+    /// Only some programs state who leads.
+    fn has_roles(&self, _: &common::Options) -> bool {
+        false
     }
 }
 
@@ -110,9 +141,4 @@ fn complaint(options: &Options) -> Option<String> {
         _ => return None,
     };
     Some(why.to_owned())
-}
-
-fn runs_twice(job: &Job<'_>) -> bool {
-    let (options, machine) = shared::options(job);
-    !job.brief && program::load(options, &machine).is_ok_and(|program| program.needs_proof())
 }

@@ -2,10 +2,11 @@
 
 use crate::{Library, SansIo};
 use checkers::properties::{AGREEMENT, CATCH_UP};
-use common::{Configured, Description, Protocol};
+use common::{Adapter, Configured, Description, Job, Monitor, Protocol, RunOutput, Simulate};
 use sim_core::fault::FaultKind;
 use sim_core::{NodeId, Safety};
 use std::any::TypeId;
+use std::marker::PhantomData;
 
 pub(crate) const NO_COPY: &str = "its messages cannot be copied; set `Library::COPY`";
 
@@ -25,14 +26,29 @@ impl<L: Library> Protocol for SansIo<L> {
         let usual = Description::new()
             .only_if(properties.contains(&AGREEMENT.name), &[CATCH_UP])
             .promises(linked::usual_promises::<L::Service>(properties, L::FAULTS));
-        L::describe(options.config, usual).promise_deadlines(L::FAULTS).adapter(|adapter| {
-            adapter.usual_causes = USUAL_CAUSES;
-            adapter.versions = || linked::VERSIONS.clone();
-            adapter.refuses = refuses::<L>;
-            adapter.around_run = |job, trace, go_on, simulate| {
-                linked::isolated((TypeId::of::<Self>(), hang), (job, trace), go_on, &simulate)
-            };
-        })
+        L::describe(options.config, usual)
+            .promise_deadlines(L::FAULTS)
+            .adapter(&LibraryAdapter::<L>(PhantomData))
+    }
+}
+
+struct LibraryAdapter<L>(PhantomData<fn() -> L>);
+
+impl<L: Library> Adapter for LibraryAdapter<L> {
+    fn run(&self, job: &Job<'_>, monitor: &dyn Monitor, simulate: Simulate<'_>) -> RunOutput {
+        linked::isolated(TypeId::of::<SansIo<L>>(), hang, job, monitor, simulate)
+    }
+
+    fn usual_causes(&self) -> &'static str {
+        USUAL_CAUSES
+    }
+
+    fn versions(&self) -> Vec<(String, String)> {
+        linked::VERSIONS.clone()
+    }
+
+    fn refuses(&self, kind: FaultKind) -> Option<&'static str> {
+        refuses::<L>(kind)
     }
 }
 

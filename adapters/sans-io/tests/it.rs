@@ -5,7 +5,7 @@
 use checkers::model::parley::NoService;
 use common::{Description, RunOutput, catalogue};
 use sans_io::{Io, Library, SansIo};
-use scenarios::run::{Extras, Runner};
+use scenarios::run::{Extras, Runner, TraceDetail};
 use sim_core::outcome::Verdict;
 use sim_core::trace::{TraceCause, TraceEffect};
 use sim_core::{NoOptions, NodeId, Property, Span};
@@ -75,7 +75,7 @@ fn run(lines: &str, seed: u64, trace: bool) -> Result<RunOutput, String> {
     let scenario =
         scenarios::format::read(text.as_bytes(), "test", &catalogue).map_err(|e| e.to_string())?;
     let runner = Runner::new(catalogue, "test", &scenario, &scenario.subjects[0], &[])?;
-    Ok(runner.run(seed, Extras { trace, show: trace, ..Extras::default() }))
+    Ok(runner.run(seed, Extras::traced(if trace { TraceDetail::States } else { TraceDetail::Off })))
 }
 
 #[test]

@@ -7,7 +7,7 @@ use crate::machine::Machine;
 use crate::node::Asked;
 use crate::{App, Client, Node, Result, log, run, runtime, served};
 use checkers::properties::{CATCH_UP, SINGLE_LEADER};
-use common::{Configured, Description, Protocol};
+use common::{Adapter, Configured, Description, Job, Monitor, Protocol, RunOutput, Simulate};
 use serde::Serialize;
 use sim_core::fault::FaultKind;
 use sim_core::foreign::{Foreign, Hooks, Shared};
@@ -18,6 +18,7 @@ use sim_core::{
 use std::borrow::Cow;
 use std::fmt;
 use std::hash::{Hash, Hasher};
+use std::marker::PhantomData;
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 
 /// The protocol that runs an [`App`]: `fuzz::<Tokio<Store>>()`, or `catalogue! { "store" => Tokio<Store> }`.
@@ -271,7 +272,7 @@ impl<A: App> Protocol for Tokio<A> {
             .can_make_progress(can_make_progress)
             .recovery_time(|_| A::RECOVERY)
             .validate(|_| runtime::COMPLAINT.map(str::to_owned))
-            .bugs_by_hand(A::bugs(), A::plant, |config, _| has_bug::<A>(config));
+            .bugs_by_hand(A::bugs(), A::plant, has_bug::<A>);
 
         // The app may change the usual description. The adapter then adds its deadlines: the tasks finish, and the
         // clients are served.
@@ -285,14 +286,31 @@ impl<A: App> Protocol for Tokio<A> {
                 run::with(|run| run.served.unfinished(healed))
             })
             .only_when(|setup| has_client::<A>() && setup.clients.is_some(), &[served::SERVED])
-            .adapter(|adapter| {
-                adapter.usual_causes = USUAL_CAUSES;
-                adapter.takes_io_errors = true;
-                adapter.versions = || linked::VERSIONS.clone();
-                adapter.around_run = run::isolated::<A>;
-                adapter.doubts =
-                    |name| run::with(|run| run.finishes.doubt()).filter(|_| name == FINISHES.name);
-            })
+            .adapter(&TokioAdapter::<A>(PhantomData))
+    }
+}
+
+struct TokioAdapter<A>(PhantomData<fn() -> A>);
+
+impl<A: App> Adapter for TokioAdapter<A> {
+    fn run(&self, job: &Job<'_>, monitor: &dyn Monitor, simulate: Simulate<'_>) -> RunOutput {
+        run::isolated::<A>(job, monitor, simulate)
+    }
+
+    fn usual_causes(&self) -> &'static str {
+        USUAL_CAUSES
+    }
+
+    fn doubts(&self, property: &str) -> Option<String> {
+        run::with(|run| run.finishes.doubt()).filter(|_| property == FINISHES.name)
+    }
+
+    fn versions(&self) -> Vec<(String, String)> {
+        linked::VERSIONS.clone()
+    }
+
+    fn takes_io_errors(&self) -> bool {
+        true
     }
 }
 

@@ -3,10 +3,8 @@
 use crate::finishes::Finishes;
 use crate::log;
 use crate::served::Served;
-use common::run::Simulate;
-use common::{Job, RunOutput};
-use sim_core::trace::Trace;
-use sim_core::{NodeId, RequestId, Rng, Span, Time};
+use common::{Job, Monitor, RunOutput, Simulate};
+use sim_core::{NodeId, RequestId, Rng, Span};
 use std::any::{Any, TypeId};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -47,9 +45,8 @@ pub(crate) fn with<R>(code: impl FnOnce(&mut Run) -> R) -> R {
 /// that run is repeated.
 pub(crate) fn isolated<A: crate::App>(
     job: &Job<'_>,
-    trace: Option<Trace>,
-    go_on: &dyn Fn(Time) -> bool,
-    simulate: Simulate,
+    monitor: &dyn Monitor,
+    simulate: Simulate<'_>,
 ) -> RunOutput {
     static WITH_DRIVER: Mutex<BTreeSet<TypeId>> = Mutex::new(BTreeSet::new());
     let with_driver = || WITH_DRIVER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -59,20 +56,18 @@ pub(crate) fn isolated<A: crate::App>(
         let has_driver = with_driver().contains(&app);
         // `linked` warms up each type once. With the driver, the app gets further, so it counts as another type.
         let form = if has_driver { TypeId::of::<[A; 1]>() } else { app };
-        let output =
-            linked::isolated((form, hang), (job, trace.clone()), go_on, &|job, trace, go_on| {
-                prepare(job.seed, job.settle.unwrap_or(A::RECOVERY), has_driver);
-                let output = tracing::dispatcher::with_default(&log::SUBSCRIBER, || {
-                    simulate(job, trace, go_on)
-                });
+        let output = linked::isolated(form, hang, job, monitor, &|job, monitor| {
+            prepare(job.seed, job.recovery_time.unwrap_or(A::RECOVERY), has_driver);
+            let output =
+                tracing::dispatcher::with_default(&log::SUBSCRIBER, || simulate(job, monitor));
 
-                // Give the app the driver if it has missed it. Without the shims, that would let real sockets work.
-                let lacks_driver = RUN.take().lacks_driver;
-                if lacks_driver && linked::has_shims() {
-                    with_driver().insert(app);
-                }
-                output
-            });
+            // Give the app the driver if it has missed it. Without the shims, that would let real sockets work.
+            let lacks_driver = RUN.take().lacks_driver;
+            if lacks_driver && linked::has_shims() {
+                with_driver().insert(app);
+            }
+            output
+        });
 
         // Repeat the run if the app has got the driver in the meantime.
         if has_driver == with_driver().contains(&app) {

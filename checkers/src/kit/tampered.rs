@@ -77,6 +77,7 @@ impl<'a, P: Process, S: Safety<P>> Tampered<'a, P, S> {
                 operations: 0,
                 until: Time::NEVER,
                 matching: Default::default(),
+                policy: Default::default(),
                 load,
                 written: None,
             };

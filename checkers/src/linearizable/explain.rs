@@ -189,20 +189,20 @@ pub(super) fn order<S: Model>(initial: &S, ops: &[KeyOp<'_, S>]) -> Vec<usize> {
     if ops.len() > LONG {
         return Vec::new();
     }
-    order_within(Space::new(initial, ops), 1, &|| true)
+    order_within(Space::new(initial, ops), 1, &|| false)
 }
 
-/// The longest order that is found with `effort` configurations for each call and return, while `go_on` allows it.
+/// The longest order that is found with `effort` configurations for each call and return, or until `is_cancelled`.
 pub(super) fn order_within(
     (mut space, timeline): (Space<'_>, Timeline),
     effort: u64,
-    go_on: &dyn Fn() -> bool,
+    is_cancelled: &dyn Fn() -> bool,
 ) -> Vec<usize> {
     let mut dfs = Dfs::new(&timeline, &mut space);
     dfs.remember = true;
     let budget = ATTEMPT + effort * timeline.points.len() as u64;
     while dfs.run(&mut space, budget.min(dfs.spent + ATTEMPT)).is_none() {
-        if dfs.spent >= budget || !go_on() {
+        if dfs.spent >= budget || is_cancelled() {
             break;
         }
     }

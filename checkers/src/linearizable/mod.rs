@@ -33,7 +33,7 @@
 //! | only the history | [`check`] | |
 //! | an initial state | [`check_from`] | [`judge_from`] |
 //! | the order that the system claims | [`check_told`] | [`judge_told`] |
-//! | this order, and a callback that can cancel the search | [`check_told_while`] | |
+//! | this order, and a callback that can cancel the search | [`check_told_cancellable`] | |
 //!
 //! Read the files in this order:
 //!
@@ -113,12 +113,12 @@ impl Judgement {
 struct Budget<'a> {
     /// The number of configurations.
     most: u64,
-    go_on: &'a dyn Fn() -> bool,
+    is_cancelled: &'a dyn Fn() -> bool,
 }
 
 impl From<u64> for Budget<'_> {
     fn from(most: u64) -> Self {
-        Budget { most, go_on: &|| true }
+        Budget { most, is_cancelled: &|| false }
     }
 }
 
@@ -137,18 +137,19 @@ pub fn check_told<S: Model>(
     order: &[RequestId],
     budget: u64,
 ) -> Judgement {
-    check_told_while(history, order, budget, &|| true)
+    check_told_cancellable(history, order, budget, &|| false)
 }
 
-/// Like [`check_told`], but searches end undecided as soon as `go_on` returns false.
-pub fn check_told_while<S: Model>(
+/// Like [`check_told`], but searches end undecided as soon as `is_cancelled` returns true.
+pub fn check_told_cancellable<S: Model>(
     history: &[Operation<S>],
     order: &[RequestId],
     budget: u64,
-    go_on: &dyn Fn() -> bool,
+    is_cancelled: &dyn Fn() -> bool,
 ) -> Judgement {
-    let (mut judgement, wrong) = judge_specified(history, order, Budget { most: budget, go_on });
-    if judgement.verdict == Verdict::Broken && go_on() {
+    let (mut judgement, wrong) =
+        judge_specified(history, order, Budget { most: budget, is_cancelled });
+    if judgement.verdict == Verdict::Broken && !is_cancelled() {
         judgement.explanation = wrong.or_else(|| check(history, budget).explanation);
     }
     judgement
@@ -279,7 +280,7 @@ fn search((mut space, timeline): (Space<'_>, Timeline), budget: Budget<'_>) -> (
     const FIRST_TURN: u64 = 64;
     const LONGEST_TURN: u64 = 1 << 14;
 
-    let Budget { most: budget, go_on } = budget;
+    let Budget { most: budget, is_cancelled } = budget;
     let mut dfs = Dfs::new(&timeline, &mut space);
     let mut sweep = Sweep::new(&timeline);
 
@@ -295,7 +296,7 @@ fn search((mut space, timeline): (Space<'_>, Timeline), budget: Budget<'_>) -> (
             return (verdict(found), dfs.spent + sweep.spent);
         }
 
-        if dfs.spent + sweep.spent >= budget || !go_on() {
+        if dfs.spent + sweep.spent >= budget || is_cancelled() {
             return (Verdict::Unknown, dfs.spent + sweep.spent);
         }
         turn = turn.saturating_add(turn.min(LONGEST_TURN));

@@ -43,13 +43,13 @@ const LONG: usize = 5_000;
 /// The search for an order before a conflict visits this many configurations for each call and return.
 const ORDER_EFFORT: u64 = 8;
 
-/// Checks a history that started in the state `initial`. `go_on` gets the number of operations that are ordered so
+/// Checks a history that started in the state `initial`. `is_cancelled` gets the number of operations that are ordered so
 /// far. When it returns false, the current search ends without a verdict.
 pub fn check<S: Model>(
     initial: &S,
     history: &[Operation<S>],
     explains: bool,
-    go_on: &dyn Fn(u64) -> bool,
+    is_cancelled: &dyn Fn(u64) -> bool,
 ) -> Watched {
     let undecided = |ops| Key { ops, verdict: Verdict::Unknown, front: None, ordered: 0 };
     let mut keys: Vec<Key<'_, S>> = key_op::by_key(history).into_iter().map(undecided).collect();
@@ -59,7 +59,7 @@ pub fn check<S: Model>(
     for budget in [1 << 14, 1 << 20, u64::MAX / 2] {
         for key in keys.iter_mut().filter(|key| key.verdict == Verdict::Unknown) {
             let on_other_keys = watched.ordered - key.ordered;
-            key.decide(initial, budget, &|ordered| go_on(on_other_keys + ordered));
+            key.decide(initial, budget, &|ordered| is_cancelled(on_other_keys + ordered));
             watched.ordered = on_other_keys + key.ordered;
             if key.verdict == Verdict::Broken && !explains {
                 break;
@@ -85,17 +85,18 @@ pub fn check<S: Model>(
 
         let before = until(&key.ops, place.saturating_sub(1));
         let space = Space::new(initial, &before);
-        watched.order = explain::order_within(space, ORDER_EFFORT, &|| go_on(watched.ordered));
+        watched.order =
+            explain::order_within(space, ORDER_EFFORT, &|| is_cancelled(watched.ordered));
     }
     watched
 }
 
 impl<'a, S: Model> Key<'a, S> {
     /// Decides the key with the cheapest technique that can, within the budget.
-    fn decide(&mut self, initial: &S, budget: u64, go_on: &dyn Fn(u64) -> bool) {
+    fn decide(&mut self, initial: &S, budget: u64, is_cancelled: &dyn Fn(u64) -> bool) {
         match without_search(initial, &self.ops) {
             Some(verdict) => self.verdict = verdict,
-            None if go_on(self.ordered) => self.search(initial, budget, go_on),
+            None if !is_cancelled(self.ordered) => self.search(initial, budget, is_cancelled),
             None => {}
         }
         if self.verdict == Verdict::Holds {
@@ -104,7 +105,7 @@ impl<'a, S: Model> Key<'a, S> {
     }
 
     /// Runs both searches in turns, until one has a verdict, the budget is used up, or the caller stops them.
-    fn search(&mut self, initial: &S, budget: u64, go_on: &dyn Fn(u64) -> bool) {
+    fn search(&mut self, initial: &S, budget: u64, is_cancelled: &dyn Fn(u64) -> bool) {
         let (mut space, timeline) = Space::new(initial, &self.ops);
         let mut dfs = Dfs::new(&timeline, &mut space);
         let mut sweep = Sweep::new(&timeline);
@@ -140,7 +141,7 @@ impl<'a, S: Model> Key<'a, S> {
             self.ordered = self.ordered.max(dfs.most_ordered);
             self.verdict = found.map_or(Verdict::Unknown, verdict);
             let is_spent = dfs.spent + sweep.spent >= budget;
-            if found.is_some() || is_spent || !go_on(self.ordered) {
+            if found.is_some() || is_spent || is_cancelled(self.ordered) {
                 return;
             }
         }

@@ -6,8 +6,8 @@ use sim_core::observe::ClientCause;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::TraceBlame;
 use sim_core::{
-    Added, Client, ClientEffect, ClientSettings, Evidence, FaultStep, Highlight, NodeId, RequestId,
-    Service, Settings, Span, Time, Violation,
+    Client, ClientEffect, ClientPolicy, ClientSettings, Evidence, FaultStep, Highlight, NodeId,
+    RequestId, Service, Settings, Span, Time, Violation,
 };
 
 /// A bug that can be planted, with its source and the properties that it violates.
@@ -106,8 +106,8 @@ pub trait Specification<S: Service> {
 
 /// Checks what clients claim and what they are answered.
 pub trait ClientCheck<S: Service> {
-    /// Called before [`start`](ClientCheck::start), with the added options of the run.
-    fn configure(&mut self, _added: &Added) {}
+    /// Called before [`start`](ClientCheck::start), with the policy of the clients.
+    fn configure(&mut self, _policy: &ClientPolicy) {}
 
     /// Called before the first step, if there are clients. All faults heal at `clients.persists_from`.
     fn start(&mut self, _clients: &ClientsOf<S>, _settings: &Settings) {}
@@ -123,8 +123,13 @@ pub trait ClientCheck<S: Service> {
     fn see_order(&mut self, _order: &[&Operation<S>]) {}
 
     /// For [`Judged::ByLoad`](super::Judged::ByLoad): checks the whole history. A search examines at most `budget`
-    /// states for each key, and ends when `go_on` returns false.
-    fn judge(&self, _: &History<S>, _budget: u64, _go_on: &dyn Fn() -> bool) -> HistoryVerdict {
+    /// states for each key, and ends when `is_cancelled` returns true.
+    fn judge(
+        &self,
+        _: &History<S>,
+        _budget: u64,
+        _is_cancelled: &dyn Fn() -> bool,
+    ) -> HistoryVerdict {
         HistoryVerdict::default()
     }
 

@@ -48,8 +48,8 @@ pub(crate) fn explain(
     // Shrink it within a limit of work. Without a verdict, `shrink` stops.
     let limit = check.meter.spent() + EFFORT;
     let mut still_fails = |fewer: &[usize]| {
-        let may_go_on = check.meter.spend(0).is_some() && check.meter.spent() < limit;
-        if may_go_on { Some(is_broken(fewer)) } else { None }
+        let may_proceed = check.meter.spend(0).is_some() && check.meter.spent() < limit;
+        if may_proceed { Some(is_broken(fewer)) } else { None }
     };
     for _ in 0..ROUNDS {
         let fewest = union(&fixed, &shrink(others, &mut still_fails));

@@ -140,7 +140,7 @@ pub struct Demand<'a> {
     /// The maximum number of attempts to match reads with writes that have the same value.
     pub guesses: usize,
     /// Is called often. If it returns false, the check ends.
-    pub go_on: &'a dyn Fn() -> bool,
+    pub is_cancelled: &'a dyn Fn() -> bool,
 }
 
 impl Demand<'_> {
@@ -152,7 +152,7 @@ impl Demand<'_> {
             explains: true,
             lists_allowed: true,
             guesses: usize::MAX,
-            go_on: &|| true,
+            is_cancelled: &|| false,
         }
     }
 }
@@ -161,13 +161,13 @@ impl Demand<'_> {
 /// limit of the search counts steps, so the verdict depends on the history alone.
 pub fn judge(history: &[Transaction], level: Level) -> Judgement {
     let turns = Cell::new(0);
-    let go_on = || turns.replace(turns.get() + 1) < 20_000 + history.len();
-    judge_with(history, &Demand { go_on: &go_on, ..Demand::new(level) })
+    let is_cancelled = || turns.replace(turns.get() + 1) >= 20_000 + history.len();
+    judge_with(history, &Demand { is_cancelled: &is_cancelled, ..Demand::new(level) })
 }
 
 /// Like [`judge`], with an initial value and the caller's limits.
 pub fn judge_with(history: &[Transaction], demand: &Demand<'_>) -> Judgement {
-    let check = Check { demand, meter: &Meter::new(demand.go_on) };
+    let check = Check { demand, meter: &Meter::new(demand.is_cancelled) };
     let part = |retried| {
         let known = Known::of(history, None, &mut Findings::default(), check.meter)?;
         committed_part(&known, retried)

@@ -28,7 +28,7 @@ pub(crate) struct Task<'a> {
     pub model: Model,
     pub level: Level,
     /// Whether a search may continue, given the number of operations that it has ordered.
-    pub go_on: &'a dyn Fn(u64) -> bool,
+    pub is_cancelled: &'a dyn Fn(u64) -> bool,
     pub progress: &'a Progress,
     pub notes: RefCell<Notes>,
     pub figures: RefCell<Vec<Figure>>,
@@ -147,7 +147,8 @@ impl Task<'_> {
     pub(crate) fn spend(&self, work: usize) -> bool {
         const TURN: usize = 4_096;
         let Progress { work: done, is_stopped, .. } = self.progress;
-        if done.replace(done.get() + work + 1) / TURN < done.get() / TURN && !(self.go_on)(0) {
+        if done.replace(done.get() + work + 1) / TURN < done.get() / TURN && (self.is_cancelled)(0)
+        {
             is_stopped.set(true);
         }
         !is_stopped.get()

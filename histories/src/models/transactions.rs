@@ -23,10 +23,10 @@ pub(crate) fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         return Ok(Finding::nothing_to_judge());
     }
 
-    let go_on = || (task.go_on)(0);
+    let is_cancelled = || (task.is_cancelled)(0);
     let mut demand = Demand::new(isolation(task.level));
     demand.initial = task.initial_number()?;
-    demand.go_on = &go_on;
+    demand.is_cancelled = &is_cancelled;
     demand.explains = !task.options.no_explain;
     demand.lists_allowed = false;
 

@@ -18,7 +18,7 @@ pub(super) fn read<'t>(text: &'t str, file: u32, reader: &mut Reader<'t>) -> Res
 /// Adds one request with its response to the history.
 fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Result<(), Error> {
     let line = map.line() as u32;
-    reader.go_on()?;
+    reader.check_cancelled()?;
 
     let field = |name: &str| {
         let expected = "expected ClientId, Input, Call, Output and Return";

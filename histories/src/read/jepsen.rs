@@ -77,7 +77,7 @@ fn by_index(events: &[Event<'_>], reader: &mut Reader<'_>) -> impl Iterator<Item
 
 /// Reads an event from a map. Returns `None` if the map is no event, but for example a line of a log in JSON.
 fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<'t>>, Error> {
-    reader.go_on()?;
+    reader.check_cancelled()?;
 
     // The fields may come in any order, so some are interpreted only afterwards.
     let mut event = Event { line: map.line() as u32, ..Event::default() };
@@ -170,7 +170,7 @@ fn lines<'t>(
 ) -> Result<(), Error> {
     let mut parser = Parser::new("");
     for (line, words) in (1..).zip(text.split_inclusive('\n')) {
-        reader.go_on()?;
+        reader.check_cancelled()?;
         let is_whole = words.ends_with('\n');
         match columns(words).map(|columns| row(columns, line, &mut parser)) {
             Some(Ok(event)) => {

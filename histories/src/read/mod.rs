@@ -25,7 +25,7 @@ mod records;
 mod test;
 mod times;
 
-pub use decode::{MOST_BYTES, decode, decode_while};
+pub use decode::{MOST_BYTES, decode, decode_cancellable};
 pub use own::SCHEMA;
 pub use test::{Test, recorded_verdict};
 pub use times::UNITS;
@@ -68,7 +68,7 @@ enum Format {
 ///
 /// If the text is no history, or has a damaged event before its last one.
 pub fn history(text: &str, reading: &Reading) -> Result<History, Error> {
-    history_while(text, reading, &|_| None)
+    history_cancellable(text, reading, &|_| None)
 }
 
 /// Like [`history`], but `watch` can end the reading. It gets the number of operations so far. The verdict on such a
@@ -77,7 +77,11 @@ pub fn history(text: &str, reading: &Reading) -> Result<History, Error> {
 /// # Errors
 ///
 /// As for [`history`].
-pub fn history_while(text: &str, reading: &Reading, watch: Watch<'_>) -> Result<History, Error> {
+pub fn history_cancellable(
+    text: &str,
+    reading: &Reading,
+    watch: Watch<'_>,
+) -> Result<History, Error> {
     let text = text.trim_start_matches('\u{feff}');
     let format = recognise(text)?.ok_or_else(|| without_operations(text))?;
     let mut clock = Clock::new(reading.time_unit);
@@ -114,7 +118,7 @@ pub fn is_history(start: &str) -> bool {
 }
 
 /// Reads the `operations.json` of all clients of an etcd robustness test, given their names and texts.
-/// The `watch` is as for [`history_while`].
+/// The `watch` is as for [`history_cancellable`].
 ///
 /// # Errors
 ///
@@ -263,7 +267,7 @@ impl<'t> Reader<'t> {
 
     /// Is called for each record. The error only ends the loops of the readers.
     #[inline]
-    fn go_on(&mut self) -> Result<(), Error> {
+    fn check_cancelled(&mut self) -> Result<(), Error> {
         self.unwatched = (self.unwatched + 1) % 256;
         if self.unwatched == 0 {
             self.history.stopped = (self.watch)(self.history.operations.len() as u64);

@@ -59,7 +59,7 @@ pub(super) fn read<'t>(text: &'t str, reader: &mut Reader<'t>) -> Result<(), Err
 
 /// Reads the fields of one line, and adds its operation to the history.
 fn record<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<(), Error> {
-    reader.go_on()?;
+    reader.check_cancelled()?;
 
     let mut fields = Fields::default();
     let mut unknown_fields = Vec::new();

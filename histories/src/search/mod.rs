@@ -35,7 +35,8 @@ pub(crate) fn typed<S: Model>(
 /// Searches an order at the level of the task. `operations` are those of its history, in the same order.
 pub(crate) fn order<S: Model>(task: &Task<'_>, initial: &S, operations: &[Typed<S>]) -> Finding {
     if task.level.is_real_time() {
-        let found = watched::check(initial, operations, !task.options.no_explain, task.go_on);
+        let found =
+            watched::check(initial, operations, !task.options.no_explain, task.is_cancelled);
         let verdict = found.verdict;
         let conflict = found.conflict;
         let order = found.order;
@@ -43,8 +44,9 @@ pub(crate) fn order<S: Model>(task: &Task<'_>, initial: &S, operations: &[Typed<
     }
     // Linearizability implies the weaker levels, and is usually much easier to decide.
     let turns = std::cell::Cell::new(0);
-    let briefly =
-        |ordered| turns.replace(turns.get() + 1) < 100 + operations.len() && (task.go_on)(ordered);
+    let briefly = |ordered| {
+        turns.replace(turns.get() + 1) >= 100 + operations.len() || (task.is_cancelled)(ordered)
+    };
     if task.real_time_suffices()
         && watched::check(initial, operations, false, &briefly).verdict == Verdict::Holds
     {

@@ -230,7 +230,7 @@ impl Search {
                 return Verdict::Unknown;
             }
             let is_check_due = (visit - 1) % check_every == 0;
-            if is_check_due && !(task.go_on)(most_ordered as u64) {
+            if is_check_due && (task.is_cancelled)(most_ordered as u64) {
                 return Verdict::Unknown;
             }
             *budget -= 1;

@@ -221,7 +221,7 @@ fn the_watch_ends_reading_and_judging_for_every_model() {
         };
         let (text, stop) =
             ((1..5_000).map(pair).collect::<String>(), |_| Some("enough".to_string()));
-        let part = read::history_while(&text, &Reading::default(), &stop).unwrap();
+        let part = read::history_cancellable(&text, &Reading::default(), &stop).unwrap();
         let whole = read::history(&text, &Reading::default()).unwrap();
         assert!(part.operations() < 1_000);
         for history in [part, whole] {

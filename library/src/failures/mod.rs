@@ -86,7 +86,7 @@ pub fn protocol_of_file(path: &Path) -> (Option<String>, Option<String>) {
 
 /// Whether the scenario itself plants bugs, and none of these. Such a regression only documents its own bugs.
 pub fn plants_others(runner: &Runner<'_>, bugs: &[String]) -> bool {
-    runner.entry().is_mutated(&runner.subject.options)
+    runner.entry().has_planted_bug(&runner.subject.options)
         && !runner.own_bugs().iter().any(|own| bugs.contains(own))
 }
 

@@ -14,7 +14,7 @@ use protocols::run::DETERMINISTIC;
 use reports::typical::{self, Candidate};
 use scenarios::earliest;
 use scenarios::failure::{Failure, Replayed, file_stem};
-use scenarios::run::{Case, Extras, Runner};
+use scenarios::run::{Case, Extras, Runner, TraceDetail};
 use sim_core::bug::Bug;
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::summary::SeedViolation;
@@ -108,7 +108,7 @@ impl<'a> FailureStore<'a> {
                 (Candidate::of(outcome, &expect.breaks), outcome.steps, idle),
             );
 
-            if self.runner.entry().adapter().services.is_some() {
+            if self.runner.entry().info().adapter.runs_servers() {
                 // Only the first run and the first violation of real servers can be shown without executing them again.
                 let shown = candidates
                     .values()
@@ -242,7 +242,7 @@ impl<'a> FailureStore<'a> {
         });
         let strikes = failure.filter(|failure| {
             let case = failure.case(self.runner);
-            let again = self.runner.run_case(&case, Extras::default()).outcome;
+            let again = self.runner.run_case(&case, Extras::default(), &()).outcome;
             failure.compare(&again) == Replayed::Same
         });
         let strikes = strikes.map(|failure| failure.plan.strikes.len());
@@ -378,7 +378,7 @@ impl<'a> FailureStore<'a> {
         }
 
         let case = self.runner.case(violation.seed);
-        let ran = self.runner.run_case(&case, Extras { trace: true, ..Extras::default() });
+        let ran = self.runner.run_case(&case, Extras::traced(TraceDetail::Steps), &());
         let finding = ran
             .outcome
             .finding(&violation.property)

@@ -1,11 +1,11 @@
 //! The story of a failure: which property it violates, and how it happened.
 
-use protocols::Entry;
+use protocols::DynProtocol;
 use protocols::run::DETERMINISTIC;
 use reports::Layout;
 use reports::words::join;
 use scenarios::failure::Failure;
-use scenarios::run::{Case, Extras, Runner};
+use scenarios::run::{Case, Extras, Runner, TraceDetail};
 use sim_core::Span;
 use sim_core::outcome::Outcome;
 use sim_core::summary::SeedViolation;
@@ -23,7 +23,7 @@ pub fn is_huge(case: &Case<'_>) -> bool {
 
 /// Whether a run is short enough to record states. Their texts can grow with the run, and each step needs one.
 pub fn shows_states(runner: &Runner<'_>, steps: u64) -> bool {
-    steps <= 50_000 && !runner.entry().is_foreign()
+    steps <= 50_000 && !runner.entry().info().is_foreign
 }
 
 /// Runs a failure again and records all that its story shows. A huge run has no steps.
@@ -61,7 +61,7 @@ pub fn quick_trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
 
 /// Whether the story of a failure says little without states.
 fn needs_states(runner: &Runner<'_>, failure: &Failure) -> bool {
-    let is_stall = runner.entry().endings().contains(&failure.verdict.property.as_str());
+    let is_stall = runner.entry().info().endings.contains(&failure.verdict.property.as_str());
     failure.order.is_some()
         || (is_stall || runner.regression().is_some()) && shows_states(runner, failure.steps)
 }
@@ -70,7 +70,7 @@ fn record(runner: &Runner<'_>, case: &Case<'_>, show: bool) -> Option<(Outcome, 
     if is_huge(case) {
         return None;
     }
-    let ran = runner.run_case(case, Extras { trace: true, show, ..Extras::default() });
+    let ran = runner.run_case(case, Extras::traced(TraceDetail::states_if(show)), &());
     Some((ran.outcome, ran.trace?))
 }
 
@@ -85,8 +85,8 @@ pub fn at_step(
     step: u64,
     layout: Layout,
 ) -> Result<(Outcome, String), String> {
-    let ran =
-        runner.run_once(case, Extras { trace: true, show: true, ..Extras::default() }, Some(step));
+    let extras = Extras { trace: TraceDetail::States, breakpoint: Some(step), ..Extras::single() };
+    let ran = runner.entry().run(&case.job(extras), &());
     let outcome = ran.outcome;
     let trace = ran.trace.unwrap_or_default();
     let Some(place) = trace.steps.iter().position(|traced| traced.number == step) else {
@@ -112,15 +112,15 @@ pub fn about_property(runner: &Runner<'_>, property: &str) -> &'static str {
     if property == "no-panic" && runner.external().is_some() {
         return "no node exits, crashes or exceeds a resource limit";
     }
-    let promises = runner.entry().promises(runner.options());
+    let promises = runner.entry().contract(runner.options()).promises();
     let own = promises.iter().find(|promise| promise.property == property);
     own.map_or_else(|| about_unpromised(runner.entry(), property), |promise| promise.words)
 }
 
 /// The same for a property that the protocol checks, but does not promise with its current options.
-pub fn about_unpromised(entry: &dyn Entry, property: &str) -> &'static str {
+pub fn about_unpromised(entry: &dyn DynProtocol, property: &str) -> &'static str {
     match about_general(property) {
-        "" => entry.about_conditional(property).unwrap_or_default(),
+        "" => entry.info().about_conditional(property).unwrap_or_default(),
         general => general,
     }
 }

@@ -48,7 +48,7 @@ pub struct Tracker<'a> {
     store: &'a FailureStore<'a>,
     corpus: &'a Path,
     witnesses: Vec<Witness>,
-    is_stopped: &'a (dyn Fn() -> bool + Sync),
+    monitor: &'a (dyn protocols::Monitor + Sync),
     now: String,
 }
 
@@ -62,7 +62,7 @@ impl<'a> Tracker<'a> {
         store: &'a FailureStore<'a>,
         corpus: &'a Path,
         files: Vec<Stored>,
-        is_stopped: &'a (dyn Fn() -> bool + Sync),
+        monitor: &'a (dyn protocols::Monitor + Sync),
     ) -> Result<Tracker<'a>, String> {
         let ledger = Ledger::read(corpus)?;
         let mut witnesses = Vec::new();
@@ -71,7 +71,7 @@ impl<'a> Tracker<'a> {
             let record = ledger.failures.get(&name_of(&path)).cloned();
             let is_fixed = record.as_ref().is_some_and(|record| record.fixed.is_some());
             let rerun = Rerun::of(store.runner, stored, is_fixed);
-            let seen = rerun.run(store.runner, is_stopped);
+            let seen = rerun.run(store.runner, monitor);
 
             // A file without a record may have a consequence, so the run says best which bug it belongs to.
             let record = record.unwrap_or_else(|| Record {
@@ -83,7 +83,7 @@ impl<'a> Tracker<'a> {
             witnesses.push(Witness { path, failure, record, rerun, seen });
         }
         store.runner.name_nodes();
-        Ok(Tracker { store, corpus, witnesses, is_stopped, now: ledger::days_ago(0) })
+        Ok(Tracker { store, corpus, witnesses, monitor, now: ledger::days_ago(0) })
     }
 
     /// The result of each file. `replay` gives the command for a file.
@@ -231,7 +231,7 @@ impl<'a> Tracker<'a> {
         // Any change of the code changes the timing, so a stored run can pass although the bug is still there.
         let mut passed = 0;
         for witness in group {
-            let found = witness.rerun.nearby(self.store.runner, self.is_stopped);
+            let found = witness.rerun.nearby(self.store.runner, self.monitor);
             passed += u64::from(found.passed()) + u64::from(matches!(witness.seen, Seen::Passes));
             let is_back = found.failure.as_ref().is_some_and(|failure| failure.bug() == *id);
             further.extend(found.failure);
@@ -241,7 +241,7 @@ impl<'a> Tracker<'a> {
             }
         }
 
-        if (self.is_stopped)() {
+        if self.monitor.is_cancelled(sim_core::Time::ZERO) {
             (Status::Undecided, rerun::INTERRUPTED.to_owned())
         } else if passed == 0 {
             (Status::Undecided, "another failure comes first in each of its runs".to_owned())

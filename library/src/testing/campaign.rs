@@ -100,7 +100,7 @@ impl Campaign {
         let mut store = FailureStore::new(runner, text, &places.failures);
         store.corpus = corpus;
         let store = if self.is_meant { store.without_files() } else { store };
-        let replay = |corpus| Tracker::replay(&store, corpus, known.corpus(corpus)?, &|| false);
+        let replay = |corpus| Tracker::replay(&store, corpus, known.corpus(corpus)?, &());
         let tracker = corpus.map(replay).transpose()?;
 
         // Run the seeds.

@@ -25,8 +25,8 @@ use super::campaign::Campaign;
 use super::known::Known;
 use super::places::Places;
 use super::report::Reporter;
-use protocols::catalogue::Named;
-use protocols::{Catalogue, Entry, Options, Protocol};
+use protocols::catalogue::Erased;
+use protocols::{Catalogue, DynProtocol, Options, Protocol};
 use scenarios::campaign::Search;
 use scenarios::format::{self, Count, LineLasts, Nemesis, Scenario, Subject, other_name};
 use scenarios::nemesis::{ClusterInfo, default_duration};
@@ -36,7 +36,6 @@ use sim_core::settings::NetworkSettings;
 use sim_core::{Client, Process, Service, Span, SpanRange};
 use std::ops::{Range, RangeInclusive};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 pub(super) type Load<P> = <<<P as Process>::Service as Service>::Client as Client>::Load;
 
@@ -74,7 +73,7 @@ where
 
     // A catalogue lives as long as the program, and a test creates only one or two.
     let name: &'static str = Box::leak(name.into_boxed_str());
-    let entry: &'static dyn Entry = Box::leak(Box::new(Named::<P>::new(name)));
+    let entry: &'static dyn DynProtocol = Box::leak(Box::new(Erased::<P>::new(name)));
 
     Fuzz {
         catalogue: only(entry),
@@ -99,7 +98,7 @@ where
     }
     /// Sets the options of the protocol.
     pub fn config(mut self, config: P::Config) -> Self {
-        self.scenario.subjects[0].options = Arc::new(config);
+        self.scenario.subjects[0].options = protocols::Options::new(config);
         self
     }
     /// Sets the options of the protocol as in its section of a scenario file, without the heading. To use `like`, or an
@@ -124,7 +123,8 @@ where
     /// A test that has silently lost its options, such as a planted bug, would pass for the wrong reason.
     #[track_caller]
     fn refuse_earlier_options(&self, method: &str) {
-        let earlier = self.catalogue.0[0].write_options(&self.scenario.subjects[0].options);
+        let earlier =
+            self.catalogue.0[0].format().write_options(&self.scenario.subjects[0].options);
         if let Some(key) = earlier.keys().next() {
             panic!(
                 "`{method}` would replace the option `{key}` of an earlier call; set all options in one place"
@@ -139,7 +139,9 @@ where
     /// If the catalogue has no such protocol, or one with another type of options.
     #[track_caller]
     pub fn listed_in(mut self, catalogue: Catalogue, name: &str) -> Self {
-        let entry = catalogue.get(name).filter(|entry| entry.default_options().is::<P::Config>());
+        let entry = catalogue
+            .get(name)
+            .filter(|entry| entry.format().default_options().downcast::<P::Config>().is_some());
         let Some(entry) = entry else {
             panic!("the catalogue does not list {} as `{name}`", std::any::type_name::<P>());
         };
@@ -293,7 +295,8 @@ where
     fn hunt(&self) -> Result<(), String> {
         // Read the scenario, and refuse a promise that could never fail.
         let (text, scenario) = self.written().unwrap_or_else(|problems| panic!("\n{problems}"));
-        let unchecked = self.catalogue.0[0].unchecked(&scenario.subjects[0].options);
+        let protocol = self.catalogue.0[0];
+        let unchecked = protocol.contract(&scenario.subjects[0].options).unchecked(protocol.info());
         if let Some(promise) = unchecked.first() {
             panic!(
                 "nothing checks the promise `{promise}`; give it a deadline, or list it in `PROPERTIES` of an invariant"
@@ -339,7 +342,7 @@ where
 
         // Choose a duration for a user's own protocol, unless the test sets one.
         let mut scenario = self.scenario.clone();
-        if !self.has_duration && !entry.is_shipped() {
+        if !self.has_duration && !entry.info().is_built_in {
             let nodes = plan::nodes(&scenario.nodes, entry, options, 0);
             scenario.duration =
                 default_duration(&scenario, &ClusterInfo::of(&scenario, entry, options, nodes));
@@ -377,7 +380,7 @@ where
         }
 
         // Refuse a fault that no promise covers.
-        let promises = self.catalogue.0[0].promises(&self.scenario.subjects[0].options);
+        let promises = self.catalogue.0[0].contract(&self.scenario.subjects[0].options).promises();
         for line in &scenario.faults[..self.faults.len()] {
             let kind = line.what.kind();
             let is_covered = promises.iter().any(|promise| promise.under.contains(&kind));
@@ -392,28 +395,29 @@ where
     }
 }
 
-fn only(entry: &'static dyn Entry) -> Catalogue {
+fn only(entry: &'static dyn DynProtocol) -> Catalogue {
     Catalogue(Box::leak(Box::new([entry])))
 }
 
 /// The scenario with which a search starts.
-fn first_scenario(entry: &dyn Entry) -> Scenario {
+fn first_scenario(entry: &dyn DynProtocol) -> Scenario {
     let protocol = entry.name().to_owned();
     let title = format!("{protocol} survives");
     let subject = Subject { protocol, options: read_options(entry, ""), load: None };
 
     // Three nodes may be too few for a Byzantine one.
-    let enough = entry.tolerating(1);
-    let nodes = if entry.liars(&subject.options, enough) > 0 { enough.max(3) } else { 3 };
-    let nodes = nodes.clamp(*entry.sizes().start(), *entry.sizes().end());
+    let enough = entry.info().tolerating(1);
+    let nodes =
+        if entry.contract(&subject.options).max_byzantine(enough) > 0 { enough.max(3) } else { 3 };
+    let nodes = nodes.clamp(*entry.info().sizes.start(), *entry.info().sizes.end());
     let mut scenario = Scenario::new(title, subject, nodes, Span::secs(12));
-    scenario.clients.count = if entry.loads().is_empty() { 0 } else { 3 };
+    scenario.clients.count = if entry.info().loads.is_empty() { 0 } else { 3 };
     scenario.nemesis = Some(Nemesis::default());
     scenario
 }
 
 #[track_caller]
-fn read_options(entry: &dyn Entry, toml: &str) -> Options {
+fn read_options(entry: &dyn DynProtocol, toml: &str) -> Options {
     match format::read_options(toml, &format!("[{}]", entry.name()), entry) {
         Ok(options) => options,
         Err(problems) => panic!("\n{problems}"),

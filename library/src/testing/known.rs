@@ -63,7 +63,7 @@ impl Known<'_> {
         let entry = self.reporter.catalogue.0[0];
         let (name, rust_type) = protocol_of_file(path);
         match rust_type {
-            Some(rust_type) => other_name::is_same_type(&rust_type, entry.type_name()),
+            Some(rust_type) => other_name::is_same_type(&rust_type, entry.info().type_name),
             None => name.as_deref() == Some(entry.name()),
         }
     }
@@ -279,7 +279,7 @@ impl Known<'_> {
 
 /// Runs a case often enough to notice if it is not deterministic, and stores its failures.
 fn run_into(store: &FailureStore<'_>, case: &Case<'_>) -> sim_core::outcome::Outcome {
-    let mut outcome = store.runner.run_case(case, Extras::default()).outcome;
+    let mut outcome = store.runner.run_case(case, Extras::default(), &()).outcome;
     store.runner.check_determinism(case, &mut outcome);
     store.see(case, &outcome);
     outcome

@@ -12,7 +12,7 @@ use protocols::Catalogue;
 use protocols::run::DETERMINISTIC;
 use reports::page::Context;
 use scenarios::failure::{Broke, Failure};
-use scenarios::run::{Extras, Runner};
+use scenarios::run::{Extras, Runner, TraceDetail};
 use scenarios::shrink::{Task, shrink};
 use scenarios::{format, nearby};
 use sim_core::Time;
@@ -110,7 +110,7 @@ impl Reporter<'_> {
             return None;
         }
         let show = story::shows_states(runner, failure.steps);
-        let ran = runner.run_case(&case, Extras { trace: true, show, ..Extras::default() });
+        let ran = runner.run_case(&case, Extras::traced(TraceDetail::states_if(show)), &());
         let (mut outcome, mut trace) = (ran.outcome, ran.trace?);
 
         let property = &failure.verdict.property;
@@ -169,7 +169,7 @@ impl Reporter<'_> {
             Runner::new(self.catalogue, &first.name, &scenario, subject, &original.planted).ok()?;
 
         let case = runner.case(scenario.own_seeds().start);
-        let outcome = runner.run_case(&case, Extras::default()).outcome;
+        let outcome = runner.run_case(&case, Extras::default(), &()).outcome;
         runner
             .failures(&outcome)
             .iter()
@@ -184,7 +184,7 @@ impl Reporter<'_> {
 
 /// The notes on the run of a failure, such as an assumption that the protocol may have to declare.
 fn notes(runner: &Runner<'_>, failure: &Failure) -> String {
-    let outcome = runner.run_case(&failure.case(runner), Extras::default()).outcome;
+    let outcome = runner.run_case(&failure.case(runner), Extras::default(), &()).outcome;
     String::from_iter(outcome.notes.sentences().iter().map(|note| format!("\nNote: {note}.\n")))
 }
 

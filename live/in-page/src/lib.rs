@@ -84,7 +84,7 @@ pub extern "C" fn check() -> u8 {
 /// Answers a request of the live page.
 #[unsafe(no_mangle)]
 pub extern "C" fn watch() -> u8 {
-    end(live::answer(splitbrain::all(), PROGRAM, begin().as_bytes(), &|| true))
+    end(live::answer(splitbrain::all(), PROGRAM, begin().as_bytes(), &()))
 }
 
 /// Gives the data with which the page starts.

@@ -12,8 +12,6 @@ pub(crate) use duties::Dutiful;
 pub use duties::{DUTIES, Due, Duties, Turn, must};
 pub use one_leader::OneLeader;
 
-use crate::catalogue::additions;
-use crate::run::Options;
 use sim_core::{Evidence, FaultStep, Nodes, Process, Step};
 
 /// The check of one property.
@@ -33,13 +31,4 @@ fn excerpt(text: &str, from: usize) -> String {
     let mut out = String::from(if from > 0 { "…" } else { "" });
     out.extend(rest.by_ref().take(MOST));
     out + rest.next().map_or("", |_| "…")
-}
-
-/// The properties that a scenario names in its expectations.
-#[derive(Clone, Debug)]
-pub(crate) struct Expected(pub Vec<String>);
-
-/// Options with which these properties are checked although a bug is planted.
-pub fn expecting(options: &Options, properties: Vec<String>) -> Options {
-    additions::join(additions::plain(options), additions::added(options).with(Expected(properties)))
 }

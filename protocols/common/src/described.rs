@@ -1,25 +1,24 @@
 //! Reads single parts of a protocol's description, for its tests.
 
 use crate::{Configured, Promise, Protocol};
-use sim_core::{Added, Matching};
+use sim_core::Matching;
 
 /// The promises with these options.
 pub fn promises<P: Protocol>(config: &P::Config) -> Vec<Promise> {
-    P::describe(Configured::new(config, &Added::default())).promised().to_vec()
+    P::describe(Configured::new(config)).promised().to_vec()
 }
 
 /// Why these options are invalid, if they are.
 pub fn complaint<P: Protocol>(config: &P::Config) -> Option<String> {
-    let added = Added::default();
-    P::describe(Configured::new(config, &added)).invalid(config, &added)
+    P::describe(Configured::new(config)).invalid(config)
 }
 
 /// How many of these nodes may be Byzantine.
 pub fn liars<P: Protocol>(config: &P::Config, nodes: u32) -> u32 {
-    (P::describe(Configured::new(config, &Added::default())).terms.byzantine_nodes)(nodes)
+    (P::describe(Configured::new(config)).contract.byzantine_nodes)(nodes)
 }
 
 /// How many equal replies a client needs from these nodes.
 pub fn matching<P: Protocol>(config: &P::Config, nodes: u32) -> Matching {
-    (P::describe(Configured::new(config, &Added::default())).terms.matching)(nodes)
+    (P::describe(Configured::new(config)).contract.matching)(nodes)
 }

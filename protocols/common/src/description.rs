@@ -3,43 +3,38 @@
 //! | module | contents |
 //! |---|---|
 //! | `promises` `conduct` `cluster` `clients` `bugs` `adapter` | the methods that build it, by topic |
-//! | `fixed` | the parts that do not depend on options; they are computed once |
-//! | `hooks` | the description of a protocol that has the older, single hooks |
+//! | `info` | the parts that do not depend on options; they are computed once |
+//! | `contract` | the parts that depend on options |
 
 mod adapter;
 mod bugs;
 mod clients;
 mod cluster;
 mod conduct;
-mod fixed;
+mod contract;
+mod info;
 mod promises;
 
-pub use adapter::{
-    Adapter, FirstRandom, OnlyStart, OtherRuns, OtherSeeds, Recorded, Services, Textbook, WarmUp,
-};
 pub use bugs::PlantedBug;
 pub(crate) use conduct::Checks;
-pub(crate) use fixed::{Fixed, fixed};
+pub use contract::Contract;
+pub use info::ProtocolInfo;
 
-use crate::promise::Promise;
-use crate::protocol::{External, Protocol, Setup};
-use sim_core::{
-    Added, Matching, NodeSet, Nodes, Process, Property, SettingWarning, Settings, Span, Time,
-};
+use crate::protocol::{Protocol, Setup};
+use checkers::model::{ClientsOf, Model};
+use sim_core::{ClientPolicy, NodeSet, Nodes, Process, Property, SettingWarning, Time};
 use std::ops::Deref;
 
 /// The options that a scenario has chosen for a protocol. It dereferences to the protocol's `Config`.
 pub struct Configured<'a, P: Process> {
     /// The options of the protocol's section.
     pub config: &'a P::Config,
-    /// The options that the protocol and its clients have gained after their release; see [`Added`].
-    pub added: &'a Added,
 }
 
 impl<'a, P: Process> Configured<'a, P> {
     /// These options. A protocol that contains another one gets its description with them.
-    pub fn new(config: &'a P::Config, added: &'a Added) -> Self {
-        Configured { config, added }
+    pub fn new(config: &'a P::Config) -> Self {
+        Configured { config }
     }
 }
 
@@ -59,24 +54,6 @@ type Warnings<P> = fn(&Setup<'_, P>) -> Vec<SettingWarning>;
 /// Fills the disks of a world, and adds the earlier operations to its history.
 type Start<P> =
     fn(&mut sim_core::World<P>, &mut sim_core::history::History<<P as sim_core::Process>::Service>);
-/// An option, and the range of round trips that it should last.
-pub(crate) type TimeoutInTrips = (&'static str, std::ops::RangeInclusive<u64>);
-
-/// How many requests a leader replicates at once. This decides its throughput under a high load.
-#[derive(Clone, Copy)]
-pub struct Pipeline {
-    /// The most requests in one message.
-    pub per_message: u64,
-    /// The most requests that are sent but not yet committed.
-    pub in_flight: u64,
-    /// The option that raises `in_flight`.
-    pub option: &'static str,
-}
-type Hosts<'a> = Box<dyn Fn(u32) -> Vec<(String, sim_core::NodeId)> + 'a>;
-type Objection<'a> = Box<dyn Fn(&str) -> Option<String> + 'a>;
-type Timing<'a> = Box<dyn Fn(&Settings) -> Span + 'a>;
-type CatchUpTime<'a> = Box<dyn Fn(&Settings, u64) -> Span + 'a>;
-type Prepare<'a> = Box<dyn Fn() -> Option<Result<External, String>> + 'a>;
 
 /// All that splitbrain needs to know about a protocol with certain options; see [`Protocol::describe`].
 ///
@@ -97,8 +74,8 @@ type Prepare<'a> = Box<dyn Fn() -> Option<Result<External, String>> + 'a>;
 /// deadlines, conditions, times and the number of Byzantine nodes may depend on the options.
 #[must_use]
 pub struct Description<'a, P: Protocol> {
-    pub(crate) fixed: Fixed,
-    pub(crate) terms: Terms<'a>,
+    pub(crate) info: ProtocolInfo,
+    pub(crate) contract: Contract<'a>,
     conditions: Vec<(&'static str, Condition<P>)>,
     deadlines: Vec<(&'static str, Deadline<P>)>,
     unfinished: Vec<Unfinished<P>>,
@@ -113,64 +90,9 @@ pub struct Description<'a, P: Protocol> {
     pub(crate) awaits_requests: Option<fn(&Nodes<P>) -> bool>,
     pub(crate) open_change: Option<OpenChange<P>>,
     validate: Option<fn(Configured<'_, P>) -> Option<String>>,
-    derive: Option<fn(&P::Config, Added) -> Added>,
+    set_client_policy: fn(&P::Config, &mut ClientPolicy),
+    pub(crate) connect: fn(&mut P::Config, &mut ClientsOf<P::Service>),
     pub(crate) planting: bugs::Planting<P::Config>,
-}
-
-/// The parts that depend on the options, and not on the protocol's types.
-pub(crate) struct Terms<'a> {
-    pub promises: Vec<Promise>,
-    with_deadline: Vec<Property>,
-    conduct: Vec<Property>,
-    /// The properties that do not apply.
-    pub without: Vec<&'static str>,
-    max_drift: Vec<(&'static str, u32)>,
-    pub max_delay: Option<(Span, &'static str)>,
-    pub recovery_time: Timing<'a>,
-    pub catch_up_time: CatchUpTime<'a>,
-    pub time_after_recovery: Timing<'a>,
-    pub check_every: Option<Span>,
-    pub shortest_timer: Span,
-    pub given_nodes: Option<u32>,
-    pub objection: Objection<'a>,
-    pub timeouts: Vec<(&'static str, Span)>,
-    pub timeouts_in_trips: &'static [TimeoutInTrips],
-    pub pipeline: Option<Pipeline>,
-    pub hosts: Hosts<'a>,
-    pub byzantine_nodes: Box<dyn Fn(u32) -> u32 + 'a>,
-    pub matching: Box<dyn Fn(u32) -> Matching + 'a>,
-    pub program: Prepare<'a>,
-}
-
-impl Terms<'_> {
-    fn new() -> Self {
-        Terms {
-            promises: Vec::new(),
-            with_deadline: Vec::new(),
-            conduct: Vec::new(),
-            without: Vec::new(),
-            max_drift: Vec::new(),
-            max_delay: None,
-            recovery_time: Box::new(|_| Span::secs(10)),
-            catch_up_time: Box::new(|_, _| Span::ZERO),
-            time_after_recovery: Box::new(|_| Span::secs(1)),
-            check_every: None,
-            shortest_timer: Span::millis(1),
-            timeouts: Vec::new(),
-            timeouts_in_trips: &[],
-            pipeline: None,
-            hosts: Box::new(|_| Vec::new()),
-            given_nodes: None,
-            objection: Box::new(|_| None),
-            byzantine_nodes: Box::new(|_| 0),
-            matching: Box::new(|_| Matching::default()),
-            program: Box::new(|| None),
-        }
-    }
-
-    pub(crate) fn drift_bound(&self, property: &str) -> Option<u32> {
-        self.max_drift.iter().find(|(name, _)| *name == property).map(|(_, ppm)| *ppm)
-    }
 }
 
 impl<P: Protocol> Default for Description<'_, P> {
@@ -183,8 +105,8 @@ impl<P: Protocol> Description<'_, P> {
     /// A protocol that promises nothing, runs on 1 to 1 000 nodes, needs a majority of them, and recovers within 10 s.
     pub fn new() -> Self {
         Description {
-            fixed: Fixed::new(),
-            terms: Terms::new(),
+            info: ProtocolInfo::default(),
+            contract: Contract::default(),
             conditions: Vec::new(),
             deadlines: Vec::new(),
             unfinished: Vec::new(),
@@ -199,7 +121,8 @@ impl<P: Protocol> Description<'_, P> {
             open_change: None,
             awaits_requests: None,
             validate: None,
-            derive: None,
+            set_client_policy: |_, _| (),
+            connect: |_, _| (),
             planting: bugs::Planting::new(),
         }
     }
@@ -217,26 +140,54 @@ impl<P: Protocol> Description<'_, P> {
         self
     }
 
-    /// Computes the clients' settings from the servers' options. Clients see only the added options.
+    /// Sets how the clients behave with these servers, for example how they keep their sessions.
     #[doc(hidden)]
-    pub fn derive(mut self, derive: fn(&P::Config, Added) -> Added) -> Self {
-        self.derive = Some(derive);
+    pub fn client_policy(mut self, set: fn(&P::Config, &mut ClientPolicy)) -> Self {
+        self.set_client_policy = set;
         self
     }
 
-    pub(crate) fn invalid(&self, config: &P::Config, added: &Added) -> Option<String> {
-        self.validate.and_then(|why| why(Configured::new(config, added)))
+    /// Before a run with clients, copies options between the servers and the clients, if one side needs the other's.
+    #[doc(hidden)]
+    pub fn connect(mut self, connect: fn(&mut P::Config, &mut ClientsOf<P::Service>)) -> Self {
+        self.connect = connect;
+        self
     }
 
-    pub(crate) fn derived(&self, config: &P::Config, added: Added) -> Added {
-        match self.derive {
-            Some(derive) => derive(config, added),
-            None => added,
-        }
+    pub(crate) fn invalid(&self, config: &P::Config) -> Option<String> {
+        self.validate.and_then(|why| why(Configured::new(config)))
+    }
+
+    /// The scenario's policy for the clients, with what follows from these options of the servers.
+    pub(crate) fn completed_policy(
+        &self,
+        config: &P::Config,
+        mut policy: ClientPolicy,
+    ) -> ClientPolicy {
+        (self.set_client_policy)(config, &mut policy);
+        policy
+    }
+
+    /// Adds the promises that the service makes under this policy.
+    pub(crate) fn with_service(mut self, policy: &ClientPolicy) -> Self {
+        self.contract.service = contract::ServiceContract {
+            usual: P::Service::promises(),
+            remaining: P::Service::promises_with(policy),
+            final_properties: final_properties::<P::Service>(),
+        };
+        self
+    }
+}
+
+/// The properties of the service's final check.
+const fn final_properties<S: Model>() -> &'static [Property] {
+    match S::FINAL_CHECK {
+        Some(check) => check.properties,
+        None => &[],
     }
 }
 
 /// Reads the description of the default options. Its functions do not depend on the options.
 pub(crate) fn with_default<P: Protocol, T>(read: impl FnOnce(&Description<'_, P>) -> T) -> T {
-    read(&P::describe(Configured::new(&P::Config::default(), &Added::default())))
+    read(&P::describe(Configured::new(&P::Config::default())))
 }

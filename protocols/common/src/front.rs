@@ -12,13 +12,13 @@
 //!
 //! With other [`SessionRules`] than the defaults, renewals bypass the log: see [`WatchesAndTimeouts::try_renew`].
 
-mod rules;
-
-pub use rules::{Deadline, FIRST_RENEWAL, Renewals, RequireLeader, SessionRules, Timely, Watches};
-
 use serde::Serialize;
+use sim_core::policy::{Renewals, SessionRules};
 use sim_core::service::CONNECTION;
 use sim_core::{Context, NodeId, Process, Request, RequestId, Service, Span, Time};
+
+/// Renewals that bypass the log have request numbers from here on.
+pub const FIRST_RENEWAL: u32 = 3 << 30;
 
 /// A replica drops a watch that its client has not opened again for this long.
 const FORGOTTEN: Span = Span::secs(5);
@@ -87,16 +87,10 @@ impl<S: Service> WatchesAndTimeouts<S> {
         true
     }
 
-    /// Whether this watch must end, because it requires a leader and the replica has had none for `patience`.
-    pub fn lacks_leader<P: Process<Service = S>>(
-        &mut self,
-        has_leader: bool,
-        patience: Span,
-        ctx: &Context<P>,
-    ) -> bool {
-        self.leaderless = (!has_leader).then(|| self.leaderless.unwrap_or(ctx.now()));
-        self.leaderless.is_some_and(|since| ctx.now() - since >= patience)
-            && ctx.added().get::<RequireLeader>().require_leader
+    /// Whether the replica has had watches but no leader for `patience`.
+    pub fn lacks_leader(&mut self, has_leader: bool, patience: Span, now: Time) -> bool {
+        self.leaderless = (!has_leader).then(|| self.leaderless.unwrap_or(now));
+        self.leaderless.is_some_and(|since| now - since >= patience)
     }
 
     /// Whether the request is a renewal that bypasses the log, and this replica may answer it.

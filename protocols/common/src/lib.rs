@@ -8,6 +8,7 @@
 //! | [`run`] | runs one seed and judges it |
 //! | [`ballot`] [`quorum`] [`lease`] [`session`] [`piece`] [`front`] [`per_machine`] [`vector_clock`] | building blocks |
 
+mod adapter;
 pub mod ballot;
 #[doc(hidden)]
 pub mod catalogue;
@@ -19,11 +20,13 @@ mod description;
 #[doc(hidden)]
 pub mod fingerprint;
 pub mod front;
+mod job;
 #[doc(hidden)]
 pub mod kinds;
 pub mod lease;
 mod lock_measures;
 mod measured;
+mod monitor;
 mod options;
 #[doc(hidden)]
 pub mod per_machine;
@@ -42,24 +45,21 @@ pub mod session;
 #[doc(hidden)]
 pub mod vector_clock;
 
-pub use catalogue::{Catalogue, Entry};
-pub use description::{Adapter, Configured, Description, PlantedBug};
+pub use catalogue::{Catalogue, DynProtocol};
+pub use description::{Configured, Description, PlantedBug};
+pub use job::{Confirm, DigestDetail, Extras, RunOutput, TraceDetail};
+pub use monitor::Monitor;
 pub use promise::Promise;
 pub use protocol::{BugAbout, ClosedForm, Protocol, Setup};
-pub use run::RunOutput;
 #[doc(hidden)]
 pub use {
-    catalogue::{AddedConfig, AddedOptions, Additions, Product},
-    description::{
-        FirstRandom, OnlyStart, OtherRuns, OtherSeeds, Recorded, Services, Textbook, WarmUp,
-    },
+    adapter::{Adapter, Services, Simulate},
+    catalogue::{Extension, KeyGroup, Keys, LoadOptions, Options, Product},
+    description::{Contract, ProtocolInfo},
+    job::{ForeignInputs, Job, OtherRuns, OtherSeed, RandomEvents, Recorded, RunLimits, RunMode},
     lock_measures::lock_measures,
     measured::Measured,
+    monitor::Latch,
     options::first_complaint,
-};
-
-#[doc(hidden)]
-pub use {
     protocol::External,
-    run::{Job, Options, WrittenOut},
 };

@@ -160,38 +160,6 @@ macro_rules! planted_bugs {
 }
 pub use planted_bugs;
 
-/// Implements the older hooks of [`Protocol`](crate::protocol::Protocol) that concern planted bugs, for a
-/// configuration with a field `bugs`. With `unmasked`, `Bug::config` also changes options that would hide a
-/// bug.
-#[macro_export]
-macro_rules! plants {
-    ($bug:ty) => {
-        fn bugs() -> Vec<$crate::protocol::BugAbout> {
-            <$bug>::ALL.iter().map(|bug| bug.about()).collect()
-        }
-
-        fn plant(config: &mut Self::Config, bug: &str) -> bool {
-            let bug = <$bug>::named(bug);
-            config.bugs.extend(bug);
-            bug.is_some()
-        }
-
-        fn is_mutated(config: &Self::Config) -> bool {
-            !config.bugs.is_empty()
-        }
-    };
-    ($bug:ty, unmasked) => {
-        $crate::plants!($bug);
-
-        fn unmask(config: &mut Self::Config, bug: &str) {
-            if let Some(bug) = <$bug>::named(bug) {
-                bug.config(config);
-            }
-        }
-    };
-}
-pub use plants;
-
 /// An error if the service does not have one of these bugs.
 pub fn unknown_bug<S: checkers::Model>(ids: &[String]) -> Option<String> {
     let unknown = ids.iter().find(|id| S::bugs().iter().all(|bug| bug.id != *id))?;

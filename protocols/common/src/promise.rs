@@ -2,12 +2,8 @@
 //!
 //! A *promise* is a property that the protocol guarantees under named faults.
 
-use crate::description::Terms;
-use checkers::Model;
-use checkers::model::ServicePromise;
-use checkers::properties::{LEADERS_AGREE, LIVE_AGAIN, NO_PANIC};
+use sim_core::CompactSort;
 use sim_core::fault::FaultKind;
-use sim_core::{Added, CompactSort, Property};
 
 /// A property that a protocol guarantees as long as only these kinds of fault occur.
 ///
@@ -71,81 +67,6 @@ pub const SYNCHRONOUS: &[FaultKind] = &[
     FaultKind::BitRot,
     FaultKind::ClockJump,
 ];
-
-/// The promises of a protocol and of its service. What a service promises holds under the faults under which the log is
-/// linearizable, except those that the service names.
-pub(crate) fn all<S: Model>(terms: &Terms<'_>, added: &Added) -> Vec<Promise> {
-    combined(terms, S::promises(), &S::promises_with(added), crate::run::final_properties::<S>())
-}
-
-/// Implements [`all`] once for all services. `remaining` are the promises `of_service` that the options leave.
-fn combined(
-    terms: &Terms<'_>,
-    of_service: &[ServicePromise],
-    remaining: &[ServicePromise],
-    final_properties: &[Property],
-) -> Vec<Promise> {
-    let mut all = with_service(weakened(terms.promises.clone(), of_service, remaining), remaining);
-    let mut conduct = terms.promises_of_conduct();
-    conduct.retain(|promise| all.iter().all(|known| known.property != promise.property));
-    all.append(&mut conduct);
-    add_final(&mut all, terms, final_properties);
-    all
-}
-
-/// By default, a protocol promises the outcomes of its service under the faults that all its promises cover.
-fn add_final(all: &mut Vec<Promise>, terms: &Terms<'_>, properties: &[Property]) {
-    for &Property { name, sentence, is_liveness, .. } in properties {
-        let has = |name: &str| all.iter().any(|promise| promise.property == name);
-        let recovers = [LIVE_AGAIN, LEADERS_AGREE].iter().any(|property| has(property.name));
-        if let Some(first) = terms.promises.iter().find(|promise| promise.property != NO_PANIC.name)
-            && (recovers || !is_liveness)
-            && !has(name)
-            && !terms.without.contains(&name)
-        {
-            let mut under = first.under.clone();
-            under.retain(|kind| terms.promises.iter().all(|promise| promise.under.contains(kind)));
-            all.push(Promise { property: name, under, words: sentence });
-        }
-    }
-}
-
-/// A protocol without a log makes the promises of its service itself. Added options weaken these, too.
-fn weakened(
-    mut promises: Vec<Promise>,
-    usual: &[ServicePromise],
-    remaining: &[ServicePromise],
-) -> Vec<Promise> {
-    for old in usual.iter().filter(|old| !remaining.contains(old)) {
-        let new = remaining.iter().find(|new| new.property == old.property);
-        promises.retain(|promise| promise.property != old.property || new.is_some());
-        for promise in promises.iter_mut().filter(|promise| promise.property == old.property) {
-            promise.under.retain(|kind| new.is_some_and(|new| !new.except.contains(kind)));
-        }
-    }
-    promises
-}
-
-fn with_service(mut promises: Vec<Promise>, of_service: &[ServicePromise]) -> Vec<Promise> {
-    let log = promises.iter().find(|promise| promise.property == "linearizable");
-    let Some(under) = log.map(|promise| promise.under.clone()) else { return promises };
-    promises.extend(of_service.iter().map(|promise| {
-        let ServicePromise { property, except, words, .. } = *promise;
-        let under = under.iter().copied().filter(|kind| !except.contains(kind)).collect();
-        Promise { property, under, words }
-    }));
-    promises
-}
-
-/// The largest clock drift under which a property of a protocol or of its service is promised, in parts per million.
-pub(crate) fn drift_bound(
-    terms: &Terms<'_>,
-    of_service: &[ServicePromise],
-    property: &str,
-) -> Option<u32> {
-    let own = of_service.iter().find(|promise| promise.property == property);
-    own.map_or_else(|| terms.drift_bound(property), |promise| promise.drift)
-}
 
 /// Compares a protocol's `PROMISES.md` with the promises in its code, in the tests of the families.
 #[doc(hidden)]

@@ -6,7 +6,7 @@ pub use checkers::model::BugAbout;
 use checkers::model::ClientsOf;
 use sim_core::fault::{FaultKind, Role, Target};
 use sim_core::history::History;
-use sim_core::{Added, Process, Safety, SettingWarning, Settings, Span, Time};
+use sim_core::{Process, Safety, SettingWarning, Settings, Span, Time};
 
 /// A formula for the cost of an operation without faults.
 #[derive(Clone, Copy, Debug)]
@@ -40,8 +40,6 @@ pub struct Setup<'a, P: Process> {
     pub settings: &'a Settings,
     /// The settings of the clients, if there are any.
     pub clients: Option<&'a ClientsOf<P::Service>>,
-    /// The added options of the protocol and its clients.
-    pub added: &'a Added,
     /// The time that the run has reached.
     pub now: Time,
     pub(crate) history: &'a History<P::Service>,

@@ -32,11 +32,11 @@ use common::{Catalogue, family};
 pub fn all() -> Catalogue {
     family! {
         #[cfg(feature = "raft")]
-        "raft" => raft::Raft<checkers::model::kv::Kv>; adds raft::start::ADDITIONS; is explored,
+        "raft" => raft::Raft<checkers::model::kv::Kv>; accepts raft::start::EXTENSION; is explored,
         #[cfg(feature = "paxos")]
         "multi-paxos" => multi_paxos::MultiPaxos<checkers::model::kv::Kv>; is explored,
         #[cfg(feature = "paxos")]
-        "paxos" => paxos::Paxos; adds paxos::start::ADDITIONS; is explored,
+        "paxos" => paxos::Paxos; is explored,
         #[cfg(feature = "paxos")]
         "fast-paxos" => fast_paxos::FastPaxos; is explored,
         #[cfg(feature = "raft")]
@@ -47,7 +47,7 @@ pub fn all() -> Catalogue {
         #[cfg(feature = "baselines")]
         "read-one-write-all" => read_one_write_all::ReadOneWriteAll<checkers::model::kv::Kv>; is explored,
         #[cfg(feature = "zab")]
-        "zab" => zab::Zab<checkers::model::kv::Kv>; adds zab::added::ADDITIONS,
+        "zab" => zab::Zab<checkers::model::kv::Kv>; accepts zab::zookeeper::EXTENSION,
     }
 }
 

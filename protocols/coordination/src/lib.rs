@@ -15,6 +15,7 @@
 pub mod database;
 mod declared;
 pub mod etcd;
+mod extensions;
 pub mod locks;
 mod measures;
 mod properties;
@@ -37,20 +38,21 @@ use zookeeper::{ZooKeeperService, tree::Tree};
 pub fn all() -> Catalogue {
     family! {
         "etcd" => Raft<EtcdService> as "etcd's key-value store on Raft: revisions, transactions, leases and watches";
-            adds etcd::added::STORE,
+            accepts extensions::ETCD,
         "zookeeper" => Zab<ZooKeeperService> as "ZooKeeper's data tree and lock recipe, on Zab";
-            adds zookeeper::added::TREE,
+            accepts extensions::ZOOKEEPER,
         "keeper" => Raft<ZooKeeperService> as "ZooKeeper's data tree and lock recipe on Raft, as in ClickHouse Keeper";
-            adds session::application::NO_PRODUCT,
+            accepts extensions::LOCK_ON_RAFT,
         "etcd-recipes" => Raft<Recipes<Store>> as "locks, elections, barriers, queues and other recipes on etcd";
-            adds etcd::added::RECIPES,
+            accepts extensions::ETCD_RECIPES,
         "zookeeper-recipes" => Zab<Recipes<Tree>>
-            as "locks, elections, barriers, queues and other recipes on ZooKeeper"; adds zookeeper::added::RECIPES,
-        "redis" => locks::redis::Redis; adds locks::added::REDIS,
-        "redlock" => locks::redlock::Instance; adds locks::added::REDLOCK,
+            as "locks, elections, barriers, queues and other recipes on ZooKeeper";
+            accepts extensions::ZOOKEEPER_RECIPES,
+        "redis" => locks::redis::Redis; accepts extensions::REDIS,
+        "redlock" => locks::redlock::Instance; accepts extensions::REDLOCK,
         "lock-service" => Raft<locks::LockService> as "a lock with an expiry and fencing tokens, on Raft";
-            adds session::application::NO_PRODUCT,
-        "lease-leader" => locks::lease::Node; adds locks::lease::added::ADDITIONS,
+            accepts extensions::LOCK_ON_RAFT,
+        "lease-leader" => locks::lease::Node,
         "db-locks" => database::Database,
     }
 }

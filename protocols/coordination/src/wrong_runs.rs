@@ -30,6 +30,7 @@ fn clients<S: Model>(load: &str) -> ClientsOf<S> {
         operations: 0,
         until: Time::NEVER,
         matching: Default::default(),
+        policy: Default::default(),
         load: S::Client::loads().into_iter().find(|(name, _)| *name == load).unwrap().1,
         written: None,
     }

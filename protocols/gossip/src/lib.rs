@@ -28,8 +28,8 @@ use node::Gossip;
 #[inline]
 pub fn all() -> Catalogue {
     family! {
-        "gossip" => Gossip<database::Entries>; adds node::added::ADDITIONS,
-        "epidemic" => Gossip<epidemic::News>; adds node::added::ADDITIONS,
-        "crdt" => Gossip<crdt::Objects>; adds node::added::ADDITIONS,
+        "gossip" => Gossip<database::Entries>,
+        "epidemic" => Gossip<epidemic::News>,
+        "crdt" => Gossip<crdt::Objects>,
     }
 }

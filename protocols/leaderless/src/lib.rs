@@ -24,7 +24,7 @@ use consensus::raft::Raft;
 #[inline]
 pub fn all() -> Catalogue {
     family! {
-        "dynamo" => dynamo::Dynamo; adds dynamo::added::ADDITIONS,
+        "dynamo" => dynamo::Dynamo; accepts dynamo::products::EXTENSION,
         "raft-store" => Raft<store::Store> as "Raft with the workloads of `dynamo`, for comparing the two",
         "logical-clocks" => clocks::Clocks,
         "snapshots" => snapshots::ChandyLamport,

@@ -12,7 +12,7 @@ use common::{Catalogue, family};
 #[inline]
 pub fn all() -> Catalogue {
     family! {
-        "swim" => swim::Swim; adds swim::added::ADDITIONS,
-        "consul" => consul::Agent; adds consul::added::ADDITIONS,
+        "swim" => swim::Swim; accepts swim::products::EXTENSION,
+        "consul" => consul::Agent; accepts consul::tuning::EXTENSION,
     }
 }

@@ -1,24 +1,24 @@
 //! Runs of the store of etcd on Raft: a lock whose holder pauses, and copies of keys.
 
-use crate::setup::{calm, client_settings, entry, isolate, planned, section};
-use protocols::{Entry, Job, Options};
+use crate::setup::{calm, clients_of, entry, isolate, planned, section};
+use protocols::{DynProtocol, Job, Options};
 use sim_core::fault::{DiskLoss, Fault, Lasts, Moment, Plan, PlannedFault, Target};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::settings::{Delay, NetworkSettings};
 use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time};
 
-fn etcd() -> &'static dyn Entry {
+fn etcd() -> &'static dyn DynProtocol {
     entry("etcd")
 }
 
 /// The default options with a planted bug.
 fn with_bug(bug: &str) -> Options {
-    etcd().plant(&etcd().default_options(), bug).expect("a known bug")
+    etcd().plant(&etcd().format().default_options(), bug).expect("a known bug")
 }
 
 /// One run with three nodes and three clients.
 fn run(options: &Options, load: &str, seconds: u64, strike: PlannedFault) -> Outcome {
-    let load = etcd().read_load(load, section("")).expect("the default options");
+    let load = etcd().format().read_load(load, section("")).expect("the default options");
     let delay = Delay::Uniform(SpanRange::millis(1, 5));
     let settings = Settings {
         nodes: 3,
@@ -31,10 +31,10 @@ fn run(options: &Options, load: &str, seconds: u64, strike: PlannedFault) -> Out
         timeout: Span::millis(500),
         patience: Span::secs(5),
         persists_from: heal,
-        ..client_settings(SpanRange::millis(20, 200), load)
+        ..clients_of(SpanRange::millis(20, 200), load)
     };
     let plan = Plan { strikes: vec![strike], heal, ..Plan::default() };
-    etcd().run(&Job { clients: Some(clients), plan, ..calm(options, settings, 1) }).outcome
+    etcd().run(&Job { clients: Some(clients), plan, ..calm(options, settings, 1) }, &()).outcome
 }
 
 fn finding<'a>(outcome: &'a Outcome, property: &str) -> &'a Finding {
@@ -58,7 +58,7 @@ fn cut() -> PlannedFault {
 
 #[test]
 fn a_paused_holder_breaks_mutual_exclusion_and_its_token_is_refused() {
-    let outcome = run(&etcd().default_options(), "lock", 50, pause());
+    let outcome = run(&etcd().format().default_options(), "lock", 50, pause());
     let overlap = finding(&outcome, "mutual-exclusion");
     assert_eq!((overlap.verdict, overlap.promised), (Verdict::Broken, false));
     assert!(overlap.why.ends_with("and the write was refused"), "{}", overlap.why);
@@ -72,7 +72,7 @@ fn a_paused_holder_breaks_mutual_exclusion_and_its_token_is_refused() {
 
 #[test]
 fn watches_report_every_change_after_they_were_interrupted() {
-    let outcome = run(&etcd().default_options(), "copies", 8, cut());
+    let outcome = run(&etcd().format().default_options(), "copies", 8, cut());
     assert_eq!(outcome.verdict(), Verdict::Holds);
     assert!(outcome.operations > 50, "{} operations", outcome.operations);
     for bug in ["watch-skips-revision", "watch-splits-transaction", "resumes-without-reading"] {
@@ -85,7 +85,7 @@ fn watches_report_every_change_after_they_were_interrupted() {
 fn a_dead_cluster_makes_no_progress() {
     let fault = Fault::Crash { nodes: vec![Target::All], disk: DiskLoss::Synced };
     let crash = planned(1, Time(2_000_000_000), fault, Lasts::Forever);
-    let outcome = run(&etcd().default_options(), "lock", 4, crash);
+    let outcome = run(&etcd().format().default_options(), "lock", 4, crash);
     for property in ["live-again", "lock-again", "progress"] {
         assert_eq!(finding(&outcome, property).verdict, Verdict::NotJudged, "{property}");
     }
@@ -94,7 +94,7 @@ fn a_dead_cluster_makes_no_progress() {
 #[test]
 fn a_run_goes_on_until_the_lease_of_a_stopped_holder_has_expired() {
     let stop = PlannedFault { lasts: Lasts::Forever, ..pause() };
-    let outcome = run(&etcd().default_options(), "lock", 8, stop);
+    let outcome = run(&etcd().format().default_options(), "lock", 8, stop);
     assert!(outcome.lasted > Span::secs(30), "{}", outcome.lasted);
     for property in ["lock-again", "progress", "timely-expiry"] {
         assert_eq!(finding(&outcome, property).verdict, Verdict::Holds, "{property}");

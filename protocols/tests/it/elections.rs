@@ -2,13 +2,12 @@
 
 use crate::setup::{calm, client_settings, crash, entry, planned};
 use protocols::bully::Config;
-use protocols::run::{Job, Options};
+use protocols::{Job, Options};
 use sim_core::fault::{Lasts, Plan, Target};
 use sim_core::outcome::Verdict;
 use sim_core::process::NoOptions;
 use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time};
 use std::fmt::Write as _;
-use std::sync::Arc;
 
 /// Number of messages of this kind that a script's output shows.
 fn sent(happened: &str, kind: &str) -> u64 {
@@ -169,7 +168,7 @@ fn slow_names_take_n_times_the_harmonic_number_of_hops_on_average() {
 
 /// Crashes the highest of three nodes forever and checks whether the others serve their clients again.
 fn serves_without_the_highest(config: Config) -> Verdict {
-    let (options, load): (Options, Options) = (Arc::new(config), Arc::new(NoOptions {}));
+    let (options, load): (Options, Options) = (Options::new(config), Options::new(NoOptions {}));
     let strike = planned(1, Time(1_000_000_000), crash(Target::Node(NodeId(2))), Lasts::Forever);
     let job = Job {
         clients: Some(ClientSettings {
@@ -178,12 +177,11 @@ fn serves_without_the_highest(config: Config) -> Verdict {
             ..client_settings(SpanRange::millis(20, 80), load)
         }),
         plan: Plan { strikes: vec![strike], heal: Time(6_000_000_000), ..Plan::default() },
-        settle: Some(Span::secs(4)),
-        budget: 1_000,
-        limit: 1_000_000,
+        recovery_time: Some(Span::secs(4)),
+        limits: protocols::RunLimits { steps: 1_000_000, checker_states: 1_000 },
         ..calm(&options, Settings { nodes: 3, clients: 1, ..Settings::default() }, 1)
     };
-    let findings = entry("bully").run(&job).outcome.findings;
+    let findings = entry("bully").run(&job, &()).outcome.findings;
     let live = findings.iter().find(|finding| finding.property == "live-again");
     live.expect("live-again was not checked").verdict
 }

@@ -1,7 +1,8 @@
 //! Runs of the three protocols: rounds against a plain loop, examples of each data type, and planted bugs.
 
-use crate::setup::{calm, client_settings, crash, entry, planned, section};
-use protocols::{Entry, Job, Options};
+use crate::setup::{calm, clients_of, crash, entry, planned, section};
+use protocols::{DynProtocol, Job, Options};
+use protocols::{Extras, TraceDetail};
 use sim_core::fault::{Fault, Lasts, Moment, Plan, Sides, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{ClientSettings, NodeId, Rng, ScriptedOperation, Settings, Span, SpanRange, Time};
@@ -12,12 +13,14 @@ fn at(millis: u64) -> Time {
 
 /// A run without clients and faults.
 fn cluster(options: &Options, nodes: u32, seed: u64) -> Job<'_> {
-    Job { budget: 0, ..calm(options, Settings { nodes, clients: 0, ..Settings::default() }, seed) }
+    let mut job = calm(options, Settings { nodes, clients: 0, ..Settings::default() }, seed);
+    job.limits.checker_states = 0;
+    job
 }
 
 /// Five nodes and two clients. From 1 s to 5 s, n1 and c1 are cut off. At 4 s, n1 crashes for a moment.
 fn partitioned<'a>(
-    entry: &dyn Entry,
+    entry: &dyn DynProtocol,
     options: &'a Options,
     seed: u64,
     written: Option<Vec<ScriptedOperation>>,
@@ -34,14 +37,15 @@ fn partitioned<'a>(
     job.settings.clients = 2;
     // Random writes after the cut would replace those that failed to spread.
     let until = if written.is_some() { Time::NEVER } else { at(4_500) };
-    let load = entry.read_load(entry.loads()[0], section("")).expect("the default load");
+    let load =
+        entry.format().read_load(entry.info().loads[0], section("")).expect("the default load");
     job.clients = Some(ClientSettings {
         written,
         timeout: Span::millis(50),
         patience: Span::secs(5),
         persists_from: job.plan.heal,
         until,
-        ..client_settings(SpanRange::millis(20, 200), load)
+        ..clients_of(SpanRange::millis(20, 200), load)
     });
     job
 }
@@ -49,7 +53,7 @@ fn partitioned<'a>(
 /// The reply to the last of four operations: one before the cut, one on each of its sides, and one long after it.
 fn merged(protocol: &str, options: &str, operations: [&str; 4]) -> String {
     let entry = entry(protocol);
-    let options = entry.read_options(section(options)).expect("valid options");
+    let options = entry.format().read_options(section(options)).expect("valid options");
     let written = [(100, 0), (1_200, 0), (2_000, 1), (9_000, 1)].into_iter().zip(operations);
     let written = written.map(|((time, client), op)| ScriptedOperation {
         at: at(time),
@@ -58,7 +62,7 @@ fn merged(protocol: &str, options: &str, operations: [&str; 4]) -> String {
         draws: None,
     });
     let job = partitioned(entry, &options, 1, Some(written.collect()));
-    let ran = entry.run(&Job { trace: true, show: true, ..job });
+    let ran = entry.run(&Job { extras: Extras::traced(TraceDetail::States), ..job }, &());
     assert_eq!(ran.outcome.verdict(), Verdict::Holds, "{:?}", ran.outcome.findings);
     ran.trace.expect("it was asked for").operations[3].reply.clone()
 }
@@ -103,10 +107,10 @@ fn each_planted_bug_is_caught_where_the_correct_protocol_passes() {
                     job.plan.strikes.remove(0);
                     job.clients.as_mut().unwrap().think = SpanRange::millis(10, 60);
                 }
-                entry.run(&job).outcome
+                entry.run(&job, &()).outcome
             };
             // With push alone, a node that is never called stays behind.
-            let options = entry.read_options(section(match bug.id {
+            let options = entry.format().read_options(section(match bug.id {
                 "counter-not-reset" | "known-at-once" => {
                     "rumours = 'push'\nk = 3\nlockstep = true\nreset-counter = true\nknown-at-round-start = true"
                 }
@@ -142,8 +146,8 @@ fn rounds_of_a_plain_loop(nodes: usize, direction: &str, rng: &mut Rng) -> u64 {
 
 /// The mean of a measure of `epidemic` over 400 seeds, and its prediction.
 fn measured(options: &str, nodes: u32, measure: &str) -> (f64, f64) {
-    let options = entry("epidemic").read_options(section(options)).expect("valid options");
-    let run = |seed| entry("epidemic").run(&cluster(&options, nodes, seed)).outcome;
+    let options = entry("epidemic").format().read_options(section(options)).expect("valid options");
+    let run = |seed| entry("epidemic").run(&cluster(&options, nodes, seed), &()).outcome;
     let predicted = run(0).predictions.into_iter().find(|one| one.measure == measure);
     let sum: u64 = (0..400).map(|seed| run(seed).counts[measure]).sum();
     (sum as f64 / 400e3, predicted.expect("there is a formula").millionths as f64 / 1e6)
@@ -176,9 +180,12 @@ fn residues_are_the_fixed_points_of_the_formulas() {
 
 #[test]
 fn pulled_rumours_spread_and_die_out() {
-    let options = entry("epidemic").read_options(section("anti-entropy = 'off'\nrumours = 'pull'"));
-    let counts =
-        entry("epidemic").run(&cluster(&options.expect("valid options"), 5_000, 1)).outcome.counts;
+    let options =
+        entry("epidemic").format().read_options(section("anti-entropy = 'off'\nrumours = 'pull'"));
+    let counts = entry("epidemic")
+        .run(&cluster(&options.expect("valid options"), 5_000, 1), &())
+        .outcome
+        .counts;
     assert!(counts["residue"] < 100 && counts["traffic"] < 4_000, "{counts:?}");
 }
 
@@ -186,15 +193,17 @@ fn pulled_rumours_spread_and_die_out() {
 fn impossible_options_are_refused_by_name() {
     let zeros = ["round = '0s'", "fanout = 0", "k = 0", "anti-entropy-every = 0"];
     for text in zeros.into_iter().chain(["anti-entropy = 'off'", "dormant = 1"]) {
-        let error = entry("gossip").read_options(section(text)).expect_err(text);
+        let error = entry("gossip").format().read_options(section(text)).expect_err(text);
         assert!(error.message().contains(text.split(' ').next().expect("a key")), "{error}");
     }
 }
 
 #[test]
 fn news_that_misses_a_node_is_an_open_wait_and_unused_options_are_named() {
-    let options = entry("epidemic").read_options(section("anti-entropy = 'off'\nrumours = 'push'"));
-    let outcome = entry("epidemic").run(&cluster(&options.expect("valid options"), 300, 1)).outcome;
+    let options =
+        entry("epidemic").format().read_options(section("anti-entropy = 'off'\nrumours = 'push'"));
+    let outcome =
+        entry("epidemic").run(&cluster(&options.expect("valid options"), 300, 1), &()).outcome;
     assert!(outcome.open_waits.contains_key("spread-time"));
     assert!(outcome.warnings.iter().any(|one| one.key == "anti-entropy-every"));
     assert!(outcome.finding("live-again").is_none() && outcome.finding("catch-up").is_none());
@@ -202,7 +211,7 @@ fn news_that_misses_a_node_is_an_open_wait_and_unused_options_are_named() {
 
 #[test]
 fn a_clock_jump_between_a_write_and_its_effects_causes_no_false_alarm() {
-    let options = entry("gossip").default_options();
+    let options = entry("gossip").format().default_options();
     for nth in 1..10 {
         let mut job = partitioned(entry("gossip"), &options, 1, None);
         let by = vec![Target::Node(NodeId(0))];
@@ -210,6 +219,6 @@ fn a_clock_jump_between_a_write_and_its_effects_causes_no_false_alarm() {
         let mut fault = planned(3, at(1_100), jump, Lasts::Forever);
         fault.on = Some(Moment { event: "syncs".into(), by, nth, after: Span::ZERO, before: true });
         job.plan.strikes.push(fault);
-        assert_eq!(entry("gossip").run(&job).outcome.verdict(), Verdict::Holds, "{nth}");
+        assert_eq!(entry("gossip").run(&job, &()).outcome.verdict(), Verdict::Holds, "{nth}");
     }
 }

@@ -1,7 +1,7 @@
 //! Runs the protocols with and without their planted bugs, and with invalid options.
 
-use crate::setup::{calm, client_settings, crash, entry, isolate, planned, section};
-use protocols::{Entry, Job, Options};
+use crate::setup::{calm, clients_of, crash, entry, isolate, planned, section};
+use protocols::{DynProtocol, Job, Options};
 use sim_core::fault::{Fault, Lasts, Plan, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::settings::Delay;
@@ -11,11 +11,15 @@ const NODES: u32 = 5;
 const SECONDS: u32 = 4;
 
 /// A node is cut off in each second. In the last one, it crashes instead if the protocol tolerates that.
-fn plan(entry: &dyn Entry, seed: u64) -> Plan {
+fn plan(entry: &dyn DynProtocol, seed: u64) -> Plan {
     let strike = |second: u32| {
         let node = Target::Node(NodeId(seed as u32 % NODES));
         let mut fault = crash(node.clone());
-        if second + 1 < SECONDS || !entry.survives(&entry.default_options()).contains(&fault.kind())
+        if second + 1 < SECONDS
+            || !entry
+                .contract(&entry.format().default_options())
+                .tolerated_faults()
+                .contains(&fault.kind())
         {
             fault = isolate(node);
         }
@@ -30,7 +34,7 @@ fn plan(entry: &dyn Entry, seed: u64) -> Plan {
 type Setup = (&'static str, &'static str, u32, u32);
 
 fn run(
-    entry: &dyn Entry,
+    entry: &dyn DynProtocol,
     options: &Options,
     (_, load, clients, operations): Setup,
     seed: u64,
@@ -38,17 +42,21 @@ fn run(
     let plan = plan(entry, seed);
     let mut settings = Settings { nodes: NODES, clients, ..Settings::default() };
     settings.network.delay = Delay::Uniform(SpanRange::millis(1, 15));
-    let load = entry.loads().first().map(|name| entry.read_load(name, section(load)));
+    let load = entry.info().loads.first().map(|name| entry.format().read_load(name, section(load)));
     let clients = load.map(|load| ClientSettings {
         operations,
         timeout: Span::millis(150),
         patience: Span::secs(1),
         persists_from: plan.heal,
-        ..client_settings(SpanRange::millis(1, 10), load.expect("a valid load"))
+        ..clients_of(SpanRange::millis(1, 10), load.expect("a valid load"))
     });
-    let job =
-        Job { clients, plan, budget: 1_000, limit: 1_000_000, ..calm(options, settings, seed) };
-    entry.run(&job).outcome
+    let job = Job {
+        clients,
+        plan,
+        limits: protocols::RunLimits { steps: 1_000_000, checker_states: 1_000 },
+        ..calm(options, settings, seed)
+    };
+    entry.run(&job, &()).outcome
 }
 
 /// Each bug violates a promise that it names, in a run in which the correct protocol keeps all promises.
@@ -59,7 +67,7 @@ fn assert_all_bugs_are_caught(name: &str, setups: &[Setup]) {
     missed.retain(|bug| bug.id != "stream-not-awaited");
     missed.retain(|bug| {
         !(0..100).zip(setups.iter().cycle()).any(|(seed, setup)| {
-            let options = entry.read_options(section(setup.0)).expect("valid options");
+            let options = entry.format().read_options(section(setup.0)).expect("valid options");
             let run = |options: Option<Options>| run(entry, &options.unwrap(), *setup, seed);
             let outcome = run(entry.plant(&options, bug.id));
             let mut named = bug.breaks.iter().filter_map(|property| outcome.finding(property));
@@ -110,7 +118,7 @@ fn invalid_options_are_refused_with_advice() {
         ("snapshots", "think = '0s'", "at least 1ms"),
         ("snapshots", "initiators = 0", "at least 1"),
     ] {
-        let error = entry(name).read_options(section(keys)).expect_err(keys).to_string();
+        let error = entry(name).format().read_options(section(keys)).expect_err(keys).to_string();
         assert!(error.contains(advice), "{error}");
     }
 }
@@ -119,7 +127,7 @@ fn invalid_options_are_refused_with_advice() {
 #[test]
 fn adds_cause_no_false_alarm() {
     for options in ["r = 1 \n w = 1", "sloppy = true \n n = 2 \n timeout = '30ms'"] {
-        let read = entry("dynamo").read_options(section(options)).expect("valid options");
+        let read = entry("dynamo").format().read_options(section(options)).expect("valid options");
         for seed in 0..5 {
             let outcome = run(
                 entry("dynamo"),
@@ -144,22 +152,22 @@ fn scripted(
     fault: Option<(u64, Fault)>,
 ) -> Outcome {
     let entry = entry("dynamo");
-    let options = entry.read_options(section(options)).expect("valid options");
+    let options = entry.format().read_options(section(options)).expect("valid options");
     let written = (1..).zip(operations).map(|(second, &(client, op))| ScriptedOperation {
         at: at(1_000 * second),
         client,
         op: op.into(),
         draws: None,
     });
-    let load = entry.read_load("objects", section("sticky = true")).expect("a valid load");
+    let load = entry.format().read_load("objects", section("sticky = true")).expect("a valid load");
     let mut job = calm(&options, Settings { nodes, clients: 2, ..Settings::default() }, 1);
     job.clients = Some(ClientSettings {
         written: Some(written.collect()),
-        ..client_settings(SpanRange::millis(1, 1), load)
+        ..clients_of(SpanRange::millis(1, 1), load)
     });
     job.plan.heal = at(5_000);
     job.plan.strikes.extend(fault.map(|(time, fault)| planned(1, at(time), fault, Lasts::Forever)));
-    entry.run(&job).outcome
+    entry.run(&job, &()).outcome
 }
 
 fn verdict(outcome: &Outcome, property: &str) -> Option<Verdict> {
@@ -217,7 +225,7 @@ fn repairs_and_snapshots_that_never_end_are_open_waits() {
         ("dynamo", ("anti-entropy = false", "keys = 1000", 4, 60), "repair-time"),
         ("snapshots", ("bugs = ['no-marker-back']", "", 0, 0), "snapshot-time"),
     ] {
-        let options = entry(name).read_options(section(setup.0)).expect("valid options");
+        let options = entry(name).format().read_options(section(setup.0)).expect("valid options");
         assert!(run(entry(name), &options, setup, 0).open_waits.contains_key(measure), "{name}");
     }
 }

@@ -1,8 +1,9 @@
 //! The verdicts on Redis, Redlock, the lock service, the lease and the locks of a database.
 
-use crate::setup::{calm, client_settings, crash, entry, isolate, planned, section};
+use crate::setup::{calm, clients_of, crash, entry, isolate, planned, section};
 use checkers::serializable::{Level, Micro, Status, Transaction, judge};
 use protocols::Job;
+use protocols::{Extras, TraceDetail};
 use sim_core::fault::{Fault, Lasts, Moment, Plan, PlannedFault, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::settings::Delay;
@@ -13,18 +14,23 @@ const N1: Target = Target::Node(NodeId(0));
 /// A run whose faults heal after 5 s, and its highlights.
 fn run(name: &str, options: &str, load: &str, change: impl Fn(&mut Job<'_>)) -> (Outcome, String) {
     let (entry, heal) = (entry(name), Time::ZERO + Span::secs(5));
-    let options = entry.read_options(section(options)).unwrap();
-    let clients = entry.loads().first().map(|name| {
-        let load = entry.read_load(name, section(load)).unwrap();
-        ClientSettings { persists_from: heal, ..client_settings(SpanRange::millis(5, 15), load) }
+    let options = entry.format().read_options(section(options)).unwrap();
+    let clients = entry.info().loads.first().map(|name| {
+        let load = entry.format().read_load(name, section(load)).unwrap();
+        ClientSettings { persists_from: heal, ..clients_of(SpanRange::millis(5, 15), load) }
     });
-    let nodes = (*entry.sizes().end()).min(3);
+    let nodes = (*entry.info().sizes.end()).min(3);
     let settings =
         Settings { nodes, clients: if clients.is_some() { 4 } else { 0 }, ..Settings::default() };
     let plan = Plan { heal, ..Plan::default() };
-    let mut job = Job { clients, plan, trace: true, ..calm(&options, settings, 1) };
+    let mut job = Job {
+        clients,
+        plan,
+        extras: Extras::traced(TraceDetail::Steps),
+        ..calm(&options, settings, 1)
+    };
     change(&mut job);
-    let output = entry.run(&job);
+    let output = entry.run(&job, &());
     (output.outcome, output.trace.unwrap().highlights.into_iter().map(|one| one.text).collect())
 }
 
@@ -101,7 +107,7 @@ fn redis_needs_time_to_agree_on_a_new_primary() {
     for (settle, expected) in [(None, Verdict::Holds), (Some(Span::secs(1)), Verdict::Broken)] {
         let (outcome, _) = run("redis", "down-after = '6s'", "", |job| {
             add(job, crash(N1), Lasts::Forever);
-            job.settle = settle;
+            job.recovery_time = settle;
         });
         assert_eq!(verdict(&outcome, "one-primary"), expected);
     }

@@ -1,7 +1,8 @@
 //! Each planted bug violates its property in a run that the correct protocol passes, and bad options are refused.
 
-use crate::setup::{calm, client_settings, crash, entry, isolate, planned, section};
-use protocols::{Entry, Job, Options};
+use crate::setup::{calm, clients_of, crash, entry, isolate, planned, section};
+use protocols::{DynProtocol, Job, Options};
+use protocols::{Extras, TraceDetail};
 use sim_core::fault::{Fault, FaultKind, Lasts, Plan, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{Chance, ClientSettings, NodeId, Settings, Span, SpanRange, Time};
@@ -49,18 +50,24 @@ fn plan() -> Plan {
 }
 
 /// Ten nodes on a network that loses messages, with five clients if the protocol serves any.
-fn run(entry: &dyn Entry, options: &Options, loss: u32, seed: u64) -> Outcome {
+fn run(entry: &dyn DynProtocol, options: &Options, loss: u32, seed: u64) -> Outcome {
     run_plan(entry, options, loss, seed, plan())
 }
 
-fn run_plan(entry: &dyn Entry, options: &Options, loss: u32, seed: u64, mut plan: Plan) -> Outcome {
+fn run_plan(
+    entry: &dyn DynProtocol,
+    options: &Options,
+    loss: u32,
+    seed: u64,
+    mut plan: Plan,
+) -> Outcome {
     let load = format!("locks = true\nremote = 0.3\nwork = '1s..4s'\n{}", STORE[seed as usize % 4]);
-    let load = entry.read_load("lookups", section(&load));
+    let load = entry.format().read_load("lookups", section(&load));
     let clients = load.ok().map(|load| ClientSettings {
         timeout: Span::millis(200),
         patience: Span::secs(2),
         persists_from: plan.heal,
-        ..client_settings(SpanRange::millis(100, 500), load)
+        ..clients_of(SpanRange::millis(100, 500), load)
     });
     plan.strikes.retain(|one| clients.is_some() || !matches!(one.fault, Fault::Pause { .. }));
     let mut settings = Settings {
@@ -69,14 +76,14 @@ fn run_plan(entry: &dyn Entry, options: &Options, loss: u32, seed: u64, mut plan
         ..Settings::default()
     };
     settings.network.loss = Chance::percent(loss);
-    entry.run(&Job { clients, plan, ..calm(options, settings, seed) }).outcome
+    entry.run(&Job { clients, plan, ..calm(options, settings, seed) }, &()).outcome
 }
 
 /// The bugs that no run finds. Seeds take the setups in turn: options, and the loss in per cent.
-fn missed(entry: &dyn Entry, setups: &[(&str, u32)]) -> Vec<&'static str> {
+fn missed(entry: &dyn DynProtocol, setups: &[(&str, u32)]) -> Vec<&'static str> {
     let mut left = entry.bugs();
     for (seed, (text, loss)) in (0..40).zip(setups.iter().cycle()) {
-        let options = entry.read_options(section(text)).expect("valid options");
+        let options = entry.format().read_options(section(text)).expect("valid options");
         let sound = run(entry, &options, *loss, seed);
         assert_eq!(sound.verdict(), Verdict::Holds, "seed {seed}: {:?}", sound.findings);
         left.retain(|bug| {
@@ -128,14 +135,15 @@ fn impossible_options_are_refused_with_their_name() {
             "write 2 for c2",
         ),
     ] {
-        let error = entry(protocol).read_options(section(text)).expect_err(text).to_string();
+        let error =
+            entry(protocol).format().read_options(section(text)).expect_err(text).to_string();
         assert!(error.contains(start), "{error}");
     }
 }
 
 fn options(protocol: &str) -> Options {
     let text = if protocol == "swim" { SWIM.to_owned() } else { format!("{CONSUL}[swim]{SWIM}") };
-    entry(protocol).read_options(section(&text)).expect("valid options")
+    entry(protocol).format().read_options(section(&text)).expect("valid options")
 }
 
 /// One fault at 5 s, in a run of 10 s.
@@ -216,8 +224,12 @@ fn the_story_says_who_was_declared_dead_and_whether_it_was_up() {
         (crash(first()), "detected crashes", "after its crash"),
     ] {
         let plan = only(fault, Lasts::For(Span::secs(4)));
-        let job = Job { plan, trace: true, ..calm(&options, settings.clone(), 0) };
-        let story = entry("swim").run(&job).trace.expect("a trace").highlights;
+        let job = Job {
+            plan,
+            extras: Extras::traced(TraceDetail::Steps),
+            ..calm(&options, settings.clone(), 0)
+        };
+        let story = entry("swim").run(&job, &()).trace.expect("a trace").highlights;
         let death = story.iter().find(|one| one.text.contains("declares n1 dead")).expect(end);
         assert!(death.kind == kind && death.text.ends_with(end), "{death:?}");
         assert!(story.iter().any(|one| one.text.ends_with("lists n1 as alive again")));
@@ -227,7 +239,7 @@ fn the_story_says_who_was_declared_dead_and_whether_it_was_up() {
 #[test]
 fn lowered_and_ignored_settings_are_named() {
     let (options, settings) = (options("consul"), Settings { nodes: 4, ..Settings::default() });
-    let outcome = entry("consul").run(&calm(&options, settings, 0)).outcome;
+    let outcome = entry("consul").run(&calm(&options, settings, 0), &()).outcome;
     let used =
         |key| outcome.warnings.iter().find(|one| one.key == key).map(|one| one.used.as_deref());
     assert_eq!(used("consul.servers"), Some(Some("2")));

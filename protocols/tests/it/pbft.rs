@@ -11,7 +11,6 @@ use sim_core::settings::Delay;
 use sim_core::{
     Authentication, Chance, Client, ClientSettings, Rng, Settings, Span, SpanRange, Time, World,
 };
-use std::sync::Arc;
 
 type Replica = Pbft<Kv>;
 
@@ -103,8 +102,8 @@ fn random_fault(rng: &mut Rng) -> Fault {
 
 /// The promises that were violated in a run.
 fn run(config: &Config, nodes: u32, seed: u64) -> Vec<String> {
-    let options: Options = Arc::new(config.clone());
-    let load: Options = Arc::new(KvClient::loads()[0].1.clone());
+    let options: Options = Options::new(config.clone());
+    let load: Options = Options::new(KvClient::loads()[0].1.clone());
     let job = Job {
         clients: Some(ClientSettings {
             timeout: Span::millis(300),
@@ -112,11 +111,10 @@ fn run(config: &Config, nodes: u32, seed: u64) -> Vec<String> {
             ..client_settings(SpanRange::millis(1, 40), load)
         }),
         plan: random_faults(seed),
-        budget: 10_000_000,
-        limit: 20_000_000,
+        limits: protocols::RunLimits { steps: 20_000_000, checker_states: 10_000_000 },
         ..calm(&options, Settings { nodes, clients: 3, ..Settings::default() }, seed)
     };
-    let outcome = entry("pbft").run(&job).outcome;
+    let outcome = entry("pbft").run(&job, &()).outcome;
     let broken = outcome.findings.iter().filter(|finding| finding.verdict != Verdict::Holds);
     broken.map(|finding| format!("{}: {}", finding.property, finding.why)).collect()
 }

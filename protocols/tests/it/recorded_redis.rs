@@ -1,7 +1,8 @@
 //! Replays the answers of a real Redis server on the key of the simulations. `tests/real/record_redis.py` records them.
 
 use protocols::coordination::locks::Reply;
-use protocols::coordination::locks::key::{Command, KeyOptions, TimedKey};
+use protocols::coordination::locks::key::{Command, TimedKey};
+use protocols::coordination::locks::{redis, redlock};
 use serde_json::{Value, json};
 use sim_core::{NodeId, Span, Time};
 use std::collections::BTreeSet;
@@ -25,28 +26,23 @@ fn recordings() -> Vec<(PathBuf, Vec<Value>)> {
     all
 }
 
-/// The options of the key that a protocol uses with `like = "redis-8"`.
-fn like_redis(protocol: &str) -> KeyOptions {
-    let entry = crate::setup::entry(protocol);
-    let product = entry.products().iter().find(|product| product.name == "redis-8").unwrap();
-    let mut options = serde_json::to_value(KeyOptions::default()).unwrap();
-    for line in product.options.lines() {
-        if let [key, "=", value, ..] = line.split_whitespace().collect::<Vec<_>>()[..]
-            && let Some(option) = options.get_mut(key)
-        {
-            *option = value.parse().unwrap();
-        }
+/// The option `owner-retakes` of a protocol with `like = "redis-8"`.
+fn like_redis(protocol: &str) -> bool {
+    let format = crate::setup::entry(protocol).format();
+    let options = format.read_options(crate::setup::section("like = 'redis-8'")).unwrap();
+    match protocol {
+        "redis" => options.get::<redis::Config>().owner_retakes,
+        _ => options.get::<redlock::Config>().owner_retakes,
     }
-    serde_json::from_value(options).unwrap()
 }
 
 /// The model's answer, in the form in which Redis gives it.
-fn answer(key: &mut TimedKey, operation: &Value, options: KeyOptions) -> Value {
+fn answer(key: &mut TimedKey, operation: &Value, owner_retakes: bool) -> Value {
     let number = |field: &str| operation[field].as_u64().unwrap();
     let owner = || (NodeId::client(number("client") as u32), number("attempt") as u32);
     let wall = Time::ZERO + Span::micros(number("us"));
     let before = key.owner(wall);
-    let mut agrees = |command| key.execute(&command, wall, options) != Reply::No;
+    let mut agrees = |command| key.execute(&command, wall, owner_retakes) != Reply::No;
     match operation["op"].as_str().unwrap() {
         "set" => json!(agrees(Command::Take(owner(), Span::millis(number("px")))).then_some("OK")),
         "extend" => json!(u8::from(agrees(Command::Extend(owner())))),
@@ -57,10 +53,10 @@ fn answer(key: &mut TimedKey, operation: &Value, options: KeyOptions) -> Value {
     }
 }
 
-fn first_difference(operations: &[Value], options: KeyOptions) -> Option<String> {
+fn first_difference(operations: &[Value], owner_retakes: bool) -> Option<String> {
     let mut key = TimedKey::default();
     operations.iter().zip(2..).find_map(|(operation, line)| {
-        let model = answer(&mut key, operation, options);
+        let model = answer(&mut key, operation, owner_retakes);
         (model != operation["answer"])
             .then(|| format!("line {line}: the model answers {model} to {operation}"))
     })
@@ -80,7 +76,7 @@ fn the_key_answers_like_redis() {
 fn the_key_differs_without_like() {
     for (path, operations) in recordings() {
         assert!(
-            first_difference(&operations, KeyOptions::default()).is_some(),
+            first_difference(&operations, redis::Config::default().owner_retakes).is_some(),
             "{}",
             path.display()
         );

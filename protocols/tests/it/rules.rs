@@ -77,7 +77,7 @@ fn every_rule_names_existing_code_and_checks() {
             let exists = match kind {
                 "script" => scripts.contains(&format!("raft/{name}")),
                 "bug" => raft.bugs().iter().any(|bug| bug.id == name),
-                "property" => raft.properties().contains(&name),
+                "property" => raft.info().properties.contains(&name),
                 "test" => {
                     tests.contains(&format!("#[test]\n    fn {name}("))
                         || tests.contains(&format!("#[test]\nfn {name}("))

@@ -4,7 +4,7 @@
 //! `.ci/update` replaces the expected output. Review the difference before
 //! you commit it.
 
-use protocols::{BugAbout, Entry};
+use protocols::{BugAbout, DynProtocol};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -13,13 +13,13 @@ const SEPARATOR: &str = "----\n";
 /// A script: its file, its commands, and its expected output.
 pub struct Script {
     path: PathBuf,
-    pub protocol: &'static dyn Entry,
+    pub protocol: &'static dyn DynProtocol,
     commands: String,
     golden: String,
 }
 
 impl Script {
-    fn read(path: PathBuf, protocol: &'static dyn Entry) -> Script {
+    fn read(path: PathBuf, protocol: &'static dyn DynProtocol) -> Script {
         let text = fs::read_to_string(&path).expect("cannot read a script");
         let (commands, golden) =
             text.split_once(SEPARATOR).unwrap_or_else(|| panic!("{path:?} has no line `----`"));

@@ -1,12 +1,12 @@
 //! The parts from which tests and benchmarks put a run together.
 
-use protocols::{Entry, Job, Options};
-use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, PlannedFault, Sides, Target};
+use protocols::{DynProtocol, Extras, Job, LoadOptions, Options, RunLimits};
+use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, PlannedFault, Sides, Target};
 use sim_core::{ClientSettings, Settings, Span, SpanRange, Time};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-pub fn entry(name: &str) -> &'static dyn Entry {
+pub fn entry(name: &str) -> &'static dyn DynProtocol {
     protocols::all().get(name).expect("the protocol exists")
 }
 
@@ -18,22 +18,15 @@ pub fn section(text: &str) -> Spanned<DeValue<'_>> {
 /// A run without clients and faults, which records nothing.
 pub fn calm(options: &Options, settings: Settings, seed: u64) -> Job<'_> {
     Job {
-        seed,
-        settings,
-        options,
-        clients: None,
-        plan: Plan::default(),
-        settle: None,
-        budget: 100_000,
-        limit: 10_000_000,
-        trace: false,
-        show: false,
-        digest: false,
-        record: false,
-        reach: false,
-        write_out: false,
-        brief: false,
+        limits: RunLimits { steps: 10_000_000, checker_states: 100_000 },
+        extras: Extras::attempt(),
+        ..Job::new(options, settings, seed)
     }
+}
+
+/// Like [`client_settings`], with a load that a protocol has read.
+pub fn clients_of(think: SpanRange, load: LoadOptions) -> ClientSettings<Options> {
+    ClientSettings { policy: load.policy, ..client_settings(think, load.options) }
 }
 
 /// Clients that never stop, and wait this long between operations.
@@ -48,6 +41,7 @@ pub fn client_settings<L>(think: SpanRange, load: L) -> ClientSettings<L> {
         operations: 0,
         until: Time::NEVER,
         matching: Default::default(),
+        policy: Default::default(),
         load,
     }
 }

@@ -17,6 +17,6 @@ pub fn all() -> Catalogue {
             with saga::Config::choreographed; is explored,
         "saga-transfer" => saga::Saga<Bank> as "bank transfers as sagas"; is explored,
         "own-saga" => saga::Saga<saga::own::Effects> as "a saga whose steps you list, to test your own design"
-            with saga::own::defaults; adds saga::design::ADDITIONS,
+            with saga::own::defaults; accepts saga::design::EXTENSION,
     }
 }

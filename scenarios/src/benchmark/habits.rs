@@ -1,7 +1,7 @@
 //! How the clients of a workload behave when a response is late.
 
 use crate::format::Clients;
-use common::Entry;
+use common::DynProtocol;
 use sim_core::Span;
 
 /// `[clients]` alone does not say this, because the clients of programs read its keys in their own way.
@@ -18,8 +18,8 @@ pub(crate) struct Habits {
 }
 
 impl Habits {
-    pub(crate) fn of(entry: &dyn Entry, clients: &Clients) -> Habits {
-        let are_of_programs = entry.adapter().has_blocking_clients;
+    pub(crate) fn of(entry: &dyn DynProtocol, clients: &Clients) -> Habits {
+        let are_of_programs = entry.info().adapter.has_blocking_clients();
         let waits_for_each = are_of_programs || clients.interval.is_none();
         Habits {
             // A client with a fixed number of operations sends them all, only later.

@@ -363,20 +363,39 @@ impl<'a> Hunt<'a> {
             Search::Guided => self.corpus.next(self.runner, number),
         };
 
-        let extras = Extras { reach: true, ..Extras::default() };
-        let save = |outcome: &Outcome| {
-            self.watch.unconfirmed(&Run { target: self.place, number, case: &case, outcome })
-        };
-        let mut outcome =
-            self.runner.run_until(&case, extras, &|_| self.watch.is_stopped(), &save)?.outcome;
+        let monitor = &WatchedRun { watch: self.watch, target: self.place, number, case: &case };
+        let extras = Extras { coverage: true, ..Extras::confirmed() };
+        let mut outcome = self.runner.run_case(&case, extras, monitor).outcome;
+        if !self.runner.is_result(&outcome) {
+            return None;
+        }
         outcome.seed = number;
 
         if outcome.has_unfit_test {
             self.last.fetch_min(number, Ordering::Relaxed);
         }
         self.watch.seen(&Run { target: self.place, number, case: &case, outcome: &outcome });
-        let idle_bugs = self.runner.idle_bugs((&case, &outcome), &|| self.watch.is_stopped());
+        let idle_bugs = self.runner.idle_bugs(&case, &outcome, &|_| self.watch.is_stopped());
         Some((Input::of(case), outcome, idle_bugs))
+    }
+}
+
+/// The monitor of one run of a campaign.
+struct WatchedRun<'a> {
+    watch: &'a dyn Watch,
+    target: usize,
+    number: u64,
+    case: &'a Case<'a>,
+}
+
+impl common::Monitor for WatchedRun<'_> {
+    fn is_cancelled(&self, _: sim_core::Time) -> bool {
+        self.watch.is_stopped()
+    }
+
+    fn on_unconfirmed(&self, outcome: &Outcome) {
+        let WatchedRun { watch, target, number, case } = *self;
+        watch.unconfirmed(&Run { target, number, case, outcome });
     }
 }
 

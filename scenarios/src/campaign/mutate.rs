@@ -3,7 +3,7 @@
 use super::corpus::Input;
 use crate::nemesis;
 use crate::run::{Case, Runner};
-use common::Entry;
+use common::DynProtocol;
 use sim_core::fault::{Fault, FaultId, Moment, Plan, PlannedFault, Target};
 use sim_core::random::Rng;
 use sim_core::{NodeId, Span, Time};
@@ -129,7 +129,7 @@ fn aim(
     strikes: &mut Vec<PlannedFault>,
     fresh: &[PlannedFault],
     event: &str,
-    entry: &dyn Entry,
+    entry: &dyn DynProtocol,
     heal: Time,
     rng: &mut Rng,
 ) {
@@ -172,7 +172,7 @@ fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
     // Keep only the faults that this case allows, and aim them at nodes that it has.
     let heal = case.plan.heal;
     let allowed = runner.allowed(case);
-    let has_tests = common::Services::of(runner.entry(), &case.drawn).has_tests;
+    let has_tests = common::Services::of(runner.entry(), &case.options_without_bugs).has_tests;
     plan.heal = heal;
     plan.strikes.retain(|strike| strike.at < heal && allowed.contains(&strike.fault.kind()));
     for strike in &mut plan.strikes {
@@ -218,9 +218,10 @@ fn hit_who_is_there(strike: &mut PlannedFault, nodes: u32) {
 }
 
 /// Adds no Byzantine node beyond the maximum.
-fn bound_liars(strikes: &mut [PlannedFault], entry: &dyn Entry, most: usize) {
+fn bound_liars(strikes: &mut [PlannedFault], entry: &dyn DynProtocol, most: usize) {
     let mut liars: Vec<Target> = Vec::new();
-    for strike in strikes.iter_mut().filter(|strike| entry.makes_liars(strike.fault.kind())) {
+    for strike in strikes.iter_mut().filter(|strike| entry.info().makes_liars(strike.fault.kind()))
+    {
         for target in strike.fault.nodes().into_iter().flatten() {
             if liars.contains(target) {
                 continue;
@@ -247,8 +248,9 @@ fn bound_spoilers(strikes: &mut Vec<PlannedFault>, most: usize) {
 }
 
 /// The maximum number of Byzantine nodes; none if there is no limit.
-fn most_liars(entry: &dyn Entry, case: &Case<'_>) -> Option<u32> {
+fn most_liars(entry: &dyn DynProtocol, case: &Case<'_>) -> Option<u32> {
     let nemesis = case.scenario.nemesis.as_ref()?;
-    let most = entry.liars(&case.drawn, case.nodes) + u32::from(nemesis.beyond);
+    let most = entry.contract(&case.options_without_bugs).max_byzantine(case.nodes)
+        + u32::from(nemesis.beyond);
     (most > 0).then_some(most)
 }

@@ -2,7 +2,6 @@
 
 use crate::benchmark::{fastest, stall_limit};
 use crate::run::{Case, Extras, Runner};
-use common::run::are_quorums;
 use sim_core::compared::Declared;
 use sim_core::compared::service::Service;
 use sim_core::fault::FaultKind;
@@ -80,7 +79,7 @@ fn correct_cause(outage: &mut Outage, runner: &Runner<'_>, case: &Case<'_>, outc
         return;
     }
     let has_majority = groups.iter().any(|group| 2 * group.len() > case.nodes as usize);
-    match are_quorums(runner.entry(), &case.job(Extras::default()), groups) {
+    match runner.entry().quorums(&case.job(Extras::default()), &groups) {
         Some(answers) if !answers.contains(&true) => outage.cause = Cause::NoQuorum,
         None if !has_majority && outage.cause == Cause::DeadNode => outage.cause = Cause::Unknown,
         _ => {}
@@ -127,18 +126,25 @@ pub(super) fn declared(
     // The clients of a lock take turns, so their requests do not pile up.
     let clients = u64::from(summary.most_clients());
     declared.fills_pipeline = Service::of(summary) != Service::Lock
-        && entry.pipeline(runner.options()).is_some_and(|limits| limits.per_message <= clients);
+        && entry
+            .contract(runner.options())
+            .pipeline
+            .is_some_and(|limits| limits.per_message <= clients);
     if let Some(&nodes) = summary
         .nodes
         .first()
-        .filter(|_| !entry.is_foreign() && runner.scenario.swarm.draw(0).is_empty())
+        .filter(|_| !entry.info().is_foreign && runner.scenario.swarm.draw(0).is_empty())
     {
         declared.crashes = crashes(runner, nodes);
-        declared.byzantine_nodes = Some(entry.liars(runner.options(), nodes));
+        declared.byzantine_nodes = Some(entry.contract(runner.options()).max_byzantine(nodes));
     }
 
     let mut timeouts = Vec::from_iter(
-        entry.timeouts(runner.options()).into_iter().map(|(key, time)| (key.to_owned(), time)),
+        entry
+            .contract(runner.options())
+            .timeouts
+            .into_iter()
+            .map(|(key, time)| (key.to_owned(), time)),
     );
     declared.timeout = timeouts.first().map(|timeout| timeout.1);
     if crate::tally::slow_network::advice(runner, summary).is_some() {
@@ -146,7 +152,7 @@ pub(super) fn declared(
         timeouts.clear();
     }
     for (key, text) in times {
-        if key == "clients.timeout" || key.ends_with("timeout") && !entry.is_shipped() {
+        if key == "clients.timeout" || key.ends_with("timeout") && !entry.info().is_built_in {
             timeouts.extend(text.parse().map(|range: SpanRange| (key.clone(), range.from)));
         }
     }
@@ -179,7 +185,7 @@ fn crashes(runner: &Runner<'_>, nodes: u32) -> Option<u32> {
     let group = |has: &dyn Fn(u32) -> bool| {
         Vec::from_iter((0..nodes).filter(|node| has(*node)).map(NodeId))
     };
-    let promises = runner.entry().promises(runner.options());
+    let promises = runner.entry().contract(runner.options()).promises();
     if nodes > SIZES[1]
         || !promises.iter().any(|promise| {
             promise.property != "no-panic" && promise.under.contains(&FaultKind::Crash)
@@ -196,8 +202,8 @@ fn crashes(runner: &Runner<'_>, nodes: u32) -> Option<u32> {
     };
 
     // The largest group that is no quorum needs the fewest crashes.
-    let case = Case { nodes, ..runner.drawn(0) };
-    let answers = are_quorums(runner.entry(), &case.job(Extras::default()), groups.clone())?;
+    let case = Case { nodes, ..runner.sample_case(0) };
+    let answers = runner.entry().quorums(&case.job(Extras::default()), &groups)?;
     let too_small = groups.iter().zip(answers).filter(|(_, is_quorum)| !is_quorum);
     let largest = too_small.map(|(group, _)| group.len() as u32).max();
     (nodes - largest.unwrap_or(0)).checked_sub(1)

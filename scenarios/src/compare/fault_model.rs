@@ -20,34 +20,36 @@ const ANY_DRIFT: u32 = 1_000_000;
 pub(super) fn of(runner: &Runner<'_>) -> Vec<(&'static str, String)> {
     let entry = runner.entry();
     let options = runner.options();
-    let promises = entry.promises(options);
+    let promises = entry.contract(options).promises();
     if runner.external().is_some() || promises.iter().all(|promise| promise.property == "no-panic")
     {
         return Vec::new();
     }
 
     // A fault is tolerated if all promises hold under it.
-    let tolerated = entry.survives(options);
+    let tolerated = entry.contract(options).tolerated_faults();
     let mut rows = Vec::new();
     for (label, kinds) in CLASSES {
         let cell = match kinds.iter().filter(|kind| tolerated.contains(kind)).count() {
             0 => "no".to_owned(),
             some if some < kinds.len() => "partly".to_owned(),
             // Such a node counts against the limit for Byzantine nodes.
-            _ if kinds.iter().all(|kind| entry.makes_liars(*kind)) => "as Byzantine".to_owned(),
+            _ if kinds.iter().all(|kind| entry.info().makes_liars(*kind)) => {
+                "as Byzantine".to_owned()
+            }
             _ => "yes".to_owned(),
         };
         rows.push((label, cell));
     }
 
-    let drift = match entry.drift_bound(options) {
+    let drift = match entry.contract(options).max_drift() {
         _ if !tolerated.contains(&ClockDrift) => "none".to_owned(),
         ANY_DRIFT.. => "any".to_owned(),
         ppm => format!("up to {}%", f64::from(ppm) / 10_000.0),
     };
     rows.push(("clock drift tolerated", drift));
 
-    let delay = match entry.delay_bound(options) {
+    let delay = match entry.contract(options).max_delay {
         Some((bound, _)) => bound.short(),
         None if tolerated.contains(&Delay) => "any".to_owned(),
         None => "not promised".to_owned(),

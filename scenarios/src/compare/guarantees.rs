@@ -175,7 +175,7 @@ fn checked_property(
     }
 
     // The summary has no line for a promise that this load does not test.
-    let checked = runner.entry().properties();
+    let checked = &runner.entry().info().properties;
     let untested = names.iter().find(|name| words == "isolation" && checked.contains(name));
     untested.map(|name| (*name).to_owned())
 }
@@ -189,7 +189,7 @@ fn add_results(
     runs: &[(Outcome, String)],
 ) {
     // The scenario may have a harder form of the fault, such as a crash that wipes the disk.
-    let promises = runner.entry().promises(runner.options());
+    let promises = runner.entry().contract(runner.options()).promises();
     let covers = |kind: FaultKind| {
         promises.iter().any(|promise| promise.property == property && promise.under.contains(&kind))
     };
@@ -267,10 +267,12 @@ fn run_with_fault(
     kind: FaultKind,
     host: &dyn Host,
 ) -> Vec<Outcome> {
-    let is_stopped = || host.is_stopped();
+    let monitor = |_| host.is_stopped();
     Vec::from_iter(contender.measured.keys().take(RUNS))
         .into_par_iter()
-        .filter_map(|seed| probe.run_unless(&probe.case(*seed), Extras::default(), &is_stopped))
+        .filter_map(|seed| {
+            probe.run_case(&probe.case(*seed), Extras::confirmed(), &monitor).if_complete()
+        })
         .map(|output| output.outcome)
         .filter(|outcome| outcome.fired.of(kind) > 0)
         .collect()

@@ -74,7 +74,7 @@ pub fn matrix(
                 let clients = runner.scenario.clients.count;
                 rows.push(Row {
                     protocol: protocol.to_owned(),
-                    about: runner.entry().about().to_owned(),
+                    about: runner.entry().info().about.to_owned(),
                     setting: format!("{nodes} nodes, {clients} clients"),
                     cells: vec![Cell::default(); faults.len()],
                 });
@@ -262,13 +262,14 @@ impl Rules {
     fn of(runner: &Runner<'_>) -> Rules {
         let entry = runner.entry();
         Rules {
-            liveness: entry.endings().to_vec(),
+            liveness: entry.info().endings.to_vec(),
             promised: entry
-                .promises(runner.options())
+                .contract(runner.options())
+                .promises()
                 .iter()
                 .map(|promise| promise.property)
                 .collect(),
-            has_servers: entry.adapter().services.is_some(),
+            has_servers: entry.info().adapter.runs_servers(),
         }
     }
 

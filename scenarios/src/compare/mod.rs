@@ -182,7 +182,7 @@ fn contender(
     let caveats = terms::caveats(runner, &summary, routes, &outages);
 
     let mut measured = by_seed.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
-    if !runner.entry().is_shipped() {
+    if !runner.entry().info().is_built_in {
         forget_unclaimed(&mut measured);
     }
 
@@ -273,7 +273,7 @@ fn in_turns(
         let to = from.saturating_add(count).min(seeds.end);
         for ((_, runner), (collected, each)) in runners.iter().zip(&mut all) {
             let each = &*each;
-            let more = runner.collect(from..to, stop, &|_, _| (), &|case, outcome| {
+            let more = runner.collect(from..to, stop, &|case, outcome| {
                 seen(outcome);
                 let record = RunRecord::of(runner, case, outcome, wanted);
                 if let Ok(mut each) = each.lock() {

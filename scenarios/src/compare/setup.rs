@@ -199,10 +199,11 @@ pub(super) fn timeouts(runner: &Runner<'_>) -> Vec<(String, String)> {
     let mut all = Vec::new();
 
     // A product has defaults of its own.
-    let product = entry.product(runner.options());
+    let product = runner.options().product;
     all.extend(product.map(|product| ("like".to_owned(), product.name.to_owned())));
-    let mut options = if product.is_some() { Default::default() } else { entry.defaults() };
-    options.extend(entry.write_options(runner.options()));
+    let mut options =
+        if product.is_some() { Default::default() } else { entry.format().defaults() };
+    options.extend(entry.format().write_options(runner.options()));
     for (key, value) in options {
         if let Some(text) = value.as_str()
             && text.parse::<SpanRange>().is_ok_and(|range| range.to.0 > 0)

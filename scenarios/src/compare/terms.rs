@@ -21,9 +21,9 @@ pub(super) fn settings(runner: &Runner<'_>, times: &[(String, String)]) -> Vec<(
     all.retain(|(key, _)| key != "like");
 
     // A product has defaults of its own.
-    let mut options = entry.write_options(runner.options());
-    if entry.product(runner.options()).is_none() {
-        options = entry.defaults().into_iter().chain(options).collect();
+    let mut options = entry.format().write_options(runner.options());
+    if runner.options().product.is_none() {
+        options = entry.format().defaults().into_iter().chain(options).collect();
     }
     for key in OPTIONS {
         if let Some(value) = options.get(key) {
@@ -34,7 +34,7 @@ pub(super) fn settings(runner: &Runner<'_>, times: &[(String, String)]) -> Vec<(
     let clients = &runner.scenario.clients;
     if clients.count > 0 {
         // The options of two protocols can have the same name and different meanings, so compare their effects.
-        if let Some(pipeline) = entry.pipeline(runner.options()) {
+        if let Some(pipeline) = entry.contract(runner.options()).pipeline {
             all.push((PER_MESSAGE.to_owned(), pipeline.per_message.to_string()));
             all.push((IN_FLIGHT.to_owned(), pipeline.in_flight.to_string()));
         }
@@ -87,7 +87,7 @@ pub(super) fn caveats(
     }
 
     // Warn about random routes across sites, because the route then decides the latency of reads.
-    let is_store = runner.entry().service() == Some(TypeId::of::<Kv>());
+    let is_store = runner.entry().info().service == Some(TypeId::of::<Kv>());
     let [_, read_route] = routes;
     if is_store && read_route == Some(Route::Random) && runner.scenario.network.has_sites() {
         all.push(
@@ -99,10 +99,13 @@ pub(super) fn caveats(
 
     // Warn about a load with lists if the protocol does not support them.
     let entry = runner.entry();
-    let bank = runner.subject.load.as_ref().and_then(common::catalogue::options_as::<BankLoad>);
-    let has_lists =
-        entry.promises(runner.options()).iter().any(|promise| promise.property == "serializable");
-    if entry.is_shipped() && !has_lists && bank.is_some_and(|load| load.lists > 0) {
+    let bank = runner.subject.load.as_ref().and_then(|load| load.options.downcast::<BankLoad>());
+    let has_lists = entry
+        .contract(runner.options())
+        .promises()
+        .iter()
+        .any(|promise| promise.property == "serializable");
+    if entry.info().is_built_in && !has_lists && bank.is_some_and(|load| load.lists > 0) {
         all.push(
             "it does not support transactions on lists, so these abort; set `clients.load = \
              \"bank\"`"
@@ -112,7 +115,9 @@ pub(super) fn caveats(
 
     // Warn if requests may wait for an option of the protocol, and not for the network or the disks.
     let clients = u64::from(summary.most_clients());
-    if let Some(pipeline) = entry.pipeline(runner.options()).filter(|it| it.in_flight < clients) {
+    if let Some(pipeline) =
+        entry.contract(runner.options()).pipeline.filter(|it| it.in_flight < clients)
+    {
         all.push(format!(
             "only {} of the {clients} clients can have a request in flight, which may limit its speed; \
              raise `{}.{}`",
@@ -123,8 +128,8 @@ pub(super) fn caveats(
     }
 
     // Warn if the cluster of a Byzantine protocol is too small to tolerate a fault.
-    let needed = entry.tolerating(1);
-    if entry.liars(runner.options(), needed) > 0
+    let needed = entry.info().tolerating(1);
+    if entry.contract(runner.options()).max_byzantine(needed) > 0
         && summary.nodes.iter().any(|nodes| *nodes < needed)
     {
         all.push(format!("it needs {needed} nodes to tolerate one Byzantine node"));

@@ -6,7 +6,6 @@ use crate::run::{Case, Extras, Runner, bugs};
 use crate::tally::counts;
 use common::Options;
 use common::run::DETERMINISTIC;
-use common::run::ordered::with_order;
 use explorer::Watch;
 use rayon::prelude::*;
 use results::explored::{Bounds, Stage};
@@ -32,9 +31,8 @@ pub(super) struct Judge<'a> {
 impl<'a> Judge<'a> {
     pub(crate) fn run(&self, order: &Order) -> (Case<'a>, Outcome) {
         self.runner.name_nodes();
-        let case =
-            Case { options: with_order(&self.case.options, order.clone()), ..self.case.clone() };
-        let mut outcome = self.runner.run_case(&case, Extras::default()).outcome;
+        let case = Case { mode: common::RunMode::Follow(order.clone()), ..self.case.clone() };
+        let mut outcome = self.runner.run_case(&case, Extras::default(), &()).outcome;
         // A run does not know for which faults its order stands.
         for finding in outcome.findings.iter_mut() {
             finding.promised = finding.property == DETERMINISTIC
@@ -210,9 +208,7 @@ impl Judge<'_> {
         let mut acting = Vec::new();
         if order.continuation().is_none() || misses_goal {
             for (bug, sound) in idle_bugs {
-                if self.runner.is_same_with(sound.clone(), (&case, &outcome), &|| false)
-                    != Some(true)
-                {
+                if self.runner.is_same_with(sound.clone(), &case, &outcome, &()) != Some(true) {
                     acting.push(bug.clone());
                 }
             }

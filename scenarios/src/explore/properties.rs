@@ -3,7 +3,7 @@
 use crate::format::{Expect, Explore};
 use crate::near;
 use crate::run::{Case, Runner};
-use common::Entry;
+use common::DynProtocol;
 use explorer::{Model, Scope};
 use results::explored::Bounds;
 use sim_core::fault::FaultKind;
@@ -36,14 +36,14 @@ pub(super) fn tracked(property: &str) -> &'static [&'static str] {
 }
 
 /// The properties that only a run with true time can judge.
-pub(super) fn goals(entry: &dyn Entry) -> Vec<&'static str> {
-    [entry.endings(), vec!["leaders-agree", "highest-leads"]].concat()
+pub(super) fn goals(entry: &dyn DynProtocol) -> Vec<&'static str> {
+    [entry.info().endings.clone(), vec!["leaders-agree", "highest-leads"]].concat()
 }
 
 /// `[expect]`, with the `breaks` of `[explore]`.
 pub(super) fn expected(runner: &Runner<'_>, keys: &Explore) -> Result<Expect, String> {
     let mut expect = runner.scenario.expect.clone();
-    let known = runner.entry().properties();
+    let known = &runner.entry().info().properties;
     for name in keys.breaks.iter().flatten() {
         if !known.contains(&name.as_str()) {
             let help = near::did_you_mean(name, known.iter().copied());
@@ -81,12 +81,13 @@ impl Properties {
         let entry = runner.entry();
         let goals = goals(entry);
         let is_late = case.nodes > 1 && !scope.is_timely;
-        let has_many_liars = model.liars.len() > entry.liars(&case.options, case.nodes) as usize;
+        let has_many_liars =
+            model.liars.len() > entry.contract(&case.options).max_byzantine(case.nodes) as usize;
 
         // Keep the promises that cover each kind of fault for which the orders of the search stand.
         let mut promised = vec!["no-panic"];
         let mut unchecked = Vec::new();
-        for promise in entry.promises(&case.options) {
+        for promise in entry.contract(&case.options).promises() {
             let is_goal = goals.contains(&promise.property);
             let faults = [
                 (FaultKind::Delay, is_late),
@@ -97,7 +98,7 @@ impl Properties {
             ];
             // A search can delay a message for any time, which a protocol with a bound on delays does not cover.
             let is_covered = |kind: &FaultKind| match kind {
-                FaultKind::Delay if entry.delay_bound(&case.options).is_some() => false,
+                FaultKind::Delay if entry.contract(&case.options).max_delay.is_some() => false,
                 _ => promise.under.contains(kind),
             };
 

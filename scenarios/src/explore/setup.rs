@@ -58,7 +58,7 @@ impl<'a> Setup<'a> {
         // Refuse what the search cannot do: it copies and compares the states of nodes, and has no true time.
         let refused = |why: &str| format!("{} cannot be explored: {why}; use `fuzz`", entry.name());
         let Some(explorable) = entry.explorable() else {
-            let why = if entry.is_foreign() {
+            let why = if entry.info().is_foreign {
                 "the state of code that runs through an adapter cannot be copied or compared"
             } else {
                 "the search does not model elapsed time, and only some built-in protocols are \
@@ -67,7 +67,7 @@ impl<'a> Setup<'a> {
             return Err(refused(why));
         };
         let case = case(runner, nodes.or(keys.nodes))?;
-        let needs_clocks = entry.drift_bound(&case.options) < 1_000_000;
+        let needs_clocks = entry.contract(&case.options).max_drift() < 1_000_000;
         if needs_clocks {
             return Err(refused("with these options, its promises depend on clocks"));
         }
@@ -77,7 +77,7 @@ impl<'a> Setup<'a> {
             Some(requests) => requests.clone(),
             None => usual_requests(runner)?,
         };
-        let promises = entry.promises(&case.options);
+        let promises = entry.contract(&case.options).promises();
         let survives_crash =
             promises.iter().any(|promise| promise.under.contains(&FaultKind::Crash));
         let bounds = bounds(keys, requests.len(), survives_crash)?;
@@ -87,12 +87,18 @@ impl<'a> Setup<'a> {
         let expect = properties::expected(runner, keys)?;
         let mut scope = scope(runner, &case, keys, &expect)?;
         let properties = Properties::of(runner, &case, (expect, bounds), (&model, &scope));
-        model.facts =
-            entry.properties().into_iter().flat_map(properties::tracked).copied().collect();
+        model.facts = entry
+            .info()
+            .properties
+            .clone()
+            .into_iter()
+            .flat_map(properties::tracked)
+            .copied()
+            .collect();
 
         // Use normal runs, which are slow, only for properties that do not follow from the facts of a state.
         let has_samples = model.samples > 0;
-        if entry.is_shipped() {
+        if entry.info().is_built_in {
             let has_facts = |name| facts_of(name).is_some_and(|facts| !facts.is_empty());
             scope.judges_steps =
                 has_samples && !promises.iter().any(|promise| has_facts(promise.property));
@@ -144,12 +150,12 @@ fn model(
         nodes: case.nodes,
         requests: requests.collect::<Result<_, _>>()?,
         liars: liars(runner, case, keys)?,
-        lies: entry.lies().iter().map(|(name, _)| *name).collect(),
+        lies: entry.info().lies.iter().map(|(name, _)| *name).collect(),
         has_streams: keys.ordered.unwrap_or(runner.scenario.network.transport == Transport::Stream),
-        tears: entry.survives(&case.options).contains(&FaultKind::TornCrash),
+        tears: entry.contract(&case.options).tolerated_faults().contains(&FaultKind::TornCrash),
         // Shipped protocols draw in most steps, mainly for their timers.
-        draws: if entry.is_shipped() { 32 } else { 256 },
-        samples: keys.samples.unwrap_or(if entry.is_shipped() { 500 } else { 10_000 }),
+        draws: if entry.info().is_built_in { 32 } else { 256 },
+        samples: keys.samples.unwrap_or(if entry.info().is_built_in { 500 } else { 10_000 }),
         ..Model::default()
     })
 }
@@ -162,8 +168,8 @@ fn case<'a>(runner: &Runner<'a>, nodes: Option<u32>) -> Result<Case<'a>, String>
         Count::Any(counts) => counts.iter().copied().min().unwrap_or(1),
         count => crate::plan::nodes(count, entry, runner.options(), 0),
     });
-    let least = *entry.sizes().start();
-    let most = *entry.sizes().end().min(&MOST.into());
+    let least = *entry.info().sizes.start();
+    let most = *entry.info().sizes.end().min(&MOST.into());
     if !(least..=most).contains(&nodes) {
         return Err(format!(
             "{} cannot be explored with {nodes} nodes; choose {least} to {most}",
@@ -211,17 +217,19 @@ fn usual_requests(runner: &Runner<'_>) -> Result<Vec<String>, String> {
         return Ok(listed.iter().map(|operation| operation.op.clone()).collect());
     }
 
-    let drawn = entry.example_ops(load).into_iter().take(2).collect();
+    let drawn = entry.format().example_ops(load).into_iter().take(2).collect();
     let mut lists = USUAL
         .iter()
         .map(|list| Vec::from_iter(list.iter().map(ToString::to_string)))
         .chain([drawn]);
-    lists.find(|list| list.iter().all(|text| entry.reads_op(text).is_some())).ok_or_else(|| {
-        format!(
-            "the service of {} cannot read requests; implement `Service::read_op`",
-            entry.name()
-        )
-    })
+    lists.find(|list| list.iter().all(|text| entry.format().read_op(text).is_some())).ok_or_else(
+        || {
+            format!(
+                "the service of {} cannot read requests; implement `Service::read_op`",
+                entry.name()
+            )
+        },
+    )
 }
 
 /// An operation, and the nodes that its client may ask first.
@@ -234,8 +242,8 @@ fn request(runner: &Runner<'_>, text: &str, nodes: u32) -> Result<(String, Vec<N
         None => (text, (0..nodes).map(NodeId).collect()),
     };
     let entry = runner.entry();
-    entry.reads_op(operation).map(|_| (operation.to_owned(), to)).ok_or_else(|| {
-        let examples = entry.example_ops(load).join("; ");
+    entry.format().read_op(operation).map(|_| (operation.to_owned(), to)).ok_or_else(|| {
+        let examples = entry.format().example_ops(load).join("; ");
         format!(
             "{} does not know the request `{operation}`; write one such as {examples}",
             entry.name()
@@ -264,11 +272,11 @@ fn liars(runner: &Runner<'_>, case: &Case<'_>, keys: &Explore) -> Result<Vec<Nod
         None => vec!["n1".to_owned()],
     };
 
-    if entry.lies().is_empty() {
+    if entry.info().lies.is_empty() {
         return Err(format!("{} defines no Byzantine messages; set `lies` to 0", entry.name()));
     }
 
-    let most = entry.liars(&case.options, nodes);
+    let most = entry.contract(&case.options).max_byzantine(nodes);
     if names.len() > most as usize && runner.scenario.expect.holds.is_empty() {
         let help = "name fewer, or require properties with `holds` in [expect]";
         return Err(format!(
@@ -330,14 +338,14 @@ fn scope(
 ) -> Result<Scope, String> {
     let entry = runner.entry();
     let mut scope = Scope::default();
-    if entry.given_nodes(&case.options).is_some() {
+    if entry.contract(&case.options).given_nodes.is_some() {
         return Err(
             "`explore` starts with empty disks; remove `start`, or use `run` or `fuzz`".into()
         );
     }
 
     // Messages are timely by default if the protocol assumes a limit on their delay.
-    scope.is_timely = keys.timely.unwrap_or(entry.delay_bound(&case.options).is_some());
+    scope.is_timely = keys.timely.unwrap_or(entry.contract(&case.options).max_delay.is_some());
     scope.stays_down = keys.restarts == Some(false);
     if let Some(names) = &keys.crashing {
         let named: Vec<_> =
@@ -348,7 +356,7 @@ fn scope(
     // By default, a user's protocol is searched for dead ends only if the scenario expects something of a goal.
     let is_asked =
         expect.holds.iter().chain(&expect.breaks).any(|name| goals(entry).contains(&name.as_str()));
-    scope.continues = keys.dead_ends.unwrap_or(entry.is_shipped() || is_asked);
+    scope.continues = keys.dead_ends.unwrap_or(entry.info().is_built_in || is_asked);
 
     for text in keys.reach.iter().flatten() {
         scope.sought.push(sought(text, case.nodes)?);

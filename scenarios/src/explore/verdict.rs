@@ -198,7 +198,9 @@ fn untried(judge: &Judge<'_>) -> Vec<FaultKind> {
     let mut kinds = BTreeSet::from_iter(scenario.faults.iter().map(|line| line.what.kind()));
     match scenario.nemesis.as_ref().map(|nemesis| &nemesis.kinds) {
         Some(FaultKinds::These(these)) => kinds.extend(these),
-        Some(FaultKinds::Promised) => kinds.extend(runner.entry().survives(runner.options())),
+        Some(FaultKinds::Promised) => {
+            kinds.extend(runner.entry().contract(runner.options()).tolerated_faults())
+        }
         Some(FaultKinds::All) => kinds.extend(FaultKind::BASIC),
         None => {}
     }
@@ -211,7 +213,8 @@ fn untried(judge: &Judge<'_>) -> Vec<FaultKind> {
             FaultKind::Delay,
             runner
                 .entry()
-                .delay_bound(runner.options())
+                .contract(runner.options())
+                .max_delay
                 .is_some_and(|bound| scenario.network.longest_delay() > bound.0),
         ),
         (FaultKind::ClockDrift, scenario.clocks.drift_ppm != 0),

@@ -5,7 +5,7 @@ use super::limits::{self, grouped, steps};
 use super::problem::{Diagnostics, Draft, clip};
 use super::scenario::{Clients, Count, FaultKinds, Nemesis};
 use super::value::event_suggestion;
-use common::Entry;
+use common::DynProtocol;
 use sim_core::Span;
 use sim_core::fault::{FaultKind, Random, Target};
 use sim_core::settings::{Costs, Delay, NetworkSettings};
@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 
 /// `raft`, or `raft and pbft`; empty when there is none.
-pub(super) fn listed(protocols: &[&dyn Entry]) -> String {
+pub(super) fn listed(protocols: &[&dyn DynProtocol]) -> String {
     let names: Vec<String> = protocols.iter().map(|entry| entry.name().to_owned()).collect();
     results::words::join(&names)
 }
@@ -21,14 +21,14 @@ pub(super) fn listed(protocols: &[&dyn Entry]) -> String {
 /// The roles that mean the same in every protocol, and the others, each with a protocol that lacks it or uses it
 /// differently.
 pub(super) fn roles(
-    protocols: &[&dyn Entry],
+    protocols: &[&dyn DynProtocol],
 ) -> (BTreeMap<String, Target>, BTreeMap<String, String>) {
     let mut shared = BTreeMap::new();
     let mut foreign = BTreeMap::new();
     for entry in protocols {
-        for (role, target) in entry.roles() {
+        for (role, target) in entry.info().roles.clone() {
             let lacks = protocols.iter().find(|other| {
-                !other.roles().iter().any(|(name, means)| *name == role && *means == target)
+                !other.info().roles.iter().any(|(name, means)| *name == role && *means == target)
             });
             match lacks {
                 None => drop(shared.insert(role.to_string(), target)),
@@ -105,7 +105,7 @@ fn sizes_that_tolerate(faults: u32, subjects: &[Chosen]) -> Result<Vec<u32>, (St
     let mut sizes = Vec::new();
     for (entry, _) in subjects {
         // A protocol returns the maximum if no number of nodes is enough.
-        let size = entry.tolerating(faults);
+        let size = entry.info().tolerating(faults);
         if size == u32::MAX {
             let name = entry.name();
             let message =
@@ -127,9 +127,11 @@ fn possible_counts(
         let counts = match count {
             Count::N(count) => vec![*count],
             Count::Any(counts) => counts.clone(),
-            Count::Tolerate(faults) => vec![entry.tolerating(*faults)],
+            Count::Tolerate(faults) => vec![entry.info().tolerating(*faults)],
         };
-        all.extend(counts.into_iter().map(|count| (count, entry.name(), entry.sizes())));
+        all.extend(
+            counts.into_iter().map(|count| (count, entry.name(), entry.info().sizes.clone())),
+        );
     }
     all
 }
@@ -201,7 +203,7 @@ fn check_named_kinds(
     }
 
     // Every protocol must be able to take each kind.
-    let protocols: Vec<&dyn Entry> = subjects.iter().map(|(entry, _)| *entry).collect();
+    let protocols: Vec<&dyn DynProtocol> = subjects.iter().map(|(entry, _)| *entry).collect();
     if let Some(wrong) = named.iter().find_map(|kind| refusal(&protocols, *kind)) {
         found.say(Draft::at(place.clone(), wrong).help("remove it from the list"));
         return false;
@@ -248,12 +250,12 @@ fn check_promises(
 
     for (entry, options) in subjects {
         // Report uncovered kinds for the first protocol only, because the help is the same for all.
-        let survives = entry.survives(options);
+        let survives = entry.contract(options).tolerated_faults();
         let uncovered =
             named.iter().filter(|kind| is_drawn(nemesis, kind) && !survives.contains(kind));
         let uncovered: Vec<&str> = uncovered.map(|kind| kind.name()).collect();
         if !uncovered.is_empty() {
-            let name = common::Textbook::of(options).unwrap_or(*entry).name();
+            let name = entry.model(options).unwrap_or(*entry).name();
             let message = format!("{name} does not promise to tolerate {}", uncovered.join(", "));
             let help = "write kinds = \"promised\", or add beyond = true to allow such faults";
             found.say(Draft::at(kinds.clone(), message).help(help));
@@ -293,26 +295,30 @@ pub(super) fn partitions(
 }
 
 /// Whether faults can wait for this event.
-pub(super) fn has_event(entry: &dyn Entry, event: &str) -> bool {
+pub(super) fn has_event(entry: &dyn DynProtocol, event: &str) -> bool {
     let names_a_kind = event.starts_with("sends ") || event.starts_with("receives ");
-    (names_a_kind && entry.is_foreign())
+    (names_a_kind && entry.info().is_foreign)
         || ((event.starts_with("logs ")
             || event.split(' ').next() == Some(sim_core::foreign::CRASH_POINT))
-            && entry.adapter().services.is_some())
-        || entry.events().iter().any(|known| known == event)
+            && entry.info().adapter.runs_servers())
+        || entry.info().events.iter().any(|known| known == event)
 }
 
 /// Why one of the protocols cannot take a kind of fault.
-pub(super) fn refusal(protocols: &[&dyn Entry], kind: FaultKind) -> Option<String> {
+pub(super) fn refusal(protocols: &[&dyn DynProtocol], kind: FaultKind) -> Option<String> {
     protocols.iter().find_map(|entry| {
-        Some(format!("{} cannot take the fault `{kind}`: {}", entry.name(), entry.refuses(kind)?))
+        Some(format!(
+            "{} cannot take the fault `{kind}`: {}",
+            entry.name(),
+            entry.info().refuses(kind)?
+        ))
     })
 }
 
 /// Checks the events that a nemesis waits for.
 fn moments(nemesis: &Nemesis, place: &Range<usize>, subjects: &[Chosen], found: &mut Diagnostics) {
     for (entry, _) in subjects {
-        let events = entry.events();
+        let events = &entry.info().events;
         let strange = nemesis.moments.iter().find(|moment| !has_event(*entry, moment));
         if let Some(event) = strange {
             let message = format!("{} has no event `{}`", entry.name(), clip(event, 60));
@@ -361,7 +367,7 @@ impl Run<'_> {
         // Limit how often timers expire. Even in an idle cluster, the shortest timer of each node does so all the time.
         for (entry, options) in self.subjects {
             let name = entry.name();
-            let tick = entry.shortest_timer(options);
+            let tick = entry.contract(options).shortest_timer;
             let expiries = steps(length, tick).saturating_mul(u64::from(self.nodes));
             if expiries > limits::RINGS {
                 let times = if tick == Span::ZERO { "endless".into() } else { grouped(expiries) };

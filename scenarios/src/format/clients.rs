@@ -4,7 +4,7 @@ use super::limits::{self, grouped};
 use super::problem::{Diagnostics, Draft, clip};
 use super::scenario::Clients;
 use super::value::{TOP, Value, nothing, parse, section, suggestion, unknown};
-use common::{Entry, Options};
+use common::{DynProtocol, LoadOptions};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use sim_core::{ScriptedOperation, Span, SpanRange};
@@ -71,10 +71,10 @@ pub(super) const OWN: [&str; 10] = [
 /// `by_default`.
 pub(super) fn read(
     written: Option<Value<'_>>,
-    protocols: &[&dyn Entry],
+    protocols: &[&dyn DynProtocol],
     by_default: bool,
     found: &mut Diagnostics,
-) -> (Clients, Vec<Option<Options>>) {
+) -> (Clients, Vec<Option<LoadOptions>>) {
     // A section with only `interval` asks for no clients: `new --terminals` writes it before the scenario has any.
     let table = written.as_ref().and_then(|value| value.get_ref().as_table());
     let is_only_pace = table.is_some_and(|keys| keys.len() == 1 && keys.contains_key("interval"));
@@ -106,11 +106,11 @@ pub(super) fn read(
 fn client_count(
     shared: &Section,
     are_wanted: bool,
-    protocols: &[&dyn Entry],
+    protocols: &[&dyn DynProtocol],
     found: &mut Diagnostics,
 ) -> u32 {
     let Some(count) = &shared.count else {
-        let all_serve = protocols.iter().all(|entry| !entry.loads().is_empty());
+        let all_serve = protocols.iter().all(|entry| !entry.info().loads.is_empty());
         return if are_wanted && all_serve { 4 } else { 0 };
     };
 
@@ -143,12 +143,12 @@ fn split_keys(section: DeValue<'_>) -> (DeValue<'_>, DeTable<'_>) {
 /// because the file names no load and the defaults differ.
 fn load(
     own: &Section,
-    protocols: &[&dyn Entry],
+    protocols: &[&dyn DynProtocol],
     found: &mut Diagnostics,
 ) -> Option<Option<String>> {
     // Report the first protocol that serves no clients, or lacks the named load.
     for entry in protocols {
-        let known = entry.loads();
+        let known = &entry.info().loads;
         if known.is_empty() {
             let load_at = own.load.as_ref().map(Spanned::span);
             let at = load_at.or(own.count.as_ref().map(Spanned::span))?;
@@ -172,11 +172,11 @@ fn load(
     // Without a name in the file, use the default load of the first protocol, if all others have it too. Protocols with
     // one service may also share another one, because each can declare the loads that it serves.
     let first = protocols.first()?;
-    let mut candidates = first.loads();
-    if protocols.iter().any(|entry| entry.service() != first.service()) {
+    let mut candidates = first.info().loads.clone();
+    if protocols.iter().any(|entry| entry.info().service != first.info().service) {
         candidates.truncate(1);
     }
-    let is_shared = |load: &&str| protocols.iter().all(|entry| entry.loads().contains(load));
+    let is_shared = |load: &&str| protocols.iter().all(|entry| entry.info().loads.contains(load));
     Some(candidates.into_iter().find(is_shared).map(str::to_owned))
 }
 
@@ -185,18 +185,18 @@ fn load_options(
     load: Option<&str>,
     rest: DeTable<'_>,
     place: &Range<usize>,
-    protocols: &[&dyn Entry],
+    protocols: &[&dyn DynProtocol],
     found: &mut Diagnostics,
-) -> Vec<Option<Options>> {
+) -> Vec<Option<LoadOptions>> {
     let rest = Spanned::new(place.clone(), DeValue::Table(rest));
     let mut loads = Vec::new();
     let mut failed = false;
 
     for entry in protocols {
         // Without a common load, each protocol uses its own default.
-        let load = load.or(entry.loads().first().copied()).unwrap_or_default();
-        if !entry.loads().contains(&load) {
-            let known = entry.loads().join(", ");
+        let load = load.or(entry.info().loads.first().copied()).unwrap_or_default();
+        if !entry.info().loads.contains(&load) {
+            let known = entry.info().loads.join(", ");
             let message = format!("{} has no workload `{load}`", entry.name());
             found.say(Draft::at(place.clone(), message).help(format!("choose from {known}")));
             failed = true;
@@ -209,9 +209,9 @@ fn load_options(
         }
 
         // Read the options. The other keys of `[clients]` serve only as suggestions for a misspelt key.
-        let [_, added_keys] = entry.added_keys();
-        let other_keys: Vec<&str> = added_keys.iter().map(String::as_str).chain(OWN).collect();
-        let read = |value: Value<'_>| entry.read_load(load, value);
+        let further = entry.format().further_client_keys();
+        let other_keys: Vec<&str> = further.iter().map(String::as_str).chain(OWN).collect();
+        let read = |value: Value<'_>| entry.format().read_load(load, value);
         let options = section("clients", rest.clone(), &other_keys, read, found);
         failed = options.is_none();
         loads.push(options);

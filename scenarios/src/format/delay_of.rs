@@ -3,7 +3,7 @@
 use super::problem::{Diagnostics, Draft};
 use super::target::known;
 use super::value::{Value, read as value};
-use common::Entry;
+use common::DynProtocol;
 use sim_core::settings::Delay;
 use toml::Spanned;
 use toml::de::DeValue;
@@ -18,7 +18,7 @@ pub(super) fn take<'t>(network: &mut Value<'t>) -> Option<Value<'t>> {
 pub(super) fn read(
     written: Option<Value<'_>>,
     delay: &mut Delay,
-    protocols: &[&dyn Entry],
+    protocols: &[&dyn DynProtocol],
     found: &mut Diagnostics,
 ) {
     let Some(written) = written else { return };
@@ -28,9 +28,10 @@ pub(super) fn read(
     };
 
     // Foreign code does not declare its kinds of message, so any name is accepted for it.
-    let kinds = protocols.iter().flat_map(|entry| entry.kinds());
+    let kinds = protocols.iter().flat_map(|entry| entry.info().kinds);
     let kinds: Vec<String> = kinds.map(ToString::to_string).collect();
-    let are_declared = !protocols.is_empty() && !protocols.iter().any(|entry| entry.is_foreign());
+    let are_declared =
+        !protocols.is_empty() && !protocols.iter().any(|entry| entry.info().is_foreign);
 
     for (kind, kind_delay) in table {
         if found.full() {

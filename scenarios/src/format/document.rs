@@ -17,7 +17,7 @@ use super::variants::Variants;
 use super::written::Around;
 use super::{migration, sites, slips};
 use crate::near::ABBREVIATED;
-use common::{Catalogue, Entry, Options, Services};
+use common::{Catalogue, DynProtocol, Options, Services};
 use sim_core::measure::with_own;
 use sim_core::settings::NetworkSettings;
 use toml::Spanned;
@@ -50,7 +50,7 @@ pub fn read(
 ///
 /// # Errors
 /// As for [`read`].
-pub fn read_options(text: &str, path: &str, entry: &dyn Entry) -> Result<Options, Problems> {
+pub fn read_options(text: &str, path: &str, entry: &dyn DynProtocol) -> Result<Options, Problems> {
     let mut found = Diagnostics::default();
     let (table, errors) = DeTable::parse_recoverable(text);
     slips::report(text, &errors, &mut found);
@@ -293,7 +293,7 @@ fn scoped_nemesis_keys(
 
 /// What a scenario runs. The other sections are checked against it.
 struct System {
-    protocols: Vec<&'static dyn Entry>,
+    protocols: Vec<&'static dyn DynProtocol>,
     /// The protocols whose options have no errors.
     subjects: Vec<Chosen>,
     nodes: Option<Nodes>,
@@ -306,12 +306,14 @@ impl System {
     /// Reads the protocols, their options and the number of nodes.
     fn read(file: &mut File<'_>, catalogue: &Catalogue, found: &mut Diagnostics) -> System {
         let (protocols, names_at) = file.protocols(catalogue, found);
-        sim_core::id::name_nodes_from(protocols.first().map_or(1, |entry| entry.first_node()));
+        sim_core::id::name_nodes_from(
+            protocols.first().map_or(1, |entry| entry.info().adapter.first_node()),
+        );
         let servers = protocols.iter().find(|entry| runs_servers(**entry));
         let written_servers = servers.and_then(|entry| file.section_of(*entry));
         let mut subjects = file.options(&protocols, &names_at, found);
         for (entry, options) in &mut subjects {
-            *options = crate::run::foreign::with_model(options.clone(), *entry, catalogue);
+            *options = entry.with_model(options.clone(), catalogue);
         }
 
         // The services of real servers can give the number of nodes, and they give the nodes their labels.
@@ -339,7 +341,7 @@ impl System {
         &self,
         file: &mut File<'_>,
         found: &mut Diagnostics,
-    ) -> (Clients, Vec<Option<Options>>) {
+    ) -> (Clients, Vec<Option<common::LoadOptions>>) {
         let services = &self.services;
         let by_default =
             services.has_client || !services.is_application() && !services.has_terminals;
@@ -356,8 +358,12 @@ impl System {
         found: &mut Diagnostics,
     ) -> Vec<String> {
         let Some(nodes) = self.nodes.as_ref().filter(|_| self.has_names) else { return Vec::new() };
-        let roles =
-            self.protocols.iter().flat_map(|entry| entry.roles()).map(|role| role.0).collect();
+        let roles = self
+            .protocols
+            .iter()
+            .flat_map(|entry| entry.info().roles.clone())
+            .map(|role| role.0)
+            .collect();
         let cluster =
             sites::Cluster { nodes, clients: clients.count, services: &self.services, roles };
         sites.read(network, &cluster, found)
@@ -404,7 +410,8 @@ impl System {
         let System { protocols, services, has_names, .. } = self;
 
         // Put the protocols' own measures first, because hints list only the first names.
-        let own: Vec<_> = protocols.iter().flat_map(|entry| entry.own_measures()).collect();
+        let own: Vec<_> =
+            protocols.iter().flat_map(|entry| entry.info().measures.clone()).collect();
         let mut measures = with_own(&own);
         measures.sort_by_key(|measure| own.iter().all(|declared| declared.measure != *measure));
 
@@ -418,11 +425,14 @@ impl System {
 
         // Collect all that the two sections may name, and read them.
         let closed_forms = protocols.iter().map(|entry| {
-            let forms = entry.closed_forms().iter();
+            let forms = entry.info().closed_forms.iter();
             (entry.name(), forms.map(|form| form.measure).collect())
         });
         let known = Known {
-            properties: protocols.iter().map(|entry| (entry.name(), entry.properties())).collect(),
+            properties: protocols
+                .iter()
+                .map(|entry| (entry.name(), entry.info().properties.clone()))
+                .collect(),
             variants,
             closed_forms: closed_forms.collect(),
             measures,
@@ -438,13 +448,13 @@ impl System {
     }
 }
 
-fn runs_servers(entry: &dyn Entry) -> bool {
-    entry.adapter().services.is_some()
+fn runs_servers(entry: &dyn DynProtocol) -> bool {
+    entry.info().adapter.runs_servers()
 }
 
 /// The protocols with their options and the options of their loads.
-fn subjects(chosen: Vec<Chosen>, loads: Vec<Option<Options>>) -> Vec<Subject> {
-    let subject = |((entry, options), load): (Chosen, Option<Options>)| Subject {
+fn subjects(chosen: Vec<Chosen>, loads: Vec<Option<common::LoadOptions>>) -> Vec<Subject> {
+    let subject = |((entry, options), load): (Chosen, Option<common::LoadOptions>)| Subject {
         protocol: entry.name().to_string(),
         options,
         load,

@@ -19,6 +19,9 @@ pub struct Expect {
     pub holds: Vec<String>,
     /// Properties that at least one run must violate.
     pub breaks: Vec<String>,
+    /// Properties that are checked although a bug is planted, without an expectation. No file sets this: a scenario
+    /// that is made from one run keeps here what the original expected to break.
+    pub checked: Vec<String>,
     /// Bounds for every single run.
     pub each: Vec<Wanted>,
     /// Bounds for all runs together.

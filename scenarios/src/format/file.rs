@@ -13,7 +13,7 @@ use super::value::{
 };
 use crate::nemesis::crash_points::CrashPoints;
 use common::catalogue::LIKE;
-use common::{Catalogue, Entry, Options, Services};
+use common::{Catalogue, DynProtocol, Options, Services};
 use sim_core::fault::Target;
 use sim_core::settings::NetworkSettings;
 use sim_core::sites::Sites;
@@ -28,7 +28,7 @@ use toml::de::{DeTable, DeValue};
 const FORMAT: u64 = 1;
 
 /// A protocol and its options.
-pub(super) type Chosen = (&'static dyn Entry, Options);
+pub(super) type Chosen = (&'static dyn DynProtocol, Options);
 
 /// The number of nodes in a file.
 pub(super) struct Nodes {
@@ -202,8 +202,8 @@ impl<'t> File<'t> {
         &mut self,
         catalogue: &Catalogue,
         found: &mut Diagnostics,
-    ) -> (Vec<&'static dyn Entry>, Vec<Range<usize>>) {
-        let mut protocols = Vec::<&dyn Entry>::new();
+    ) -> (Vec<&'static dyn DynProtocol>, Vec<Range<usize>>) {
+        let mut protocols = Vec::<&dyn DynProtocol>::new();
         let mut places = Vec::new();
         for name in self.protocol_names(found) {
             if found.full() {
@@ -236,7 +236,7 @@ impl<'t> File<'t> {
     }
 
     /// The section of a protocol as it is written. [`File::options`] consumes it.
-    pub(super) fn section_of(&self, entry: &dyn Entry) -> Option<Value<'t>> {
+    pub(super) fn section_of(&self, entry: &dyn DynProtocol) -> Option<Value<'t>> {
         let (.., value) = self.sections.iter().find(|(name, ..)| name == entry.name())?;
         Some(value.clone())
     }
@@ -244,7 +244,7 @@ impl<'t> File<'t> {
     /// Reads the options of each protocol. A protocol with errors in its section is left out.
     pub(super) fn options(
         &mut self,
-        protocols: &[&'static dyn Entry],
+        protocols: &[&'static dyn DynProtocol],
         places: &[Range<usize>],
         found: &mut Diagnostics,
     ) -> Vec<Chosen> {
@@ -302,7 +302,8 @@ impl<'t> File<'t> {
         let (least, most) = check::nodes(&count, &place, subjects, found)?;
 
         // Report a number that differs from that of the given start states.
-        let mut given = subjects.iter().filter_map(|(entry, options)| entry.given_nodes(options));
+        let mut given =
+            subjects.iter().filter_map(|(entry, options)| entry.contract(options).given_nodes);
         if let Some(given) = given.find(|given| (least, most) != (*given, *given)) {
             let wrong =
                 Draft::at(place.clone(), format!("`start` has the states of {given} nodes"));
@@ -319,7 +320,7 @@ impl<'t> File<'t> {
     /// Reads `[network]`, except its sites.
     pub(super) fn network(
         &mut self,
-        protocols: &[&dyn Entry],
+        protocols: &[&dyn DynProtocol],
         found: &mut Diagnostics,
     ) -> NetworkSettings {
         let Some((key, mut value)) = self.take("network") else {
@@ -407,7 +408,8 @@ impl<'t> File<'t> {
         let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
         let written = table.remove("crash-points")?;
 
-        if let Some(entry) = scope.entries.iter().find(|entry| entry.adapter().services.is_none()) {
+        if let Some(entry) = scope.entries.iter().find(|entry| !entry.info().adapter.runs_servers())
+        {
             let wrong = format!(
                 "{} has no crash points, because only unmodified programs have them",
                 entry.name()
@@ -438,7 +440,7 @@ impl<'t> File<'t> {
     pub(super) fn aim(&mut self, scope: &NameScope<'_>, found: &mut Diagnostics) -> Option<bool> {
         let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
         let written = table.remove("aim")?;
-        if scope.entries.iter().any(|entry| !entry.adapter().has_unknown_messages) {
+        if scope.entries.iter().any(|entry| !entry.info().adapter.has_unknown_messages()) {
             let wrong = Draft::at(
                 written.span(),
                 "`aim` is only for Maelstrom nodes, whose messages have a `type`",
@@ -536,13 +538,13 @@ impl<'t> File<'t> {
 
 /// Reads the section of a protocol.
 pub(super) fn options_of(
-    entry: &dyn Entry,
+    entry: &dyn DynProtocol,
     value: Value<'_>,
     found: &mut Diagnostics,
 ) -> Option<Options> {
-    let [added, _] = entry.added_keys();
-    let added: Vec<&str> = added.iter().map(String::as_str).collect();
-    section(entry.name(), value, &added, |value| entry.read_options(value), found)
+    let further = entry.format().further_keys();
+    let further: Vec<&str> = further.iter().map(String::as_str).collect();
+    section(entry.name(), value, &further, |value| entry.format().read_options(value), found)
 }
 
 /// Checks the key `format`. Returns nothing after an error.
@@ -598,13 +600,13 @@ fn check_topology(
 /// Collects the names that faults can use.
 pub(super) fn scope<'t>(
     text: &'t str,
-    (protocols, services): (&'t [&'t dyn Entry], &'t Services),
+    (protocols, services): (&'t [&'t dyn DynProtocol], &'t Services),
     nodes: Option<&Nodes>,
     (clients, network): (&Clients, &NetworkSettings),
 ) -> NameScope<'t> {
     let (roles, foreign) = check::roles(protocols);
-    let kinds = protocols.iter().flat_map(|entry| entry.kinds()).map(ToString::to_string);
-    let lies = protocols.iter().flat_map(|entry| entry.lies()).map(|(lie, _)| lie.to_string());
+    let kinds = protocols.iter().flat_map(|entry| entry.info().kinds).map(ToString::to_string);
+    let lies = protocols.iter().flat_map(|entry| entry.info().lies).map(|(lie, _)| lie.to_string());
 
     NameScope {
         kinds: kinds.collect(),

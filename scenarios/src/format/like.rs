@@ -2,12 +2,12 @@
 
 use super::problem::{Diagnostics, Draft, clip};
 use super::value::{Value, read as value, suggestion};
-use common::Entry;
+use common::DynProtocol;
 
 /// Reads the key, and returns for each protocol the value that names its product.
 pub(super) fn read<'t>(
     written: Option<&Value<'t>>,
-    protocols: &[&dyn Entry],
+    protocols: &[&dyn DynProtocol],
     found: &mut Diagnostics,
 ) -> Vec<Option<Value<'t>>> {
     let mut chosen: Vec<Option<Value<'t>>> = vec![None; protocols.len()];
@@ -25,7 +25,12 @@ pub(super) fn read<'t>(
         let Some(name) = value::<String>(product_name.clone(), found) else { continue };
         let mut is_known = false;
         for (entry, chosen) in protocols.iter().zip(&mut chosen) {
-            if !entry.products().iter().any(|product| product.name.eq_ignore_ascii_case(&name)) {
+            if !entry
+                .format()
+                .products()
+                .iter()
+                .any(|product| product.name.eq_ignore_ascii_case(&name))
+            {
                 continue;
             }
 
@@ -46,9 +51,12 @@ pub(super) fn read<'t>(
     chosen
 }
 
-fn unknown(written: &Value<'_>, name: &str, protocols: &[&dyn Entry]) -> Draft {
-    let mut known: Vec<&str> =
-        protocols.iter().flat_map(|entry| entry.products()).map(|product| product.name).collect();
+fn unknown(written: &Value<'_>, name: &str, protocols: &[&dyn DynProtocol]) -> Draft {
+    let mut known: Vec<&str> = protocols
+        .iter()
+        .flat_map(|entry| entry.format().products())
+        .map(|product| product.name)
+        .collect();
     known.dedup();
     let wrong = format!("no protocol of this scenario is a model of `{}`", clip(name, 60));
     let help = match known.is_empty() {

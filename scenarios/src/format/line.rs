@@ -8,7 +8,7 @@ use super::problem::{Diagnostics, Draft, clip};
 use super::target::{NameScope, Nodes};
 use super::value::{Value, event_suggestion, parse, section};
 use super::verb::Verb;
-use common::Entry;
+use common::DynProtocol;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
 use sim_core::fault::FaultKind;
@@ -102,7 +102,7 @@ pub(super) struct Bounds<'a> {
     /// How long faults may occur, and the place of `duration`.
     pub(super) duration: Option<(Span, Range<usize>)>,
     /// The protocols of the scenario.
-    pub(super) protocols: &'a [&'a dyn Entry],
+    pub(super) protocols: &'a [&'a dyn DynProtocol],
     /// How often the faults so far occur, with all repetitions.
     pub(super) strikes: u64,
     /// For each id so far: its repetitions, whether it repeats by itself, and its place.
@@ -449,8 +449,8 @@ impl Moment {
         let missing = bounds.protocols.iter().find(|entry| !has_event(**entry, event));
         if let Some(entry) = missing {
             let protocol = entry.name();
-            let mut events = entry.events();
-            if entry.adapter().services.is_some() {
+            let mut events = entry.info().events.clone();
+            if entry.info().adapter.runs_servers() {
                 events.push(sim_core::foreign::CRASH_POINT.to_owned());
             }
             let wrong = Draft::at(place, format!("{protocol} has no event `{}`", clip(event, 60)));

@@ -14,13 +14,13 @@ pub(super) fn check(
     nodes: u32,
     found: &mut Diagnostics,
 ) {
-    let misfit = entry.adapter().misfit;
-    if misfit(options, nodes).is_none() {
+    let adapter = entry.info().adapter;
+    if adapter.validate_cluster(options, nodes).is_none() {
         return;
     }
 
     // `section` finds the place of the key by reading parts of the section.
-    let read = |value| match misfit(&entry.read_options(value)?, nodes) {
+    let read = |value| match adapter.validate_cluster(&entry.format().read_options(value)?, nodes) {
         Some(why) => Err(Error::custom(why)),
         None => Ok(()),
     };

@@ -4,7 +4,7 @@
 //! failures and the shrunk scenarios of the other, so these files also have the whole path of the type.
 
 use super::migration::is_title_of_shrink;
-use common::{Catalogue, Entry};
+use common::{Catalogue, DynProtocol};
 use sim_core::stored_text;
 use toml_edit::{DocumentMut, Item, TableLike, Value};
 
@@ -35,13 +35,14 @@ pub fn own_protocol_for(
     name: &str,
     rust_type: Option<&str>,
     catalogue: &Catalogue,
-) -> Option<&'static dyn Entry> {
-    let has_type =
-        |entry: &&dyn Entry| rust_type.is_some_and(|it| is_same_type(it, entry.type_name()));
+) -> Option<&'static dyn DynProtocol> {
+    let has_type = |entry: &&dyn DynProtocol| {
+        rust_type.is_some_and(|it| is_same_type(it, entry.info().type_name))
+    };
     let best = catalogue
         .iter()
         .filter(has_type)
-        .min_by_key(|entry| (rust_type != Some(entry.type_name()), entry.name() != name));
+        .min_by_key(|entry| (rust_type != Some(entry.info().type_name), entry.name() != name));
     match best {
         Some(entry) => (entry.name() != name).then_some(entry),
         None => only_candidate(name, catalogue),
@@ -49,7 +50,7 @@ pub fn own_protocol_for(
 }
 
 /// For a name that the catalogue lacks: the user's only protocol, or else the only one whose type has this name.
-fn only_candidate(name: &str, catalogue: &Catalogue) -> Option<&'static dyn Entry> {
+fn only_candidate(name: &str, catalogue: &Catalogue) -> Option<&'static dyn DynProtocol> {
     let is_built_in = |name: &str| {
         crate::library::left_out(name).is_some() || ["program", "server"].contains(&name)
     };
@@ -58,9 +59,9 @@ fn only_candidate(name: &str, catalogue: &Catalogue) -> Option<&'static dyn Entr
     }
 
     let mut own = Vec::from_iter(catalogue.iter());
-    own.retain(|entry| !entry.is_shipped() && !["program", "server"].contains(&entry.name()));
+    own.retain(|entry| !entry.info().is_built_in && !["program", "server"].contains(&entry.name()));
     if own.len() > 1 || is_built_in(name) {
-        own.retain(|entry| name_of_type(entry.type_name()) == name);
+        own.retain(|entry| name_of_type(entry.info().type_name) == name);
     }
     if own.len() == 1 { own.pop() } else { None }
 }

@@ -123,9 +123,9 @@ impl Scenario {
     }
 
     /// Lets this thread print the names of nodes as a protocol has them with these options.
-    pub(crate) fn name_nodes(&self, entry: &dyn common::Entry, options: &Options) {
-        sim_core::id::name_nodes_from(entry.first_node());
-        if entry.is_foreign() {
+    pub(crate) fn name_nodes(&self, entry: &dyn common::DynProtocol, options: &Options) {
+        sim_core::id::name_nodes_from(entry.info().adapter.first_node());
+        if entry.info().is_foreign {
             common::Services::of(entry, options).label_nodes(crate::plan::nodes(
                 &self.nodes,
                 entry,
@@ -189,7 +189,7 @@ pub struct Subject {
     /// Its section, in its own type.
     pub options: Options,
     /// The options of the load, in the load's own type; none if there are no clients.
-    pub load: Option<Options>,
+    pub load: Option<common::LoadOptions>,
 }
 
 /// The number of nodes.

@@ -31,13 +31,18 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
     add_result_keys(&mut keys, catalogue, &mut generator);
     for entry in catalogue.iter() {
         let about = format!("The options of {}.", entry.name());
-        add_key(&mut keys, entry.name(), &about, entry.options_schema(&mut generator).to_value());
+        add_key(
+            &mut keys,
+            entry.name(),
+            &about,
+            entry.format().options_schema(&mut generator).to_value(),
+        );
     }
     add_overrides(&mut keys, &generator);
 
     // A file needs its size, or variants that give it. The services of real servers give the number of nodes.
     let mut sized = vec![vec!["nodes", "duration"], vec!["variants"], vec!["sweep"]];
-    let with_services = catalogue.iter().filter(|entry| entry.adapter().services.is_some());
+    let with_services = catalogue.iter().filter(|entry| entry.info().adapter.runs_servers());
     sized.extend(with_services.map(|entry| vec![entry.name(), "duration"]));
     let sized = Vec::from_iter(sized.iter().map(|keys| json!({ "required": keys })));
 
@@ -162,7 +167,8 @@ fn add_workload_keys(
         operations,
     );
 
-    let products = catalogue.iter().flat_map(|entry| entry.products()).map(|product| product.name);
+    let products =
+        catalogue.iter().flat_map(|entry| entry.format().products()).map(|product| product.name);
     let product = json!({ "enum": products.collect::<BTreeSet<_>>() });
     let about = "The real product whose defaults and limits the protocol should use, such as \
         `\"zookeeper-3.8\"`. This is short for `like` in the section of the protocol. With \
@@ -413,8 +419,8 @@ fn clients(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     let mut load_keys = BTreeMap::new();
     let mut loads: Vec<String> = Vec::new();
     for entry in catalogue.iter() {
-        for load in entry.loads() {
-            let schema = entry.load_schema(generator).to_value();
+        for load in entry.info().loads.clone() {
+            let schema = entry.format().load_schema(generator).to_value();
             add_load_keys(&mut load_keys, resolved(&schema, generator));
             if !loads.iter().any(|known| known == load) {
                 loads.push(load.to_string());
@@ -486,7 +492,7 @@ fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     // The protocol is not known here, so the properties of all protocols are allowed.
     let mut properties: Vec<&str> = Vec::new();
     for entry in catalogue.iter() {
-        properties.extend(entry.properties());
+        properties.extend(entry.info().properties.clone());
     }
     properties.sort_unstable();
     properties.dedup();

@@ -3,7 +3,7 @@
 use super::file::Chosen;
 use super::problem::{Diagnostics, Draft, clip};
 use super::value::{plain, suggestion};
-use common::{Entry, Services};
+use common::{DynProtocol, Services};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
 use sim_core::NodeId;
@@ -77,7 +77,7 @@ pub(super) struct NameScope<'t> {
     /// The protocols, for messages. Empty if none of them is known: then any word may be a role.
     pub(super) protocols: String,
     /// The entries of the protocols.
-    pub(super) entries: &'t [&'t dyn Entry],
+    pub(super) entries: &'t [&'t dyn DynProtocol],
     /// The names in the options of real servers.
     pub(super) services: &'t Services,
     /// The services that every model of the scenario has.
@@ -100,7 +100,7 @@ impl NameScope<'_> {
     /// Lets faults name the services that all these protocols have.
     pub(super) fn add_services(&mut self, subjects: &[Chosen]) {
         for (place, (entry, options)) in subjects.iter().enumerate() {
-            let hosts = crate::services::hosts(*entry, options, *entry.sizes().start());
+            let hosts = crate::services::hosts(*entry, options, *entry.info().sizes.start());
             if place == 0 {
                 self.hosted.extend(hosts.iter().map(|(name, _)| name.clone()));
             }
@@ -111,9 +111,11 @@ impl NameScope<'_> {
         }
 
         // If the options have errors, their services are unknown, and any word may be one.
-        let lists_services = |entry: &&dyn Entry| {
-            let defaults = entry.read_options(super::value::nothing());
-            defaults.is_ok_and(|options| !entry.hosts(&options, *entry.sizes().start()).is_empty())
+        let lists_services = |entry: &&dyn DynProtocol| {
+            let defaults = entry.format().read_options(super::value::nothing());
+            defaults.is_ok_and(|options| {
+                !entry.contract(&options).hosts(*entry.info().sizes.start()).is_empty()
+            })
         };
         if subjects.len() < self.entries.len() && self.entries.iter().any(lists_services) {
             self.protocols.clear();
@@ -223,7 +225,7 @@ impl NameScope<'_> {
         kinds: Vec<Spanned<String>>,
         found: &mut Diagnostics,
     ) -> Option<Vec<String>> {
-        let are_declared = !self.entries.iter().any(|entry| entry.is_foreign());
+        let are_declared = !self.entries.iter().any(|entry| entry.info().is_foreign);
         for kind in kinds.iter().filter(|_| are_declared) {
             known("message kind", kind, &self.kinds, found)?;
         }

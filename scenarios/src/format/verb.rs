@@ -105,7 +105,7 @@ impl<'t> Verb<'t> {
 
         // Only foreign code has files that a fault can damage.
         let Fault::Damage { .. } = self.word.fault() else { return None };
-        let model = scope.entries.iter().find(|entry| !entry.is_foreign())?;
+        let model = scope.entries.iter().find(|entry| !entry.info().is_foreign)?;
         let message =
             format!("{} stores records and not files, so it has no file to damage", model.name());
         Some(Draft::at(self.key.clone(), message).help(format!("write {}", kind.example())))

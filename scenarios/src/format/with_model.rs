@@ -1,7 +1,7 @@
 //! A scenario for another protocol. Of real servers, only the nodes and the faults carry over.
 
 use super::{Count, Scenario};
-use common::Entry;
+use common::DynProtocol;
 use toml::{Table, Value};
 
 /// The keys that mean the same for real servers and for a model.
@@ -23,7 +23,7 @@ const OF_CLIENTS: [&str; 5] = ["count", "think", "interval", "rate", "timeout"];
 const EQUALS: [(&str, &str); 2] = [("freeze", "pause"), ("stop", "kill")];
 
 /// Rewrites the text of a scenario for another protocol. None if it has variants, or if its nodes count from zero.
-pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<String> {
+pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn DynProtocol) -> Option<String> {
     let counts_from_zero = scenario.subjects.iter().any(|subject| subject.protocol == "program");
     if counts_from_zero || !scenario.variants.is_empty() || scenario.variant.is_some() {
         return None;
@@ -48,7 +48,7 @@ pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<
     }
 
     // Keep the number of clients. Leave out a zero, except for an election, which has work without clients.
-    if scenario.clients.count > 0 || entry.loads() == ["who-leads"] {
+    if scenario.clients.count > 0 || entry.info().loads == ["who-leads"] {
         clients.insert("count".into(), scenario.clients.count.into());
     } else {
         clients.remove("count");
@@ -70,7 +70,7 @@ fn adapt_to_other_model(
     table: &mut Table,
     clients: &mut Table,
     scenario: &Scenario,
-    entry: &dyn Entry,
+    entry: &dyn DynProtocol,
 ) {
     let is_own = |key: &str| scenario.subjects.iter().any(|subject| subject.protocol == key);
     let options = options_of_form(table, scenario, entry);
@@ -80,7 +80,7 @@ fn adapt_to_other_model(
     }
 
     // Another service has requests of its own, at the same pace.
-    if scenario.clients.load.as_deref().is_some_and(|load| !entry.loads().contains(&load)) {
+    if scenario.clients.load.as_deref().is_some_and(|load| !entry.info().loads.contains(&load)) {
         clients.retain(|key, _| super::clients::OWN.contains(&key) && key != "load");
     }
 }
@@ -99,7 +99,7 @@ fn replace_server_faults(table: &mut Table) {
 }
 
 /// The options of the file's protocol, if the model is another form of it.
-fn options_of_form(table: &Table, scenario: &Scenario, entry: &dyn Entry) -> Table {
+fn options_of_form(table: &Table, scenario: &Scenario, entry: &dyn DynProtocol) -> Table {
     let own = scenario
         .subjects
         .iter()
@@ -107,7 +107,7 @@ fn options_of_form(table: &Table, scenario: &Scenario, entry: &dyn Entry) -> Tab
     let options = own.and_then(|subject| table.get(&subject.protocol)?.as_table());
 
     let mut options = options.cloned().unwrap_or_default();
-    let known = entry.defaults();
+    let known = entry.format().defaults();
     options.retain(|key, _| known.contains_key(key) && key != "bugs");
     options
 }

@@ -11,7 +11,7 @@ use super::scenario::{Clients, Count, FaultKinds, Nemesis, Scenario};
 use super::swarm::Swarm;
 use super::{Bound, Expect, Explore, Op, Quantity, Regression};
 use common::catalogue::Section;
-use common::{Catalogue, Entry};
+use common::{Catalogue, DynProtocol};
 pub(super) use parts::quoted;
 use parts::{Block, wrapped};
 use sim_core::fault::{Disturbance, Trouble};
@@ -54,7 +54,7 @@ pub fn write(
 
     for (entry, subject) in protocols.iter().zip(&scenario.subjects) {
         let mut block = Block::section(entry.name());
-        block.options(&entry.write_options(&subject.options));
+        block.options(&entry.format().write_options(&subject.options));
         block.end(&mut out);
     }
 
@@ -281,7 +281,12 @@ fn clocks(clocks: &Clocks, out: &mut String) {
 }
 
 /// Writes the keys of `[clients]` that differ from their defaults. `first` is the first of the protocols.
-fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out: &mut String) {
+fn clients(
+    scenario: &Scenario,
+    first: &dyn DynProtocol,
+    protocols: &[&dyn DynProtocol],
+    out: &mut String,
+) {
     let Clients {
         count,
         load,
@@ -294,7 +299,7 @@ fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out
         guests,
     } = &scenario.clients;
 
-    let serves = protocols.iter().all(|entry| !entry.loads().is_empty());
+    let serves = protocols.iter().all(|entry| !entry.info().loads.is_empty());
     let mut block = Block::section("clients");
 
     // The defaults of the number and of the load depend on the protocols.
@@ -303,7 +308,7 @@ fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out
         block.value("count", count.to_string());
     }
     if let Some(load) = load
-        && first.loads().first() != Some(&load.as_str())
+        && first.info().loads.first() != Some(&load.as_str())
     {
         block.text("load", load);
     }
@@ -336,7 +341,7 @@ fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out
     // The options of the load share this section.
     let options = scenario.subjects.first().and_then(|subject| subject.load.as_ref());
     if let (Some(load), Some(options)) = (load, options) {
-        block.options(&first.write_load(load, options));
+        block.options(&first.format().write_load(load, options));
     }
     block.end(out);
 }

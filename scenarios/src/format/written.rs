@@ -11,7 +11,7 @@ use super::problem::{Diagnostics, Draft, clip};
 use super::scenario::Clients;
 use super::target::{numbered, range_help};
 use super::value::{Value, parse, section};
-use common::Entry;
+use common::DynProtocol;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use sim_core::fault::{Disturbance, Trouble};
@@ -81,7 +81,7 @@ pub(super) struct Around<'a> {
     pub(super) clients: &'a Clients,
     pub(super) subjects: &'a [super::file::Chosen],
     pub(super) transport: Transport,
-    pub(super) protocols: &'a [&'a dyn Entry],
+    pub(super) protocols: &'a [&'a dyn DynProtocol],
 }
 
 impl Around<'_> {
@@ -259,14 +259,18 @@ impl Around<'_> {
         }
 
         let request = self.without_node(&written, found)?;
-        if let Some(entry) = self.protocols.iter().find(|entry| entry.reads_op(request).is_none()) {
+        if let Some(entry) =
+            self.protocols.iter().find(|entry| entry.format().read_op(request).is_none())
+        {
             found.say(self.unknown_request(*entry, &written));
             return None;
         }
 
         // Report a known request that does not fit the options.
-        let objection =
-            self.subjects.iter().find_map(|(entry, options)| entry.objection(options, request));
+        let objection = self
+            .subjects
+            .iter()
+            .find_map(|(entry, options)| entry.contract(options).validate_operation(request));
         if let Some(why) = objection {
             found.say(super::sites::wrong(written.span(), &why));
         }
@@ -277,14 +281,14 @@ impl Around<'_> {
     }
 
     /// Returns the error for a request that a protocol does not know, with some that its load would draw.
-    fn unknown_request(&self, entry: &dyn Entry, written: &Spanned<String>) -> Draft {
+    fn unknown_request(&self, entry: &dyn DynProtocol, written: &Spanned<String>) -> Draft {
         let name = entry.name();
         let text = clip(written.get_ref(), 60);
         let wrong = Draft::at(written.span(), format!("{name} does not know the request `{text}`"));
 
-        let default_load = entry.loads().first().copied();
+        let default_load = entry.info().loads.first().copied();
         let load = self.clients.load.as_deref().or(default_load).unwrap_or_default();
-        let examples: Vec<String> = entry.example_ops(load);
+        let examples: Vec<String> = entry.format().example_ops(load);
         if examples.is_empty() {
             wrong.help(format!("{name} serves no clients"))
         } else {
@@ -300,8 +304,9 @@ impl Around<'_> {
     ) -> Option<&'t str> {
         // `@` may also be a part of the request itself.
         let text = written.get_ref();
-        let is_part =
-            |entry: &&dyn Entry| entry.reads_op(text).is_some_and(|shown| shown.contains('@'));
+        let is_part = |entry: &&dyn DynProtocol| {
+            entry.format().read_op(text).is_some_and(|shown| shown.contains('@'))
+        };
         if !text.contains('@') || self.protocols.iter().all(is_part) {
             return Some(text);
         }
@@ -309,7 +314,7 @@ impl Around<'_> {
         // Only the clients of a model can be sent to a node, and every seed must have that node.
         let (request, node) = ScriptedOperation::split(text);
         let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
-        if self.protocols.iter().any(|entry| entry.is_foreign()) {
+        if self.protocols.iter().any(|entry| entry.info().is_foreign) {
             let message = "the clients of this protocol choose their nodes themselves";
             found.say(Draft::at(written.span(), message).help("remove `@` and the node"));
             return None;

@@ -7,8 +7,7 @@
 use crate::format::with_section;
 use crate::run::{Case, Extras, Runner};
 use crate::tally::counts;
-use common::Job;
-use common::run::ordered::order_of;
+use common::Monitor;
 use sim_core::fault::{Fault, FaultId, FaultKind, Lasts, PlannedFault};
 use sim_core::judge::Excuse;
 use sim_core::outcome::{Finding, Outcome, Verdict};
@@ -30,9 +29,9 @@ pub(crate) fn test_excuses(
     runner: &Runner<'_>,
     case: &Case<'_>,
     outcome: &mut Outcome,
-    go_on: &dyn Fn() -> bool,
+    monitor: &dyn Monitor,
 ) {
-    for Refutation { finding, excuse, .. } in refutations(runner, case, outcome, go_on) {
+    for Refutation { finding, excuse, .. } in refutations(runner, case, outcome, monitor) {
         let property = finding.property.clone();
         let note = format!(
             "the violation of {property} counts, because the same seed also violates it {}; \
@@ -58,7 +57,7 @@ pub(crate) fn refutations<'a>(
     runner: &Runner<'_>,
     case: &Case<'a>,
     outcome: &Outcome,
-    go_on: &dyn Fn() -> bool,
+    monitor: &dyn Monitor,
 ) -> Vec<Refutation<'a>> {
     // Skip a run that fails anyway, and one with a fixed order of events.
     let expect = &runner.scenario.expect;
@@ -66,7 +65,7 @@ pub(crate) fn refutations<'a>(
         |finding: &Finding| finding.verdict == Verdict::Broken && counts(finding, expect);
     if outcome.excuses.is_empty()
         || outcome.findings.iter().any(has_failed)
-        || order_of(&case.options).is_some()
+        || case.mode.order().is_some()
     {
         return Vec::new();
     }
@@ -82,22 +81,22 @@ pub(crate) fn refutations<'a>(
         if *excuse == Excuse::NoRequests {
             // The first control of this excuse is the same run with requests.
             let with_requests = &all[0];
-            if go_on() && !is_same(with_requests, case) {
-                let outcome = outcome_of(runner, with_requests, &mut tried, go_on);
+            if !monitor.is_cancelled(Time::ZERO) && !is_same(with_requests, case) {
+                let outcome = outcome_of(runner, with_requests, &mut tried, monitor);
                 all.extend(further_controls(runner, with_requests, outcome, property));
             }
         }
 
         for control in all {
             let is_refuted = found.iter().any(|known| known.finding.property == *property);
-            if !go_on() || is_same(&control, case) || is_refuted {
+            if monitor.is_cancelled(Time::ZERO) || is_same(&control, case) || is_refuted {
                 continue;
             }
 
             // Keep the control if it breaks the promise, unless a stop has cut it short.
-            let result = outcome_of(runner, &control, &mut tried, go_on);
+            let result = outcome_of(runner, &control, &mut tried, monitor);
             if let Some(finding) = refuting_finding(result, property, *excuse)
-                && go_on()
+                && !monitor.is_cancelled(Time::ZERO)
             {
                 found.push(Refutation { case: control, finding: finding.clone(), excuse: *excuse });
             }
@@ -143,14 +142,13 @@ fn outcome_of<'a, 'b>(
     runner: &Runner<'_>,
     control: &Case<'a>,
     tried: &'b mut Vec<(Case<'a>, Outcome)>,
-    go_on: &dyn Fn() -> bool,
+    monitor: &dyn Monitor,
 ) -> &'b Outcome {
     if let Some(place) = tried.iter().position(|(earlier, _)| is_same(earlier, control)) {
         return &tried[place].1;
     }
 
-    let job = Job { digest: false, ..control.job(Extras::default()) };
-    let outcome = runner.entry().run_while(&job, &|_| go_on()).outcome;
+    let outcome = runner.entry().run(&control.job(Extras::attempt()), monitor).outcome;
     tried.push((control.clone(), outcome));
     &tried[tried.len() - 1].1
 }
@@ -180,7 +178,7 @@ impl Excuses<'_> {
     fn is_too_much(&self, planned: &PlannedFault) -> bool {
         let kind = planned.fault.kind();
         self.has(Excuse::TooMuchDrift) && kind == FaultKind::ClockDrift
-            || self.has(Excuse::TooManyByzantine) && self.runner.entry().makes_liars(kind)
+            || self.has(Excuse::TooManyByzantine) && self.runner.entry().info().makes_liars(kind)
     }
 
     /// Whether a fault excuses the failure because it never heals.
@@ -249,7 +247,7 @@ fn within_assumptions<'a>(case: &Case<'a>, excuses: &Excuses<'_>) -> Case<'a> {
     let Excuses { runner, property, .. } = *excuses;
 
     // For `no-panic`, and for a property without a promise, only faults that hurt disks are removed.
-    let promises = runner.entry().promises(&case.options);
+    let promises = runner.entry().contract(&case.options).promises();
     let promise = promises.iter().find(|promise| promise.property == property);
     let is_uncovered = |kind: FaultKind| match promise {
         Some(promise) if property != "no-panic" => {
@@ -291,7 +289,10 @@ fn with_healing<'a>(case: &Case<'_>, base: &Case<'a>, excuses: &Excuses<'_>) -> 
     let runner = excuses.runner;
     let had_endless = case.plan.strikes.iter().any(|planned| excuses.is_endless(planned));
     if had_endless && runner.external().is_none() {
-        let usual = runner.entry().settle(&case.options, &case.job(Extras::default()).settings);
+        let usual = runner
+            .entry()
+            .contract(&case.options)
+            .recovery_time(&case.job(Extras::default()).settings);
         healed.scenario.to_mut().settle.take_if(|settle| *settle < usual);
     }
     healed
@@ -353,9 +354,10 @@ fn keep_asking(runner: &Runner<'_>, case: &mut Case<'_>) {
         scenario.clients.others_random = scenario.operations.is_some();
     }
 
-    if let Some(load) = runner.entry().loads().first().filter(|_| case.load.is_none()) {
-        case.load =
-            with_section(&Default::default(), |rest| runner.entry().read_load(load, rest).ok());
+    if let Some(load) = runner.entry().info().loads.first().filter(|_| case.load.is_none()) {
+        case.load = with_section(&Default::default(), |rest| {
+            runner.entry().format().read_load(load, rest).ok()
+        });
         scenario.clients.load = Some((*load).to_owned());
     }
 }

@@ -94,7 +94,7 @@ fn failure_of_control(
     control: &Case<'_>,
     removed: &[&str],
 ) -> Option<Finding> {
-    let mut outcome = runner.entry().run(&control.job(Extras::default())).outcome;
+    let mut outcome = runner.entry().run(&control.job(Extras::default()), &()).outcome;
     set_aside_except(runner, control, &mut outcome, None, removed);
 
     let failures = failures(runner, &outcome);

@@ -6,9 +6,8 @@
 use super::experiment;
 use crate::fingerprint::fingerprint;
 use crate::format::known_failures::Accepted;
-use crate::run::{Case, Extras, Runner};
+use crate::run::{Case, Extras, Runner, TraceDetail};
 use crate::tally::counts;
-use common::run::ordered::order_of;
 use sim_core::logs::{self, Weight};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::reason::{Output, Reason};
@@ -99,14 +98,14 @@ pub(super) fn set_aside_except(
     removed: &[&str],
 ) {
     // `explore` ends at its first violation, so it cannot look past a known one.
-    if !may_have(runner, outcome) || order_of(&case.options).is_some() {
+    if !may_have(runner, outcome) || case.mode.order().is_some() {
         return;
     }
 
     // Repeat the run with a trace only when an entry first asks for the log.
     let repeated = LazyCell::new(|| {
-        let job = case.job(Extras { trace: true, ..Extras::default() });
-        runner.entry().run(&job).trace.unwrap_or_default()
+        let job = case.job(Extras::traced(TraceDetail::Steps));
+        runner.entry().run(&job, &()).trace.unwrap_or_default()
     });
     let log = || trace.unwrap_or_else(|| &repeated);
 

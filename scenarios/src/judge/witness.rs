@@ -60,7 +60,7 @@ pub(crate) fn of(runner: &Runner<'_>, options: &Options, entry: &Accepted) -> Op
         file,
         property: entry.property.clone(),
         protocol: runner.entry().name(),
-        rust_type: runner.entry().type_name(),
+        rust_type: runner.entry().info().type_name,
         planted: runner.entry().planted(options),
     };
 
@@ -119,7 +119,7 @@ fn ask(tested: &Runner<'_>, path: &str, question: &Question) -> Result<Witness, 
     let is_same = |failed: &str, why: &str| {
         failed == property && stored.is_none_or(|stored| *stored == fingerprint(failed, why))
     };
-    let outcome = runner.run_case(&case, Extras::default()).outcome;
+    let outcome = runner.run_case(&case, Extras::default(), &()).outcome;
     let violation = outcome.finding(property).filter(|finding| finding.verdict == Verdict::Broken);
     if violation.is_some_and(|finding| is_same(property, &finding.why)) {
         return Ok(Witness::Fails);

@@ -2,7 +2,7 @@
 
 use super::named;
 use crate::format;
-use common::{Catalogue, Entry};
+use common::{Catalogue, DynProtocol};
 use std::collections::BTreeSet;
 use toml::{Table, Value};
 
@@ -72,20 +72,20 @@ pub struct Chosen {
 }
 
 /// Whether two protocols offer their clients the same. Locks do so with different operations.
-pub fn have_same_service(first: &dyn Entry, second: &dyn Entry) -> bool {
-    let is_lock = |entry: &dyn Entry| entry.loads().contains(&"lock");
-    let is_same = first.service().is_some() && first.service() == second.service();
+pub fn have_same_service(first: &dyn DynProtocol, second: &dyn DynProtocol) -> bool {
+    let is_lock = |entry: &dyn DynProtocol| entry.info().loads.contains(&"lock");
+    let is_same = first.info().service.is_some() && first.info().service == second.info().service;
 
-    is_same && !first.loads().is_empty() || is_lock(first) && is_lock(second)
+    is_same && !first.info().loads.is_empty() || is_lock(first) && is_lock(second)
 }
 
 /// The text of a scenario for these protocols. Beside an election, the others get its faults.
-pub fn family_scenario(catalogue: Catalogue, protocols: &[&dyn Entry]) -> String {
+pub fn family_scenario(catalogue: Catalogue, protocols: &[&dyn DynProtocol]) -> String {
     choose_scenario(catalogue, protocols).text
 }
 
 /// The scenario of the family of these protocols, or else a crash and a partition.
-pub fn choose_scenario(catalogue: Catalogue, protocols: &[&dyn Entry]) -> Chosen {
+pub fn choose_scenario(catalogue: Catalogue, protocols: &[&dyn DynProtocol]) -> Chosen {
     let Some(family) = FAMILIES.iter().find(|family| family.has(catalogue, protocols)) else {
         return Chosen { text: general(protocols), note: None };
     };
@@ -114,9 +114,9 @@ pub fn survival_scenario(names: &[&str]) -> String {
 
 impl Family {
     /// Whether these protocols are compared on the scenario of this family.
-    fn has(&self, catalogue: Catalogue, protocols: &[&dyn Entry]) -> bool {
+    fn has(&self, catalogue: Catalogue, protocols: &[&dyn DynProtocol]) -> bool {
         let Some(member) = catalogue.get(self.member) else { return false };
-        let is_same = |entry: &&dyn Entry| have_same_service(member, *entry);
+        let is_same = |entry: &&dyn DynProtocol| have_same_service(member, *entry);
 
         // Beside an election, only the elections of the others count, so their service does not matter.
         match self.member {
@@ -126,7 +126,7 @@ impl Family {
     }
 
     /// The shipped scenario with these protocols in place of its own.
-    fn scenario_for(&self, protocols: &[&dyn Entry]) -> String {
+    fn scenario_for(&self, protocols: &[&dyn DynProtocol]) -> String {
         let names = names_of(protocols);
         let mut title = self.title.to_owned();
         let mut table = set_up(self.scenario, &names);
@@ -134,7 +134,9 @@ impl Family {
         // Leave the choice of the workload to the reader if a protocol does not serve that of the scenario.
         if let Some(clients) = table.get_mut("clients").and_then(Value::as_table_mut)
             && let Some(load) = clients.get("load").and_then(Value::as_str)
-            && protocols.iter().any(|entry| !entry.is_shipped() && !entry.loads().contains(&load))
+            && protocols
+                .iter()
+                .any(|entry| !entry.info().is_built_in && !entry.info().loads.contains(&load))
         {
             clients.remove("load");
         }
@@ -153,9 +155,9 @@ impl Family {
     }
 }
 
-fn general(protocols: &[&dyn Entry]) -> String {
+fn general(protocols: &[&dyn DynProtocol]) -> String {
     let mut table = parsed(GENERAL);
-    if protocols.iter().all(|entry| !entry.loads().is_empty()) {
+    if protocols.iter().all(|entry| !entry.info().loads.is_empty()) {
         table.extend(parsed(QUICK_RETRIES));
     }
 
@@ -163,7 +165,7 @@ fn general(protocols: &[&dyn Entry]) -> String {
 }
 
 /// Gives each lock service a variant, because Consul's clients cannot choose the expiry of their sessions.
-fn add_lock_variants(table: &mut Table, protocols: &[&dyn Entry]) {
+fn add_lock_variants(table: &mut Table, protocols: &[&dyn DynProtocol]) {
     let clients = table.get_mut("clients").and_then(Value::as_table_mut);
     let expiry = Table::from_iter(clients.and_then(|clients| clients.remove_entry("expiry")));
 
@@ -183,8 +185,8 @@ fn add_lock_variants(table: &mut Table, protocols: &[&dyn Entry]) {
 }
 
 /// The value of `like` that gives each protocol the settings of its product, if it has one.
-fn products(protocols: &[&dyn Entry]) -> Value {
-    let products = protocols.iter().filter_map(|entry| entry.products().first());
+fn products(protocols: &[&dyn DynProtocol]) -> Value {
+    let products = protocols.iter().filter_map(|entry| entry.format().products().first());
     let names: BTreeSet<&str> = products.map(|product| product.name).collect();
 
     Vec::from_iter(names).into()
@@ -220,7 +222,7 @@ fn file(title: &str, names: &[&str], set_up: Table) -> String {
     table.to_string()
 }
 
-fn names_of(protocols: &[&dyn Entry]) -> Vec<&'static str> {
+fn names_of(protocols: &[&dyn DynProtocol]) -> Vec<&'static str> {
     protocols.iter().map(|entry| entry.name()).collect()
 }
 

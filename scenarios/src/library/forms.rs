@@ -1,24 +1,25 @@
 //! The forms of a protocol: `multi-paxos` is a form of `paxos`, and `raft-election` one of `raft`.
 
 use super::have_same_service;
-use common::{Catalogue, Entry};
+use common::{Catalogue, DynProtocol};
 
 /// These protocols with one service, in their order: each of them itself, or else the form of it that offers this
 /// service. As few as possible are replaced. None if they have no service in common.
 pub fn fitting_forms(
     catalogue: Catalogue,
-    protocols: &[&'static dyn Entry],
-) -> Option<Vec<&'static dyn Entry>> {
-    let forms = |entry: &'static dyn Entry| {
+    protocols: &[&'static dyn DynProtocol],
+) -> Option<Vec<&'static dyn DynProtocol>> {
+    let forms = |entry: &'static dyn DynProtocol| {
         [entry]
             .into_iter()
             .chain(catalogue.iter().filter(move |form| is_form(form.name(), entry.name())))
     };
-    let with_service_of = |model: &'static dyn Entry| -> Option<Vec<&'static dyn Entry>> {
-        let fitting = |entry| forms(entry).find(|form| have_same_service(model, *form));
-        protocols.iter().copied().map(fitting).collect()
-    };
-    let replaced = |all: &Vec<&'static dyn Entry>| {
+    let with_service_of =
+        |model: &'static dyn DynProtocol| -> Option<Vec<&'static dyn DynProtocol>> {
+            let fitting = |entry| forms(entry).find(|form| have_same_service(model, *form));
+            protocols.iter().copied().map(fitting).collect()
+        };
+    let replaced = |all: &Vec<&'static dyn DynProtocol>| {
         all.iter().zip(protocols).filter(|(form, entry)| form.name() != entry.name()).count()
     };
     protocols.iter().copied().flat_map(forms).filter_map(with_service_of).min_by_key(replaced)

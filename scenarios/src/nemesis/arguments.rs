@@ -111,7 +111,7 @@ impl Hunt<'_> {
 
     /// A clock drift that the protocol tolerates, or ten times as much and at least 1 % more.
     fn drift(&self, beyond: bool, rng: &mut Rng) -> i32 {
-        let bound = self.words.drift_bound(self.options);
+        let bound = self.words.contract(self.options).max_drift();
         let most = if beyond { bound.saturating_mul(10).max(10_000) } else { bound };
         let ppm = between(1, most.clamp(1, 500_000), rng) as i32;
         if rng.below(2) == 0 { ppm } else { -ppm }

@@ -3,7 +3,6 @@
 use super::crash_points::{self, CrashPoints};
 use super::draft::Setup;
 use super::{UNBOUNDED, moments, requests};
-use common::Textbook;
 use sim_core::fault::{FaultKind, Role, Target};
 
 pub(super) fn swarm_with(setup: &Setup<'_>, nodes: u32, kinds: &[FaultKind]) -> bool {
@@ -44,7 +43,8 @@ pub(super) fn has_algorithm(setup: &Setup<'_>, kinds: &[FaultKind]) -> bool {
 
 /// Whether one node is enough, and faults can find the leader.
 pub(super) fn can_lose_most_nodes(Setup { cluster, .. }: &Setup<'_>) -> bool {
-    let needs_one = Textbook::of(cluster.options).is_some_and(|model| model.tolerating(2) == 3);
+    let needs_one =
+        cluster.words.model(cluster.options).is_some_and(|model| model.info().tolerating(2) == 3);
     needs_one && cluster.nodes >= 3 && !cluster.roles().is_empty()
 }
 
@@ -59,7 +59,7 @@ pub(super) fn can_lose_node(setup: &Setup<'_>) -> bool {
 /// A built-in protocol names its kinds of message, so its nemeses already aim at the steps of an election.
 pub(super) fn is_own_with_leader(Setup { cluster, .. }: &Setup<'_>) -> bool {
     let has_leader = cluster.roles().iter().any(|(_, role)| *role == Target::The(Role::Leader));
-    has_leader && !cluster.words.is_shipped() && !cluster.words.is_foreign()
+    has_leader && !cluster.words.info().is_built_in && !cluster.words.info().is_foreign
 }
 
 pub(super) fn has_events(setup: &Setup<'_>) -> bool {
@@ -67,9 +67,10 @@ pub(super) fn has_events(setup: &Setup<'_>) -> bool {
 }
 
 pub(super) fn has_drift_bound(Setup { cluster, .. }: &Setup<'_>) -> bool {
-    (cluster.drift_ppm + 1..UNBOUNDED).contains(&cluster.words.drift_bound(cluster.options))
+    (cluster.drift_ppm + 1..UNBOUNDED)
+        .contains(&cluster.words.contract(cluster.options).max_drift())
 }
 
 pub(super) fn exchanges_json(setup: &Setup<'_>) -> bool {
-    setup.cluster.words.adapter().has_unknown_messages
+    setup.cluster.words.info().adapter.has_unknown_messages()
 }

@@ -52,7 +52,7 @@ impl<'a> Setup<'a> {
     }
 
     pub(super) fn has_servers(&self) -> bool {
-        self.cluster.words.adapter().services.is_some()
+        self.cluster.words.info().adapter.runs_servers()
     }
 
     /// Only then may a fault last longer than `for` says.

@@ -6,7 +6,6 @@ use super::{MOST, NAMED};
 use checkers::model::decisions::DecisionLoad;
 use checkers::model::kv::KvLoad;
 use common::Options;
-use common::catalogue::options_as;
 use sim_core::fault::{Fault, FaultKind, Lasts, Links, Sides, Target};
 use sim_core::random::Rng;
 use sim_core::{NodeId, Span, Time};
@@ -20,7 +19,7 @@ impl Setup<'_> {
 
     pub(super) fn reads_mostly(&self) -> bool {
         let subjects = self.scenario.iter().flat_map(|scenario| &scenario.subjects);
-        subjects.filter_map(|subject| subject.load.as_ref()).any(reads_mostly)
+        subjects.filter_map(|subject| subject.load.as_ref()).any(|load| reads_mostly(&load.options))
     }
 }
 
@@ -48,8 +47,8 @@ impl Draft<'_> {
 
 /// At least three of four operations.
 fn reads_mostly(load: &Options) -> bool {
-    if let Some(load) = options_as::<KvLoad>(load) {
+    if let Some(load) = load.downcast::<KvLoad>() {
         return load.gets / 3 >= load.puts.saturating_add(load.appends).saturating_add(load.cas);
     }
-    options_as::<DecisionLoad>(load).is_some_and(|load| load.reads / 3 >= load.proposals)
+    load.downcast::<DecisionLoad>().is_some_and(|load| load.reads / 3 >= load.proposals)
 }

@@ -15,7 +15,8 @@ pub(super) struct Liars {
 impl Liars {
     /// The number that the protocol tolerates, or one more.
     pub(super) fn draw(cluster: &ClusterInfo<'_>, beyond: bool, rng: &mut Rng) -> Liars {
-        let count = cluster.words.liars(cluster.options, cluster.nodes) + u32::from(beyond);
+        let count = cluster.words.contract(cluster.options).max_byzantine(cluster.nodes)
+            + u32::from(beyond);
         let all: Vec<u32> = (0..cluster.nodes).collect();
         let nodes = rng.choose(&all, count as usize).into_iter().map(NodeId).collect();
         let all: Vec<u32> = (0..cluster.clients.max(1)).collect();
@@ -40,7 +41,7 @@ impl Liars {
     /// "Practical Byzantine Fault Tolerance", OSDI 1999, section 2), and some bugs show only if two of them send
     /// different things.
     pub(super) fn conspiracy(&self, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<Drawn> {
-        let lies = cluster.words.lies();
+        let lies = cluster.words.info().lies;
         if lies.is_empty() || rng.below(2) == 0 {
             return Vec::new();
         }
@@ -82,7 +83,7 @@ impl Hunt<'_> {
 
     /// One kind of the protocol's own false messages, or none for any kind.
     pub(super) fn own_lie(&self, rng: &mut Rng) -> Option<String> {
-        let lies = self.words.lies();
+        let lies = self.words.info().lies;
         if rng.below(4) == 0 {
             return None;
         }

@@ -17,7 +17,8 @@ pub(crate) fn nemesis(
 ) -> Nemesis {
     let mut nemesis = usual.clone();
     // The scenarios of shipped protocols and of programs have their own times.
-    let is_own = !cluster.words.is_shipped() && cluster.words.external(cluster.options).is_none();
+    let is_own = !cluster.words.info().is_built_in
+        && cluster.words.contract(cluster.options).external().is_none();
     let is_drawn = Rng::named(key(seed, Stream::Nemesis), u64::MAX - 32).below(2) == 0;
     if is_own && is_drawn && usual.lasts == Nemesis::default().lasts {
         let longest = recovery_time(scenario, cluster).min(scenario.duration);
@@ -43,5 +44,5 @@ fn recovery_time(scenario: &Scenario, cluster: &ClusterInfo<'_>) -> Span {
     let ClusterInfo { nodes, clients, .. } = *cluster;
     let settings =
         Settings { nodes, clients, network: network.clone(), costs: *costs, clocks: *clocks };
-    settle.unwrap_or_else(|| cluster.words.settle(cluster.options, &settings))
+    settle.unwrap_or_else(|| cluster.words.contract(cluster.options).recovery_time(&settings))
 }

@@ -50,7 +50,7 @@ pub(crate) use self::profile::Profile;
 use self::style::NemesisStyle;
 pub(crate) use self::style::aim_at_doer;
 use crate::format::{FaultKinds, Nemesis, Scenario, limits};
-use common::{Entry, Options, Services};
+use common::{DynProtocol, Options, Services};
 pub use crash_points::CrashPoints;
 use sim_core::fault::{
     Disturbs, Fault, FaultId, FaultKind, Lasts, PlannedFault, Random, Role, Target, Targets,
@@ -69,7 +69,7 @@ const NAMED: u32 = 100;
 #[derive(Clone, Copy)]
 pub struct ClusterInfo<'a> {
     /// The protocol.
-    pub words: &'a dyn Entry,
+    pub words: &'a dyn DynProtocol,
     /// Its options.
     pub options: &'a Options,
     /// The number of nodes.
@@ -86,7 +86,7 @@ impl<'a> ClusterInfo<'a> {
     /// A protocol with these options on this number of nodes, in a scenario.
     pub fn of(
         scenario: &Scenario,
-        entry: &'a dyn Entry,
+        entry: &'a dyn DynProtocol,
         options: &'a Options,
         nodes: u32,
     ) -> ClusterInfo<'a> {
@@ -103,14 +103,15 @@ impl<'a> ClusterInfo<'a> {
 
     /// The roles that nodes can have.
     fn roles(&self) -> Vec<(&'static str, Target)> {
-        let has_roles = self.words.claims_roles() && (self.words.adapter().has_roles)(self.options);
-        if has_roles { self.words.roles() } else { Vec::new() }
+        let has_roles =
+            self.words.info().claims_roles && self.words.info().adapter.has_roles(self.options);
+        if has_roles { self.words.info().roles.clone() } else { Vec::new() }
     }
 
     /// The kinds of message that nodes send each other, without those of added options.
     fn kinds_of_message(&self) -> &'static [&'static str] {
-        let all = self.words.kinds();
-        &all[..all.len() - self.words.added_kinds().len()]
+        let all = self.words.info().kinds;
+        &all[..all.len() - self.words.info().optional_kinds.len()]
     }
 
     /// The maximum number of clients that may be faulty to the end: all except one.
@@ -121,7 +122,7 @@ impl<'a> ClusterInfo<'a> {
     /// Removes clock drift beyond the amount that the protocol tolerates. All faults at one time count together if they
     /// may affect the same node. Only `beyond` allows more.
     pub fn bound_drift(&self, strikes: &mut Vec<PlannedFault>) {
-        let bound = self.words.drift_bound(self.options);
+        let bound = self.words.contract(self.options).max_drift();
         if bound >= UNBOUNDED {
             return;
         }
@@ -265,16 +266,16 @@ impl Draft<'_> {
 /// Returns the kinds that a nemesis may use, in the order of their numbers. `restart` is not among them: a crashed node
 /// restarts when its crash has lasted as long as was drawn.
 pub fn allowed(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
-    let survives = cluster.words.survives(cluster.options);
+    let survives = cluster.words.contract(cluster.options).tolerated_faults();
     let mut kinds = FaultKind::ALL.to_vec();
     kinds.retain(|kind| is_asked_for(*kind, nemesis, &survives));
     retain_possible(&mut kinds, cluster);
 
     // Without `beyond`, stay within what the protocol promises to survive.
     if !nemesis.beyond {
-        let has_liars = || cluster.words.liars(cluster.options, cluster.nodes) > 0;
+        let has_liars = || cluster.words.contract(cluster.options).max_byzantine(cluster.nodes) > 0;
         kinds.retain(|kind| {
-            survives.contains(kind) && (!cluster.words.makes_liars(*kind) || has_liars())
+            survives.contains(kind) && (!cluster.words.info().makes_liars(*kind) || has_liars())
         });
     }
     kinds
@@ -297,12 +298,12 @@ pub(crate) fn is_asked_for(kind: FaultKind, nemesis: &Nemesis, promised: &[Fault
 
 /// Removes the kinds of fault that cannot occur in this cluster.
 fn retain_possible(kinds: &mut Vec<FaultKind>, cluster: &ClusterInfo<'_>) {
-    let adapter = cluster.words.adapter();
-    if adapter.services.is_none() && !adapter.takes_io_errors {
+    let adapter = cluster.words.info().adapter;
+    if !adapter.runs_servers() && !adapter.takes_io_errors() {
         kinds.retain(|kind| !kind.is_for_servers());
     }
-    kinds.retain(|kind| cluster.words.refuses(*kind).is_none());
-    kinds.retain(|kind| *kind != FaultKind::Forge || !cluster.words.lacks_lies(*kind));
+    kinds.retain(|kind| cluster.words.info().refuses(*kind).is_none());
+    kinds.retain(|kind| *kind != FaultKind::Forge || !cluster.words.info().lacks_lies(*kind));
 
     let services = cluster.services();
     if services.has_no_disk {
@@ -319,17 +320,17 @@ fn retain_possible(kinds: &mut Vec<FaultKind>, cluster: &ClusterInfo<'_>) {
 }
 
 /// The events that faults may wait for: those of the file, or messages, syncs and restarts.
-pub fn moments(nemesis: &Nemesis, words: &dyn Entry) -> Vec<String> {
+pub fn moments(nemesis: &Nemesis, words: &dyn DynProtocol) -> Vec<String> {
     let known = |event: &String| match nemesis.moments.is_empty() {
         true => match event.split_once(' ') {
-            Some((_, kind)) => !words.added_kinds().contains(&kind),
+            Some((_, kind)) => !words.info().optional_kinds.contains(&kind),
             None => ["syncs", "boots"].contains(&event.as_str()),
         },
         false => nemesis.moments.iter().any(|moment| moment == event),
     };
-    let mut events: Vec<String> = words.events().into_iter().filter(known).collect();
+    let mut events: Vec<String> = words.info().events.clone().into_iter().filter(known).collect();
     // Foreign code has kinds of message that only the file names.
-    for moment in nemesis.moments.iter().filter(|_| words.is_foreign()) {
+    for moment in nemesis.moments.iter().filter(|_| words.info().is_foreign) {
         if !events.contains(moment) {
             events.push(moment.clone());
         }
@@ -463,7 +464,7 @@ impl Hunt<'_> {
             kinds.iter().copied().filter(|kind| room > 0 || !kind.takes_down()).collect();
         let kind = *fits.get(rng.index(fits.len()))?;
         let mut fault = self.fault(kind, room, beyond, liars, rng)?;
-        if self.words.makes_liars(kind) && !kind.is_lie() {
+        if self.words.info().makes_liars(kind) && !kind.is_lie() {
             // Only the disks of Byzantine nodes may be damaged: the other nodes need theirs to continue.
             let liar = liars.node(rng)?;
             fault.each_targets(&mut |targets| *targets = vec![liar.clone()]);

@@ -2,7 +2,6 @@
 
 use super::ClusterInfo;
 use crate::format::Scenario;
-use common::Textbook;
 use sim_core::fault::{Disturbs, FaultKind, Lasts, PlannedFault, Target};
 use sim_core::random::{Rng, Stream, key};
 
@@ -23,8 +22,9 @@ pub(crate) fn apply(
     }
 
     // Count how many nodes may stay down.
-    let model = Textbook::of(cluster.options).unwrap_or(cluster.words);
-    let tolerated = (1..cluster.nodes).take_while(|down| model.tolerating(*down) <= cluster.nodes);
+    let model = cluster.words.model(cluster.options).unwrap_or(cluster.words);
+    let tolerated =
+        (1..cluster.nodes).take_while(|down| model.info().tolerating(*down) <= cluster.nodes);
     let most = if scenario.needs_all_nodes() { 0 } else { tolerated.count().max(1) };
 
     // Take all crashes out and shuffle them. Put those first for which a pattern has chosen a node to stay down.

@@ -109,7 +109,8 @@ fn cuts(shape: Shape, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<Sides> {
     let split = |size: usize| both_ways(vec![group(&|at| at < size), group(&|at| at >= size)]);
 
     // A shape that needs more nodes falls back to a simpler one.
-    let takes_one_way = cluster.words.survives(cluster.options).contains(&FaultKind::OneWayCut);
+    let takes_one_way =
+        cluster.words.contract(cluster.options).tolerated_faults().contains(&FaultKind::OneWayCut);
     match shape {
         Shape::One => split(1),
         Shape::Third => split(((count - 1) / 3).max(1)),

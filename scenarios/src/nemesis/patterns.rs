@@ -22,7 +22,7 @@ impl Draft<'_> {
     /// time: a node with a slow clock is rarely elected.
     pub(super) fn clocks_at_the_bound(&mut self, rng: &mut Rng) {
         let ClusterInfo { words, options, nodes, drift_ppm, duration, .. } = self.cluster;
-        let bound = words.drift_bound(options);
+        let bound = words.contract(options).max_drift();
         let most = bound.saturating_sub(drift_ppm) as i32;
         self.faults.retain(|strike| strike.fault.kind() != FaultKind::ClockDrift);
 

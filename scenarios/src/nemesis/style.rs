@@ -17,7 +17,7 @@
 
 use super::ClusterInfo;
 use crate::format::Nemesis;
-use common::Entry;
+use common::DynProtocol;
 use sim_core::fault::{
     ArgumentValue, Fault, FaultId, FaultKind, Lasts, Links, Moment, PlannedFault, Random, Role,
     Sides, Target,
@@ -236,7 +236,8 @@ impl NemesisStyle {
         messages.kinds = vec![self.kinds[rng.index(self.kinds.len())].clone()];
         let many = Chance::percent([30, 60, 100][rng.index(3)]);
         let late = [SpanRange::millis(20, 200), SpanRange::millis(200, 3_000)][rng.index(2)];
-        let is_patient = cluster.words.survives(cluster.options).contains(&FaultKind::Delay);
+        let is_patient =
+            cluster.words.contract(cluster.options).tolerated_faults().contains(&FaultKind::Delay);
 
         for argument in planned.fault.arguments() {
             match argument.value {
@@ -249,7 +250,7 @@ impl NemesisStyle {
     }
 
     /// Sometimes makes a fault wait for an event, and sometimes affect the node of this event.
-    fn aim(&self, planned: &mut PlannedFault, words: &dyn Entry, rng: &mut Rng) {
+    fn aim(&self, planned: &mut PlannedFault, words: &dyn DynProtocol, rng: &mut Rng) {
         let event = self.moments[rng.index(self.moments.len())].clone();
         let before = rng.below(3) == 0;
         let after = match (before, rng.below(2)) {
@@ -266,9 +267,9 @@ impl NemesisStyle {
 
 /// Changes a fault of one node to affect the node of the event that it waits for, and a fault of links to affect all
 /// links of that node. Byzantine nodes stay the same, and clock errors do not depend on events.
-pub(crate) fn aim_at_doer(fault: &mut Fault, words: &dyn Entry) {
+pub(crate) fn aim_at_doer(fault: &mut Fault, words: &dyn DynProtocol) {
     let kind = fault.kind();
-    if kind.is_lie() || words.makes_liars(kind) || kind == FaultKind::ClockDrift {
+    if kind.is_lie() || words.info().makes_liars(kind) || kind == FaultKind::ClockDrift {
         return;
     }
     if let Some(messages) = fault.messages() {

@@ -1,6 +1,6 @@
 //! The patterns of a seed. Some aim at the types of a program's messages, which a short run shows.
 
-use super::{Case, Extras, Runner};
+use super::{Case, Extras, Runner, TraceDetail};
 use crate::plan;
 use sim_core::fault::Plan;
 use sim_core::trace::TraceEffect;
@@ -38,7 +38,7 @@ impl Runner<'_> {
     }
 
     fn can_aim(&self) -> bool {
-        self.entry.adapter().has_unknown_messages && !self.is_real_time()
+        self.entry.info().adapter.has_unknown_messages() && !self.is_real_time()
     }
 
     fn aimed(&self, case: &Case<'_>) -> (Plan, Vec<(&'static str, &'static str)>) {
@@ -55,12 +55,11 @@ impl Runner<'_> {
     /// The types of the messages that nodes send to each other in a short run without faults.
     fn message_types(&self) -> &[String] {
         self.message_types.get_or_init(|| {
-            let mut case = self.drawn(0);
+            let mut case = self.sample_case(0);
             case.plan.strikes.clear();
             let end = Time::ZERO + LEAST.max(Span(case.plan.heal.0 / 4));
-            let output = self
-                .entry
-                .run_while(&case.job(Extras { trace: true, ..Extras::default() }), &|at| at < end);
+            let output =
+                self.entry.run(&case.job(Extras::traced(TraceDetail::Steps)), &|now| now >= end);
 
             let mut types = BTreeSet::new();
             for step in output.trace.iter().flat_map(|trace| &trace.steps) {

@@ -2,7 +2,6 @@
 
 use super::{Case, Extras, Runner};
 use crate::plan::first_random;
-use common::Job;
 use sim_core::fault::{FaultKind, Lasts};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::trace::Trace;
@@ -13,7 +12,8 @@ pub(super) fn add_notes(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outc
         outcome.notes.add("it has no leader, so a fault of the leader hits a random node", None);
     }
 
-    let has_model = runner.entry().is_shipped() || common::Textbook::of(&case.options).is_some();
+    let has_model =
+        runner.entry().info().is_built_in || runner.entry().model(&case.options).is_some();
     if !has_model && outcome.verdict() == Verdict::Broken {
         timely_messages(runner, case, outcome);
         all_nodes(runner, case, outcome);
@@ -31,17 +31,21 @@ pub(super) fn needs_repeated_write(
     let entry = runner.entry();
     let mut violated = runner.failures(outcome);
     violated.retain(|finding| {
-        finding.verdict == Verdict::Broken && !entry.endings().contains(&finding.property.as_str())
+        finding.verdict == Verdict::Broken
+            && !entry.info().endings.contains(&finding.property.as_str())
     });
 
     let arrivals = &trace.details.write_arrivals;
     let has_repetition = BTreeSet::from_iter(arrivals.values()).len() < arrivals.len();
-    if entry.is_shipped() || violated.is_empty() || !has_repetition {
+    if entry.info().is_built_in || violated.is_empty() || !has_repetition {
         return Vec::new();
     }
 
-    let options = &common::run::with_writes_sent_once(&case.options);
-    let control = entry.run(&Job { options, ..case.job(Extras::default()) }).outcome;
+    let mut job = case.job(Extras::default());
+    if let Some(clients) = &mut job.clients {
+        clients.policy.sends_writes_once = true;
+    }
+    let control = entry.run(&job, &()).outcome;
     violated.retain(|finding| {
         control.finding(&finding.property).is_some_and(|same| same.verdict == Verdict::Holds)
     });
@@ -74,7 +78,7 @@ fn all_nodes(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) {
 /// Adds a note if a failed promise does not cover delays, and the protocol declares no limit for them.
 fn timely_messages(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) {
     let entry = runner.entry();
-    if entry.delay_bound(&case.options).is_some() {
+    if entry.contract(&case.options).max_delay.is_some() {
         return;
     }
 
@@ -82,7 +86,8 @@ fn timely_messages(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) 
         outcome.finding(name).is_some_and(|finding| finding.verdict == Verdict::Broken)
     };
     if entry
-        .promises(&case.options)
+        .contract(&case.options)
+        .promises()
         .iter()
         .any(|promise| has_failed(promise.property) && !promise.under.contains(&FaultKind::Delay))
     {

@@ -4,7 +4,7 @@ use super::{Case, Runner, bugs, foreign};
 use crate::format::known_failures::Avoid;
 use crate::format::{Scenario, with_section};
 use common::catalogue::Section;
-use common::{Catalogue, Entry, Options};
+use common::{Catalogue, DynProtocol, Options};
 use serde_json::Value;
 
 impl Runner<'_> {
@@ -23,9 +23,8 @@ impl Runner<'_> {
             options = changed(self.entry, &options, avoid.get(self.entry.name())?).ok()?;
         }
 
-        let options = foreign::fitted(options, self.entry, self.scenario);
-        let options = foreign::with_model(options, self.entry, &self.catalogue);
-        Some(self.with_warm_up(Case { options, ..case.clone() }))
+        let options = foreign::fitted(options, self.entry, self.scenario, &self.catalogue);
+        Some(Case { options, ..case.clone() })
     }
 
     /// The run of a failure as a scenario that plants exactly these bugs. None if the protocol lacks one of them.
@@ -51,7 +50,7 @@ impl Runner<'_> {
 /// Refuses a known failure whose `avoid` names a protocol or an option that does not exist.
 pub(super) fn check(
     scenario: &Scenario,
-    (entry, options): (&dyn Entry, &Options),
+    (entry, options): (&dyn DynProtocol, &Options),
     catalogue: &Catalogue,
 ) -> Result<(), String> {
     for (name, known) in &scenario.known_failures {
@@ -69,11 +68,11 @@ pub(super) fn check(
     Ok(())
 }
 
-fn changed(entry: &dyn Entry, options: &Options, keys: &Section) -> Result<Options, String> {
-    let mut section = entry.write_options(options);
+fn changed(entry: &dyn DynProtocol, options: &Options, keys: &Section) -> Result<Options, String> {
+    let mut section = entry.format().write_options(options);
     lay(keys, &mut section);
     with_section(&section, |section| {
-        entry.read_options(section).map_err(|e| e.message().to_owned())
+        entry.format().read_options(section).map_err(|e| e.message().to_owned())
     })
 }
 

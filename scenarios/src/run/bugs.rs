@@ -4,8 +4,7 @@
 
 use super::{Case, Extras, Runner};
 use crate::format::with_section;
-use common::run::ordered::{order_of, with_order};
-use common::{Entry, Options};
+use common::{DynProtocol, Monitor, Options, TraceDetail};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::{Trace, TraceEffect, TraceStep};
 use sim_core::{Fact, Time};
@@ -23,12 +22,12 @@ impl Idle {
 }
 
 /// The options without one of their bugs. None if they do not plant it.
-pub(crate) fn without(entry: &dyn Entry, options: &Options, bug: &str) -> Option<Options> {
+pub(crate) fn without(entry: &dyn DynProtocol, options: &Options, bug: &str) -> Option<Options> {
     entry.planted(options).iter().find(|id| *id == bug)?;
-    let mut section = entry.write_options(options);
+    let mut section = entry.format().write_options(options);
     let lists = section.iter_mut().filter(|(key, _)| key.ends_with("bugs"));
     lists.filter_map(|(_, list)| list.as_array_mut()).for_each(|list| list.retain(|id| id != bug));
-    with_section(&section, |section| entry.read_options(section).ok())
+    with_section(&section, |section| entry.format().read_options(section).ok())
 }
 
 impl Runner<'_> {
@@ -42,23 +41,16 @@ impl Runner<'_> {
         times.max().map(|(_, at)| at)
     }
 
-    /// Returns the case with other options. A fixed order of events, which the options hold, stays.
-    fn with_options<'c>(case: &Case<'c>, mut options: Options) -> Case<'c> {
-        if let Some(order) = order_of(&case.options) {
-            options = with_order(&options, order);
-        }
-        Case { options, ..case.clone() }
-    }
-
     /// The planted bugs that have acted neither in this run nor in an earlier one.
     pub(crate) fn idle_bugs(
         &self,
-        (case, outcome): (&Case<'_>, &Outcome),
-        is_stopped: &dyn Fn() -> bool,
+        case: &Case<'_>,
+        outcome: &Outcome,
+        monitor: &dyn Monitor,
     ) -> BTreeSet<String> {
         let known = || self.idle_bugs.0.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
         let mut idle = known().clone();
-        idle.retain(|bug| self.is_same_without(bug, (case, outcome), is_stopped) == Some(true));
+        idle.retain(|bug| self.is_same_without(bug, case, outcome, monitor) == Some(true));
         known().retain(|bug| idle.contains(bug));
         idle
     }
@@ -66,21 +58,23 @@ impl Runner<'_> {
     fn is_same_without(
         &self,
         bug: &str,
-        (case, outcome): (&Case<'_>, &Outcome),
-        is_stopped: &dyn Fn() -> bool,
+        case: &Case<'_>,
+        outcome: &Outcome,
+        monitor: &dyn Monitor,
     ) -> Option<bool> {
-        self.is_same_with(without(self.entry, &case.options, bug)?, (case, outcome), is_stopped)
+        self.is_same_with(without(self.entry, &case.options, bug)?, case, outcome, monitor)
     }
 
-    /// Returns whether other options give the same run, or none if it was stopped.
+    /// Returns whether other options give the same run, or none if it was cancelled.
     pub(crate) fn is_same_with(
         &self,
         options: Options,
-        (case, outcome): (&Case<'_>, &Outcome),
-        is_stopped: &dyn Fn() -> bool,
+        case: &Case<'_>,
+        outcome: &Outcome,
+        monitor: &dyn Monitor,
     ) -> Option<bool> {
-        let other_case = Self::with_options(case, options);
-        let other = self.run_unless(&other_case, Extras::default(), is_stopped)?.outcome;
+        let other_case = Case { options, ..case.clone() };
+        let other = self.run_case(&other_case, Extras::confirmed(), monitor).if_complete()?.outcome;
 
         // Compare the outcomes first, because that needs no further run. The other run may have more findings, because
         // some properties are not checked while a bug is planted.
@@ -98,8 +92,15 @@ impl Runner<'_> {
 
         // Compare the steps, because the state of a service lists its bugs, and this alone can change the digest.
         let steps = |case: &Case<'_>| {
-            let extras = Extras { trace: true, ..Extras::default() };
-            Some(self.run_unless(case, extras, is_stopped)?.trace?.steps.into_iter().map(plain))
+            let extras = Extras { trace: TraceDetail::Steps, ..Extras::confirmed() };
+            Some(
+                self.run_case(case, extras, monitor)
+                    .if_complete()?
+                    .trace?
+                    .steps
+                    .into_iter()
+                    .map(plain),
+            )
         };
         Some(steps(case)?.eq(steps(&other_case)?))
     }
@@ -110,7 +111,7 @@ impl Runner<'_> {
     /// The summary of one run, with the warnings that a report of many runs has.
     pub fn sum_up_one(&self, case: &Case<'_>, outcome: &Outcome) -> sim_core::summary::Summary {
         let mut collector = crate::tally::Collector::default();
-        let idle_bugs = self.idle_bugs((case, outcome), &|| false);
+        let idle_bugs = self.idle_bugs(case, outcome, &());
         collector.add_run(outcome.clone(), idle_bugs, &self.expect(outcome.nodes));
         collector.sum_up(self, case.seed)
     }
@@ -134,9 +135,9 @@ impl Runner<'_> {
         }
 
         // Run the same case without them, up to the violation, and compare the traces.
-        let sound = Self::with_options(case, options);
-        let extras = Extras { trace: true, show: trace.is_showing(), ..Extras::default() };
-        let without_bugs = self.entry.run_while(&sound.job(extras), &|now| now <= until);
+        let sound = Case { options, ..case.clone() };
+        let detail = TraceDetail::states_if(trace.is_showing());
+        let without_bugs = self.entry.run(&sound.job(Extras::traced(detail)), &|now| now > until);
         trace.details.first_difference =
             without_bugs.trace.and_then(|without_bugs| first_difference(trace, &without_bugs));
     }

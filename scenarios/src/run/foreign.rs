@@ -1,7 +1,7 @@
 //! What the faults of a scenario mean for a program.
 
 use crate::format::{FaultKinds, Scenario};
-use common::{Catalogue, Entry, External, FirstRandom, Options, Services, Textbook};
+use common::{Catalogue, DynProtocol, External, Options};
 use sim_core::Span;
 use sim_core::fault::FaultKind;
 
@@ -20,11 +20,12 @@ fn named(scenario: &Scenario) -> Vec<FaultKind> {
 /// Why a program cannot take the faults of a scenario.
 pub(super) fn refusal(
     scenario: &Scenario,
-    entry: &dyn Entry,
+    entry: &dyn DynProtocol,
     options: &Options,
     external: &External,
 ) -> Option<String> {
-    let lacks_client = entry.adapter().services.is_some_and(|of| !of(options).has_client);
+    let adapter = entry.info().adapter;
+    let lacks_client = adapter.runs_servers() && !adapter.services(options).has_client;
     if lacks_client && scenario.clients.count > 0 {
         let help = "name its program, or write clients.count = 0";
         return Some(format!("[server]: `client` is missing; {help}"));
@@ -34,7 +35,7 @@ pub(super) fn refusal(
         .nemesis
         .as_ref()
         .is_some_and(|nemesis| !matches!(nemesis.kinds, FaultKinds::These(_)));
-    if has_others && entry.adapter().takes_only_named_faults {
+    if has_others && entry.info().adapter.takes_only_named_faults() {
         let help = "list them in [nemesis], for example kinds = [\"cut\"]";
         return Some(format!("a Maelstrom node gets only the random faults that you name; {help}"));
     }
@@ -44,25 +45,15 @@ pub(super) fn refusal(
     Some(format!("the fault `{kind}` cannot be injected into this program: {why}"))
 }
 
-/// The options of foreign code under the faults of a scenario.
-pub(super) fn fitted(mut options: Options, entry: &dyn Entry, scenario: &Scenario) -> Options {
-    if !entry.is_foreign() {
-        return options;
-    }
-
+/// The options of foreign code under the faults of a scenario, and with the model of its algorithm.
+pub(super) fn fitted(
+    mut options: Options,
+    entry: &dyn DynProtocol,
+    scenario: &Scenario,
+    catalogue: &Catalogue,
+) -> Options {
     if scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm) {
-        options = (entry.adapter().under_swarm)(&options);
+        options = entry.info().adapter.under_swarm(&options);
     }
-    match entry.adapter().starts_slowly {
-        true => FirstRandom(crate::plan::first_random(scenario)).added_to(&options),
-        false => options,
-    }
-}
-
-/// The options of real servers with the model of their algorithm, if they name one.
-pub(crate) fn with_model(options: Options, entry: &dyn Entry, catalogue: &Catalogue) -> Options {
-    match Services::of(entry, &options).algorithm.and_then(|name| catalogue.get(name)) {
-        Some(model) => Textbook::add(model, &options),
-        None => options,
-    }
+    entry.with_model(options, catalogue)
 }

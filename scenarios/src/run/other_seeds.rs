@@ -4,9 +4,9 @@
 //! the verdict on one seed can depend on others. All runs ask the same seeds, so that it cannot depend on their order.
 
 use super::{Case, Runner};
-use common::{OtherSeeds, Services};
+use common::{OtherSeed, Services};
 use std::ops::Range;
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// If a pattern is mistyped, all these seeds run once more to find that out.
 const MOST_SEEDS: usize = 32;
@@ -17,7 +17,7 @@ pub(super) struct Cache {
     seeds: OnceLock<Range<u64>>,
     has_patterns: OnceLock<bool>,
     /// The last result, with the seeds and the start that it was made for.
-    last: Mutex<Option<(Range<u64>, sim_core::Span, OtherSeeds)>>,
+    last: Mutex<Option<(Range<u64>, sim_core::Span, Arc<[OtherSeed]>)>>,
 }
 
 impl Runner<'_> {
@@ -26,7 +26,7 @@ impl Runner<'_> {
         let _ = self.other_seeds.seeds.set(seeds);
     }
 
-    /// Adds the other seeds to the options of a case. `start` is the time that the servers need to start.
+    /// Adds the other seeds to a case. `start` is the time that the servers need to start.
     pub(super) fn add_other_seeds(&self, case: &mut Case<'_>, start: sim_core::Span) {
         let cache = &self.other_seeds;
         let has_patterns = || Services::of(self.entry, &self.options).has_patterns;
@@ -43,12 +43,12 @@ impl Runner<'_> {
         let (.., others) = last.get_or_insert_with(|| {
             let mut others = Vec::new();
             for seed in seeds.clone().take(MOST_SEEDS) {
-                let mut other = self.drawn(seed);
+                let mut other = self.sample_case(seed);
                 self.move_behind_start(&mut other, start);
-                others.push((seed, other.nodes, other.plan));
+                others.push(OtherSeed { seed, nodes: other.nodes, plan: other.plan });
             }
-            (seeds, start, OtherSeeds::new(others))
+            (seeds, start, others.into())
         });
-        case.options = others.clone().added_to(&case.options);
+        case.foreign.other_seeds = others.clone();
     }
 }

@@ -7,6 +7,7 @@
 use super::{Case, Extras, Runner};
 use crate::plan;
 use common::run::repeat;
+use common::{Monitor, TraceDetail};
 use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, PlannedFault, Role, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::TraceEffect;
@@ -39,21 +40,22 @@ pub(super) struct Known {
 
 impl Runner<'_> {
     fn is_own_process(&self) -> bool {
-        !self.entry.is_shipped() && !self.entry.is_foreign()
+        !self.entry.info().is_built_in && !self.entry.info().is_foreign
     }
 
     /// Repeats a run of a user's own protocol many times. If a repetition differs, the outcome gets a violation of
     /// `deterministic`, and this returns false.
     #[doc(hidden)]
     pub fn check_determinism(&self, case: &Case<'_>, outcome: &mut Outcome) -> bool {
-        self.repeat(case, outcome, repetitions(outcome), &|_| true)
+        self.repeat(case, outcome, repetitions(outcome), &())
     }
 
     /// Whether a case passes [`check_determinism`](Self::check_determinism).
     #[doc(hidden)]
     pub fn is_repeatable(&self, case: &Case<'_>) -> bool {
         !self.is_own_process()
-            || self.check_determinism(case, &mut self.run_case(case, Extras::default()).outcome)
+            || self
+                .check_determinism(case, &mut self.run_case(case, Extras::default(), &()).outcome)
     }
 
     /// Like [`check_determinism`](Self::check_determinism), with this many repetitions.
@@ -62,30 +64,25 @@ impl Runner<'_> {
         case: &Case<'_>,
         outcome: &mut Outcome,
         times: u64,
-        go_on: &dyn Fn(Time) -> bool,
+        monitor: &dyn Monitor,
     ) -> bool {
         // An exact order of events has its own check.
-        let has_order = common::run::ordered::order_of(&case.options).is_some();
+        let has_order = case.mode.order().is_some();
         if !self.is_own_process() || has_order {
             return true;
         }
-        repeat(self.entry, &case.job(Extras::default()), outcome, times, go_on)
+        repeat(self.entry, &case.job(Extras::default()), outcome, times, monitor)
     }
 
     /// Repeats a run of a search if it has failed, and some runs that have not. A search that passes would otherwise
     /// hide that its seeds prove nothing about the next execution.
-    pub(super) fn confirm(
-        &self,
-        case: &Case<'_>,
-        outcome: &mut Outcome,
-        go_on: &dyn Fn(Time) -> bool,
-    ) {
+    pub(super) fn confirm(&self, case: &Case<'_>, outcome: &mut Outcome, monitor: &dyn Monitor) {
         if !self.is_own_process() {
             return;
         }
         if self.failures(outcome).iter().all(|finding| finding.verdict != Verdict::Broken) {
             if case.seed.is_multiple_of(REPEATS_EVERY) {
-                self.repeat(case, outcome, 1, go_on);
+                self.repeat(case, outcome, 1, monitor);
             }
             return;
         }
@@ -93,7 +90,7 @@ impl Runner<'_> {
         // The number of repetitions changes no result of a deterministic protocol, so threads may race here.
         let has_repeated = &self.own_protocol.has_repeated_failure;
         let times = if has_repeated.load(Ordering::Relaxed) { 1 } else { repetitions(outcome) };
-        if self.repeat(case, outcome, times, go_on) {
+        if self.repeat(case, outcome, times, monitor) {
             has_repeated.store(true, Ordering::Relaxed);
         }
     }
@@ -105,7 +102,7 @@ impl Runner<'_> {
         if !stays_within_promises
             || case.seed % KEEPS_CRASHES == KEEPS_CRASHES - 1
             || !self.is_own_process()
-            || !self.entry.has_progress_condition()
+            || !self.entry.info().has_progress_condition
         {
             return;
         }
@@ -128,7 +125,10 @@ impl Runner<'_> {
     /// without a leader would get fewer faults than the others.
     pub(super) fn replaces_leader(&self, case: &Case<'_>) -> bool {
         let is_compared = case.scenario.subjects.len() > 1;
-        is_compared && self.is_own_process() && !self.entry.claims_roles() && !self.has_leader()
+        is_compared
+            && self.is_own_process()
+            && !self.entry.info().claims_roles
+            && !self.has_leader()
     }
 
     pub(super) fn replace_leader(&self, case: &mut Case<'_>) {
@@ -148,9 +148,9 @@ impl Runner<'_> {
 
     fn has_leader(&self) -> bool {
         *self.own_protocol.has_leader.get_or_init(|| {
-            let mut case = self.drawn(0);
+            let mut case = self.sample_case(0);
             case.plan.strikes.clear();
-            let trace = self.entry.run_outlined(&case.job(Extras::default()), &|_| true).trace;
+            let trace = self.entry.run(&case.job(Extras::traced(TraceDetail::Outline)), &()).trace;
 
             let mut effects =
                 trace.iter().flat_map(|trace| &trace.steps).flat_map(|step| &step.effects);
@@ -160,7 +160,7 @@ impl Runner<'_> {
 
     fn survives_restarts(&self) -> bool {
         *self.own_protocol.survives_restarts.get_or_init(|| {
-            let mut case = self.drawn(0);
+            let mut case = self.sample_case(0);
             let at = Time::ZERO + Span::secs(1);
             case.plan.heal = at + Span::millis(1);
             case.plan.strikes = vec![PlannedFault {

@@ -2,14 +2,31 @@
 
 use super::{Case, Extras, Runner, Unsteady};
 use crate::tally::Collector;
-use common::RunOutput;
 use common::run::DETERMINISTIC;
+use common::{DigestDetail, Monitor};
 use rayon::prelude::*;
 use sim_core::Time;
 use sim_core::outcome::Outcome;
 use sim_core::summary::Summary;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
+
+/// Gets each run when it has ended, on any thread and in any order.
+type OnOutcome<'a> = &'a (dyn Fn(&Case<'_>, &Outcome) + Sync);
+
+/// Reports the virtual time whenever a run asks whether it is cancelled.
+struct WithProgress<'a>(&'a dyn Monitor);
+
+impl Monitor for WithProgress<'_> {
+    fn is_cancelled(&self, now: Time) -> bool {
+        self.0.on_progress(now);
+        self.0.is_cancelled(now)
+    }
+
+    fn on_unconfirmed(&self, outcome: &Outcome) {
+        self.0.on_unconfirmed(outcome);
+    }
+}
 
 impl Runner<'_> {
     /// Runs every seed of a range on all cores and makes a summary.
@@ -22,50 +39,31 @@ impl Runner<'_> {
         stop: &AtomicBool,
         seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
     ) -> Summary {
-        self.run_all_watched(seeds, stop, seen, &|_| ())
+        self.run_seeds(seeds, stop, seen)
     }
 
-    /// Like [`run_all`](Self::run_all). A program is slow, so `first_at` gets the virtual time of its first seed from
-    /// time to time.
-    pub fn run_all_watched(
-        &self,
-        seeds: Range<u64>,
-        stop: &AtomicBool,
-        seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
-        first_at: &dyn Fn(Time),
-    ) -> Summary {
-        self.run_all_saving(seeds, stop, seen, first_at, &|_, _| ())
-    }
-
-    /// Like [`run_all_watched`](Self::run_all_watched). If a second run must confirm a result, `save` gets it before.
+    /// Like [`run_all`](Self::run_all), with any monitor.
     #[doc(hidden)]
-    pub fn run_all_saving(
+    pub fn run_seeds(
         &self,
         seeds: Range<u64>,
-        stop: &AtomicBool,
-        seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
-        first_at: &dyn Fn(Time),
-        save: &(dyn Fn(&Case<'_>, &Outcome) + Sync),
+        monitor: &(dyn Monitor + Sync),
+        on_outcome: OnOutcome<'_>,
     ) -> Summary {
         self.set_seeds_of_command(seeds.clone());
         if self.external.is_none() || seeds.is_empty() {
-            return self.collect(seeds.clone(), stop, save, seen).sum_up(self, seeds.start);
+            return self.collect(seeds.clone(), monitor, on_outcome).sum_up(self, seeds.start);
         }
 
-        // Run the first seed alone, because a program often does not work at all. `first_at` gets its progress.
-        let is_stopped = |at| {
-            first_at(at);
-            stop.load(Ordering::Relaxed)
-        };
-        let case = self.case_while(seeds.start, &|at| !is_stopped(at));
-        let save_first = |unconfirmed: &Outcome| save(&case, unconfirmed);
-        let output = self.run_until(&case, Extras::default(), &is_stopped, &save_first);
+        // Run the first seed alone, because a program often does not work at all.
+        let with_progress = &WithProgress(monitor);
+        let case = self.monitored_case(seeds.start, with_progress);
+        let outcome = self.run_case(&case, Extras::confirmed(), with_progress).outcome;
 
         let mut first = Collector::default();
-        let mut has_unfit_test = false;
-        if let Some(RunOutput { outcome, .. }) = output {
-            has_unfit_test = outcome.has_unfit_test;
-            seen(&case, &outcome);
+        let has_unfit_test = outcome.has_unfit_test;
+        if self.is_result(&outcome) {
+            on_outcome(&case, &outcome);
             let expect = self.expect(outcome.nodes);
             first.add(outcome, &expect);
         }
@@ -85,51 +83,57 @@ impl Runner<'_> {
             return summary;
         }
 
-        first.merge(self.collect(others, stop, save, seen)).sum_up(self, seeds.start)
+        first.merge(self.collect(others, monitor, on_outcome)).sum_up(self, seeds.start)
     }
 
     /// Runs every seed of a range on all cores. More seeds can be added to the result.
     pub(crate) fn collect(
         &self,
         seeds: Range<u64>,
-        stop: &AtomicBool,
-        save: &(dyn Fn(&Case<'_>, &Outcome) + Sync),
-        seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
+        monitor: &(dyn Monitor + Sync),
+        on_outcome: OnOutcome<'_>,
     ) -> Collector {
-        let is_stopped = || stop.load(Ordering::Relaxed);
+        let add_seed = |mut collector: Collector, seed| {
+            let case = self.case(seed);
+            let outcome = self.run_case(&case, Extras::confirmed(), monitor).outcome;
+            if self.is_result(&outcome) {
+                on_outcome(&case, &outcome);
+                let idle_bugs = self.idle_bugs(&case, &outcome, monitor);
+                let expect = self.expect(outcome.nodes);
+                collector.add_run(outcome, idle_bugs, &expect);
+            }
+            collector
+        };
         seeds
             .into_par_iter()
-            .take_any_while(|_| !is_stopped())
-            .fold(Collector::default, |mut collector, seed| {
-                let case = self.case(seed);
-                if let Some(RunOutput { outcome, .. }) =
-                    self.run_until(&case, Extras::default(), &|_| is_stopped(), &|unconfirmed| {
-                        save(&case, unconfirmed)
-                    })
-                {
-                    seen(&case, &outcome);
-                    let idle_bugs = self.idle_bugs((&case, &outcome), &is_stopped);
-                    let expect = self.expect(outcome.nodes);
-                    collector.add_run(outcome, idle_bugs, &expect);
-                }
-                collector
-            })
+            .take_any_while(|_| !monitor.is_cancelled(Time::ZERO))
+            .fold(Collector::default, add_seed)
             .reduce(Collector::default, Collector::merge)
     }
 
     /// Runs every seed twice and returns the first one whose two runs differ.
     pub fn run_twice(&self, seeds: Range<u64>, stop: &AtomicBool) -> Option<Unsteady> {
         let differs = |seed: &u64| {
-            let digest =
-                |record| self.run(*seed, Extras { record, ..Extras::default() }).outcome.digest;
-            !stop.load(Ordering::Relaxed) && digest(false) != digest(self.external.is_some())
+            let digest_of = |extras| self.run(*seed, extras).outcome.digest;
+            !stop.load(Ordering::Relaxed)
+                && digest_of(Extras::default()) != digest_of(self.second_run())
         };
         seeds.into_par_iter().find_first(differs).map(|seed| self.unsteady(seed))
     }
 
+    /// What a second run of a seed must record. A program starts anew in it, and takes nothing from the first one.
+    #[doc(hidden)]
+    pub fn second_run(&self) -> Extras {
+        let digest =
+            if self.external.is_some() { DigestDetail::EachStep } else { DigestDetail::Final };
+        Extras { digest, ..Extras::default() }
+    }
+
     /// Finds where the runs of a seed differ that is known to be not deterministic.
     pub fn unsteady(&self, seed: u64) -> Unsteady {
-        let record = || self.run(seed, Extras { record: true, ..Extras::default() }).recording;
+        let record = || {
+            self.run(seed, Extras { digest: DigestDetail::EachStep, ..Extras::default() }).recording
+        };
         let step = match (record(), record()) {
             (Some(first), Some(second)) => first.first_difference(&second),
             _ => None,

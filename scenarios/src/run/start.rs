@@ -5,7 +5,7 @@ use super::{Case, Extras, Runner};
 use crate::format::Expect;
 use crate::nemesis::late::MINUTE;
 use crate::plan::{self, first_random};
-use common::{OnlyStart, Options, WarmUp};
+use common::{Monitor, Options, RunMode};
 use sim_core::{Span, Time};
 use std::sync::atomic::Ordering;
 
@@ -18,7 +18,7 @@ impl Runner<'_> {
         if !self.expects_metrics() && !self.is_compared.load(Ordering::Relaxed) {
             return options;
         }
-        (self.entry.adapter().with_own_starts)(&options).unwrap_or(options)
+        self.entry.info().adapter.with_own_starts(&options).unwrap_or(options)
     }
 
     /// The `--set` that `replay` needs to repeat a run of `compare`. None if the scenario alone gives the same run.
@@ -26,7 +26,7 @@ impl Runner<'_> {
     pub fn setting_of_comparison(&self) -> Option<&'static str> {
         let is_changed = self.is_compared.load(Ordering::Relaxed)
             && !self.expects_metrics()
-            && (self.entry.adapter().with_own_starts)(&self.subject.options).is_some();
+            && self.entry.info().adapter.with_own_starts(&self.subject.options).is_some();
         is_changed.then_some("server.seeds-per-start=1")
     }
 
@@ -38,17 +38,17 @@ impl Runner<'_> {
     /// Whether all faults may heal later than `duration` says.
     #[doc(hidden)]
     pub fn waits_for_start(&self) -> bool {
-        self.entry.adapter().starts_slowly && self.scenario.nemesis.is_some()
+        self.entry.info().adapter.runs_servers() && self.scenario.nemesis.is_some()
     }
 
-    /// The time for which the random faults of a case must wait. `go_on` can stop the run that measures it.
-    pub(super) fn start_of(&self, case: &Case<'_>, go_on: &dyn Fn(Time) -> bool) -> Span {
+    /// The time for which the random faults of a case must wait. The monitor can cancel the run that measures it.
+    pub(super) fn start_of(&self, case: &Case<'_>, monitor: &dyn Monitor) -> Span {
         if !self.waits_for_start()
             || plan::is_first_look(&case.scenario, &self.cluster(case), case.seed)
         {
             return Span::ZERO;
         }
-        *self.start_time.get_or_init(|| self.measure_start(go_on))
+        *self.start_time.get_or_init(|| self.measure_start(monitor))
     }
 
     /// Postpones the random faults of a case by the time of the start. Written faults keep their times.
@@ -59,7 +59,7 @@ impl Runner<'_> {
 
         // Periodic jobs follow the clock, so their faults move only by whole minutes. But a job that counts from the
         // start of its service is later by that start.
-        let (shift, longer) = match WarmUp::of(&case.options) {
+        let (shift, longer) = match case.foreign.warm_up {
             Some(warm_up) => {
                 (Span(start.0.saturating_sub(warm_up.0).next_multiple_of(MINUTE.0)), start)
             }
@@ -80,16 +80,16 @@ impl Runner<'_> {
             && let Some(span) = plan::warm_up(&case.scenario, self.cluster(&case), case.seed)
             && case.plan.heal >= Time::ZERO + span + case.scenario.duration
         {
-            case.options = WarmUp::add(span, &case.options);
+            case.foreign.warm_up = Some(span);
         }
         case
     }
 
     /// How long the servers need to start, rounded up to a tenth of a second. It is zero if they do not start.
-    fn measure_start(&self, go_on: &dyn Fn(Time) -> bool) -> Span {
-        let mut case = self.drawn(0);
-        case.options = OnlyStart::added_to(&case.options);
-        let outcome = self.entry.run_while(&case.job(Extras::default()), go_on).outcome;
+    fn measure_start(&self, monitor: &dyn Monitor) -> Span {
+        let mut case = self.sample_case(0);
+        case.mode = RunMode::UntilStarted;
+        let outcome = self.entry.run(&case.job(Extras::default()), monitor).outcome;
         Span(outcome.started_at.unwrap_or_default().0.next_multiple_of(Span::millis(100).0))
     }
 }

@@ -1,6 +1,6 @@
 //! What a story needs to know about the scenario of its run.
 
-use super::{Case, Extras, Runner};
+use super::{Case, Extras, Runner, TraceDetail};
 use crate::shrink::Size;
 use sim_core::Time;
 use sim_core::outcome::{Outcome, Verdict};
@@ -55,8 +55,8 @@ pub(super) fn add_details(
 impl Runner<'_> {
     /// Records the beginning of a run, with the states of its nodes.
     pub fn record_until(&self, case: &Case<'_>, until: Time) -> Option<(Outcome, Trace)> {
-        let extras = Extras { trace: true, show: true, ..Extras::default() };
-        let ran = self.entry.run_while(&case.job(extras), &|now| now <= until);
+        let job = case.job(Extras::traced(TraceDetail::States));
+        let ran = self.entry.run(&job, &|now| now > until);
 
         let mut trace = ran.trace?;
         add_details(self, case, &ran.outcome, &mut trace);
@@ -65,7 +65,7 @@ impl Runner<'_> {
 
     /// The built-in protocol that a program claims to implement, if the scenario names one.
     pub fn declared_algorithm(&self) -> Option<&'static str> {
-        common::Textbook::of(self.options()).map(|entry| entry.name())
+        self.entry.model(self.options()).map(|entry| entry.name())
     }
 
     /// Describes the size of a failed run: `2 nodes and 1 operation, without a fault`.
@@ -101,7 +101,7 @@ impl Runner<'_> {
         const LONGEST: usize = 30;
 
         let mut options = Vec::new();
-        for (key, value) in self.entry.write_options(&case.options) {
+        for (key, value) in self.entry.format().write_options(&case.options) {
             if key.ends_with("bugs") {
                 continue;
             }

@@ -19,7 +19,9 @@ impl Runner<'_> {
         let protocol = self.entry.name();
         for line in &self.scenario.faults {
             let name = name_of(line);
-            if line.what.kind() == FaultKind::Forge && self.entry.lacks_lies(FaultKind::Forge) {
+            if line.what.kind() == FaultKind::Forge
+                && self.entry.info().lacks_lies(FaultKind::Forge)
+            {
                 return Some(format!(
                     "{name} cannot occur, because {protocol} declares no false messages \
                      (`Byzantine::lies`); remove it, or write `silence` or `replay`"
@@ -56,16 +58,16 @@ impl Runner<'_> {
         let Some(nemesis) = &self.scenario.nemesis else { return Vec::new() };
         let section = format!("{}.", self.entry.name());
         let draws_options = self.scenario.keys.drawn.iter().any(|key| key.starts_with(&section));
-        if self.entry.is_shipped() || self.entry.is_foreign() || draws_options {
+        if self.entry.info().is_built_in || self.entry.info().is_foreign || draws_options {
             return Vec::new();
         }
 
-        let promised = self.entry.survives(&self.options);
+        let promised = self.entry.contract(&self.options).tolerated_faults();
         let possible = self.possible_kinds();
         let mut claims = Vec::new();
         for &kind in &promised {
             let is_wanted = kind.makes_liars() && nemesis::is_asked_for(kind, nemesis, &promised);
-            if is_wanted && (!possible.contains(&kind) || self.entry.lacks_lies(kind)) {
+            if is_wanted && (!possible.contains(&kind) || self.entry.info().lacks_lies(kind)) {
                 let (why, advice) = self.why_impossible(kind);
                 let name = format!("the promised fault {kind}");
                 claims.push(Claim::open(Source::Fault, &name, &why).advising(&advice));
@@ -97,18 +99,21 @@ impl Runner<'_> {
         let entry = self.entry;
         let protocol = entry.name();
         let nodes = self.sizes().into_iter().max().unwrap_or_default();
-        let enough = entry.tolerating(1);
-        let lacks_liars = entry.makes_liars(kind) && entry.liars(&self.options, nodes) == 0;
+        let enough = entry.info().tolerating(1);
+        let lacks_liars = entry.info().makes_liars(kind)
+            && entry.contract(&self.options).max_byzantine(nodes) == 0;
         let no_liars = format!("{protocol} tolerates no Byzantine node among {nodes}");
 
-        if !entry.survives(&self.options).contains(&kind) && !entry.lacks_lies(kind) {
+        if !entry.contract(&self.options).tolerated_faults().contains(&kind)
+            && !entry.info().lacks_lies(kind)
+        {
             let why = format!("{protocol} does not promise to tolerate it");
             (why, "remove it, or write nemesis.beyond = true".into())
-        } else if lacks_liars && entry.liars(&self.options, enough) > 0 {
+        } else if lacks_liars && entry.contract(&self.options).max_byzantine(enough) > 0 {
             (no_liars, format!("write nodes = {enough}"))
-        } else if lacks_liars && !entry.is_shipped() {
+        } else if lacks_liars && !entry.info().is_built_in {
             (no_liars, "declare `byzantine_nodes` and `Byzantine::lies`".into())
-        } else if entry.lacks_lies(kind) {
+        } else if entry.info().lacks_lies(kind) {
             let why = format!("{protocol} declares no false messages");
             (why, "remove it, or declare `Byzantine::lies`".into())
         } else {

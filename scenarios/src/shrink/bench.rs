@@ -4,8 +4,8 @@ use super::Size;
 use super::work::Work;
 use crate::fingerprint::fingerprint;
 use crate::format::{Scenario, Subject, read, write};
-use crate::run::{self, Extras, LIMIT, Runner};
-use common::{Catalogue, Job, RunOutput};
+use crate::run::{Extras, Runner};
+use common::{Catalogue, DigestDetail, RunLimits, RunMode, RunOutput};
 use rayon::prelude::*;
 use sim_core::drive::replay::hash_of;
 use sim_core::outcome::{Outcome, Verdict};
@@ -18,7 +18,7 @@ const MORE: Span = Span::millis(500);
 
 /// How many configurations the history checker examines for each key: none if another property was violated; first a
 /// number that is enough for most violations; then the usual maximum. A candidate without a result does not count.
-pub(super) const EFFORTS: [u64; 3] = [0, 20_000, run::BUDGET];
+pub(super) const EFFORTS: [u64; 3] = [0, 20_000, RunLimits::DEFAULT.checker_states];
 /// The maximum number of seeds to try at once.
 const AT_ONCE: usize = 16;
 
@@ -56,10 +56,10 @@ pub(super) enum Code {
 
 impl Code {
     pub(crate) fn of(runner: &Runner<'_>) -> Code {
-        match (runner.entry().adapter().services, runner.external()) {
-            (Some(_), _) => Code::Servers,
-            (None, Some(_)) => Code::Program,
-            (None, None) => Code::Model,
+        match (runner.entry().info().adapter.runs_servers(), runner.external()) {
+            (true, _) => Code::Servers,
+            (false, Some(_)) => Code::Program,
+            (false, None) => Code::Model,
         }
     }
 }
@@ -140,32 +140,34 @@ impl Rig {
         scenario: &Scenario,
         extras: Extras,
     ) -> Option<RunOutput> {
+        let limits = RunLimits { steps: limit, checker_states: self.effort };
         let Some(afterwards) = self.afterwards else {
-            return self.run_with(self.effort, limit, scenario, Extras { brief: true, ..extras });
+            return self.run_with(scenario, RunMode::Brief, limits, extras);
         };
 
         let settle = scenario.settle.map_or(afterwards, |settle| settle.min(afterwards));
         let short = Scenario { settle: Some(settle), ..scenario.clone() };
         // Only brief runs continue from copies of machines.
-        self.run_with(
-            self.effort,
-            limit,
-            &short,
-            Extras { brief: self.code == Code::Servers, ..extras },
-        )
+        let mode = if self.code == Code::Servers { RunMode::Brief } else { RunMode::Full };
+        self.run_with(&short, mode, limits, extras)
     }
 
     /// Runs a scenario in full with its own seed.
     pub(crate) fn run(&self, scenario: &Scenario, extras: Extras) -> Option<RunOutput> {
-        self.run_with(run::BUDGET, self.limit, scenario, extras)
+        self.run_with(
+            scenario,
+            RunMode::Full,
+            RunLimits { steps: self.limit, ..RunLimits::DEFAULT },
+            extras,
+        )
     }
 
-    /// Runs a scenario with its own seed. `budget` is for the history checker, and `limit` is the most steps.
+    /// Runs a scenario with its own seed.
     fn run_with(
         &self,
-        budget: u64,
-        limit: u64,
         scenario: &Scenario,
+        mode: RunMode,
+        limits: RunLimits,
         extras: Extras,
     ) -> Option<RunOutput> {
         let subject = scenario.subjects.first()?;
@@ -173,11 +175,14 @@ impl Rig {
         let seed = scenario.own_seeds().start;
         let case = runner.case(seed);
 
+        let mut job = case.job(Extras { digest: DigestDetail::Off, ..extras });
+        job.limits = limits;
         // A measure depends on the whole run.
-        let job =
-            case.job(Extras { brief: extras.brief && scenario.expect.each.is_empty(), ..extras });
+        if scenario.expect.each.is_empty() {
+            job.mode = mode;
+        }
 
-        let mut ran = runner.entry().run(&Job { digest: false, limit, budget, ..job });
+        let mut ran = runner.entry().run(&job, &());
         crate::judge::known_failures::set_aside(&runner, &case, &mut ran.outcome, None);
         runner.add_missed_limits(&mut ran.outcome);
         Some(ran)
@@ -213,9 +218,9 @@ impl<'a> Bench<'a> {
             code,
             wanted,
             signs: Vec::new(),
-            limit: LIMIT,
+            limit: RunLimits::DEFAULT.steps,
             afterwards: None,
-            effort: run::BUDGET,
+            effort: RunLimits::DEFAULT.checker_states,
         };
 
         Bench {
@@ -283,17 +288,13 @@ impl<'a> Bench<'a> {
 
     /// Runs the best scenario in full. Returns false if the violation is gone.
     pub(crate) fn breaks_in_full(&mut self) -> bool {
-        self.breaks_with(run::BUDGET, false)
+        self.breaks_with(RunLimits::DEFAULT.checker_states, RunMode::Full)
     }
 
-    fn breaks_with(&mut self, effort: u64, brief: bool) -> bool {
+    fn breaks_with(&mut self, effort: u64, mode: RunMode) -> bool {
         self.runs += 1;
-        let ran = self.rig.run_with(
-            effort,
-            self.rig.limit,
-            &self.best,
-            Extras { brief, ..Extras::default() },
-        );
+        let limits = RunLimits { steps: self.rig.limit, checker_states: effort };
+        let ran = self.rig.run_with(&self.best, mode, limits, Extras::default());
 
         let Some(ran) = ran else { return false };
         self.outcome = ran.outcome;
@@ -304,12 +305,17 @@ impl<'a> Bench<'a> {
     /// violation.
     pub(crate) fn begin(&mut self, effort: u64) -> bool {
         self.rig.effort = effort;
-        let breaks = self.runs_servers() && self.breaks_with(effort, true)
-            || self.breaks_with(effort, false);
+        let breaks = self.runs_servers() && self.breaks_with(effort, RunMode::Brief)
+            || self.breaks_with(effort, RunMode::Full);
         self.rig.signs = sign_ids(&self.outcome);
 
         // A run with fewer faults is rarely longer, and a run without an end would waste time.
-        self.rig.limit = self.outcome.steps.saturating_mul(4).saturating_add(100_000).min(LIMIT);
+        self.rig.limit = self
+            .outcome
+            .steps
+            .saturating_mul(4)
+            .saturating_add(100_000)
+            .min(RunLimits::DEFAULT.steps);
 
         self.best_hash = self.hash(&mut self.best.clone());
         self.rig.afterwards = self.moment(&self.outcome).map(|after| after + MORE);
@@ -461,8 +467,8 @@ impl<'a> Bench<'a> {
         let load = scenario.clients.load.as_deref().unwrap_or_default();
         let options = |subject: &Subject| {
             let entry = self.rig.catalogue.get(&subject.protocol)?;
-            let own = subject.load.as_ref().map(|options| entry.write_load(load, options));
-            Some(format!("{:?} {own:?}", entry.write_options(&subject.options)))
+            let own = subject.load.as_ref().map(|options| entry.format().write_load(load, options));
+            Some(format!("{:?} {own:?}", entry.format().write_options(&subject.options)))
         };
         let options: Vec<Option<String>> = scenario.subjects.iter().map(options).collect();
 

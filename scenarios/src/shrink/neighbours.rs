@@ -6,7 +6,7 @@ use super::fewer::each_list;
 use super::{given, starting_scenario};
 use crate::format::{Count, FaultLine, LineLasts, Scenario, What, numbered, with_section};
 use crate::run::Runner;
-use common::{Entry, Options};
+use common::{DynProtocol, Options};
 use sim_core::fault::{Fault, Links, Sides, Target, Trouble};
 use sim_core::{Chance, NodeId, Rng, Span, SpanRange, Time};
 use std::collections::BTreeMap;
@@ -20,10 +20,11 @@ const RATES: [Chance; 3] = [Chance(30_000_000), Chance(100_000_000), Chance(300_
 
 /// The smallest cluster to which a failure may shrink. A Byzantine protocol keeps the size that tolerates one faulty
 /// node, because with f = 0 its quorums of f + 1 and 2f + 1 are the same.
-pub(super) fn smallest_cluster(entry: &dyn Entry, options: &Options) -> u32 {
-    let sizes = entry.sizes();
-    let tolerant = entry.tolerating(1);
-    let is_byzantine = sizes.contains(&tolerant) && entry.liars(options, tolerant) > 0;
+pub(super) fn smallest_cluster(entry: &dyn DynProtocol, options: &Options) -> u32 {
+    let sizes = &entry.info().sizes;
+    let tolerant = entry.info().tolerating(1);
+    let is_byzantine =
+        sizes.contains(&tolerant) && entry.contract(options).max_byzantine(tolerant) > 0;
     if is_byzantine { tolerant } else { *sizes.start() }
 }
 
@@ -168,7 +169,7 @@ impl<'a> Neighbours<'a> {
         }
 
         // Most failures need a cluster that tolerates one fault.
-        let usual = self.runner.entry().tolerating(1);
+        let usual = self.runner.entry().info().tolerating(1);
         let mut fewer = least + self.rng.below(u64::from(nodes - least)) as u32;
         if (least..nodes).contains(&usual) && !self.one_in(3) {
             fewer = usual;
@@ -190,7 +191,7 @@ impl<'a> Neighbours<'a> {
     /// Whether the options and the sites are valid with this number of nodes. A protocol may rely on that.
     fn allows_nodes(&mut self, scenario: &Scenario, nodes: u32) -> bool {
         let subject = &scenario.subjects[0];
-        let options = self.runner.entry().write_options(&subject.options);
+        let options = self.runner.entry().format().write_options(&subject.options);
         let key =
             format!("{nodes} {options:?} {:?}", sim_core::sites::Sites::of(&scenario.network));
 
@@ -236,12 +237,12 @@ impl<'a> Neighbours<'a> {
 
     /// Resets all options of the protocol or some of them, except planted bugs.
     fn reset_options(&mut self, scenario: &mut Scenario) {
-        let mut keys = self.runner.entry().write_options(&scenario.subjects[0].options);
+        let mut keys = self.runner.entry().format().write_options(&scenario.subjects[0].options);
         let rarity = 1 + self.rng.below(3);
         keys.retain(|key, _| key == "bugs" || !self.one_in(rarity));
 
         if let Some(options) =
-            with_section(&keys, |table| self.runner.entry().read_options(table).ok())
+            with_section(&keys, |table| self.runner.entry().format().read_options(table).ok())
         {
             scenario.subjects[0].options = options;
         }

@@ -10,8 +10,8 @@ use super::neighbours::{Neighbours, named_nodes};
 use super::{HUGE, Size, work};
 use crate::format::Scenario;
 use crate::run::{Extras, Runner};
-use common::run::WrittenOut;
-use common::{Entry, RunOutput};
+use common::RandomEvents;
+use common::{DynProtocol, RunOutput};
 use sim_core::Span;
 use sim_core::outcome::Outcome;
 use std::cmp::min_by_key;
@@ -84,7 +84,7 @@ impl Found {
 /// One search, with the runs and the work that it has used and may use.
 struct Search<'a> {
     bench: &'a Bench<'a>,
-    entry: &'static dyn Entry,
+    entry: &'static dyn DynProtocol,
     neighbours: Neighbours<'a>,
     runs: u64,
     most_runs: u64,
@@ -96,7 +96,7 @@ impl Bench<'_> {
     /// Replaces the best scenario by the most readable one that a search finds. Its operations must be written out.
     pub(super) fn search_nearby(&mut self, runner: &Runner<'_>) {
         // Thousands of runs would take too long with real code.
-        if self.rig.code != Code::Model || runner.entry().is_foreign() || self.is_spent() {
+        if self.rig.code != Code::Model || runner.entry().info().is_foreign || self.is_spent() {
             return;
         }
 
@@ -289,9 +289,9 @@ impl Search<'_> {
         self.run(calm, found.steps)
     }
 
-    fn write_out(&mut self, found: &Found) -> Option<WrittenOut> {
-        let extras = Extras { write_out: true, ..Extras::default() };
-        self.execute(&found.scenario, found.steps, extras)?.written
+    fn write_out(&mut self, found: &Found) -> Option<RandomEvents> {
+        let extras = Extras { random_events: true, ..Extras::default() };
+        self.execute(&found.scenario, found.steps, extras)?.random_events
     }
 
     /// Removes all that follows the violation.
@@ -326,7 +326,7 @@ impl Search<'_> {
             return None;
         }
 
-        let options = self.entry.write_options(&scenario.subjects[0].options).len() as u64;
+        let options = self.entry.format().write_options(&scenario.subjects[0].options).len() as u64;
         Some(Found { steps: rig.steps_before(&outcome), options, scenario, outcome })
     }
 

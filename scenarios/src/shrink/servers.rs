@@ -79,10 +79,10 @@ impl Bench<'_> {
     fn simplify_machines(&mut self) {
         let subject = &self.best.subjects[0];
         let Some(entry) = self.rig.catalogue.get(&subject.protocol) else { return };
-        let drawn = (entry.adapter().choices)(&subject.options, self.best.own_seeds().start);
+        let drawn = entry.info().adapter.choices(&subject.options, self.best.own_seeds().start);
         let Some((disk, choices)) = drawn.split_first() else { return };
 
-        let written = entry.write_options(&subject.options);
+        let written = entry.format().write_options(&subject.options);
         let mut never = written.get("never").and_then(Value::as_array).cloned().unwrap_or_default();
 
         // Prefer the rules of a common file system to the weakest ones that POSIX allows.
@@ -108,10 +108,17 @@ impl Bench<'_> {
     }
 
     /// Sets one option of the servers, and keeps it if the failure stays. Returns whether it was kept.
-    fn keep_with_option(&mut self, entry: &dyn common::Entry, key: &str, value: Value) -> bool {
-        let mut keys = entry.write_options(&self.best.subjects[0].options);
+    fn keep_with_option(
+        &mut self,
+        entry: &dyn common::DynProtocol,
+        key: &str,
+        value: Value,
+    ) -> bool {
+        let mut keys = entry.format().write_options(&self.best.subjects[0].options);
         keys.insert(key.into(), value);
-        let Some(options) = with_section(&keys, |section| entry.read_options(section).ok()) else {
+        let Some(options) =
+            with_section(&keys, |section| entry.format().read_options(section).ok())
+        else {
             return false;
         };
         self.keep_with(|scenario| scenario.subjects[0].options = options)

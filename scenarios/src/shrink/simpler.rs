@@ -87,13 +87,13 @@ impl Bench<'_> {
     /// Default options of the protocol and of the load, key by key, except planted bugs.
     fn reset_options(&mut self) {
         let Some(entry) = self.rig.catalogue.get(&self.best.subjects[0].protocol) else { return };
-        let written = entry.write_options(&self.best.subjects[0].options);
+        let written = entry.format().write_options(&self.best.subjects[0].options);
         // With other arguments, a program or a server would be another system.
-        let is_external = entry.external(&self.best.subjects[0].options).is_some();
+        let is_external = entry.contract(&self.best.subjects[0].options).external().is_some();
         for key in written.keys().filter(|key| *key != "bugs" && !is_external) {
-            let mut fewer = entry.write_options(&self.best.subjects[0].options);
+            let mut fewer = entry.format().write_options(&self.best.subjects[0].options);
             fewer.remove(key);
-            if let Some(options) = with_section(&fewer, |v| entry.read_options(v).ok()) {
+            if let Some(options) = with_section(&fewer, |v| entry.format().read_options(v).ok()) {
                 self.keep_with(|s| s.subjects[0].options = options);
             }
         }
@@ -102,12 +102,13 @@ impl Bench<'_> {
         let Some(load) = self.best.clients.load.clone() else { return };
         let own = |scenario: &Scenario| {
             let options = scenario.subjects[0].load.as_ref();
-            options.map(|options| entry.write_load(&load, options)).unwrap_or_default()
+            options.map(|options| entry.format().write_load(&load, options)).unwrap_or_default()
         };
         for key in own(&self.best).keys() {
             let mut fewer = own(&self.best);
             fewer.remove(key);
-            if let Some(options) = with_section(&fewer, |v| entry.read_load(&load, v).ok()) {
+            if let Some(options) = with_section(&fewer, |v| entry.format().read_load(&load, v).ok())
+            {
                 self.keep_with(|s| s.subjects[0].load = Some(options));
             }
         }

@@ -1,7 +1,7 @@
 //! Chooses the small run that a report shows. The order in which runs end does not matter.
 
 use crate::format::Expect;
-use crate::run::{Extras, Runner};
+use crate::run::{Extras, Runner, TraceDetail};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::small::{Ending, SmallRun};
 use std::cmp::Reverse;
@@ -50,10 +50,10 @@ impl Candidates {
         let mut run = failed.map_or(Some(usual), |seed| Some(&self.0.get(&seed)?.run))?.clone();
 
         // The texts of states take time, so only this run gets them.
-        let shown = runner.run(run.seed, Extras { trace: true, show: true, ..Extras::default() });
+        let shown = runner.run(run.seed, Extras::traced(TraceDetail::States));
         run.states = shown.outcome.small.map(|again| again.states).unwrap_or_default();
 
-        let is_given = runner.entry().given_nodes(runner.options()).is_some();
+        let is_given = runner.entry().contract(runner.options()).given_nodes.is_some();
         run.endings =
             self.endings(if is_given && run.operations.is_empty() { winners } else { results });
         if !run.operations.is_empty() && run.elections.iter().any(|election| !election.is_start_up)

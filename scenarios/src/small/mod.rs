@@ -36,8 +36,8 @@ const STEPS_PER_NODE: u64 = 2_000;
 
 /// Whether a run has a few written operations, or is about a few elections.
 pub(crate) fn is_small(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> bool {
-    let is_exact_order = common::run::ordered::order_of(&case.options).is_some();
-    if runner.entry().is_foreign()
+    let is_exact_order = case.mode.order().is_some();
+    if runner.entry().info().is_foreign
         || is_exact_order
         || case.nodes > MOST_NODES
         || outcome.steps > MOST_STEPS as u64
@@ -62,7 +62,7 @@ fn is_about_elections(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -
     let only_elects = scenario.clients.random(scenario.operations.as_deref()).next().is_none()
         || runner.load() == Some("who-leads");
     let is_set_up = outcome.fired.of(FaultKind::Timeout) > 0
-        || runner.entry().given_nodes(&case.options).is_some();
+        || runner.entry().contract(&case.options).given_nodes.is_some();
     has_few_faults && has_campaigns && (only_elects || is_set_up)
 }
 

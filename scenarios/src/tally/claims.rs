@@ -173,7 +173,7 @@ fn remove_used_by_variants(claims: &mut Vec<Claim>, runner: &Runner<'_>, summary
 /// Runs one seed, and returns the names of the faults and settings that it does not test.
 fn untested_in(runner: &Runner<'_>, seed: u64) -> Vec<String> {
     let case = runner.case(seed);
-    let outcome = runner.run_case(&case, Extras::default()).outcome;
+    let outcome = runner.run_case(&case, Extras::default(), &()).outcome;
     let mut warnings = Warnings::default();
     warnings.add(&outcome.warnings);
 

@@ -172,7 +172,7 @@ impl Collector {
         runner: &Runner<'_>,
         needs: u64,
     ) -> Vec<Expectation> {
-        let own_measures = &runner.entry().own_measures();
+        let own_measures = &runner.entry().info().measures;
         let unit_of = |wanted: &Wanted| unit(&wanted.measure, own_measures);
         let needs = (self.tally.run < needs).then_some(needs);
 

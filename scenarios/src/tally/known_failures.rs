@@ -55,8 +55,9 @@ impl Occurrences {
     /// An open claim for each entry that may have accepted another bug.
     pub(crate) fn doubts(&self, runner: &Runner<'_>, all_runs: u64) -> Vec<Claim> {
         // The only bug of a built-in protocol is the one that its scenario plants. Other code can have a second one.
-        let can_have_another =
-            !runner.entry().is_shipped() || !runner.planted.is_empty() || runner.bugs().len() > 1;
+        let can_have_another = !runner.entry().info().is_built_in
+            || !runner.planted.is_empty()
+            || runner.bugs().len() > 1;
 
         let mut claims = Vec::new();
         for (name, entry) in runner.known_failures() {

@@ -16,7 +16,7 @@ const CLIENT_PATIENCE_IN_TRIPS: u64 = 20;
 /// Returns a note on the timeouts, or None if the network is fast enough for them.
 pub(crate) fn advice(runner: &Runner<'_>, summary: &Summary) -> Option<String> {
     let entry = runner.entry();
-    let timeouts = entry.timeouts_in_trips(runner.options());
+    let timeouts = entry.contract(runner.options()).timeouts_in_trips;
     let delay = longest_delay(runner, summary);
     let is_stopped = !timeouts.is_empty() && is_too_slow(runner, summary, delay);
     if !is_stopped && !is_slowed_down(runner, summary) {
@@ -24,7 +24,7 @@ pub(crate) fn advice(runner: &Runner<'_>, summary: &Summary) -> Option<String> {
     }
 
     let longest_trip = (delay * 2).short();
-    let mut declared = entry.timeouts(runner.options()).into_iter();
+    let mut declared = entry.contract(runner.options()).timeouts.into_iter();
     let problem = match declared.find(|(_, timeout)| *timeout < delay * 2) {
         Some((key, timeout)) => {
             format!(
@@ -79,7 +79,7 @@ fn longest_delay(runner: &Runner<'_>, summary: &Summary) -> Span {
 
 fn is_too_slow(runner: &Runner<'_>, summary: &Summary, delay: Span) -> bool {
     let entry = runner.entry();
-    if let Some((bound, _)) = entry.delay_bound(runner.options()) {
+    if let Some((bound, _)) = entry.contract(runner.options()).max_delay {
         return delay > bound;
     }
 
@@ -87,7 +87,7 @@ fn is_too_slow(runner: &Runner<'_>, summary: &Summary, delay: Span) -> bool {
     let has_stalled = summary.broken.iter().any(|run| run.property == "live-again");
     let leaders = summary.measures.iter().find(|measure| measure.name == "elections");
     let has_no_leader = leaders.is_none_or(|leaders| leaders.max == 0);
-    let timeouts = entry.timeouts(runner.options());
+    let timeouts = entry.contract(runner.options()).timeouts;
     let expires = timeouts.first().is_some_and(|(_, timeout)| delay * 2 > *timeout);
     expires && (has_stalled || has_no_leader)
 }
@@ -95,9 +95,11 @@ fn is_too_slow(runner: &Runner<'_>, summary: &Summary, delay: Span) -> bool {
 /// Whether the protocol works, but its first timeout expires before the usual response of some node can arrive.
 fn is_slowed_down(runner: &Runner<'_>, summary: &Summary) -> bool {
     let entry = runner.entry();
-    let Some(&(_, timeout)) = entry.timeouts(runner.options()).first() else { return false };
+    let Some(&(_, timeout)) = entry.contract(runner.options()).timeouts.first() else {
+        return false;
+    };
     let has_fixed_settings = runner.scenario.swarm.draw(0).is_empty();
-    if !has_fixed_settings || entry.delay_bound(runner.options()).is_some() {
+    if !has_fixed_settings || entry.contract(runner.options()).max_delay.is_some() {
         return false;
     }
 

@@ -26,13 +26,13 @@ pub(super) fn explain(
 
 /// Says why the protocol promises nothing here, as the part of a sentence after "because".
 fn reason(beyond: &BTreeSet<FaultKind>, runner: &Runner<'_>) -> String {
-    let name = common::Textbook::of(runner.options()).unwrap_or(runner.entry()).name();
+    let name = runner.entry().model(runner.options()).unwrap_or(runner.entry()).name();
 
     // The network may be slower than the protocol assumes.
     let network = &runner.scenario.network;
     let handling = common::run::handling_time(&runner.scenario.costs);
     let longest = network.longest_delay() + handling;
-    if let Some((bound, option)) = runner.entry().delay_bound(runner.options())
+    if let Some((bound, option)) = runner.entry().contract(runner.options()).max_delay
         && longest > bound
     {
         let key = match (&network.sites, &network.topology) {
@@ -51,7 +51,7 @@ fn reason(beyond: &BTreeSet<FaultKind>, runner: &Runner<'_>) -> String {
 
     // Otherwise, the faults or the options are the reason.
     let kinds: Vec<String> = beyond.iter().map(|kind| format!("`{kind}`")).collect();
-    let promises = runner.entry().promises(runner.options());
+    let promises = runner.entry().contract(runner.options()).promises();
     if kinds.is_empty() || promises.iter().all(|promise| promise.property == "no-panic") {
         format!("{name} makes no other promise with these options")
     } else {
@@ -67,15 +67,15 @@ fn too_many_liars(
 ) -> Option<String> {
     let entry = runner.entry();
     let options = runner.options();
-    let tolerated = entry.survives(options);
+    let tolerated = entry.contract(options).tolerated_faults();
     let is_only_the_number =
-        |kind: &FaultKind| entry.makes_liars(*kind) && tolerated.contains(kind);
+        |kind: &FaultKind| entry.info().makes_liars(*kind) && tolerated.contains(kind);
     if beyond.is_empty() || !beyond.iter().all(is_only_the_number) {
         return None;
     }
     let mut why = format!("more nodes were Byzantine than {} tolerates", entry.name());
     if let [nodes] = Vec::from_iter(sizes)[..] {
-        why += &format!(" (at most {} of {nodes})", entry.liars(options, *nodes));
+        why += &format!(" (at most {} of {nodes})", entry.contract(options).max_byzantine(*nodes));
     }
     Some(why)
 }

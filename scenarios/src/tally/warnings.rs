@@ -151,8 +151,8 @@ pub(super) fn about_bug(runner: &Runner<'_>, bug: &str, why: &str, runs: u64) ->
 
 /// None if the protocol is no model of a product.
 pub(super) fn product(runner: &Runner<'_>) -> Option<ProductSummary> {
-    let known = runner.entry().products();
-    let like = runner.entry().product(runner.options());
+    let known = runner.entry().format().products();
+    let like = runner.options().product;
     (!known.is_empty()).then(|| ProductSummary {
         like: like.map(|product| product.name.to_owned()),
         is_measured: like.is_some_and(|product| product.is_measured),
@@ -185,9 +185,9 @@ fn for_bugs(runner: &Runner<'_>) -> Vec<SettingWarning> {
         return Vec::new();
     }
     let entry = runner.entry();
-    let defaults = runner.entry().defaults();
-    let [written, used] =
-        [&runner.subject.options, runner.options()].map(|options| entry.write_options(options));
+    let defaults = runner.entry().format().defaults();
+    let [written, used] = [&runner.subject.options, runner.options()]
+        .map(|options| entry.format().write_options(options));
     let changed = defaults
         .iter()
         .filter(|(key, _)| !key.ends_with("bugs") && written.get(*key) != used.get(*key));

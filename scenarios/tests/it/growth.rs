@@ -42,7 +42,7 @@ fn grows_faster(protocol: &str, load: Option<&str>) -> Option<String> {
 fn sized_a_step_costs_the_same_in_a_longer_run() {
     let mut faster = Vec::new();
     for entry in support::one_in(12, protocols::all().0) {
-        let loads = entry.loads();
+        let loads = &entry.info().loads;
         let bounded =
             loads.iter().filter(|load| !EVER_LARGER.contains(load)).map(|load| Some(*load));
         let all = bounded.chain(loads.is_empty().then_some(None));
@@ -55,7 +55,7 @@ fn sized_a_step_costs_the_same_in_a_longer_run() {
 fn sized_the_work_follows_the_number_of_clients() {
     let mut faster = Vec::new();
     for entry in support::one_in(8, protocols::all().0) {
-        let Some(&load) = entry.loads().first() else { continue };
+        let Some(&load) = entry.info().loads.first() else { continue };
         let [few, many] = [4, 40].map(|clients| work(entry.name(), Some(load), 3, clients));
         let factor = match entry.name() {
             // Each step looks at all open transactions, and the wait-for graph has their square.

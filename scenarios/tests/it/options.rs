@@ -15,7 +15,7 @@
 //! Rows keep the order that they have on the page, and new ones go last. A description that ends with `Default: …`,
 //! `Not set: …` or `Required…` has this end in the column of defaults.
 
-use protocols::{Catalogue, Entry};
+use protocols::{Catalogue, DynProtocol};
 use scenarios::format::schema;
 use schemars::generate::SchemaSettings;
 use serde_json::Value;
@@ -174,18 +174,18 @@ fn common_sections() -> Sections {
 }
 
 /// The section of a protocol, the lists of tables in it, and the options of its loads.
-fn add_protocol(all: &mut Sections, entry: &dyn Entry, whole: &Value) {
+fn add_protocol(all: &mut Sections, entry: &dyn DynProtocol, whole: &Value) {
     let name = entry.name();
     let mut section = resolved(&whole["properties"][name], whole).clone();
     // Protocols that share a schema may differ in their defaults.
-    for (key, default) in entry.defaults() {
+    for (key, default) in entry.format().defaults() {
         if let Some(one) = section["properties"].get_mut(&key) {
             one["default"] = default;
             all.insert(format!("{name}.{key}"), rows(&one["items"], whole, |_| false));
         }
     }
     let mut own = rows(&section, whole, |_| false);
-    for product in entry.products() {
+    for product in entry.format().products() {
         let values: toml::Table = product.options.parse().expect("TOML");
         for (key, value) in values {
             let row = own.iter_mut().find(|row| row.key == key).expect("an option");
@@ -193,10 +193,10 @@ fn add_protocol(all: &mut Sections, entry: &dyn Entry, whole: &Value) {
         }
     }
     all.insert(name.to_owned(), own);
-    if !entry.loads().is_empty() {
+    if !entry.info().loads.is_empty() {
         // The section `clients` of the schema mixes all loads, so this takes the part that it is made of.
         let mut generator = SchemaSettings::draft07().for_deserialize().into_generator();
-        let mut load = entry.load_schema(&mut generator).to_value();
+        let mut load = entry.format().load_schema(&mut generator).to_value();
         load["definitions"] = generator.take_definitions(true).into();
         let is_shared = |key: &str| ["backoff", "jitter"].contains(&key);
         let shared = rows(&load, &load, |key| !is_shared(key));
@@ -345,17 +345,21 @@ fn the_defaults_of_protocols_and_loads_are_those_of_the_reader() {
     let (all, mut wrong) = (sections(), Vec::new());
     for entry in protocols::all().iter() {
         let name = entry.name();
-        let loads = entry.loads().first().map(|load| (format!("load {name}"), Some(*load)));
+        let loads = entry.info().loads.first().map(|load| (format!("load {name}"), Some(*load)));
         for (section, load) in loads.into_iter().chain([(name.to_owned(), None)]) {
             for row in all[&section].iter().filter(|row| row.default.starts_with('`')) {
                 let line = format!("{} = {}", row.key, row.default.trim_matches('`'));
                 let table = DeTable::parse(&line).expect("TOML");
                 let table = Spanned::new(table.span(), DeValue::Table(table.into_inner()));
                 let changed = match load {
-                    Some(load) => {
-                        entry.read_load(load, table).map(|it| entry.write_load(load, &it))
-                    }
-                    None => entry.read_options(table).map(|it| entry.write_options(&it)),
+                    Some(load) => entry
+                        .format()
+                        .read_load(load, table)
+                        .map(|it| entry.format().write_load(load, &it)),
+                    None => entry
+                        .format()
+                        .read_options(table)
+                        .map(|it| entry.format().write_options(&it)),
                 };
                 if !changed.as_ref().is_ok_and(|keys| keys.is_empty()) {
                     wrong.push(format!("{section}: {line} gives {changed:?}"));

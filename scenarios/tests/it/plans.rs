@@ -101,7 +101,7 @@ fn a_nemesis_uses_promised_kinds_within_its_times() {
     let scenario = good(SOAK);
     let catalogue = CATALOGUE;
     let words = catalogue.get("raft").unwrap();
-    let promised = words.survives(&scenario.subjects[0].options);
+    let promised = words.contract(&scenario.subjects[0].options).tolerated_faults();
     let mut kinds = BTreeSet::new();
     for seed in 0..300 {
         let plan = draw(&scenario, seed);

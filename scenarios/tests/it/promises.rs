@@ -110,13 +110,13 @@ impl Row {
 /// The promises with the default options, and with those that the swarm draws.
 fn promises_of(protocol: &str) -> BTreeSet<&'static str> {
     let entry = all().get(protocol).expect("a shipped protocol");
-    let mut promises = entry.promises(&entry.default_options());
+    let mut promises = entry.contract(&entry.format().default_options()).promises();
 
     if MODELS.contains(&protocol) {
         let swarm = shipped(&format!("{protocol}/swarm"), &[]);
         let runner = runner(&swarm, &[]);
         for seed in 0..32 {
-            promises.extend(entry.promises(&runner.drawn(seed).options));
+            promises.extend(entry.contract(&runner.sample_case(seed).options).promises());
         }
     }
     promises.iter().map(|promise| promise.property).collect()

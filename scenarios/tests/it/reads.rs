@@ -1,6 +1,6 @@
 //! Valid files and the scenarios that they describe.
 
-use crate::words::{CATALOGUE, Kv, Raft, as_type};
+use crate::words::{CATALOGUE, Kv, Raft};
 use scenarios::format::{Count, FaultKinds, LineLasts, Scenario, What, read};
 use sim_core::fault::{DiskLoss, Fault, FaultKind, Links, Messages, Role, Target};
 use sim_core::settings::{Delay, Transport};
@@ -169,10 +169,10 @@ fn every_section_is_read() {
     assert_eq!((scenario.nodes, scenario.seeds), (Count::N(5), 100));
     assert_eq!((scenario.duration, scenario.settle), (Span::secs(20), Some(Span::secs(10))));
     let subject = &scenario.subjects[0];
-    let raft: &Raft = as_type(&subject.options);
+    let raft: &Raft = subject.options.get();
     assert_eq!(raft.election_timeout, SpanRange::millis(100, 200));
     assert_eq!(raft.bugs.len(), 1);
-    let kv: &Kv = as_type(subject.load.as_ref().unwrap());
+    let kv: &Kv = subject.load.as_ref().unwrap().options.get();
     assert_eq!(kv, &Kv { keys: 3, reads: 50 });
     let [cut, pause] = scenario.faults.as_slice() else { panic!("two faults") };
     assert_eq!((cut.id, cut.at), (1, SpanRange::millis(4_000, 6_000)));

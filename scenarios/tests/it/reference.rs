@@ -255,7 +255,7 @@ fn swarms_and_variants_vary_what_the_page_says() {
 fn around(section: &str, load: Option<&str>, lines: &str) -> String {
     let words = all();
     let is_it = |name: &str| match load {
-        Some(load) => words.get(name).is_some_and(|one| one.loads().contains(&load)),
+        Some(load) => words.get(name).is_some_and(|one| one.info().loads.contains(&load)),
         None => Some(name) == section.split('.').next(),
     };
     let names = words.iter().map(|one| one.name());
@@ -388,7 +388,8 @@ fn the_page_lists_what_protocols_and_runs_have() {
     let distinct: BTreeSet<&str> = MEASURES.iter().map(|measure| measure.name).collect();
     assert_eq!(distinct.len(), MEASURES.len(), "two measures have the same name");
 
-    let events = words.iter().flat_map(|one| one.events()).filter(|event| !event.contains(' '));
+    let events =
+        words.iter().flat_map(|one| one.info().events.clone()).filter(|event| !event.contains(' '));
     let listed = names("Event").into_iter().filter(|event| !event.contains(' '));
     // Only real servers have it.
     let events = events.chain([sim_core::foreign::CRASH_POINT.to_owned()]);
@@ -398,17 +399,20 @@ fn the_page_lists_what_protocols_and_runs_have() {
     assert_eq!(names("Protocol"), known);
     for (row, protocol) in of(&rows, "Protocol").zip(words.iter()) {
         let [name, nodes, tolerate, roles, loads] = &row.cells[..] else { panic!("five columns") };
-        let (least, most) = protocol.sizes().into_inner();
+        let (least, most) = protocol.info().sizes.clone().into_inner();
         assert_eq!(nodes.replace(' ', ""), format!("{least}to{most}"), "{name}");
-        assert_eq!(codes(loads), protocol.loads(), "{name}");
-        assert_eq!(codes(roles), protocol.roles().iter().map(|role| role.0).collect::<Vec<_>>());
+        assert_eq!(codes(loads), protocol.info().loads, "{name}");
+        assert_eq!(
+            codes(roles),
+            protocol.info().roles.iter().map(|role| role.0).collect::<Vec<_>>()
+        );
         // `2f + 1`; empty where no number of nodes is enough.
         let formula = tolerate.split_once("f + ");
         for faults in [1, 2] {
             let nodes = formula.map_or(u32::MAX, |(factor, more)| {
                 faults * factor.parse().unwrap_or(1) + more.parse::<u32>().expect("a number")
             });
-            assert_eq!(protocol.tolerating(faults), nodes, "{name}");
+            assert_eq!(protocol.info().tolerating(faults), nodes, "{name}");
         }
     }
 }
@@ -417,10 +421,14 @@ fn the_page_lists_what_protocols_and_runs_have() {
 fn clients_can_send_the_requests_of_the_page() {
     let (rows, words) = (rows(), all());
     for row in of(&rows, "Workload").filter(|row| row.sections == ["operations"]) {
-        let serves = |load| words.iter().filter(move |it| it.loads().contains(&load));
+        let serves = |load| words.iter().filter(move |it| it.info().loads.contains(&load));
         for request in codes(&row.cells[1]) {
             for protocol in serves(row.name()) {
-                assert!(protocol.reads_op(request).is_some(), "{}: {request}", protocol.name());
+                assert!(
+                    protocol.format().read_op(request).is_some(),
+                    "{}: {request}",
+                    protocol.name()
+                );
             }
         }
     }

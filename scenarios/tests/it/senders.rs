@@ -1,6 +1,6 @@
 //! A traced message knows its send, under all faults of a swarm.
 
-use scenarios::run::{Extras, Runner};
+use scenarios::run::{Extras, Runner, TraceDetail};
 use sim_core::trace::{TraceCause, TraceEffect};
 
 #[test]
@@ -15,8 +15,7 @@ fn the_sender_of_a_message_has_sent_it() {
             .expect(protocol);
         let mut messages = 0;
         for seed in 0..10 {
-            let run =
-                runner.run_case(&runner.case(seed), Extras { trace: true, ..Extras::default() });
+            let run = runner.run_case(&runner.case(seed), Extras::traced(TraceDetail::Steps), &());
             let trace = run.trace.expect("a trace");
             for (place, step) in trace.steps.iter().enumerate() {
                 let TraceCause::Message { text: got, .. } = &step.cause else { continue };

@@ -14,7 +14,7 @@ fn every_shipped_scenario_is_read_and_planned() {
         for subject in &scenario.subjects {
             let protocol = words.get(&subject.protocol).expect("it was read");
             let nodes = plan::nodes(&scenario.nodes, protocol, &subject.options, 1);
-            assert!(protocol.sizes().contains(&nodes), "{}: {nodes} nodes", shipped.name);
+            assert!(protocol.info().sizes.contains(&nodes), "{}: {nodes} nodes", shipped.name);
             let drawn = plan::draw(&scenario, protocol, &subject.options, 1, nodes);
             let asks = !scenario.faults.is_empty() || scenario.nemesis.is_some();
             assert_eq!(!drawn.strikes.is_empty(), asks, "{}", shipped.name);

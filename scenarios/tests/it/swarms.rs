@@ -49,7 +49,8 @@ fn fuzz_runs_every_swarm_test() {
 fn long_each_option_is_changed_by_a_swarm_test() {
     let (catalogue, mut never) = (protocols::all(), Vec::new());
     for entry in catalogue.iter().filter(|entry| swarms(entry.name()).next().is_some()) {
-        let mut left = BTreeSet::from_iter(entry.defaults().into_iter().map(|(key, _)| key));
+        let mut left =
+            BTreeSet::from_iter(entry.format().defaults().into_iter().map(|(key, _)| key));
         left.retain(|key| !key.ends_with("bugs"));
         for shipped in swarms(entry.name()) {
             let scenario = format::read(shipped.text.as_bytes(), shipped.name, &catalogue).unwrap();
@@ -58,8 +59,8 @@ fn long_each_option_is_changed_by_a_swarm_test() {
                     .unwrap();
             for seed in 0..200 {
                 let options = runner.case(seed).options;
-                entry.write_options(&options).keys().for_each(|key| _ = left.remove(key));
-                let of_product = entry.product(&options).map_or("", |product| product.options);
+                entry.format().write_options(&options).keys().for_each(|key| _ = left.remove(key));
+                let of_product = options.product.map_or("", |product| product.options);
                 of_product
                     .parse::<toml::Table>()
                     .unwrap()

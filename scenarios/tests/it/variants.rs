@@ -10,7 +10,7 @@ const HEAD: &str = "title = \"T\"\nprotocol = \"raft\"\nnodes = 5\nduration = \"
 
 fn heartbeat(scenario: &Scenario) -> Span {
     let options = &scenario.subjects[0].options;
-    options.downcast_ref::<Raft>().expect("Raft's own type").heartbeat
+    options.get::<Raft>().heartbeat
 }
 
 #[test]

@@ -1,16 +1,17 @@
 //! A small catalogue with the names of five protocols, which is enough to read scenarios about them.
 
-use protocols::catalogue::Section;
-use protocols::{BugAbout, Catalogue, ClosedForm, Entry, Job, Options, Promise, RunOutput};
+use protocols::catalogue::{OptionsFormat, Section};
+use protocols::run::ordered::Explorable;
+use protocols::{
+    BugAbout, Catalogue, Contract, DynProtocol, Job, LoadOptions, Monitor, Options, Product,
+    Promise, ProtocolInfo, RunOutput,
+};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use sim_core::fault::{FaultKind, Role, Target};
-use sim_core::outcome::Outcome;
-use sim_core::{Settings, Span, SpanRange};
-use std::any::Any;
-use std::ops::RangeInclusive;
-use std::sync::Arc;
+use sim_core::fault::{FaultId, FaultKind, Role, Target};
+use sim_core::{NodeId, Span, SpanRange};
+use std::sync::LazyLock;
 use toml::Spanned;
 use toml::de::{DeValue, Error, ValueDeserializer};
 
@@ -138,65 +139,129 @@ pub const CATALOGUE: Catalogue = Catalogue(&[&ALL[0], &ALL[1], &ALL[2], &ALL[3],
 fn typed<T: DeserializeOwned + Send + Sync + 'static>(
     value: Spanned<DeValue<'_>>,
 ) -> Result<Options, Error> {
-    Ok(Arc::new(T::deserialize(ValueDeserializer::from(value))?))
+    Ok(Options::new(T::deserialize(ValueDeserializer::from(value))?))
 }
 
-/// The options in their own type.
-pub fn as_type<T: Any>(options: &Options) -> &T {
-    options.downcast_ref().expect("the type that was read")
+impl Words {
+    fn tolerated_faults(&self) -> Vec<FaultKind> {
+        use FaultKind::*;
+        match self.name {
+            "bully" => vec![Crash, Pause],
+            "pbft" => {
+                let mut kinds = vec![Crash, WipedCrash, Cut, Loss, Delay, LyingSync, BitRot];
+                kinds.extend([Equivocate, Forge, Twins]);
+                kinds
+            }
+            _ => vec![Crash, TornCrash, Restart, Pause, Cut, OneWayCut, Loss, Delay, ClockDrift],
+        }
+    }
+
+    fn describe(&self) -> ProtocolInfo {
+        let mut info = ProtocolInfo::default();
+        info.roles = self.roles.to_vec();
+        info.claims_roles = true;
+        info.kinds = self.kinds;
+        info.events = self.events.iter().map(ToString::to_string).collect();
+        info.properties = self.properties.to_vec();
+        info.loads = self.loads.to_vec();
+        info.nodes_to_tolerate = match self.size {
+            1 => |faults| faults.saturating_add(1),
+            2 => |faults| faults.saturating_mul(2).saturating_add(1),
+            _ => |faults| faults.saturating_mul(3).saturating_add(1),
+        };
+        if self.name == "pbft" {
+            info.lies = &[("wrong-view", ""), ("bad-newview", "")];
+            info.makes_liars = |kind| kind.makes_liars() || kind.hurts_disks();
+        }
+        info
+    }
 }
 
-impl Entry for Words {
+impl DynProtocol for Words {
     fn name(&self) -> &'static str {
         self.name
     }
-    fn roles(&self) -> Vec<(&'static str, Target)> {
-        self.roles.to_vec()
+    fn info(&self) -> &'static ProtocolInfo {
+        static INFOS: LazyLock<Vec<ProtocolInfo>> =
+            LazyLock::new(|| ALL.iter().map(Words::describe).collect());
+        &INFOS[ALL.iter().position(|words| words.name == self.name).unwrap()]
     }
-    fn kinds(&self) -> &'static [&'static str] {
-        self.kinds
+    fn contract<'a>(&self, options: &'a Options) -> Contract<'a> {
+        let property = self.properties[0];
+        let mut contract = Contract::default();
+        contract.own_promises.push(Promise { property, under: self.tolerated_faults(), words: "" });
+        contract.drift_bounds.push((property, 500));
+        contract.shortest_timer =
+            options.downcast::<Raft>().map_or(Span::millis(100), |raft| raft.heartbeat);
+        if self.name == "pbft" {
+            contract.byzantine_nodes = Box::new(|nodes| nodes.saturating_sub(1) / 3);
+        }
+        contract
     }
-    fn events(&self) -> Vec<String> {
-        self.events.iter().map(ToString::to_string).collect()
+    fn format(&self) -> &dyn OptionsFormat {
+        self
     }
-    fn lies(&self) -> &'static [(&'static str, &'static str)] {
-        if self.name == "pbft" { &[("wrong-view", ""), ("bad-newview", "")] } else { &[] }
+
+    // Reading a scenario needs nothing of the following.
+    fn run(&self, _: &Job<'_>, _: &dyn Monitor) -> RunOutput {
+        RunOutput::default()
     }
-    fn liars(&self, _: &Options, nodes: u32) -> u32 {
-        if self.name == "pbft" { nodes.saturating_sub(1) / 3 } else { 0 }
+    fn quorums(&self, _: &Job<'_>, _: &[Vec<NodeId>]) -> Option<Vec<bool>> {
+        None
     }
-    fn makes_liars(&self, kind: FaultKind) -> bool {
-        kind.makes_liars() || self.name == "pbft" && kind.hurts_disks()
+    fn fatal_crashes(&self, _: &Job<'_>, _: u32) -> Vec<FaultId> {
+        Vec::new()
     }
-    fn properties(&self) -> Vec<&'static str> {
-        self.properties.to_vec()
+    fn explorable(&self) -> Option<Explorable> {
+        None
     }
-    fn closed_forms(&self) -> &'static [ClosedForm] {
+    fn script(&self, _: &str) -> Result<String, String> {
+        Err("it has only names".into())
+    }
+    fn bugs(&self) -> Vec<BugAbout> {
+        Vec::new()
+    }
+    fn plant(&self, _: &Options, _: &str) -> Option<Options> {
+        None
+    }
+    fn unmask(&self, _: &Options, _: &str) -> Option<Options> {
+        None
+    }
+    fn has_planted_bug(&self, _: &Options) -> bool {
+        false
+    }
+}
+
+impl OptionsFormat for Words {
+    fn default_options(&self) -> Options {
+        Options::new(())
+    }
+    fn defaults(&self) -> Section {
+        Section::new()
+    }
+    fn products(&self) -> &'static [Product] {
         &[]
     }
-    fn sizes(&self) -> RangeInclusive<u32> {
-        1..=1_000
+    fn further_keys(&self) -> Vec<String> {
+        Vec::new()
     }
-    fn tolerating(&self, faults: u32) -> u32 {
-        faults.saturating_mul(self.size).saturating_add(1)
-    }
-    fn loads(&self) -> Vec<&'static str> {
-        self.loads.to_vec()
+    fn further_client_keys(&self) -> Vec<String> {
+        Vec::new()
     }
     fn read_options(&self, section: Spanned<DeValue<'_>>) -> Result<Options, Error> {
         if self.name == "raft" { typed::<Raft>(section) } else { typed::<Plain>(section) }
     }
-    fn read_load(&self, _: &str, rest: Spanned<DeValue<'_>>) -> Result<Options, Error> {
-        typed::<Kv>(rest)
+    fn read_load(&self, _: &str, rest: Spanned<DeValue<'_>>) -> Result<LoadOptions, Error> {
+        Ok(LoadOptions::new(Kv::deserialize(ValueDeserializer::from(rest))?))
+    }
+    fn read_op(&self, text: &str) -> Option<String> {
+        (!self.loads.is_empty() && text.starts_with("get ")).then(|| text.to_string())
     }
     fn write_options(&self, _: &Options) -> Section {
         Section::new()
     }
-    fn write_load(&self, _: &str, _: &Options) -> Section {
+    fn write_load(&self, _: &str, _: &LoadOptions) -> Section {
         Section::new()
-    }
-    fn reads_op(&self, text: &str) -> Option<String> {
-        (!self.loads.is_empty() && text.starts_with("get ")).then(|| text.to_string())
     }
     fn example_ops(&self, load: &str) -> Vec<String> {
         if load == "kv" { vec!["get 1".into(), "get 2".into()] } else { Vec::new() }
@@ -210,61 +275,5 @@ impl Entry for Words {
     }
     fn load_schema(&self, generator: &mut SchemaGenerator) -> Schema {
         generator.subschema_for::<Kv>()
-    }
-    fn survives(&self, _: &Options) -> Vec<FaultKind> {
-        use FaultKind::*;
-        match self.name {
-            "bully" => vec![Crash, Pause],
-            "pbft" => {
-                let mut kinds = vec![Crash, WipedCrash, Cut, Loss, Delay, LyingSync, BitRot];
-                kinds.extend([Equivocate, Forge, Twins]);
-                kinds
-            }
-            _ => vec![Crash, TornCrash, Restart, Pause, Cut, OneWayCut, Loss, Delay, ClockDrift],
-        }
-    }
-    fn shortest_timer(&self, options: &Options) -> Span {
-        options.downcast_ref::<Raft>().map_or(Span::millis(100), |raft| raft.heartbeat)
-    }
-    fn drift_bound(&self, _: &Options) -> u32 {
-        500
-    }
-
-    // Reading a scenario needs nothing of the following.
-    fn about(&self) -> &'static str {
-        ""
-    }
-    fn endings(&self) -> Vec<&'static str> {
-        Vec::new()
-    }
-    fn promises(&self, _: &Options) -> Vec<Promise> {
-        Vec::new()
-    }
-    fn bugs(&self) -> Vec<BugAbout> {
-        Vec::new()
-    }
-    fn plant(&self, _: &Options, _: &str) -> Option<Options> {
-        None
-    }
-    fn unmask(&self, _: &Options, _: &str) -> Option<Options> {
-        None
-    }
-    fn is_mutated(&self, _: &Options) -> bool {
-        false
-    }
-    fn implied_by(&self, _: &str) -> &'static [&'static str] {
-        &[]
-    }
-    fn settle(&self, _: &Options, _: &Settings) -> Span {
-        Span::ZERO
-    }
-    fn default_options(&self) -> Options {
-        Arc::new(())
-    }
-    fn run(&self, _: &Job<'_>) -> RunOutput {
-        RunOutput { outcome: Outcome::default(), trace: None, recording: None, written: None }
-    }
-    fn script(&self, _: &str) -> Result<String, String> {
-        Err("it has only names".into())
     }
 }

@@ -26,8 +26,12 @@ fn options(scenario: &Scenario) -> String {
     let of = |subject: &scenarios::format::Subject| {
         let words = words.get(&subject.protocol).expect("it was read");
         let load = scenario.clients.load.as_deref().unwrap_or_default();
-        let load = subject.load.as_ref().map(|options| words.write_load(load, options));
-        format!("{} {:?} {load:?}\n", subject.protocol, words.write_options(&subject.options))
+        let load = subject.load.as_ref().map(|options| words.format().write_load(load, options));
+        format!(
+            "{} {:?} {load:?}\n",
+            subject.protocol,
+            words.format().write_options(&subject.options)
+        )
     };
     scenario.subjects.iter().map(of).collect()
 }
@@ -103,7 +107,7 @@ fn written_runs_are_the_same(every: usize) {
         assert_eq!(again.own_seeds(), seed..seed + 1);
         let course_again = Runner::new(all(), "", &again, &again.subjects[0], &[]).unwrap();
         assert_eq!(course_again.case(seed).plan, case.plan, "{}\n{text}", shipped.name);
-        let ran = runner.run(seed, Extras { write_out: true, ..Extras::default() });
+        let ran = runner.run(seed, Extras { random_events: true, ..Extras::default() });
         assert_eq!(digest(&again), ran.outcome.digest, "{}\n{text}", shipped.name);
         plays_back(again, &ran, shipped.name);
     }
@@ -120,7 +124,7 @@ fn came_to(outcome: &Outcome) -> impl PartialEq + std::fmt::Debug {
 
 /// With lists of its requests and its disturbed messages, a run is the same without drawing either.
 fn plays_back(mut told: Scenario, ran: &RunOutput, name: &str) {
-    let written = ran.written.clone().expect("it was asked for");
+    let written = ran.random_events.clone().expect("it was asked for");
     if told.clients.count > 0 {
         told.operations = Some(written.operations);
     }
@@ -181,8 +185,8 @@ fn sized_what_is_written_fits_the_schema() {
         let subject = &scenario.subjects[place % scenario.subjects.len()];
         let runner = Runner::new(all(), shipped.name, &scenario, subject, &[]).unwrap();
         let case = runner.case(3);
-        let ran = runner.run(3, Extras { write_out: true, ..Extras::default() });
-        let written = ran.written.expect("it was asked for");
+        let ran = runner.run(3, Extras { random_events: true, ..Extras::default() });
+        let written = ran.random_events.expect("it was asked for");
         let mut told = explicit(&runner, &case);
         if told.clients.count > 0 {
             told.operations = Some(written.operations.into_iter().take(50).collect());
@@ -204,8 +208,8 @@ fn chances_are_played_back_on_streams_and_without_a_pause() {
         let scenario = reads(&text, transport);
         let runner = Runner::new(all(), "", &scenario, &scenario.subjects[0], &[]);
         let runner = runner.unwrap();
-        let ran = runner.run(7, Extras { write_out: true, ..Extras::default() });
-        let written = ran.written.as_ref().expect("it was asked for");
+        let ran = runner.run(7, Extras { random_events: true, ..Extras::default() });
+        let written = ran.random_events.as_ref().expect("it was asked for");
         let (messages, operations) = (written.messages.len(), written.operations.len());
         assert!(messages > 20 && operations > 20, "{transport}: {messages}, {operations}");
         plays_back(explicit(&runner, &runner.case(7)), &ran, transport);

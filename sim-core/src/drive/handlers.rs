@@ -5,8 +5,8 @@ use super::stable::stable_hash;
 use crate::context::Target;
 use crate::seal::{Liar, Seal, Spoiled};
 use crate::{
-    Added, Answer, Context, Effect, Fact, NodeId, Process, Reply, Request, RequestId, Rng, Service,
-    Span, Time,
+    Answer, Context, Effect, Fact, NodeId, Process, Reply, Request, RequestId, Rng, Service, Span,
+    Time,
 };
 use rustc_hash::FxHashMap;
 use serde::Serialize;
@@ -116,13 +116,12 @@ struct Numbered<P: Process> {
 /// The handlers of a cluster of this size. `requests` has a valid operation for each client.
 pub fn handlers<P: Process>(
     config: &P::Config,
-    added: &Added,
     nodes: u32,
     requests: &[String],
 ) -> Box<dyn Handlers> {
     Box::new(Numbered::<P> {
         config: config.clone(),
-        ctx: Context::new(nodes, added),
+        ctx: Context::new(nodes),
         requests: requests.to_vec(),
         processes: Values::new(),
         messages: Values::new(),
@@ -270,7 +269,7 @@ pub fn alone<P: Process, R>(
     nodes: u32,
     step: impl FnOnce(&mut Context<P>) -> R,
 ) -> (R, Vec<Effect<P>>) {
-    let mut ctx = Context::new(nodes, &Added::default());
+    let mut ctx = Context::new(nodes);
     ctx.id = id;
     (step(&mut ctx), ctx.effects)
 }

@@ -214,20 +214,8 @@ pub fn departure(recorded: &[(u64, u64)], run: &[(u64, u64)], steps: u64) -> Opt
 pub struct Recording {
     digest: Digest,
     steps: Vec<u64>,
-    breakpoint: Option<Breakpoint>,
-}
-
-/// An added option for a recorded run: it calls `splitbrain_breakpoint` before the step with this number.
-#[doc(hidden)]
-#[non_exhaustive]
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Breakpoint(u64);
-
-impl Breakpoint {
-    /// The one before this step.
-    pub fn before(step: u64) -> Breakpoint {
-        Breakpoint(step)
-    }
+    /// The step before which the run calls `splitbrain_breakpoint`.
+    breakpoint: Option<u64>,
 }
 
 /// Debuggers stop here. The manual has this name.
@@ -240,7 +228,7 @@ fn splitbrain_breakpoint(step: u64) {
 impl Recording {
     /// A recording for a run that starts now.
     #[doc(hidden)]
-    pub fn with(breakpoint: Option<Breakpoint>) -> Recording {
+    pub fn with(breakpoint: Option<u64>) -> Recording {
         let recording = Recording { breakpoint, ..Recording::default() };
         recording.pass_breakpoint();
         recording
@@ -248,7 +236,7 @@ impl Recording {
 
     fn pass_breakpoint(&self) {
         let next = self.steps.len() as u64 + 1;
-        if self.breakpoint == Some(Breakpoint(next)) {
+        if self.breakpoint == Some(next) {
             splitbrain_breakpoint(next);
         }
     }

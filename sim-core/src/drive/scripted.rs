@@ -33,7 +33,6 @@
 
 mod cluster;
 
-use crate::added::Added;
 use crate::fault::{DiskLoss, Lie};
 use crate::process::{NodeId, Process};
 use cluster::{Cluster, Live};
@@ -49,21 +48,7 @@ pub fn run<P: Process>(
     script: &str,
     configure: impl Fn(&str) -> Result<P::Config, String>,
 ) -> Result<String, String> {
-    run_with::<P>(script, &|options| Ok((configure(options)?, Added::default())))
-}
-
-/// Creates the configuration of a protocol and its added options.
-pub type Configure<'a, C> = dyn Fn(&str) -> Result<(C, Added), String> + 'a;
-
-/// [`run`] for a protocol with added options.
-pub fn run_with<P: Process>(
-    script: &str,
-    configure: &Configure<'_, P::Config>,
-) -> Result<String, String> {
-    interpret(script, &|nodes, options| {
-        let (config, added) = configure(options)?;
-        Ok(Box::new(Live::<P>::new(nodes, config, &added)))
-    })
+    interpret(script, &|nodes, options| Ok(Box::new(Live::<P>::new(nodes, configure(options)?))))
 }
 
 /// Creates a cluster with this number of nodes and these options.

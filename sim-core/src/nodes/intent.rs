@@ -40,7 +40,7 @@ impl<P: Process> Nodes<P> {
     }
 
     /// The process that would start after this step, from a disk that has kept every write. The run does not change.
-    pub fn restarted(&self, step: &Step<'_, P>, config: &P::Config) -> P {
+    pub fn restarted(&self, step: &Step<'_, P>) -> P {
         let extras = self.list[step.machine as usize].extras.as_ref();
         let mut disk = extras.map_or_else(Disk::default, |extras| extras.disk.clone());
         for effect in step.effects {
@@ -51,34 +51,22 @@ impl<P: Process> Nodes<P> {
             }
         }
         let rng = Rng::named(step.number, step.at.0);
-        self.boot_from(step.machine, &disk.into_all(), (step.at, rng), config)
+        self.boot_from(step.machine, &disk.into_all(), step.at, rng)
     }
 
     /// The process that a machine would have if it restarted now, perhaps with an empty disk.
-    pub(crate) fn boot_copy(
-        &self,
-        machine: u32,
-        is_wiped: bool,
-        at: Time,
-        config: &P::Config,
-    ) -> P {
+    pub(crate) fn boot_copy(&self, machine: u32, is_wiped: bool, at: Time) -> P {
         let extras = self.list[machine as usize].extras.as_ref().filter(|_| !is_wiped);
         let records = extras.map_or(Vec::new(), |extras| extras.disk.read());
-        self.boot_from(machine, &records, (at, Rng::named(machine.into(), at.0)), config)
+        self.boot_from(machine, &records, at, Rng::named(machine.into(), at.0))
     }
 
     /// Starts a process outside of the world, so that its effects are dropped.
-    fn boot_from(
-        &self,
-        machine: u32,
-        records: &[P::Record],
-        (at, rng): (Time, Rng),
-        config: &P::Config,
-    ) -> P {
-        let mut ctx = Context::new(self.len() as u32, &self.added);
+    fn boot_from(&self, machine: u32, records: &[P::Record], at: Time, rng: Rng) -> P {
+        let mut ctx = Context::new(self.len() as u32);
         (ctx.id, ctx.rng) = (self.identity(machine), rng);
         ctx.now = self.clock(machine, at);
         ctx.wall = self.wall_clock(machine, at);
-        P::boot(config, records, &mut ctx)
+        P::boot(&self.config, records, &mut ctx)
     }
 }

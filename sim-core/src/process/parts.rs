@@ -235,7 +235,7 @@ impl<P: Process> Reporting<P> {
 pub struct Abilities<P: Process> {
     pub(crate) changes_members: bool,
     pub(crate) hands_over: bool,
-    pub(crate) has_connections: bool,
+    pub(crate) has_resets: Option<fn(&P::Config) -> bool>,
     pub(crate) resets: Resets<P>,
     pub(crate) can_lead: fn(&P) -> bool,
     pub(crate) goes_ahead_of_disk: fn(&P, &P::Message) -> bool,
@@ -249,7 +249,7 @@ impl<P: Process> Abilities<P> {
     pub const DEFAULT: Self = Abilities {
         changes_members: false,
         hands_over: false,
-        has_connections: false,
+        has_resets: None,
         resets: |_| Vec::new(),
         can_lead: |_| true,
         goes_ahead_of_disk: |_, _| false,
@@ -275,9 +275,10 @@ impl<P: Process> Abilities<P> {
         Abilities { election_timer: Some(timer), ..self }
     }
 
-    /// Clients reach the process over connections, which can be reset.
-    pub const fn has_connections(self) -> Self {
-        Abilities { has_connections: true, ..self }
+    /// Clients reach the process over connections. The function says whether the machine of a killed process resets
+    /// them.
+    pub const fn has_connections(self, has_resets: fn(&P::Config) -> bool) -> Self {
+        Abilities { has_resets: Some(has_resets), ..self }
     }
 
     /// The messages by which other nodes notice that the process is killed and its connections are reset.

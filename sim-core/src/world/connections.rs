@@ -4,11 +4,11 @@ use super::{Event, World};
 use crate::context::{Effect, Target};
 use crate::observe::{Cause, Observer};
 use crate::process::{NodeId, Process};
-use crate::service::{Answer, CONNECTION, Connections, RequestId};
+use crate::service::{Answer, CONNECTION, RequestId};
 
 impl<P: Process> World<P> {
     fn has_resets(&self) -> bool {
-        self.nodes.added.get::<Connections>().resets
+        P::ABILITIES.has_resets.is_some_and(|has_resets| has_resets(&self.nodes.config))
     }
 
     /// Resets the connections of a process that is about to be killed.

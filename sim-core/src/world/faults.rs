@@ -42,8 +42,8 @@ impl<P: Process> World<P> {
     #[inline(never)]
     pub fn only_nodes(&self, healthy: &[NodeId]) -> Nodes<P> {
         let copies = self.nodes.copies.clone();
-        let added = self.nodes.added.clone();
-        let mut nodes = Nodes { list: Vec::new(), copies, added, deeds: None, ..self.nodes };
+        let config = self.nodes.config.clone();
+        let mut nodes = Nodes { list: Vec::new(), copies, config, deeds: None, ..self.nodes };
         for node in &self.nodes.list {
             let identity = self.nodes.identity(nodes.list.len() as Machine);
             nodes.list.push(node.copy(healthy.binary_search(&identity).is_ok()));
@@ -176,7 +176,7 @@ impl<P: Process> Cluster for Observed<'_, P> {
     fn kill(&mut self, node: NodeId) {
         if const { is_foreign::<P>() } {
             self.0.kill(node, self.1);
-        } else if P::ABILITIES.has_connections && !node.is_client() {
+        } else if P::ABILITIES.has_resets.is_some() && !node.is_client() {
             self.0.reset_connections(node, self.1);
         }
     }

@@ -82,7 +82,9 @@ impl<P: Process> World<P> {
         let life = self.env.clients[client.index()].life;
         let rng = Rng::named(self.env.client_streams[client.index()].position(), life.into());
         let mut ctx = self.library_context(client, rng);
-        let Some(process) = (hooks::<P>().boot_library)(&self.config, &mut ctx) else { return };
+        let Some(process) = (hooks::<P>().boot_library)(&self.nodes.config, &mut ctx) else {
+            return;
+        };
         let library =
             Library { process, rng: Rng::at(0), timers: Vec::new(), asked: VecMap::new() };
         self.clients[client.index()].library = Some(Box::new(library));
@@ -146,10 +148,7 @@ impl<P: Process> World<P> {
 
     /// The clocks of clients are exact.
     fn library_context(&mut self, client: NodeId, rng: Rng) -> Box<Context<P>> {
-        let mut ctx = self
-            .context
-            .take()
-            .unwrap_or_else(|| Context::new(self.env.settings.nodes, &self.nodes.added));
+        let mut ctx = self.context.take().unwrap_or_else(|| Context::new(self.env.settings.nodes));
         (ctx.id, ctx.now, ctx.wall) = (client, self.env.now, self.env.now + self.env.epoch);
         ctx.rng = rng;
         self.prepare_foreign(&mut ctx);

@@ -67,12 +67,7 @@ impl<P: Process> World<P> {
                 Some(process) if !is_hit => Some(super::copy(process)),
                 _ if is_hit && planned.lasts == Lasts::Forever => None,
                 _ if self.env.faults.stays_down(node) => None,
-                _ => Some(self.nodes.boot_copy(
-                    machine,
-                    is_hit && is_wiped,
-                    self.env.now,
-                    &self.config,
-                )),
+                _ => Some(self.nodes.boot_copy(machine, is_hit && is_wiped, self.env.now)),
             };
         }
 

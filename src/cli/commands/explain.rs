@@ -8,7 +8,7 @@ use crate::cli::output::{invocation, site_layout, terminal};
 use crate::cli::select::scenario_files;
 use crate::failures::story::about_unpromised;
 use crate::storage;
-use protocols::Entry;
+use protocols::DynProtocol;
 use scenarios::format::{Scenario, read, usual_names, write};
 use scenarios::library::LIBRARY;
 use scenarios::near;
@@ -112,7 +112,7 @@ fn names(app: &App) -> Vec<String> {
         names.push(name.to_owned());
         let bugs = entry.bugs().into_iter().map(|bug| bug.id.to_owned());
         let own: Vec<String> =
-            bugs.chain(entry.properties().into_iter().map(str::to_owned)).collect();
+            bugs.chain(entry.info().properties.clone().into_iter().map(str::to_owned)).collect();
         names.extend(own.iter().map(|own| format!("{name}/{own}")));
         names.extend(own);
     }
@@ -223,7 +223,7 @@ fn with_sites(app: &App, name: &str, text: &str, scenario: &Scenario) -> String 
     let mut all = vec![name.to_owned(), text.trim_end().to_owned()];
     for (variant, subject) in scenario.members() {
         let Some(entry) = app.catalogue.get(&subject.protocol) else { continue };
-        let table = site_layout::of(variant, &|faults| entry.tolerating(faults));
+        let table = site_layout::of(variant, &|faults| entry.info().tolerating(faults));
         let table = table.lines().map(|line| format!("# {line}")).collect::<Vec<_>>().join("\n");
         if !table.is_empty() && !all.contains(&table) {
             all.push(table);
@@ -244,38 +244,39 @@ fn variant(app: &App, name: &str) -> Option<String> {
 }
 
 /// Describes a protocol: its options, its promises, and the names that a scenario can use.
-fn protocol(entry: &dyn Entry) -> String {
-    let mut text = format!("{}: {}\n", entry.name(), entry.about());
+fn protocol(entry: &dyn DynProtocol) -> String {
+    let mut text = format!("{}: {}\n", entry.name(), entry.info().about);
 
     // The options come from their schema.
     let _ = writeln!(text, "\nOptions in the section [{}], with their defaults", entry.name());
     let schema = options_schema(entry);
-    text.push_str(&options(&schema, &entry.defaults()));
+    text.push_str(&options(&schema, &entry.format().defaults()));
 
     // List what it promises, at what cost, and under which faults.
     let _ = writeln!(text, "\nProperties that it promises with the default options");
-    for promise in entry.promises(&entry.default_options()) {
+    for promise in entry.contract(&entry.format().default_options()).promises() {
         let _ = writeln!(text, "  {:22} {}", promise.property, promise.words);
     }
-    let costs = entry.closed_forms();
+    let costs = entry.info().closed_forms;
     if !costs.is_empty() {
         text.push_str("\nCosts with n nodes and without faults\n");
     }
     for cost in costs.iter() {
         let _ = writeln!(text, "  {:22} {:12} {}", cost.measure, cost.formula, cost.about);
     }
-    let survives = entry.survives(&entry.default_options());
+    let survives = entry.contract(&entry.format().default_options()).tolerated_faults();
     let kinds: Vec<&str> = survives.iter().map(|kind| kind.name()).collect();
     let _ = writeln!(text, "\nIt keeps its promises under these faults: {}", kinds.join(", "));
 
     // List the names that faults and clients can use.
-    let roles: Vec<&str> = entry.roles().iter().map(|(name, _)| *name).collect();
+    let roles: Vec<&str> = entry.info().roles.iter().map(|(name, _)| *name).collect();
     let _ = writeln!(text, "\nRoles      {}", roles.join(", "));
-    let _ = writeln!(text, "Messages   {}", entry.kinds().join(", "));
-    if !entry.loads().is_empty() {
-        let _ = writeln!(text, "Workloads  {}", entry.loads().join(", "));
+    let _ = writeln!(text, "Messages   {}", entry.info().kinds.join(", "));
+    if !entry.info().loads.is_empty() {
+        let _ = writeln!(text, "Workloads  {}", entry.info().loads.join(", "));
     }
-    let requests = entry.loads().first().map(|load| entry.example_ops(load)).unwrap_or_default();
+    let requests =
+        entry.info().loads.first().map(|load| entry.format().example_ops(load)).unwrap_or_default();
     if !requests.is_empty() {
         let _ = writeln!(text, "Requests   `{}`", requests.join("`, `"));
     }
@@ -287,10 +288,10 @@ fn protocol(entry: &dyn Entry) -> String {
     let _ =
         write!(text, "Bugs       {bugs} can be planted; `{program} list bugs {name}` shows them");
 
-    if !entry.lies().is_empty() {
+    if !entry.info().lies.is_empty() {
         text.push_str("\n\nByzantine messages that the fault `forge` can send (its key `lie`)");
     }
-    for (name, about) in entry.lies().iter() {
+    for (name, about) in entry.info().lies.iter() {
         let _ = write!(text, "\n  {name:22}  {about}");
     }
 
@@ -328,11 +329,11 @@ fn options(schema: &Value, defaults: &serde_json::Map<String, Value>) -> String 
 }
 
 /// The schema of a protocol's options, without references.
-fn options_schema(entry: &dyn Entry) -> Value {
+fn options_schema(entry: &dyn DynProtocol) -> Value {
     let mut generator = schemars::generate::SchemaSettings::draft07()
         .with(|settings| settings.inline_subschemas = true)
         .into_generator();
-    entry.options_schema(&mut generator).to_value()
+    entry.format().options_schema(&mut generator).to_value()
 }
 
 /// Describes each option of a protocol that has this name, or has a value of this name.
@@ -340,7 +341,7 @@ fn option(app: &App, what: &str) -> Option<String> {
     let mut found = Vec::new();
     for entry in app.catalogue.iter() {
         let schema = options_schema(entry);
-        let defaults = entry.defaults();
+        let defaults = entry.format().defaults();
         let Some(options) = schema["properties"].as_object() else { continue };
 
         for (key, option) in options {
@@ -395,7 +396,7 @@ fn values(option: &Value) -> Vec<(String, String)> {
     values
 }
 
-fn bug(entry: &dyn Entry, id: &str) -> Option<String> {
+fn bug(entry: &dyn DynProtocol, id: &str) -> Option<String> {
     let bug = entry.bugs().into_iter().find(|bug| bug.id == id)?;
     let needs: Vec<&str> = bug.needs.iter().map(|kind| kind.name()).collect();
     let needs = if needs.is_empty() { "no fault".to_owned() } else { needs.join(", ") };
@@ -412,9 +413,9 @@ fn bug(entry: &dyn Entry, id: &str) -> Option<String> {
     ))
 }
 
-fn property(entry: &dyn Entry, name: &str) -> Option<String> {
-    let known = entry.properties().into_iter().find(|property| *property == name)?;
-    let promises = entry.promises(&entry.default_options());
+fn property(entry: &dyn DynProtocol, name: &str) -> Option<String> {
+    let known = entry.info().properties.clone().into_iter().find(|property| *property == name)?;
+    let promises = entry.contract(&entry.format().default_options()).promises();
     let promise = promises.iter().find(|promise| promise.property == known);
     let words = promise.map_or_else(|| about_unpromised(entry, known), |promise| promise.words);
     let under = match promise {
@@ -452,10 +453,9 @@ fn fault(app: &App, verb: Verb) -> String {
         invocation::typed()
     );
 
-    let tolerant = app
-        .catalogue
-        .iter()
-        .filter(|entry| entry.survives(&entry.default_options()).contains(&kind));
+    let tolerant = app.catalogue.iter().filter(|entry| {
+        entry.contract(&entry.format().default_options()).tolerated_faults().contains(&kind)
+    });
     let names: Vec<&str> = tolerant.map(|entry| entry.name()).collect();
     if !names.is_empty() {
         let line = format!("These protocols promise to tolerate it: {}", names.join(", "));

@@ -43,7 +43,7 @@ fn source(app: &App, what: &str) -> Result<Source, Error> {
     };
     let name = entry.name();
     let shipped = format!("{name}/explore");
-    if entry.is_shipped() && scenario_files::shipped(&shipped).is_some() {
+    if entry.info().is_built_in && scenario_files::shipped(&shipped).is_some() {
         return scenario_files::find(app.catalogue, &shipped);
     }
     let nodes = smallest_cluster(*entry);
@@ -176,7 +176,7 @@ fn stories(
 
         // Store the failure, and run its order again with a trace.
         let violation = failure.map(|failure| keep(app, args, failure)).unwrap_or_default();
-        let output = runner.run_case(&case, views.extras());
+        let output = runner.run_case(&case, views.extras(), &());
         let mut trace = output.trace.unwrap_or_default();
         if witness.shows == Shows::Expected {
             trace.details.breaks.extend([witness.name.clone()]);

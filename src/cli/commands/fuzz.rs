@@ -41,10 +41,10 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
 
     // Run the known failures first: they show at once if an old bug is back.
     let stores = failure_stores(app, args, &targets, &texts);
-    let is_stopped = || app.is_stopped();
+    let monitor = |_| app.is_stopped();
     let regressions = regressions(args, &targets);
     let mut known = regressions.play(app)?;
-    let replay = |folder| Corpus::replay(app, folder, &stores, &is_stopped);
+    let replay = |folder| Corpus::replay(app, folder, &stores, &monitor);
     let corpus = args.corpus.as_deref().map(replay).transpose()?.unwrap_or_default();
     known.extend(regressions.replay_failures(app, &corpus.others));
     let exit = regressions::tell(app, &known);
@@ -185,7 +185,7 @@ fn stage<'a>(app: &App, args: &Fuzz, members: &[Member<'a>]) -> Result<Stage<'a>
         if let Some(folder) = args.corpus.as_ref().filter(|_| is_continued(args)) {
             Ledger::read(folder)?.skip_tried_seeds(&runner, &mut portion);
         }
-        warnings::of_retries(app, &runner, &runner.drawn(portion.seeds.start));
+        warnings::of_retries(app, &runner, &runner.sample_case(portion.seeds.start));
 
         let read = |folder: &PathBuf| Inputs::read(folder, &runner, &source.text);
         let corpus = args.corpus.as_ref().map(read).transpose()?.unwrap_or_default();

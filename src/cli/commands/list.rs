@@ -6,7 +6,7 @@ use crate::cli::output::{invocation, terminal};
 use crate::cli::select::scenario_files;
 use crate::failures::story::about_unpromised;
 use clap::ValueEnum as _;
-use protocols::Entry;
+use protocols::DynProtocol;
 use reports::export;
 use scenarios::library::{LIBRARY, TOPICS, topic};
 use serde_json::{Value, json};
@@ -52,12 +52,12 @@ fn kinds() -> Vec<Value> {
 /// Returns all entries of one kind, each with the keys of the JSON output.
 pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
     // Some lists have entries for each protocol. `--protocol` narrows them to one.
-    let protocols: Vec<&dyn Entry> = app
+    let protocols: Vec<&dyn DynProtocol> = app
         .catalogue
         .iter()
         .filter(|entry| args.protocol.as_ref().is_none_or(|name| name == entry.name()))
         .collect();
-    let per_protocol = |rows_of: &dyn Fn(&dyn Entry) -> Vec<Value>| -> Vec<Value> {
+    let per_protocol = |rows_of: &dyn Fn(&dyn DynProtocol) -> Vec<Value>| -> Vec<Value> {
         protocols.iter().flat_map(|entry| rows_of(*entry)).collect()
     };
 
@@ -66,8 +66,8 @@ pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
         Kind::Protocols => per_protocol(&|entry| vec![protocol(entry)]),
         Kind::Properties => per_protocol(&properties),
         Kind::Products => per_protocol(&products),
-        Kind::Events => per_protocol(&|entry| name_rows(entry, &entry.events())),
-        Kind::Workloads => per_protocol(&|entry| name_rows(entry, &entry.loads())),
+        Kind::Events => per_protocol(&|entry| name_rows(entry, &entry.info().events)),
+        Kind::Workloads => per_protocol(&|entry| name_rows(entry, &entry.info().loads)),
 
         // Without `--protocol`, list each bug once, under the first name of its protocol.
         Kind::Bugs => per_protocol(&|entry| {
@@ -91,12 +91,12 @@ pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
 }
 
 /// Returns a row for each of these names of a protocol.
-fn name_rows(entry: &dyn Entry, names: &[impl AsRef<str>]) -> Vec<Value> {
+fn name_rows(entry: &dyn DynProtocol, names: &[impl AsRef<str>]) -> Vec<Value> {
     names.iter().map(|name| json!({ "name": name.as_ref(), "protocol": entry.name() })).collect()
 }
 
 /// The real products that a protocol can behave like.
-fn products(entry: &dyn Entry) -> Vec<Value> {
+fn products(entry: &dyn DynProtocol) -> Vec<Value> {
     let row = |product: &protocols::Product| {
         let summary = match product.is_measured {
             true => "checked against the real servers",
@@ -104,7 +104,7 @@ fn products(entry: &dyn Entry) -> Vec<Value> {
         };
         json!({ "name": product.name, "protocol": entry.name(), "summary": summary })
     };
-    entry.products().iter().map(row).collect()
+    entry.format().products().iter().map(row).collect()
 }
 
 fn measures(app: &App) -> Vec<Value> {
@@ -128,13 +128,13 @@ fn topologies() -> Vec<Value> {
     rows
 }
 
-fn protocol(entry: &dyn Entry) -> Value {
-    let promises = entry.promises(&entry.default_options());
+fn protocol(entry: &dyn DynProtocol) -> Value {
+    let promises = entry.contract(&entry.format().default_options()).promises();
     let promises: Vec<&str> = promises.iter().map(|promise| promise.property).collect();
-    json!({ "name": entry.name(), "summary": entry.about(), "promises": promises })
+    json!({ "name": entry.name(), "summary": entry.info().about, "promises": promises })
 }
 
-fn bug(entry: &dyn Entry, bug: &protocols::BugAbout) -> Value {
+fn bug(entry: &dyn DynProtocol, bug: &protocols::BugAbout) -> Value {
     let needs: Vec<&str> = bug.needs.iter().map(|kind| kind.name()).collect();
     json!({
         "id": bug.id, "protocol": entry.name(), "summary": bug.about, "breaks": bug.breaks,
@@ -142,13 +142,13 @@ fn bug(entry: &dyn Entry, bug: &protocols::BugAbout) -> Value {
     })
 }
 
-fn properties(entry: &dyn Entry) -> Vec<Value> {
-    let promises = entry.promises(&entry.default_options());
+fn properties(entry: &dyn DynProtocol) -> Vec<Value> {
+    let promises = entry.contract(&entry.format().default_options()).promises();
     let about = |property: &str| {
         let own = promises.iter().find(|promise| promise.property == property);
         own.map_or_else(|| about_unpromised(entry, property), |promise| promise.words)
     };
-    let list = entry.properties().into_iter();
+    let list = entry.info().properties.clone().into_iter();
     list.map(|property| {
         let promised = promises.iter().any(|promise| promise.property == property);
         json!({
@@ -160,7 +160,7 @@ fn properties(entry: &dyn Entry) -> Vec<Value> {
 }
 
 /// What a fault can name as its target: the general words, and then the roles of the protocols.
-fn targets(protocols: &[&dyn Entry]) -> Vec<Value> {
+fn targets(protocols: &[&dyn DynProtocol]) -> Vec<Value> {
     let general = [
         ("n1, n2, …", "one node"),
         ("c1, c2, …", "one client"),
@@ -181,7 +181,7 @@ fn targets(protocols: &[&dyn Entry]) -> Vec<Value> {
         general.iter().map(|(name, about)| json!({ "name": name, "summary": about })).collect();
     let mut rows: Vec<Value> = general;
     for entry in protocols {
-        for (name, _) in entry.roles() {
+        for (name, _) in entry.info().roles.clone() {
             let summary = match about_role(name) {
                 "" => format!("a role of {}", entry.name()),
                 about => about.to_owned(),

@@ -7,7 +7,7 @@ use crate::cli::output::progress::Progress;
 use crate::cli::output::terminal;
 use crate::cli::runs::campaign;
 use crate::cli::select::scenario_files::{self, Source};
-use protocols::{BugAbout, Entry};
+use protocols::{BugAbout, DynProtocol};
 use rayon::prelude::*;
 use reports::junit::Case;
 use reports::mutants::{self, MutantRow, Race};
@@ -126,7 +126,7 @@ fn race_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, Error> {
 fn race(
     app: &App,
     args: &Mutants,
-    entry: &dyn Entry,
+    entry: &dyn DynProtocol,
     bug: &BugAbout,
     progress: &Progress,
 ) -> Result<Option<MutantRow>, Error> {
@@ -173,7 +173,7 @@ fn median(caught: &[Option<Catch>], seeds: u64) -> u64 {
     runs[runs.len() / 2]
 }
 
-fn row(entry: &dyn Entry, bug: &BugAbout, caught: Option<Catch>, tried: u64) -> MutantRow {
+fn row(entry: &dyn DynProtocol, bug: &BugAbout, caught: Option<Catch>, tried: u64) -> MutantRow {
     MutantRow {
         protocol: entry.name().into(),
         id: bug.id.into(),
@@ -197,7 +197,8 @@ fn stages(app: &App, args: &Mutants) -> Result<Vec<Source>, Error> {
         let read = shipped.map(|s| scenario_files::read(catalogue, s.name, s.text.as_bytes()));
         let mut stages = Vec::from_iter(read.filter_map(Result::ok));
         // No shipped scenario runs a user's protocol.
-        let own = catalogue.iter().filter(|entry| !entry.is_shipped() && !entry.bugs().is_empty());
+        let own =
+            catalogue.iter().filter(|entry| !entry.info().is_built_in && !entry.bugs().is_empty());
         let own = Vec::from_iter(own.map(|entry| entry.name().to_owned()));
         if !own.is_empty() {
             stages.extend(campaign::sources(app, &[], &own)?);
@@ -208,12 +209,13 @@ fn stages(app: &App, args: &Mutants) -> Result<Vec<Source>, Error> {
 }
 
 /// The bugs that the command line names.
-fn wanted(app: &App, args: &Mutants) -> Result<Vec<(&'static dyn Entry, BugAbout)>, String> {
+fn wanted(app: &App, args: &Mutants) -> Result<Vec<(&'static dyn DynProtocol, BugAbout)>, String> {
     let protocols = app.catalogue.iter().filter(|entry| args.subjects.has(entry.name()));
     let bugs = protocols.flat_map(|entry| entry.bugs().into_iter().map(move |bug| (entry, bug)));
 
     // The command line names a bug as `ID` or as `PROTOCOL/ID`.
-    let names_bug = |name: &str, entry: &dyn Entry, bug: &BugAbout| match name.split_once('/') {
+    let names_bug = |name: &str, entry: &dyn DynProtocol, bug: &BugAbout| match name.split_once('/')
+    {
         Some((protocol, id)) => protocol == entry.name() && id == bug.id,
         None => name == bug.id,
     };

@@ -9,7 +9,7 @@ use crate::cli::select::protocol_names;
 use crate::cli::templates::{servers, starter_projects};
 use crate::storage;
 use checkers::model::kv::Kv;
-use protocols::Entry;
+use protocols::DynProtocol;
 use scenarios::near;
 use sim_core::fault::FaultKind;
 use std::any::TypeId;
@@ -154,12 +154,12 @@ pub(crate) fn write(app: &App, args: &New) -> Result<Exit, String> {
 }
 
 /// Returns the text of a first scenario for a protocol, and the names and texts of the programs that it runs.
-fn first_files(entry: &dyn Entry) -> (String, &[(&'static str, &'static str)]) {
+fn first_files(entry: &dyn DynProtocol) -> (String, &[(&'static str, &'static str)]) {
     // An adapter brings its own first scenario.
-    if let [(_, text), programs @ ..] = entry.adapter().first_files {
+    if let [(_, text), programs @ ..] = entry.info().adapter.first_files() {
         return ((*text).to_owned(), programs);
     }
-    if entry.name() == "own-saga" && entry.is_shipped() {
+    if entry.name() == "own-saga" && entry.info().is_built_in {
         let trip = scenarios::library::named("own-saga/trip").map_or("", |shipped| shipped.text);
         return (trip.replace("../../", "./"), &[]);
     }
@@ -168,7 +168,13 @@ fn first_files(entry: &dyn Entry) -> (String, &[(&'static str, &'static str)]) {
 
 /// Warns if the name of the file suggests that the user has meant something else than a scenario for the protocol
 /// `name`. `named` is the protocol that the file is named after.
-fn warn_of_file_name(app: &App, args: &New, file: &Path, name: &str, named: Option<&dyn Entry>) {
+fn warn_of_file_name(
+    app: &App,
+    args: &New,
+    file: &Path,
+    name: &str,
+    named: Option<&dyn DynProtocol>,
+) {
     let program = invocation::typed();
 
     // The file is named after another protocol.
@@ -223,7 +229,7 @@ fn write_programs(app: &App, programs: &[(&str, &str)]) -> Result<String, String
 }
 
 /// The protocol that a file is called after: `raft.toml`, or just `raft`.
-fn protocol_named(app: &App, file: &Path) -> Option<&'static dyn Entry> {
+fn protocol_named(app: &App, file: &Path) -> Option<&'static dyn DynProtocol> {
     let is_plain = file.parent().is_none_or(|folder| folder.as_os_str().is_empty());
     let name = file.file_stem()?.to_str().filter(|_| is_plain)?;
     app.catalogue.iter().find(|entry| near::is_same(entry.name(), name))
@@ -238,13 +244,13 @@ fn free_name(file: &Path) -> PathBuf {
 
 /// Writes a scenario that makes sense for any protocol. It has a key for bugs if there are known bugs, clients if the
 /// protocol serves any, and only faults that its promises cover.
-fn scenario(entry: &dyn Entry) -> String {
+fn scenario(entry: &dyn DynProtocol) -> String {
     // Find the faults that the protocol tolerates. A protocol without promises gets all of them.
-    let has_clients = !entry.loads().is_empty();
-    let options = entry.default_options();
-    let kinds = entry.survives(&options);
-    let has_delay_bound = entry.delay_bound(&options).is_some();
-    let tolerates = |kind| entry.promises(&options).is_empty() || kinds.contains(&kind);
+    let has_clients = !entry.info().loads.is_empty();
+    let options = entry.format().default_options();
+    let kinds = entry.contract(&options).tolerated_faults();
+    let has_delay_bound = entry.contract(&options).max_delay.is_some();
+    let tolerates = |kind| entry.contract(&options).promises().is_empty() || kinds.contains(&kind);
     let needs_quick_network = has_delay_bound || !tolerates(FaultKind::Delay);
     let title = match (tolerates(FaultKind::Crash), tolerates(FaultKind::Cut)) {
         (true, true) => "A node crashes, and the network splits",
@@ -257,12 +263,12 @@ fn scenario(entry: &dyn Entry) -> String {
     let explore = explore(entry).unwrap_or_default();
     let parts = [
         (HEAD, true),
-        (LIKE, !entry.products().is_empty()),
+        (LIKE, !entry.format().products().is_empty()),
         (BUGS, !entry.bugs().is_empty()),
         (if needs_quick_network { QUICK_NETWORK } else { NETWORK }, true),
         (LOSS, tolerates(FaultKind::Loss)),
         (CLIENTS, has_clients),
-        (READS, entry.service() == Some(TypeId::of::<Kv>())),
+        (READS, entry.info().service == Some(TypeId::of::<Kv>())),
         (CRASH, tolerates(FaultKind::Crash)),
         (CUT, tolerates(FaultKind::Cut)),
         (NEMESIS, true),
@@ -274,15 +280,15 @@ fn scenario(entry: &dyn Entry) -> String {
 }
 
 /// Replaces the placeholders of the template with the values for a protocol.
-fn fill_placeholders(text: &str, entry: &dyn Entry, title: &str) -> String {
-    let has_clients = !entry.loads().is_empty();
-    let least = *entry.sizes().start();
-    let most = *entry.sizes().end();
-    let load = entry.loads().first().copied().unwrap_or_default();
-    let product = entry.products().first().map_or("", |product| product.name);
+fn fill_placeholders(text: &str, entry: &dyn DynProtocol, title: &str) -> String {
+    let has_clients = !entry.info().loads.is_empty();
+    let least = *entry.info().sizes.start();
+    let most = *entry.info().sizes.end();
+    let load = entry.info().loads.first().copied().unwrap_or_default();
+    let product = entry.format().products().first().map_or("", |product| product.name);
     let sides = if most == 1 {
         "\"all | clients\"  "
-    } else if has_clients && entry.kinds().len() <= 1 {
+    } else if has_clients && entry.info().kinds.len() <= 1 {
         // The nodes of this protocol may talk only to clients.
         "\"n1 c1 | rest\"   "
     } else {
@@ -302,9 +308,9 @@ fn fill_placeholders(text: &str, entry: &dyn Entry, title: &str) -> String {
 }
 
 /// Bounds within which `explore` ends soon, for the protocols that ship with such a search.
-fn explore(entry: &dyn Entry) -> Option<String> {
+fn explore(entry: &dyn DynProtocol) -> Option<String> {
     let (nodes, request, timeouts, crashes) =
-        match Some(entry.name()).filter(|_| entry.is_shipped())? {
+        match Some(entry.name()).filter(|_| entry.info().is_built_in)? {
             "raft" | "multi-paxos" => (3, "put x 1", 1, 1),
             "pbft" => (4, "put x 1", 0, 0),
             "paxos" | "fast-paxos" => (3, "propose 1 1", 0, 1),

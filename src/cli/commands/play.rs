@@ -16,7 +16,6 @@ use live::lessons;
 use reports::page::live::Start;
 use scenarios::run::{Case, Runner};
 use std::sync::Mutex;
-use std::sync::atomic::Ordering;
 
 /// Starts the server and opens the page.
 pub(crate) fn run(app: &App, args: &Play) -> Exit {
@@ -43,7 +42,7 @@ pub(crate) fn start<'a>(app: &App, args: &'a Play) -> Result<(String, Option<&'a
     let lesson = match protocol {
         // With options, a protocol means a scenario with random faults, as in `run`.
         Some(_) if has_run_options || has_settings => None,
-        Some(entry) if entry.is_shipped() => lessons::first_of(entry.name()),
+        Some(entry) if entry.info().is_built_in => lessons::first_of(entry.name()),
         Some(_) => None,
         None => args.what.as_deref().filter(is_lesson),
     };
@@ -76,8 +75,7 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
     // Run the scenario once, so that an error appears here and not in the page.
     let request = serde_json::json!({ "scenario": scenario, "lesson": lesson }).to_string();
     let program = invocation::typed();
-    let is_always_wanted = || true;
-    live::answer(app.catalogue, program, request.as_bytes(), &is_always_wanted)?;
+    live::answer(app.catalogue, program, request.as_bytes(), &())?;
 
     // Start the server, and lead the user to its page.
     let lessons = lessons::listed(app.catalogue);
@@ -104,8 +102,8 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
     let turn = Mutex::new(());
     let run = |request: &[u8], is_wanted: &dyn Fn() -> bool| {
         let _turn = turn.lock();
-        let go_on = || is_wanted() && !app.stop.load(Ordering::Relaxed);
-        live::answer(app.catalogue, program, request, &go_on)
+        let monitor = |_| !is_wanted() || app.is_stopped();
+        live::answer(app.catalogue, program, request, &monitor)
     };
     server.serve(&app.stop, &Site { page: &page, run: &run });
     Ok(Exit::Held)

@@ -181,7 +181,7 @@ fn show(
             let expected_failure = if recorded.is_some() { failure } else { None };
             inspection.survey(runner, executed, views.extras(), expected_failure)
         }
-        None => runner.run_case(executed, views.extras()),
+        None => runner.run_case(executed, views.extras(), &()),
     };
     let mut trace = trace.unwrap_or_default();
     let is_repeatable = runner.check_determinism(case, &mut outcome);
@@ -384,9 +384,9 @@ fn show_step(
         app.warn("this run differs from the recorded one; run `replay` without --step to see why");
     }
 
-    let outcome = runner
-        .complete(case, RunOutput { outcome, trace: None, recording: None, written: None })
-        .outcome;
+    let mut output = RunOutput { outcome, ..RunOutput::default() };
+    runner.complete(case, &mut output, &());
+    let outcome = output.outcome;
     let judgement = &judgement(runner, &runner.sum_up_one(case, &outcome), file);
     app.say(&if app.is_json() { json::judged(&outcome, judgement) } else { nodes });
     Ok(judgement.verdict.into())

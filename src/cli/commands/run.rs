@@ -244,9 +244,9 @@ impl Batch<'_> {
 
         args.views.check(runner)?;
         if !args.views.is_empty() {
-            single_run::warn_if_huge(app, &runner.drawn(seed));
+            single_run::warn_if_huge(app, &runner.sample_case(seed));
         }
-        warnings::of_retries(app, runner, &runner.drawn(seed));
+        warnings::of_retries(app, runner, &runner.sample_case(seed));
         Ok(())
     }
 
@@ -346,23 +346,12 @@ impl Batch<'_> {
                 measures.see(outcome);
             }
         };
-        let show_time_of_first_seed = |at: Time| {
-            progress.within(|| {
-                format!("seed {} has reached {} of virtual time", seeds.start, at.short())
-            })
-        };
-        let save = |case: &Case<'_>, outcome: &Outcome| store.save_unconfirmed(case, outcome);
 
         // Run the seeds. Each member that is left gets an equal share of the remaining time.
         self.deadline.share(self.left).watch(app, |stop| {
             on_cores(args.jobs.count, |jobs| {
-                let summary = runner.run_all_saving(
-                    seeds.clone(),
-                    stop,
-                    &after_run,
-                    &show_time_of_first_seed,
-                    &save,
-                );
+                let monitor = SeedsMonitor { stop, store, progress, first_seed: seeds.start };
+                let summary = runner.run_seeds(seeds.clone(), &monitor, &after_run);
                 (summary, jobs, stop.load(Ordering::Relaxed))
             })
         })
@@ -443,14 +432,37 @@ impl Batch<'_> {
     }
 }
 
+/// Cancels the seeds of one protocol, shows how far a program's first seed has got, and saves failures early.
+struct SeedsMonitor<'a> {
+    stop: &'a std::sync::atomic::AtomicBool,
+    store: &'a FailureStore<'a>,
+    progress: &'a Progress,
+    first_seed: u64,
+}
+
+impl protocols::Monitor for SeedsMonitor<'_> {
+    fn is_cancelled(&self, _: Time) -> bool {
+        self.stop.load(Ordering::Relaxed)
+    }
+
+    fn on_unconfirmed(&self, outcome: &Outcome) {
+        self.store.save_unconfirmed(&self.store.runner.case(outcome.seed), outcome);
+    }
+
+    fn on_progress(&self, now: Time) {
+        let seed = self.first_seed;
+        self.progress.within(|| format!("seed {seed} has reached {} of virtual time", now.short()));
+    }
+}
+
 /// Runs a case again, and returns whether its digest differs. A run that was cut short is not compared.
 fn second_run_differs(app: &App, runner: &Runner<'_>, case: &Case<'_>, first: &Outcome) -> bool {
     if first.is_cut_short {
         return false;
     }
 
-    let extras = Extras { record: runner.external().is_some(), ..Extras::default() };
-    let second = runner.run_unless(case, extras, &|| app.is_stopped());
+    let extras = Extras { confirm: protocols::Confirm::All, ..runner.second_run() };
+    let second = runner.run_case(case, extras, &|_| app.is_stopped()).if_complete();
     second.is_some_and(|second| second.outcome.digest != first.digest)
 }
 

@@ -17,12 +17,14 @@ use crate::failures::file::replay_command;
 use crate::failures::names::write_regression;
 use crate::failures::story::about_property;
 use crate::storage;
+use protocols::RunMode;
 use protocols::RunOutput;
 use reports::story;
 use reports::words::counted;
 use scenarios::failure::{Failure, Replayed};
 use scenarios::format::{Regression, Scenario};
 use scenarios::nearby::Search;
+use scenarios::run::Case;
 use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Breaks, End, ROUNDS, Shrunk, Size, Task, shrink};
 use scenarios::tally;
@@ -82,7 +84,7 @@ fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
         let bugs = protocol_names::all_bugs_of(app.catalogue, subject, &args.subjects.bug)?;
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         let case = runner.case(seed);
-        let outcome = runner.run_case(&case, Extras::default()).outcome;
+        let outcome = runner.run_case(&case, Extras::default(), &()).outcome;
 
         if let Some(finding) = earliest_violation(&runner, &outcome) {
             let failure = Failure::of(&runner, &case, &source.text, &outcome, &finding);
@@ -110,12 +112,13 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     // Check that the failure repeats. For servers, try a brief run first: it usually equals the full one, and later
     // runs continue from its copies of machines.
     let mut has_repeated = false;
-    if runner.entry().adapter().services.is_some() {
-        let brief = runner.run_case(&case, Extras { brief: true, ..Extras::default() });
+    if runner.entry().info().adapter.runs_servers() {
+        let brief =
+            runner.run_case(&Case { mode: RunMode::Brief, ..case.clone() }, Extras::default(), &());
         has_repeated = !matches!(failure.compare(&brief.outcome), Replayed::Departs(_));
     }
     if !has_repeated {
-        let outcome = runner.run_case(&case, Extras::default()).outcome;
+        let outcome = runner.run_case(&case, Extras::default(), &()).outcome;
         if departs(app, &runner, &case, failure, &outcome) {
             return Ok(Exit::Unsteady);
         }
@@ -194,7 +197,8 @@ fn measure(
     };
     let Shrunk { scenario, breaks, outcome, .. } = shrunk;
     let mut search = Search::new(app.catalogue, runner, scenario, &breaks.property, outcome.steps);
-    (search.seen, search.is_stopped) = (&seen, &is_over);
+    let monitor = |_| is_over();
+    (search.seen, search.monitor) = (&seen, &monitor);
     let measured = on_cores(None, |_| search.measure(args.nearby.runs));
     counter.clear();
     measured

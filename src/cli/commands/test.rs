@@ -11,12 +11,11 @@ use crate::cli::select::scenario_files::{self, Source};
 use programs::{Load, Workload};
 use reports::steps::{self, Logged};
 use scenarios::format::{self, Clients, FaultKinds, FaultLine, LineLasts, Scenario, Subject, What};
-use scenarios::run::{Extras, Runner};
+use scenarios::run::{Extras, Runner, TraceDetail};
 use sim_core::fault::{DiskLoss, Disturbs, Fault, FaultKind, Target};
 use sim_core::settings::{Delay, LogNormal, NetworkSettings, Transport};
 use sim_core::summary::Summary;
 use sim_core::{Chance, Span, SpanRange};
-use std::sync::Arc;
 
 /// The default of `--nemesis-interval` in Maelstrom.
 const INTERVAL: Span = Span::secs(10);
@@ -146,11 +145,12 @@ fn scenario(args: &Test, seeds: u64) -> Scenario {
         args: args.arguments(),
         real_time: args.real_time,
         max_messages: args.max_messages.unwrap_or(defaults.max_messages),
+        ..defaults
     };
     let subject = Subject {
         protocol: programs::NAME.to_owned(),
-        options: options.on(machine(args)),
-        load: Some(Arc::new(load(args))),
+        options: protocols::Options::new(with_machine(options, args)),
+        load: Some(protocols::LoadOptions::new(load(args))),
     };
 
     let title = format!("A program serves the workload {}", args.workload.name());
@@ -177,20 +177,20 @@ impl Nemesis {
     }
 }
 
-fn machine(args: &Test) -> programs::Machine {
-    let mut machine = programs::Machine::default();
-    machine.journal = args.journal;
+/// Adds the options that describe the program's machine.
+fn with_machine(mut options: programs::Options, args: &Test) -> programs::Options {
+    options.journal = args.journal;
     // Of a variable of the shell, the scenario has only the name, because failure files store the scenario.
     for crate::cli::args::Variable { name, value } in &args.env {
-        machine.env.insert(name.clone(), value.clone().unwrap_or(format!("${{{name}}}")));
+        options.env.insert(name.clone(), value.clone().unwrap_or(format!("${{{name}}}")));
     }
-    machine.engine = match args.engine {
+    options.engine = match args.engine {
         Some(Engine::Native) => programs::Engine::Native,
         Some(Engine::Wasi) => programs::Engine::Wasi,
         Some(Engine::LockStep) => programs::Engine::LockStep,
         None => programs::Engine::Auto,
     };
-    machine
+    options
 }
 
 fn set_network(args: &Test, network: &mut NetworkSettings) {
@@ -284,8 +284,7 @@ fn log(app: &App, args: &Test, runner: &Runner<'_>, summary: &Summary) {
     }
 
     let seed = summary.broken.first().map_or(summary.first_seed, |failure| failure.seed);
-    let trace =
-        runner.run(seed, Extras { trace: true, ..Extras::default() }).trace.unwrap_or_default();
+    let trace = runner.run(seed, Extras::traced(TraceDetail::Steps)).trace.unwrap_or_default();
 
     terminal::note(&format!("The log of seed {seed}:"));
     let logged =

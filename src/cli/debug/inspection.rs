@@ -83,8 +83,8 @@ impl Inspection {
         failure: Option<&Failure>,
     ) -> RunOutput {
         let mut output = None;
-        let job = case.job(Extras { record: true, ..extras });
-        let mut run = || output = Some(runner.entry().run(&job));
+        let job = case.job(Extras { digest: protocols::DigestDetail::EachStep, ..extras });
+        let mut run = || output = Some(runner.entry().run(&job, &()));
 
         // Look inside at once if a recorded failure gives the time, except with gdb. Only survey any other run.
         if let Some(Failure { verdict, .. }) = failure
@@ -102,11 +102,12 @@ impl Inspection {
         }
 
         // The run does not start if a folder cannot be made. Then only survey it: the second execution reports this.
-        let Some(output) = output else { return self.survey(runner, case, extras, None) };
+        let Some(mut output) = output else { return self.survey(runner, case, extras, None) };
         if let Some(failure) = failure {
             self.keep_if_recorded(failure, &output.outcome);
         }
-        runner.complete(case, output)
+        runner.complete(case, &mut output, &());
+        output
     }
 
     fn keep_if_recorded(&mut self, failure: &Failure, outcome: &Outcome) {
@@ -137,8 +138,9 @@ impl Inspection {
     fn look(&self, shown: &One<'_>) -> Result<(Seen, u64), String> {
         let mut digest = 0;
         let mut written = Ok(());
-        let mut run =
-            || digest = shown.runner.run_once(shown.case, Extras::default(), None).outcome.digest;
+        let mut run = || {
+            digest = shown.runner.entry().run(&shown.case.job(Extras::single()), &()).outcome.digest
+        };
         let history = self.history.as_ref().expect("the survey comes first");
         let seen =
             inspect::look(history, &self.request, &mut || written = self.write_files(&mut run))?;

@@ -25,7 +25,7 @@ impl<'a> Corpus<'a> {
         app: &App,
         folder: &'a Path,
         stores: &'a [FailureStore<'a>],
-        is_stopped: &'a (dyn Fn() -> bool + Sync),
+        monitor: &'a (dyn protocols::Monitor + Sync),
     ) -> Result<Corpus<'a>, String> {
         let mut corpus = Corpus::default();
         let mut files = Vec::from_iter(stores.iter().map(|_| Vec::new()));
@@ -37,7 +37,7 @@ impl<'a> Corpus<'a> {
         }
 
         for (store, files) in stores.iter().zip(files) {
-            let tracker = Tracker::replay(store, folder, files, is_stopped)?;
+            let tracker = Tracker::replay(store, folder, files, monitor)?;
             // People get the table at the end instead.
             if app.is_json() {
                 for known in tracker.files(&|file| replay_command(invocation::typed(), file)) {

@@ -77,7 +77,7 @@ pub(crate) fn departs(
     if is_known_unsteady && failure.order.is_some() {
         return stop(unnamed(runner));
     }
-    let second_digest = || runner.run_once(case, Extras::default(), None).outcome.digest;
+    let second_digest = || runner.entry().run(&case.job(Extras::single()), &()).outcome.digest;
     if is_known_unsteady || second_digest() != outcome.digest {
         return stop(
             "two executions on this machine also differ from each other, so the runs are not \

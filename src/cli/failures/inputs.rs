@@ -55,7 +55,7 @@ impl Inputs {
         let mut known = file.map(|file| file.inputs).unwrap_or_default();
 
         // Leave out the inputs that this protocol cannot run.
-        let sizes = runner.entry().sizes();
+        let sizes = &runner.entry().info().sizes;
         known.retain(|CorpusEntry { input, .. }| {
             sizes.contains(&input.nodes) && input.plan.strikes.len() as u64 <= limits::STRIKES
         });

@@ -37,10 +37,10 @@ impl Nearby<'_> {
             counter
                 .show(|| format!("{}: {done} of {all} reruns with perturbed timing", runner.name))
         };
-        let is_stopped = || app.is_stopped();
+        let monitor = |_| app.is_stopped();
         let mut search = Search::new(app.catalogue, runner, scenario, property, steps);
         search.seen = &show_progress;
-        search.is_stopped = &is_stopped;
+        search.monitor = &monitor;
         let found = on_cores(self.jobs, |_| search.check(self.runs))?;
         counter.clear();
 

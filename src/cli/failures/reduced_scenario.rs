@@ -6,7 +6,7 @@ use crate::cli::output::origin;
 use crate::failures::story;
 use protocols::RunOutput;
 use scenarios::format::{self, Scenario};
-use scenarios::run::{Extras, Runner};
+use scenarios::run::{Extras, Runner, TraceDetail};
 use scenarios::shrink::{Breaks, End, Shrunk, Without};
 use sim_core::fault::FaultId;
 
@@ -65,7 +65,7 @@ impl Reduced {
         let runner = Runner::new(app.catalogue, "", &scenario, subject, &[])?;
         let show = story::shows_states(&runner, shrunk.outcome.steps);
         let case = runner.case(scenario.own_seeds().start);
-        let mut ran = runner.run_case(&case, Extras { trace: true, show, ..Extras::default() });
+        let mut ran = runner.run_case(&case, Extras::traced(TraceDetail::states_if(show)), &());
         runner.add_missed_limits(&mut ran.outcome);
         if Breaks::of(&ran.outcome, property).as_ref() != Some(&shrunk.breaks) {
             return Err(format!(

@@ -153,7 +153,7 @@ impl Regressions<'_> {
         }
 
         let runner = stored.runner(app)?;
-        let outcome = runner.run_case(&stored.case(&runner)?, Extras::default()).outcome;
+        let outcome = runner.run_case(&stored.case(&runner)?, Extras::default(), &()).outcome;
         let mut known = of_failure(&stored, &runner, &outcome, kind);
         let bugs = runner.bugs();
         if is_regression && !bugs.is_empty() && !bugs.iter().any(|bug| self.bugs.contains(bug)) {
@@ -176,7 +176,8 @@ impl Regressions<'_> {
 /// Whether a file is of a Rust type that this program does not have. The test that has stored it also runs it.
 fn is_only_of_a_test(app: &App, path: &Path) -> bool {
     let (_, rust_type) = protocol_of_file(path);
-    rust_type.is_some_and(|its| !app.catalogue.iter().any(|it| is_same_type(&its, it.type_name())))
+    rust_type
+        .is_some_and(|its| !app.catalogue.iter().any(|it| is_same_type(&its, it.info().type_name)))
 }
 
 /// Makes the stored failures part of a verdict, so that no report of the command says HOLDS beside them.

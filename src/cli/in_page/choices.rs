@@ -5,7 +5,7 @@ use crate::cli::select::model_of_file;
 use crate::cli::select::scenario_files::{self, Source};
 use live::editor::ALGORITHMS;
 use live::offers::{OFFERS, algorithm_of};
-use protocols::{Catalogue, Entry};
+use protocols::{Catalogue, DynProtocol};
 use scenarios::library::{LIBRARY, fitting_forms};
 use scenarios::nearby::property_of;
 use scenarios::run::Runner;
@@ -134,8 +134,8 @@ fn rivals(catalogue: Catalogue, source: &Source, algorithm: Option<&str>) -> Vec
 fn rival(
     catalogue: Catalogue,
     source: &Source,
-    own: &dyn Entry,
-    other: &'static dyn Entry,
+    own: &dyn DynProtocol,
+    other: &'static dyn DynProtocol,
 ) -> Rival {
     let name = other.name();
     let files = model_of_file::fitting(catalogue, &source.name, &[other]);

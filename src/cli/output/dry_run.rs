@@ -11,7 +11,7 @@ use sim_core::NodeId;
 ///
 /// If a scenario file has no words for one of the faults.
 pub(crate) fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit, String> {
-    let case = if runner.waits_for_start() { runner.drawn(seed) } else { runner.case(seed) };
+    let case = if runner.waits_for_start() { runner.sample_case(seed) } else { runner.case(seed) };
     if app.is_json() {
         app.say(&serde_json::to_string(&case.plan).map_err(|e| e.to_string())?);
         return Ok(Exit::Held);
@@ -55,7 +55,7 @@ pub(crate) fn profile(runner: &Runner<'_>, case: &Case<'_>, explains: bool) -> S
         "Profile: {}",
         Vec::from_iter(patterns.iter().map(|pattern| pattern.0)).join(" + ")
     );
-    let choices = (runner.entry().adapter().choices)(&case.options, case.seed);
+    let choices = runner.entry().info().adapter.choices(&case.options, case.seed);
     if !choices.is_empty() {
         text += &format!("; machines with {}", choices.join(", "));
     }

@@ -11,7 +11,7 @@ use crate::failures::story::is_huge;
 use reports::export::{self, Shown};
 use reports::page::Context;
 use reports::{Layout, story};
-use scenarios::run::{Case, Extras, Runner};
+use scenarios::run::{Case, Extras, Runner, TraceDetail};
 use sim_core::summary::Summary;
 use sim_core::trace::Trace;
 use std::ops::Range;
@@ -68,13 +68,13 @@ impl Views {
 
     /// What a run must record for these files.
     pub(crate) fn extras(&self) -> Extras {
-        Extras { trace: true, show: true, ..Extras::default() }
+        Extras::traced(TraceDetail::States)
     }
 
     /// Checks before a run that it has what these files need.
     pub(crate) fn check(&self, runner: &Runner<'_>) -> Result<(), String> {
         let wants_packets = self.export.iter().any(|export| export.form == export::PCAP);
-        if wants_packets && !user_programs::has_packets(&runner.drawn(0).options) {
+        if wants_packets && !user_programs::has_packets(&runner.sample_case(0).options) {
             return Err(format!(
                 "--export pcap works only for unmodified programs (the protocol `server`), but \
                  this run has the protocol `{}`; to see its messages, use --export \
@@ -101,7 +101,7 @@ impl Views {
 
         // The states of the nodes take much room, so a trace alone does not ask for them.
         let show = self.report.path.is_some() || !self.export.is_empty();
-        let extras = Extras { show, ..self.extras() };
+        let extras = Extras::traced(TraceDetail::states_if(show));
         record(runner, case, extras, origin, reproduce, |run| self.write(app, run, origin, name))
     }
 
@@ -151,7 +151,7 @@ impl Views {
                 (form.write)(&shown).into_bytes()
             } else {
                 // Run the seed again to capture its packets, because a trace has only the first bytes of each.
-                let run_again = || drop(runner.entry().run(&case.job(Extras::default())));
+                let run_again = || drop(runner.entry().run(&case.job(Extras::default()), &()));
                 user_programs::capture_packets(&run_again)
                     .map_err(|why| format!("cannot export the packets: {why}"))?
             };
@@ -169,7 +169,7 @@ pub(crate) fn page(
     origin: Origin<'_>,
     reproduce: &str,
 ) -> String {
-    let extras = Extras { trace: true, show: true, ..Extras::default() };
+    let extras = Extras::traced(TraceDetail::States);
     record(runner, case, extras, origin, reproduce, |run| html(app, run, origin))
 }
 
@@ -182,14 +182,14 @@ fn record<T>(
     reproduce: &str,
     show: impl FnOnce(&One<'_>) -> T,
 ) -> T {
-    let mut ran = runner.run_case(case, extras);
+    let mut ran = runner.run_case(case, extras, &());
     let summary = origin.summary.cloned().unwrap_or_else(|| runner.sum_up_one(case, &ran.outcome));
     ran.outcome.notes.merge(&summary.notes);
 
     let outcome = &ran.outcome;
     let trace = &mut ran.trace.unwrap_or_default();
     story::choose_lead(outcome, trace, &summary);
-    if extras.show {
+    if extras.trace == TraceDetail::States {
         runner.mark_bugs(case, outcome, trace);
     }
 

@@ -11,7 +11,7 @@ use crate::failures::FailureStore;
 use crate::failures::file::replay_command;
 use crate::failures::story::{self, about_property, is_huge};
 use reports::{json, text, typical};
-use scenarios::run::Extras;
+use scenarios::run::{Extras, TraceDetail};
 use sim_core::bug::Status;
 use sim_core::outcome::Verdict;
 use sim_core::summary::{SeedViolation, Summary};
@@ -127,7 +127,8 @@ fn print_text(
     if stories.is_empty() && !app.manner.quiet {
         typical_run = typical(app, store, summary).unwrap_or_default();
     }
-    let sites = site_layout::of(runner.scenario, &|faults| runner.entry().tolerating(faults));
+    let sites =
+        site_layout::of(runner.scenario, &|faults| runner.entry().info().tolerating(faults));
     let gap = if sites.is_empty() || typical_run.is_empty() { "" } else { "\n" };
     let typical = format!("{sites}{gap}{typical_run}");
     let details = text::Details {
@@ -203,7 +204,7 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
     // A small run is shown in full.
     if let Some(small) = &summary.small {
         // Only a trace with states has the entries that a node drops from its log.
-        let ran = runner.run(small.seed, Extras { trace: true, show: true, ..Extras::default() });
+        let ran = runner.run(small.seed, Extras::traced(TraceDetail::States));
         let replay = single_run::by_seed(runner, small.seed);
         return reports::small::story(&ran.outcome, &ran.trace?, &replay, layout(app));
     }
@@ -227,7 +228,8 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
     }
 
     // Repeat the run for its outline.
-    let ran = runner.entry().run_outlined(&case.job(Extras::default()), &|_| !app.is_stopped());
+    let ran =
+        runner.entry().run(&case.job(Extras::traced(TraceDetail::Outline)), &|_| app.is_stopped());
     if app.is_stopped() {
         return None;
     }

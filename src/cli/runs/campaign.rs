@@ -66,14 +66,14 @@ pub(crate) fn sources(
 /// The shipped swarm tests of a protocol, or else a generated one. `is_named` is whether the user has asked for it.
 fn swarm_tests(
     app: &App,
-    entry: &dyn protocols::Entry,
+    entry: &dyn protocols::DynProtocol,
     is_named: bool,
 ) -> Vec<Result<Source, Error>> {
     let read = |name: &str, text: &str| scenario_files::read(app.catalogue, name, text.as_bytes());
 
     // A user's protocol may have the name of a shipped one, but other options.
     let shipped = library::swarms(entry.name()).map(|swarm| read(swarm.name, swarm.text));
-    let mut tests = Vec::from_iter(shipped.filter(|read| entry.is_shipped() || read.is_ok()));
+    let mut tests = Vec::from_iter(shipped.filter(|read| entry.info().is_built_in || read.is_ok()));
 
     // The swarm test of a protocol also draws its other forms, so a form gets its own only on request.
     if tests.is_empty() && (is_named || !protocol_names::is_form(app.catalogue, entry.name())) {
@@ -97,16 +97,16 @@ fn of_argument(app: &App, name: &str) -> Result<Vec<Source>, Error> {
 }
 
 /// Writes the swarm test for a protocol that ships without one.
-pub(crate) fn swarm_of(entry: &dyn protocols::Entry) -> String {
+pub(crate) fn swarm_of(entry: &dyn protocols::DynProtocol) -> String {
     // Use the usual sizes of cluster that the protocol allows, or else its smallest size.
-    let allowed = entry.sizes();
+    let allowed = &entry.info().sizes;
     let mut sizes: Vec<u32> = [3, 4, 5, 7].into_iter().filter(|n| allowed.contains(n)).collect();
     if sizes.is_empty() {
         sizes.push(*allowed.start());
     }
 
     let name = entry.name();
-    let clients = if entry.loads().is_empty() { "" } else { "[clients]\ncount = 3\n" };
+    let clients = if entry.info().loads.is_empty() { "" } else { "[clients]\ncount = 3\n" };
     let readers = swarm_readers(entry);
     let cuts = swarm_cuts(entry);
     let networks = swarm_networks(entry);
@@ -118,13 +118,13 @@ pub(crate) fn swarm_of(entry: &dyn protocols::Entry) -> String {
 }
 
 /// Returns the line of `[swarm]` that gives some seeds many readers, if the workload has any.
-fn swarm_readers(entry: &dyn protocols::Entry) -> &'static str {
+fn swarm_readers(entry: &dyn protocols::DynProtocol) -> &'static str {
     // Look at the keys of the load, because a user's own can have the name of one of ours.
     let generator = schemars::generate::SchemaSettings::default()
         .with(|settings| settings.inline_subschemas = true);
-    let load = entry.load_schema(&mut generator.into_generator()).to_value();
+    let load = entry.format().load_schema(&mut generator.into_generator()).to_value();
     let has = |keys: [&str; 2]| keys.iter().all(|key| load["properties"].get(key).is_some());
-    match entry.loads().first().copied() {
+    match entry.info().loads.first().copied() {
         Some("kv" | "register") if has(["keys", "gets"]) => {
             "clients = [{}, {}, {}, { count = 8, keys = 1, gets = 30 }]\n"
         }
@@ -137,12 +137,13 @@ fn swarm_readers(entry: &dyn protocols::Entry) -> &'static str {
 
 /// Returns the line of `[swarm]` that adds partitions for an election that may have two leaders during one, and still
 /// promises one leader after it.
-fn swarm_cuts(entry: &dyn protocols::Entry) -> &'static str {
-    let options = entry.default_options();
-    let recovers_from_cuts = entry.promises(&options).iter().any(|promise| {
+fn swarm_cuts(entry: &dyn protocols::DynProtocol) -> &'static str {
+    let options = entry.format().default_options();
+    let recovers_from_cuts = entry.contract(&options).promises().iter().any(|promise| {
         promise.property == "leader-again" && promise.under.contains(&FaultKind::Cut)
     });
-    if recovers_from_cuts && !entry.survives(&options).contains(&FaultKind::Cut) {
+    if recovers_from_cuts && !entry.contract(&options).tolerated_faults().contains(&FaultKind::Cut)
+    {
         "nemesis = [{}, {}, {}, { kinds = [\"cut\"], beyond = true }]\n"
     } else {
         ""
@@ -150,8 +151,8 @@ fn swarm_cuts(entry: &dyn protocols::Entry) -> &'static str {
 }
 
 /// Returns the networks of `[swarm]`. They keep the protocol's bound on delays, because it promises nothing beyond it.
-fn swarm_networks(entry: &dyn protocols::Entry) -> String {
-    let Some((bound, _)) = entry.delay_bound(&entry.default_options()) else {
+fn swarm_networks(entry: &dyn protocols::DynProtocol) -> String {
+    let Some((bound, _)) = entry.contract(&entry.format().default_options()).max_delay else {
         return r#"{}, { delay = "1ms..5ms" }, { delay = { median = "2ms", p99 = "20ms" } }"#
             .to_owned();
     };

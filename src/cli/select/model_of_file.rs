@@ -3,12 +3,12 @@
 use super::scenario_files::{self, Source, read};
 use crate::cli::error::Error;
 use crate::cli::output::terminal;
-use protocols::{Catalogue, Entry};
+use protocols::{Catalogue, DynProtocol};
 
 pub(crate) fn source(
     catalogue: Catalogue,
     file: &Source,
-    entry: &dyn Entry,
+    entry: &dyn DynProtocol,
 ) -> Result<Source, Error> {
     let name = format!("{}+{}", file.name, entry.name());
     let Some(text) = scenarios::format::with_model(&file.text, &file.scenario, entry) else {
@@ -34,9 +34,9 @@ pub(crate) fn source(
 pub(crate) fn fitting(
     catalogue: Catalogue,
     file: &str,
-    models: &[&'static dyn Entry],
+    models: &[&'static dyn DynProtocol],
 ) -> Vec<String> {
-    let with = |model: &&dyn Entry| format!("{file}+{}", model.name());
+    let with = |model: &&dyn DynProtocol| format!("{file}+{}", model.name());
     let Some((typed, forms)) = forms(catalogue, file, models) else {
         return [file.to_owned()].into_iter().chain(models.iter().map(with)).collect();
     };
@@ -58,13 +58,13 @@ pub(crate) fn fitting(
     names
 }
 
-type Protocols = Vec<&'static dyn Entry>;
+type Protocols = Vec<&'static dyn DynProtocol>;
 
 /// The protocol of the file with the models, and their fitting forms. None if the file does not allow these.
 fn forms(
     catalogue: Catalogue,
     file: &str,
-    models: &[&'static dyn Entry],
+    models: &[&'static dyn DynProtocol],
 ) -> Option<(Protocols, Protocols)> {
     models.first()?;
     let file = scenario_files::find(catalogue, file).ok()?;
@@ -80,6 +80,7 @@ fn forms(
     }
 
     // In another form, a file would lose its further protocols and its planted bugs.
-    let is_plain = matches!(&file.scenario.subjects[..], [only] if !own.is_mutated(&only.options));
+    let is_plain =
+        matches!(&file.scenario.subjects[..], [only] if !own.has_planted_bug(&only.options));
     (forms[0].name() == own.name() || is_plain).then_some((typed, forms))
 }

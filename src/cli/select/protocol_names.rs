@@ -6,7 +6,7 @@
 use crate::cli::args::{Command, Subjects};
 use crate::cli::host;
 use crate::cli::output::invocation;
-use protocols::{Catalogue, Entry};
+use protocols::{Catalogue, DynProtocol};
 use scenarios::format::{Statistic, Subject};
 use scenarios::near;
 use sim_core::measure::with_own;
@@ -76,7 +76,10 @@ fn correct_protocols<'a>(
 /// # Errors
 ///
 /// If there is none; the message suggests others.
-pub(crate) fn protocol(catalogue: Catalogue, name: &str) -> Result<&'static dyn Entry, String> {
+pub(crate) fn protocol(
+    catalogue: Catalogue,
+    name: &str,
+) -> Result<&'static dyn DynProtocol, String> {
     let found = catalogue.get(name);
     let found = found.or_else(|| catalogue.iter().find(|entry| near::is_same(entry.name(), name)));
     found.ok_or_else(|| {
@@ -103,7 +106,7 @@ impl Bug {
         }
     }
 
-    fn is_of(&self, entry: &dyn Entry) -> bool {
+    fn is_of(&self, entry: &dyn DynProtocol) -> bool {
         let known = if self.protocol.is_some() { entry.plantable_bugs() } else { entry.bugs() };
         self.protocol.is_none_or(|protocol| protocol == entry.name())
             && known.iter().any(|bug| bug.id == self.id)
@@ -127,8 +130,9 @@ fn or_protocols(scenarios: &mut Vec<String>, subjects: &mut Subjects) {
 fn correct_measures(catalogue: Catalogue, measures: &mut [String]) -> Result<(), String> {
     for text in measures {
         *text = text.trim().to_lowercase();
-        let all =
-            with_own(&Vec::from_iter(catalogue.iter().flat_map(|entry| entry.own_measures())));
+        let all = with_own(&Vec::from_iter(
+            catalogue.iter().flat_map(|entry| entry.info().measures.clone()),
+        ));
         let (name, statistic) = match text.split_once('.') {
             Some((name, statistic)) => (name, Some(statistic)),
             None => (text.as_str(), None),
@@ -196,7 +200,7 @@ pub(crate) fn fits(catalogue: Catalogue, subject: &Subject, bug: &str) -> bool {
     let owner = bug.split_once('/').and_then(|(name, _)| catalogue.get(name));
 
     // Protocols can have a bug of the same name. One that runs the code of another takes most of its bugs.
-    let shares_code = |owner: &dyn Entry| {
+    let shares_code = |owner: &dyn DynProtocol| {
         let all = owner.plantable_bugs();
         owner.name() == entry.name()
             || 4 * all.iter().filter(|bug| takes(bug.id)).count() >= 3 * all.len()
@@ -227,7 +231,7 @@ pub(crate) fn all_bugs_of(
 
 /// The protocols in which all of these bugs can be planted; each of them under one name, if possible.
 fn with_bugs(catalogue: Catalogue, bugs: &[Bug]) -> Vec<String> {
-    let has_all = |entry: &&'static dyn Entry| bugs.iter().all(|bug| bug.is_of(*entry));
+    let has_all = |entry: &&'static dyn DynProtocol| bugs.iter().all(|bug| bug.is_of(*entry));
     let all: Vec<&str> = catalogue.iter().filter(has_all).map(|entry| entry.name()).collect();
     let first = all.iter().copied().filter(|name| !is_form(catalogue, name));
     let first: Vec<&str> = first.collect();

@@ -6,7 +6,7 @@ use crate::cli::runs::{campaign, user_programs};
 use crate::cli::select::{overrides, protocol_names};
 use crate::cli::{files, host};
 use crate::storage;
-use protocols::{Catalogue, Entry};
+use protocols::{Catalogue, DynProtocol};
 use scenarios::format::{self, Scenario, limits, other_name};
 use scenarios::library::{self, LIBRARY, Shipped};
 use scenarios::near;
@@ -101,7 +101,7 @@ pub(crate) fn named(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
 }
 
 /// The protocol with this name, unless a file or a shipped scenario has it.
-pub(crate) fn only_protocol(catalogue: Catalogue, what: &str) -> Option<&'static dyn Entry> {
+pub(crate) fn only_protocol(catalogue: Catalogue, what: &str) -> Option<&'static dyn DynProtocol> {
     let is_file = [what, &format!("{what}.toml")].iter().any(storage::is_file);
     let entry = protocol_names::protocol(catalogue, what)
         .ok()
@@ -115,11 +115,11 @@ pub(crate) fn or_protocol(catalogue: Catalogue, what: &str) -> Result<Source, Er
     let name = format!("{}/soak", entry.name());
     let soak =
         library::named(&name).or(LIBRARY.iter().find(|shipped| shipped.name.starts_with(&name)));
-    let source = match soak.or(library::swarms(entry.name()).next()).filter(|_| entry.is_shipped())
-    {
-        Some(shipped) => read(catalogue, shipped.name, shipped.text.as_bytes())?,
-        None => read(catalogue, entry.name(), campaign::swarm_of(entry).as_bytes())?,
-    };
+    let source =
+        match soak.or(library::swarms(entry.name()).next()).filter(|_| entry.info().is_built_in) {
+            Some(shipped) => read(catalogue, shipped.name, shipped.text.as_bytes())?,
+            None => read(catalogue, entry.name(), campaign::swarm_of(entry).as_bytes())?,
+        };
     say_choice(
         entry,
         if source.name == entry.name() {
@@ -132,7 +132,7 @@ pub(crate) fn or_protocol(catalogue: Catalogue, what: &str) -> Result<Source, Er
 }
 
 /// Says which scenarios stand for a protocol.
-pub(crate) fn say_choice(entry: &dyn Entry, chosen: &str) {
+pub(crate) fn say_choice(entry: &dyn DynProtocol, chosen: &str) {
     let program = invocation::typed();
     let name = entry.name();
     terminal::note(&format!(
@@ -142,7 +142,7 @@ pub(crate) fn say_choice(entry: &dyn Entry, chosen: &str) {
 }
 
 /// The scenario that compares these protocols, or the forms of them that have one service.
-fn family(catalogue: Catalogue, typed: &[&'static dyn Entry]) -> Result<Source, Error> {
+fn family(catalogue: Catalogue, typed: &[&'static dyn DynProtocol]) -> Result<Source, Error> {
     let protocols = comparable(catalogue, typed)?;
     let names: Vec<&str> = protocols.iter().map(|entry| entry.name()).collect();
 
@@ -166,7 +166,10 @@ fn family(catalogue: Catalogue, typed: &[&'static dyn Entry]) -> Result<Source, 
 }
 
 /// The survival matrix of these protocols. Its name is like `survival/raft,pbft`.
-pub(crate) fn survival(catalogue: Catalogue, protocols: &[&dyn Entry]) -> Result<Source, Error> {
+pub(crate) fn survival(
+    catalogue: Catalogue,
+    protocols: &[&dyn DynProtocol],
+) -> Result<Source, Error> {
     let names = Vec::from_iter(protocols.iter().map(|entry| entry.name()));
     read(
         catalogue,
@@ -176,8 +179,8 @@ pub(crate) fn survival(catalogue: Catalogue, protocols: &[&dyn Entry]) -> Result
 }
 
 /// The protocols of a list such as `raft,pbft`, each once. None if it has another name.
-pub(crate) fn protocols(catalogue: Catalogue, list: &str) -> Option<Vec<&'static dyn Entry>> {
-    let mut all: Vec<&dyn Entry> = Vec::new();
+pub(crate) fn protocols(catalogue: Catalogue, list: &str) -> Option<Vec<&'static dyn DynProtocol>> {
+    let mut all: Vec<&dyn DynProtocol> = Vec::new();
     for name in list.split(',').filter(|name| !name.is_empty()) {
         let entry = protocol_names::protocol(catalogue, name).ok()?;
         if all.iter().all(|known| known.name() != entry.name()) {
@@ -190,9 +193,9 @@ pub(crate) fn protocols(catalogue: Catalogue, list: &str) -> Option<Vec<&'static
 /// Each protocol in the form that fits all others, or else in the one that fits an election among them.
 pub(crate) fn forms(
     catalogue: Catalogue,
-    protocols: &[&'static dyn Entry],
-) -> Vec<&'static dyn Entry> {
-    let election = protocols.iter().find(|entry| entry.loads() == ["who-leads"]);
+    protocols: &[&'static dyn DynProtocol],
+) -> Vec<&'static dyn DynProtocol> {
+    let election = protocols.iter().find(|entry| entry.info().loads == ["who-leads"]);
     let form = |entry| Some(library::fitting_forms(catalogue, &[*election?, entry])?[1]);
     library::fitting_forms(catalogue, protocols)
         .unwrap_or_else(|| protocols.iter().map(|entry| form(*entry).unwrap_or(*entry)).collect())
@@ -205,10 +208,10 @@ pub(crate) fn forms(
 /// If there is only one: with which others it can be compared.
 pub(crate) fn comparable(
     catalogue: Catalogue,
-    protocols: &[&'static dyn Entry],
-) -> Result<Vec<&'static dyn Entry>, String> {
+    protocols: &[&'static dyn DynProtocol],
+) -> Result<Vec<&'static dyn DynProtocol>, String> {
     // Take each form once. If only one is left, keep the protocols as they were named.
-    let mut all: Vec<&dyn Entry> = Vec::new();
+    let mut all: Vec<&dyn DynProtocol> = Vec::new();
     for form in forms(catalogue, protocols) {
         if all.iter().all(|known| known.name() != form.name()) {
             all.push(form);
@@ -227,7 +230,7 @@ pub(crate) fn comparable(
 }
 
 /// A line that names the protocols with which this one can be compared.
-fn advice_on_peers(catalogue: Catalogue, entry: &'static dyn Entry) -> String {
+fn advice_on_peers(catalogue: Catalogue, entry: &'static dyn DynProtocol) -> String {
     let name = entry.name();
     let peers = catalogue.iter().filter(|peer| {
         library::fitting_forms(catalogue, &[entry, *peer]).is_some_and(|forms| {

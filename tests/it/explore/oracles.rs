@@ -1,6 +1,5 @@
 //! The search against simpler ones: random orders, a search without reductions, and a protocol with known dead ends.
 
-use protocols::run::ordered::with_order;
 use scenarios::explore::explorer::{Reduction, Search};
 use scenarios::explore::{Exploration, Setup};
 use scenarios::format::Explore;
@@ -71,7 +70,7 @@ fn with_runner<T>(
 /// A search that no failure ends.
 fn whole(runner: &Runner<'_>, keys: &Explore, without: &[Reduction]) -> Exploration {
     let mut keys = keys.clone();
-    keys.breaks = Some(runner.entry().properties().iter().map(ToString::to_string).collect());
+    keys.breaks = Some(runner.entry().info().properties.iter().map(ToString::to_string).collect());
     let mut setup = Setup::new(runner, &keys, None).unwrap();
     setup.model.without = without.to_vec();
     let result = scenarios::explore::explore(runner, setup, "", &mut |_| None).0;
@@ -89,8 +88,8 @@ fn reports_what_random_orders_violate(runner: &Runner<'_>, keys: &Explore) -> bo
         let order =
             search.random_order(setup.bounds, 4 + seed % 40, &mut Rng::named(seed.into(), 0));
         let end = order.continuation().map(|_| order.end(setup.case.nodes));
-        let case = Case { options: with_order(&setup.case.options, order), ..setup.case.clone() };
-        for one in runner.run_case(&case, Extras::default()).outcome.findings {
+        let case = Case { mode: protocols::RunMode::Follow(order), ..setup.case.clone() };
+        for one in runner.run_case(&case, Extras::default(), &()).outcome.findings {
             assert_ne!(one.property, "deterministic");
             let is_within = end.is_none() || one.at < end || GOALS.contains(&&*one.property);
             violated.extend((one.verdict == Verdict::Broken && is_within).then_some(one.property));

@@ -97,9 +97,10 @@ fn each_excuse_applies_to_right_code_and_hides_no_bug() {
         // Only a control run can show these bugs.
         let is_refuted = with_runner(&format!("{scenario}; {bug}"), |runner| {
             (0..2).map(|seed| runner.case(seed)).any(|case| {
-                let alone = runner.entry().run(&case.job(Default::default()));
+                let alone = runner.entry().run(&case.job(Default::default()), &());
                 alone.outcome.verdict() == Verdict::Holds
-                    && runner.complete(&case, alone).outcome.verdict() == Verdict::Broken
+                    && runner.run_case(&case, Default::default(), &()).outcome.verdict()
+                        == Verdict::Broken
             })
         });
         wrong.extend((!is_refuted).then(|| format!("{excuse:?} is not refuted")));
@@ -119,7 +120,7 @@ fn a_fault_without_an_earlier_effect_excuses_nothing() {
          faults = [{ at = '1s', cut = 'n3 | rest', for = '1s' }]",
     ] {
         let alone =
-            |runner: &Runner<'_>| runner.entry().run(&runner.case(0).job(Default::default()));
+            |runner: &Runner<'_>| runner.entry().run(&runner.case(0).job(Default::default()), &());
         assert_eq!(with_runner(scenario, alone).outcome.verdict(), Verdict::Broken, "{scenario}");
     }
 }
@@ -296,7 +297,7 @@ fn a_search_that_is_stopped_after_a_violation_keeps_it() {
     impl Watch for StopsSoon<'_> {
         fn seen(&self, run: &Run<'_>) {
             let failure = Failure::of(self.1, run.case, "", run.outcome, &run.outcome.findings[0]);
-            let whole = self.1.run_case(run.case, Default::default()).outcome;
+            let whole = self.1.run_case(run.case, Default::default(), &()).outcome;
             assert!(whole.steps > failure.steps && failure.compare(&whole) == Replayed::Same);
         }
         fn is_stopped(&self) -> bool {

@@ -107,7 +107,7 @@ pub fn sections() -> Value {
 pub fn fault(rng: &mut Rng, kind: &str, made: &Value) -> Value {
     let nodes = made["nodes"].as_u64().expect("a number");
     let node = format!("n{}", 1 + rng.below(nodes));
-    let roles = splitbrain::all().get(protocol(made)).expect("a protocol").roles();
+    let roles = &splitbrain::all().get(protocol(made)).expect("a protocol").info().roles;
     let role = roles.first().map_or("random", |(name, _)| name);
     let targets = format!("{node} {node} n{nodes} {role} random minority majority");
     let who = if LIES.split(' ').any(|lie| lie == kind) { "n1" } else { word(rng, &targets) };
@@ -225,7 +225,7 @@ pub fn opposites(rng: &mut Rng, made: &mut Value) -> [Value; 2] {
     match word(rng, "holds each all between") {
         "holds" => {
             let entry = splitbrain::all().get(protocol(made)).expect("a protocol");
-            let promises = entry.promises(&entry.default_options());
+            let promises = entry.contract(&entry.format().default_options()).promises();
             let property = promises[rng.index(promises.len())].property;
             ["holds", "breaks"].map(|scope| json!({ scope: [property] }))
         }

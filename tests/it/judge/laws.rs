@@ -5,7 +5,7 @@ use super::{demand, for_all, json, oracles, read, run, run_all, runners};
 use reports::{Colour, junit, text};
 use scenarios::between::{self, Side};
 use scenarios::campaign::{self, Portion, Run, Search, Target, Watch};
-use scenarios::run::Extras;
+use scenarios::run::{Extras, TraceDetail};
 use scenarios::shrink::{Task, shrink};
 use scenarios::tally::Collector;
 use serde_json::{Value, json};
@@ -316,7 +316,7 @@ fn sized_what_a_naive_oracle_refutes_does_not_hold() {
             std::iter::repeat_with(|| generate::scenario(rng, Code::WithBug, Faults::Any));
         let made = all.find(oracles::knows_bug).expect("a scenario");
         let Some(scenario) = read(&made) else { return Ok(false) };
-        let ran = runners(&scenario)[0].run(0, Extras { trace: true, ..Extras::default() });
+        let ran = runners(&scenario)[0].run(0, Extras::traced(TraceDetail::Steps));
         let refuted = oracles::refuted(&made, &ran.trace.expect("a trace"));
         for property in &refuted {
             let holds =

@@ -252,7 +252,7 @@ fn sized_what_cannot_take_effect_never_exits_with_0() {
     for_all(9, 12, |rng| {
         let all = protocols();
         let entry = splitbrain::all().get(all[rng.index(all.len())]).expect("a protocol");
-        let (name, nodes) = (entry.name(), entry.tolerating(1));
+        let (name, nodes) = (entry.name(), entry.info().tolerating(1));
         let head = format!(
             "title = 't'\nprotocol = '{name}'\nnodes = {nodes}\nduration = '3s'\nseeds = 2\n"
         );

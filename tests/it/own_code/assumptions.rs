@@ -283,7 +283,7 @@ fn most_seeds_leave_out_the_crashes_from_which_a_protocol_cannot_recover() {
 
     // A protocol that recovers keeps all its crashes.
     let runner = runner(&crashes, "");
-    assert!((0..12).all(|seed| runner.case(seed).plan == runner.drawn(seed).plan));
+    assert!((0..12).all(|seed| runner.case(seed).plan == runner.sample_case(seed).plan));
 }
 
 #[test]
@@ -339,7 +339,7 @@ fn long_a_command_reads_the_files_of_a_test() {
     );
     assert!(failure.is_as_written());
     let runner = runner(&scenario, "");
-    let outcome = runner.run_case(&failure.case(&runner), Extras::default()).outcome;
+    let outcome = runner.run_case(&failure.case(&runner), Extras::default(), &()).outcome;
     assert_eq!(failure.compare(&outcome), scenarios::failure::Replayed::Same);
 
     // A slip in a scenario that a person has written stays an error.
@@ -373,7 +373,7 @@ fn a_new_leader_of_an_own_protocol_is_cut_off_soon() {
     let scenario = read(text.as_bytes(), "own", &all).unwrap();
     let runner = Runner::new(all, "own", &scenario, &scenario.subjects[0], &[]).unwrap();
     let has_short_reigns = |seed: &u64| {
-        let mut faults = runner.drawn(*seed).plan.strikes.into_iter();
+        let mut faults = runner.sample_case(*seed).plan.strikes.into_iter();
         faults.any(|planned| {
             matches!(planned.fault, Fault::Cut { .. })
                 && planned.on.is_some_and(|on| on.event == "leads")

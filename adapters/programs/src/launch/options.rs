@@ -1,6 +1,5 @@
 //! The section `[program]` of a scenario.
 
-use common::catalogue::{AddedConfig, AddedOptions, Additions};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -20,21 +19,6 @@ pub struct Options {
     pub real_time: bool,
     /// The maximum number of messages that a node may send per second, on average. More counts as a message storm.
     pub max_messages: u32,
-}
-
-impl Default for Options {
-    fn default() -> Self {
-        Options { bin: String::new(), args: Vec::new(), real_time: false, max_messages: 10_000 }
-    }
-}
-
-/// Further keys of the same section.
-#[derive(
-    Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
-)]
-#[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
-#[non_exhaustive]
-pub struct Machine {
     /// How the program runs in virtual time: `native` (splitbrain handles its system calls), `wasi` (a Go package as
     /// WebAssembly), or `lock-step` (Python or Node.js with real files, which needs `--allow-real-files`). `auto`
     /// chooses `wasi` for a WASI module, and otherwise `native`.
@@ -44,6 +28,20 @@ pub struct Machine {
     pub journal: bool,
     /// The program's environment variables, by name. Only `--env NAME` passes on a variable of your shell.
     pub env: std::collections::BTreeMap<String, String>,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Options {
+            bin: String::new(),
+            args: Vec::new(),
+            real_time: false,
+            max_messages: 10_000,
+            engine: Engine::Auto,
+            journal: false,
+            env: Default::default(),
+        }
+    }
 }
 
 /// How a program runs in virtual time.
@@ -63,7 +61,7 @@ pub struct Machine {
 )]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
-#[allow(missing_docs)] // `Machine::engine` describes them
+#[allow(missing_docs)] // `Options::engine` describes them
 pub enum Engine {
     #[default]
     Auto,
@@ -72,21 +70,7 @@ pub enum Engine {
     LockStep,
 }
 
-impl AddedConfig for Machine {}
-
-pub(crate) const ADDITIONS: Additions =
-    Additions { section: &[AddedOptions::of::<Machine>()], ..Additions::NONE };
-
-impl Options {
-    /// These options with the further keys, as a scenario has them.
-    pub fn on(self, machine: Machine) -> common::Options {
-        let added = sim_core::Added::default();
-        let added = if machine == Machine::default() { added } else { added.with(machine) };
-        common::catalogue::joined_options(std::sync::Arc::new(self), added)
-    }
-}
-
 /// The options of a scenario's protocol, if that is `program`.
 pub fn own_options(options: &common::Options) -> Option<&Options> {
-    common::catalogue::options_as(options)
+    options.downcast()
 }

@@ -19,11 +19,10 @@ pub use compiler::is_building;
 
 use crate::launch::guest::native::{self, Executable};
 use crate::launch::guest::{Interpreter, Language, Tapes};
-use crate::launch::options::{Engine, Machine, Options};
+use crate::launch::options::{Engine, Options};
 use crate::session::{SESSION, lock};
 use ::native::Project;
 use common::External;
-use common::catalogue::{added_options, base_options};
 use kind::Kind;
 use sim_core::fault::{Disturbs, FaultKind};
 use sim_core::sorted::VecMap;
@@ -41,7 +40,7 @@ const NEEDS_LINUX: &str = "the engine `native` needs Linux on x86-64";
 
 #[derive(Default)]
 pub(crate) struct Programs {
-    loaded: Mutex<VecMap<(Options, Machine), Arc<Program>>>,
+    loaded: Mutex<VecMap<Options, Arc<Program>>>,
     /// The variables that the command line names.
     named: Mutex<Variables>,
     is_building: AtomicBool,
@@ -71,16 +70,15 @@ pub(crate) enum Form {
 }
 
 /// The program with these options. Nothing else starts a program or a build.
-pub(crate) fn load(options: &Options, machine: &Machine) -> Result<Arc<Program>, String> {
+pub(crate) fn load(options: &Options) -> Result<Arc<Program>, String> {
     let mut loaded = lock(&SESSION.programs.loaded);
-    let key = (options.clone(), machine.clone());
-    if let Some(program) = loaded.get(&key) {
+    if let Some(program) = loaded.get(options) {
         return Ok(program.clone());
     }
     permission::check_unsealed()?;
-    let program = Arc::new(Program::new(options, machine)?);
+    let program = Arc::new(Program::new(options)?);
     super::secrets::add_dotenv();
-    loaded.insert(key, program.clone());
+    loaded.insert(options.clone(), program.clone());
     Ok(program)
 }
 
@@ -111,19 +109,16 @@ pub fn as_recorded(
     options: &common::Options,
     versions: &BTreeMap<String, String>,
 ) -> common::Options {
-    let mut base = base_options::<Options>(options).clone();
-    let mut machine = added_options(options).get::<Machine>();
+    let mut base = options.get::<Options>().clone();
     match Kind::of(Path::new(&base.bin)) {
         _ if versions.contains_key(surroundings::PROCESSOR) || base.real_time => {}
-        Ok(Kind::Go) => machine.engine = Engine::Wasi,
+        Ok(Kind::Go) => base.engine = Engine::Wasi,
         _ if !permission::allows_real_files() => {}
-        Ok(Kind::Script(..)) => machine.engine = Engine::LockStep,
-        Ok(Kind::Executable | Kind::Cargo) => {
-            (base.real_time, machine.engine) = (true, Engine::Auto)
-        }
+        Ok(Kind::Script(..)) => base.engine = Engine::LockStep,
+        Ok(Kind::Executable | Kind::Cargo) => (base.real_time, base.engine) = (true, Engine::Auto),
         _ => {}
     }
-    base.on(machine)
+    common::Options::new(base)
 }
 
 /// Chooses the engine for a program, or none for real time. The second result says why it is not the native one.
@@ -193,8 +188,8 @@ fn explain_fallback(used: Option<Engine>, wanted: Engine, why: Option<&str>) -> 
 }
 
 /// Why a program with these options has no simulated disk.
-fn why_real_files(options: &Options, machine: &Machine) -> &'static str {
-    if options.real_time || machine.engine == Engine::LockStep {
+fn why_real_files(options: &Options) -> &'static str {
+    if options.real_time || options.engine == Engine::LockStep {
         return "its scenario asks for `lock-step` or `real-time`";
     }
     why_not_native().unwrap_or("it is no program for x86-64")
@@ -202,12 +197,12 @@ fn why_real_files(options: &Options, machine: &Machine) -> &'static str {
 
 impl Program {
     /// Checks that the program may run, builds it if necessary, and prepares it for its engine.
-    fn new(options: &Options, machine: &Machine) -> Result<Program, String> {
+    fn new(options: &Options) -> Result<Program, String> {
         let bin = &options.bin;
         let kind = Kind::of(Path::new(bin))?;
 
         // Choose the engine, but report a missing permission before a wrong choice.
-        let chosen = choose(&kind, options, machine.engine);
+        let chosen = choose(&kind, options, options.engine);
         if cfg!(not(unix)) && chosen.as_ref().is_ok_and(|(it, _)| *it != Some(Engine::Wasi)) {
             // No permission would help, so the user is not asked for one.
             return Err(format!(
@@ -216,9 +211,9 @@ impl Program {
             ));
         }
         if kind != Kind::Wasi {
-            permission::check(options, &machine.env)?;
+            permission::check(options, &options.env)?;
         }
-        for (name, value) in &machine.env {
+        for (name, value) in &options.env {
             if *value == format!("${{{name}}}") && !surroundings::named().contains_key(name) {
                 return Err(format!(
                     "{bin} needs the variable {name} of your shell; add: --env {name}"
@@ -227,7 +222,7 @@ impl Program {
         }
         let (engine, fallback) = chosen?;
         if !matches!(engine, Some(Engine::Native | Engine::Wasi)) {
-            permission::check_real_files(bin, why_real_files(options, machine))?;
+            permission::check_real_files(bin, why_real_files(options))?;
         }
 
         // Build a package into an executable.
@@ -272,17 +267,17 @@ impl Program {
                 Form::LockStep(interpreter)
             }
             _ => {
-                Form::Native(executable(&path, &kind, &options.args, &machine.env, &mut versions)?)
+                Form::Native(executable(&path, &kind, &options.args, &options.env, &mut versions)?)
             }
         };
 
-        versions.extend(surroundings::options_for(&machine.env));
+        versions.extend(surroundings::options_for(&options.env));
         versions.insert(0, ("the hash of the program".to_owned(), hash));
         Ok(Program {
             options: options.clone(),
             path,
             form,
-            env: machine.env.clone(),
+            env: options.env.clone(),
             fallback,
             versions,
             has_run_twice: AtomicBool::new(false),

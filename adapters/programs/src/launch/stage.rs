@@ -1,7 +1,7 @@
 //! Starts the programs of one run, each in its own directory.
 
 use crate::launch::guest::{Child, DirtyPages, Guest, LockStep, Pace, RealTime, Watched};
-use crate::launch::options::{Machine, Options};
+use crate::launch::options::Options;
 use crate::launch::program::{self, Form, Program};
 use sim_core::NodeId;
 use sim_core::sorted::VecMap;
@@ -37,8 +37,8 @@ impl Default for Stage {
 }
 
 impl Stage {
-    pub(crate) fn new((options, machine): (&Options, Machine), name: u64) -> Stage {
-        let program = program::load(options, &machine);
+    pub(crate) fn new(options: &Options, name: u64) -> Stage {
+        let program = program::load(options);
         let pace = match program.as_ref().map(|program| &program.form) {
             Ok(Form::RealTime { tapes, .. }) => Some(Rc::new(Pace::new(tapes.clone(), name))),
             _ => None,

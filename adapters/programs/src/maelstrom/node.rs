@@ -4,7 +4,7 @@ use super::allowance::Allowance;
 use super::shared;
 use crate::json::{Json, quoted};
 use crate::launch::guest::{self, Guest};
-use crate::launch::options::{Machine, Options};
+use crate::launch::options::Options;
 use crate::launch::output::{Lines, Log};
 use crate::launch::program::surroundings;
 use crate::launch::watch::{self, HasMachine};
@@ -51,6 +51,7 @@ struct Running {
     epoch: u64,
     wake: Option<Time>,
     has_written: bool,
+    has_journal: bool,
     /// Whether it has failed because it does not answer, or never waits.
     hangs: bool,
     stdout: Lines,
@@ -131,7 +132,7 @@ impl Running {
         // Report the rules of the disk when the program first writes to it.
         if !self.has_written && has_data(ctx.files()) {
             self.has_written = true;
-            ctx.run.notes.add(rule_for_names(ctx.added().get()), None);
+            ctx.run.notes.add(rule_for_names(self.has_journal), None);
         }
 
         // Set the timer for the next turn.
@@ -296,8 +297,8 @@ fn reply(client: NodeId, message: &Message, ctx: &mut Ctx<'_>) {
     }
 }
 
-fn rule_for_names(machine: Machine) -> &'static str {
-    match machine.journal {
+fn rule_for_names(has_journal: bool) -> &'static str {
+    match has_journal {
         true => "the simulated disk had a journal, so any later fsync made a new file name durable",
         false => {
             "the simulated disk followed POSIX, so a new file name was durable only after an fsync of its \
@@ -334,6 +335,7 @@ impl Process for Node {
             guest: None,
             failed: None,
             has_written: false,
+            has_journal: options.journal,
             hangs: false,
             epoch: EPOCH + ctx.rng().below(1_000_000),
             wake: None,
@@ -348,7 +350,7 @@ impl Process for Node {
         }));
 
         // Prepare the disk. Pages that a killed program has left in memory still reach it.
-        if ctx.added().get::<Machine>().journal {
+        if options.journal {
             ctx.files().use_journal();
         }
         if let Some(write) = shared::with(|state| state.stage.dirty_pages.remove(&ctx.id())) {

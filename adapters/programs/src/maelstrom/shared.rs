@@ -4,12 +4,10 @@ use super::journal::Journal;
 use super::local::Local;
 use super::services::Services;
 use crate::launch::options::Engine;
-use crate::launch::options::{Machine, Options};
+use crate::launch::options::Options;
 use crate::launch::stage::Stage;
 use crate::workload::{Cluster, Requests, run};
-use checkers::client::Backoff;
-use common::catalogue::{added_options, base_options};
-use common::{Job, RunOutput};
+use common::{Job, RunOutput, TraceDetail};
 use sim_core::drive::replay::text_hash;
 use sim_core::fault::FaultKind;
 use sim_core::history::Operation;
@@ -35,22 +33,14 @@ pub(crate) fn with<T>(work: impl FnOnce(&mut Shared) -> T) -> T {
     SHARED.with_borrow_mut(work)
 }
 
-pub(crate) fn options<'a>(job: &Job<'a>) -> (&'a Options, Machine) {
-    (base_options(job.options), added_options(job.options).get())
-}
-
 /// Calls `simulate` with all that the nodes and clients of this job share.
-pub(crate) fn around(
-    job: &Job<'_>,
-    is_traced: bool,
-    simulate: impl FnOnce() -> RunOutput,
-) -> RunOutput {
+pub(crate) fn around(job: &Job<'_>, simulate: impl FnOnce() -> RunOutput) -> RunOutput {
     sim_core::id::name_nodes_from(0);
     SHARED.set(Shared {
         services: Services::default(),
         local: Local::new(job.seed, &job.settings.network, run::load(job).delay),
-        journal: Journal::new(is_traced),
-        stage: Stage::new(options(job), hash_inputs(job)),
+        journal: Journal::new(job.extras.trace >= TraceDetail::Steps),
+        stage: Stage::new(job.options.get::<Options>(), hash_inputs(job)),
     });
 
     // Simulate, and then complete the result with what only the programs have shown.
@@ -75,27 +65,24 @@ pub(crate) fn around(
 
 /// Hashes all inputs of a job, which together name its run.
 fn hash_inputs(job: &Job<'_>) -> u64 {
-    let clients = job.clients.as_ref();
-    let backoff =
-        clients.and_then(|clients| added_options(&clients.load).find::<Backoff>().copied());
     // List the options and the load separately, because in the job they print only as "Any".
     let inputs = (
         job.seed,
         &job.settings,
         &job.plan,
         &job.clients,
-        job.settle,
-        options(job),
+        job.recovery_time,
+        job.options.get::<Options>(),
         run::load(job),
     );
-    text_hash(&format!("{inputs:?}{backoff:?}"))
+    text_hash(&format!("{inputs:?}"))
 }
 
 /// Notes that real files lose nothing in a crash. Unless the user has chosen them, the claim about crashes stays open.
 fn note_real_files(job: &Job<'_>, outcome: &mut Outcome) {
     outcome.notes.add(REAL_FILES, None);
-    let (options, machine) = options(job);
-    if !options.real_time && machine.engine != Engine::LockStep {
+    let options = job.options.get::<Options>();
+    if !options.real_time && options.engine != Engine::LockStep {
         let why = crate::launch::program::why_not_native()
             .unwrap_or("no engine can simulate this program's disk");
         outcome.open_claims.push(Claim::open(Source::Runs, "a crash loses unsynced writes", why));

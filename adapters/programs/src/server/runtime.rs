@@ -41,4 +41,4 @@ mod shared_start;
 mod supervisor;
 mod tester;
 
-pub(crate) use run_state::{is_first_look, with_proofs};
+pub(crate) use run_state::{add_proofs, is_first_look};

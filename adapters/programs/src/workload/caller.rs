@@ -6,7 +6,7 @@ use super::{Load, Op, Requests, Workload, lock, pace, queue};
 use crate::json::Json;
 use crate::workload::operations::Left;
 use crate::workload::run::{self, InRun};
-use checkers::client::{Agenda, Backoff};
+use checkers::client::Agenda;
 use serde::Serialize;
 use serde_json::{Value, json};
 use sim_core::{
@@ -173,7 +173,7 @@ impl Caller {
         };
 
         // The client repeats no request, so `backoff` delays the next one.
-        let backoff = ctx.added().get::<Backoff>();
+        let backoff = ctx.policy().backoff;
         let least = if self.failures > 0 { backoff.pause(self.failures, ctx.rng()) } else { None };
         pause.map(|pause| pause.max(least.unwrap_or_default()))
     }

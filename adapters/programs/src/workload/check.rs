@@ -297,10 +297,11 @@ impl ClientCheck<Requests> for Check {
         &self,
         history: &History<Requests>,
         budget: u64,
-        go_on: &dyn Fn() -> bool,
+        is_cancelled: &dyn Fn() -> bool,
     ) -> HistoryVerdict {
-        let (verdict, figures) =
-            run::with(|run| history::judge(&self.load, &history.operations, budget, go_on, run));
+        let (verdict, figures) = run::with(|run| {
+            history::judge(&self.load, &history.operations, budget, is_cancelled, run)
+        });
         self.figures.replace(figures);
         verdict
     }

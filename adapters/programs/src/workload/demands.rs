@@ -58,17 +58,17 @@ pub(crate) fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Descriptio
         .only_when(|setup| !ends_with_reads(setup), &[LIVE_AGAIN])
         .nodes(1..=MOST_NODES)
         .recovery_time(|_| run::RECOVERY)
-        .measures(common::lock_measures())
-        .adapter(|adapter| {
-            adapter.refuses =
-                |kind| kind.is_lie().then_some("splitbrain cannot make a program Byzantine");
-            adapter.doubts = doubts;
-        });
+        .measures(common::lock_measures());
     super::facts::promised(description, kinds)
 }
 
+/// Why a kind of fault cannot be injected into any program.
+pub(crate) fn refuses(kind: FaultKind) -> Option<&'static str> {
+    kind.is_lie().then_some("splitbrain cannot make a program Byzantine")
+}
+
 /// Why a property that has not failed is not judged.
-fn doubts(property: &str) -> Option<String> {
+pub(crate) fn doubts(property: &str) -> Option<String> {
     let why = run::with(|run| {
         if run.recovery.is_untried(property) {
             Some("the recovery time (`settle`) ended before this check was complete")

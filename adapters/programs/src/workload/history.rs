@@ -18,7 +18,7 @@ pub(crate) fn judge(
     load: &Load,
     operations: &[Operation<Requests>],
     budget: u64,
-    go_on: &dyn Fn() -> bool,
+    is_cancelled: &dyn Fn() -> bool,
     run: &mut Run,
 ) -> (HistoryVerdict, Vec<Figure>) {
     if run.recorded.is_some() {
@@ -39,7 +39,7 @@ pub(crate) fn judge(
     let most = budget / 100 + verdict.operations;
     let reason_to_stop = |_| {
         let earlier = asked.replace(asked.get() + 1);
-        if !go_on() {
+        if is_cancelled() {
             Some("the run was stopped".to_owned())
         } else if earlier > most {
             Some("the search for a valid order of the operations reached its limit".to_owned())
@@ -71,7 +71,7 @@ pub(crate) fn judge(
 
     // Refine the verdict with what only the clients know.
     if load.workload == Workload::Queue {
-        let was_stopped = asked.get() > most + 1 || !go_on();
+        let was_stopped = asked.get() > most + 1 || is_cancelled();
         if checked.verdict == Verdict::Unknown && !was_stopped {
             verdict.why = "jobs are missing, but the clients could not empty the queue within the recovery time; \
                 raise `settle`".into();

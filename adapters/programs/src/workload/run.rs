@@ -9,7 +9,6 @@ use super::recovery::{Recovery, Scope};
 use super::store_answers::StoreAnswers;
 use super::survival::{Fate, Survival};
 use checkers::properties::{ALL_END, LEADER_AGAIN};
-use common::catalogue::base_options;
 use common::{Job, RunOutput};
 use sim_core::fault::{Disturbs, Fault, Lasts};
 use sim_core::judge::{Claim, Source};
@@ -86,11 +85,7 @@ impl<C> DerefMut for InRun<'_, C> {
 }
 
 pub(crate) fn load(job: &Job<'_>) -> Load {
-    job.clients
-        .as_ref()
-        .map(|clients| base_options::<Load>(&clients.load))
-        .cloned()
-        .unwrap_or_default()
+    job.clients.as_ref().map(|clients| clients.load.get::<Load>()).cloned().unwrap_or_default()
 }
 
 /// Calls `simulate` with the clients of this job.
@@ -115,7 +110,7 @@ pub(crate) fn around(
 
     // Drop the final reads and the other tasks from the written operations. Clients add them by themselves, wherever
     // a shorter run ends.
-    if let Some(written) = &mut output.written {
+    if let Some(written) = &mut output.random_events {
         written.operations.retain(|call| {
             let is_task = run.recovery.calls.contains(&(NodeId::client(call.client), call.at));
             Op::read(&call.op).is_some() && !is_task
@@ -142,7 +137,7 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
     let Load { workload, topology, accounts, balance, consistency, .. } = load(job);
 
     // The last attempt of a task must have time to end before the recovery time does.
-    let settle = job.settle.unwrap_or(RECOVERY);
+    let settle = job.recovery_time.unwrap_or(RECOVERY);
     let margin =
         job.clients.as_ref().map_or(0, |clients| (clients.timeout * 2).0).min(settle.0 / 4);
     let last_try = job.plan.heal + Span(settle.0 - margin);
@@ -168,7 +163,7 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
         recovery: Recovery::new(scope(job, workload, cluster), workload, accounts, last_try),
         bank: Bank::new(balance),
         reads_mostly,
-        recorded: job.show.then(BTreeMap::new),
+        recorded: (job.extras.trace == common::TraceDetail::States).then(BTreeMap::new),
         seed: job.seed,
         workload,
         topology,

@@ -2,7 +2,7 @@
 
 use crate::Probe;
 use common::RunOutput;
-use scenarios::run::{Extras, Runner};
+use scenarios::run::{Extras, Runner, TraceDetail};
 use sim_core::outcome::Verdict;
 use sim_core::trace::TraceEffect;
 use std::process::{Command, Output};
@@ -13,7 +13,8 @@ pub struct Run(pub RunOutput);
 pub fn run_with<A: Probe>(lines: &str, seed: u64, trace: bool) -> Run {
     let (catalogue, scenario) = crate::read::<A>(lines).unwrap_or_else(|wrong| panic!("{wrong}"));
     let runner = Runner::new(catalogue, "test", &scenario, &scenario.subjects[0], &[]).unwrap();
-    Run(runner.run(seed, Extras { trace, show: trace, ..Extras::default() }))
+    Run(runner
+        .run(seed, Extras::traced(if trace { TraceDetail::States } else { TraceDetail::Off })))
 }
 
 pub fn run<A: Probe>(lines: &str, seed: u64) -> Run {

@@ -29,7 +29,7 @@ mod simulated {
 }
 
 use common::Catalogue;
-use common::catalogue::Named;
+use common::catalogue::Erased;
 use differences::DIFFERENCES;
 use record::{Results, record};
 use scenarios::run::{Extras, Runner};
@@ -60,7 +60,8 @@ impl App for Sequences {
 }
 
 fn simulate(seed: u64) -> Results {
-    let entry: &dyn common::Entry = Box::leak(Box::new(Named::<Tokio<Sequences>>::new("app")));
+    let entry: &dyn common::DynProtocol =
+        Box::leak(Box::new(Erased::<Tokio<Sequences>>::new("app")));
     let catalogue = Catalogue(Box::leak(Box::new([entry])));
     let text = "title = 't'\nprotocol = 'app'\nnodes = 1\nduration = '300s'\nclients.count = 0";
     let scenario = scenarios::format::read(text.as_bytes(), "test", &catalogue).unwrap();

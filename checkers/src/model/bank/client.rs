@@ -1,6 +1,6 @@
 //! The client of a bank. It runs one transaction after another, chosen at random by the weights of its load.
 
-use crate::client::{AnyKey, Paced, Sends, Workload};
+use crate::client::{Paced, Sends, Workload};
 use crate::model::bank::{Bank, BankLoad, BankOp, Step};
 use serde::Serialize;
 use sim_core::{Chance, ClientContext, Rng, Span};
@@ -35,7 +35,7 @@ impl Workload for BankWorkload {
 
     fn next(&mut self, ctx: &mut ClientContext<Bank>) -> BankOp {
         let generation =
-            ctx.added().find::<AnyKey>().map_or(0, |_| (ctx.now().0 / GENERATION.0) as u32);
+            if ctx.policy().has_any_key { (ctx.now().0 / GENERATION.0) as u32 } else { 0 };
         self.draw(generation, ctx.rng())
     }
 

@@ -1,6 +1,6 @@
 //! The client of a key-value store: which operations it starts, and when. The [`Caller`] sends the requests.
 
-use crate::client::{Agenda, AnyKey, Caller, Ended, Patience, Sends};
+use crate::client::{Agenda, Caller, Ended, Patience, Sends};
 use crate::model::kv::{Kv, KvLoad, KvOp, KvReply, MEMBERS, Recipe};
 use serde::Serialize;
 use sim_core::{
@@ -224,7 +224,7 @@ impl KvClient {
         let keys = load.keys.max(1);
         let first = ctx.rng().below(keys.into()) as u32;
         let replacements = match self.full.get(&first) {
-            Some(count) if ctx.added().find::<AnyKey>().is_some() => *count,
+            Some(count) if ctx.policy().has_any_key => *count,
             _ => 0,
         };
         let key = first + replacements * keys;

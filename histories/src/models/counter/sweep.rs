@@ -153,8 +153,8 @@ impl<'s> Sweep<'s> {
             }
 
             // Skip a configuration that cannot go on, or that is no better than one that was visited.
-            let can_go_on = self.finish_reads(&mut current);
-            if !can_go_on || !visited.admits(&current) {
+            let can_proceed = self.finish_reads(&mut current);
+            if !can_proceed || !visited.admits(&current) {
                 continue;
             }
 

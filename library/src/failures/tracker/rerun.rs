@@ -67,9 +67,14 @@ impl Rerun {
         Rerun { stored, planted, plants, extra }
     }
 
-    pub(crate) fn run(&self, today: &Runner<'_>, is_stopped: &dyn Fn() -> bool) -> Seen {
+    pub(crate) fn run(
+        &self,
+        today: &Runner<'_>,
+        monitor: &(dyn protocols::Monitor + Sync),
+    ) -> Seen {
         let seen = self.with_case(today, |runner, case, text| {
-            let Some(ran) = runner.run_unless(case, Extras::default(), is_stopped) else {
+            let Some(ran) = runner.run_case(case, Extras::confirmed(), monitor).if_complete()
+            else {
                 return Seen::Undecided(INTERRUPTED.to_owned());
             };
             let outcome = ran.outcome;
@@ -100,7 +105,7 @@ impl Rerun {
     pub(crate) fn nearby(
         &self,
         today: &Runner<'_>,
-        is_stopped: &(dyn Fn() -> bool + Sync),
+        monitor: &(dyn protocols::Monitor + Sync),
     ) -> Found {
         let Failure { verdict, steps, .. } = &self.stored.failure;
         let found = self.with_case(today, |runner, case, _| {
@@ -108,7 +113,7 @@ impl Rerun {
             let mut search =
                 Search::new(today.catalogue(), runner, &scenario, &verdict.property, *steps);
             search.is_by_earliest = true;
-            search.is_stopped = is_stopped;
+            search.monitor = monitor;
             search.check(None)
         });
 

@@ -10,7 +10,6 @@ use sim_core::{Cause, Evidence, NodeId, Nodes, Process, Step, VecMap};
 pub(crate) type Part<P> = (&'static str, fn(&P, &P) -> bool, fn(&P) -> String);
 
 pub(crate) struct Durable<P: Process> {
-    config: P::Config,
     parts: Vec<Part<P>>,
     schedule: Schedule,
 }
@@ -44,8 +43,8 @@ impl Schedule {
 }
 
 impl<P: Process> Durable<P> {
-    pub(crate) fn new(config: &P::Config, parts: &[Part<P>]) -> Self {
-        Durable { config: config.clone(), parts: parts.to_vec(), schedule: Schedule::default() }
+    pub(crate) fn new(parts: &[Part<P>]) -> Self {
+        Durable { parts: parts.to_vec(), schedule: Schedule::default() }
     }
 }
 
@@ -70,7 +69,7 @@ impl<P: Process> Check<P> for Durable<P> {
         }
 
         let node = nodes.process(step.machine)?;
-        let restarted = nodes.restarted(step, &self.config);
+        let restarted = nodes.restarted(step);
         let (part, _, show) =
             self.parts.iter().find(|(_, is_same, _)| !is_same(node, &restarted))?;
         Some(difference(step.node, part, &show(node), &show(&restarted)))

@@ -2,7 +2,6 @@
 
 use super::Description;
 use crate::protocol::{BugAbout, Protocol};
-use sim_core::Added;
 
 /// An enum of bugs that can be planted. [`planted_bugs!`](crate::planted_bugs) declares one.
 pub trait PlantedBug: Copy + 'static {
@@ -19,14 +18,12 @@ fn named<B: PlantedBug>(id: &str) -> Option<B> {
 
 type Plant<C> = Box<dyn Fn(&mut C, &str) -> bool>;
 type Unmask<C> = Box<dyn Fn(&mut C, &str)>;
-type IsPlanted<C> = Box<dyn Fn(&C, &Added) -> bool>;
-type PlantAdded = fn(&Added, &str) -> Option<Added>;
+type IsPlanted<C> = Box<dyn Fn(&C) -> bool>;
 type ServiceBugs<C> = fn(&mut C) -> Option<&mut Vec<String>>;
 
 /// How bugs get into options of the type `C`.
 pub(crate) struct Planting<C> {
     pub(super) plant: Option<Plant<C>>,
-    pub(super) plant_added: Option<PlantAdded>,
     pub(super) unmask: Option<Unmask<C>>,
     pub(super) is_planted: Option<IsPlanted<C>>,
     pub(super) of_service: Option<ServiceBugs<C>>,
@@ -34,13 +31,7 @@ pub(crate) struct Planting<C> {
 
 impl<C> Planting<C> {
     pub(super) fn new() -> Self {
-        Planting {
-            plant: None,
-            plant_added: None,
-            unmask: None,
-            is_planted: None,
-            of_service: None,
-        }
+        Planting { plant: None, unmask: None, is_planted: None, of_service: None }
     }
 
     /// Returns false if there is no such bug.
@@ -48,16 +39,12 @@ impl<C> Planting<C> {
         self.plant.as_ref().is_some_and(|plant| plant(config, bug))
     }
 
-    pub(crate) fn plant_added(&self, added: &Added, bug: &str) -> Option<Added> {
-        self.plant_added.and_then(|plant| plant(added, bug))
-    }
-
     pub(crate) fn unmask(&self, config: &mut C, bug: &str) {
         self.unmask.iter().for_each(|unmask| unmask(config, bug));
     }
 
-    pub(crate) fn is_planted(&self, config: &C, added: &Added) -> bool {
-        self.is_planted.as_ref().is_some_and(|is_planted| is_planted(config, added))
+    pub(crate) fn is_planted(&self, config: &C) -> bool {
+        self.is_planted.as_ref().is_some_and(|is_planted| is_planted(config))
     }
 
     pub(crate) fn of_service<'c>(&self, config: &'c mut C) -> Option<&'c mut Vec<String>> {
@@ -96,7 +83,7 @@ impl<P: Protocol> Description<'_, P> {
                 list(config).extend(bug);
                 bug.is_some()
             },
-            move |config, _| !list(&mut config.clone()).is_empty(),
+            move |config| !list(&mut config.clone()).is_empty(),
         )
     }
 
@@ -105,23 +92,12 @@ impl<P: Protocol> Description<'_, P> {
         mut self,
         all: Vec<BugAbout>,
         plant: impl Fn(&mut P::Config, &str) -> bool + 'static,
-        is_planted: impl Fn(&P::Config, &Added) -> bool + 'static,
+        is_planted: impl Fn(&P::Config) -> bool + 'static,
     ) -> Self {
-        self.fixed.bugs = all;
+        self.info.bugs = all;
         self.planting.plant = Some(Box::new(plant));
         self.planting.is_planted = Some(Box::new(is_planted));
         self
-    }
-
-    /// Like [`bugs`](Self::bugs), if their list is an added option. `plant` returns the added options with the bug.
-    pub fn added_bugs(
-        mut self,
-        all: Vec<BugAbout>,
-        plant: PlantAdded,
-        is_planted: fn(&Added) -> bool,
-    ) -> Self {
-        self.planting.plant_added = Some(plant);
-        self.bugs_by_hand(all, |_, _| false, move |_, added| is_planted(added))
     }
 
     /// The list in the options that takes the planted bugs of the service and its clients, if the protocol can run

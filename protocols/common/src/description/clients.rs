@@ -15,7 +15,7 @@ impl<P: Protocol> Description<'_, P> {
     pub fn loads(mut self, names: &[&'static str]) -> Self {
         let known = <P::Service as Service>::Client::loads();
         check_loads(names, &Vec::from_iter(known.iter().map(|(name, _)| *name)));
-        self.fixed.loads = Some(names.to_vec());
+        self.info.loads = names.to_vec();
         self
     }
 
@@ -25,7 +25,7 @@ impl<P: Protocol> Description<'_, P> {
     /// duplicate it. With this assumption, a write that times out ends with an unknown result instead. Clients still
     /// repeat reads, and writes that a node has refused.
     pub fn writes_sent_once(mut self) -> Self {
-        self.fixed.are_writes_sent_once = true;
+        self.info.are_writes_sent_once = true;
         self
     }
 }

@@ -1,6 +1,7 @@
 //! The methods of a description that say how large the cluster is, what it needs, and how long it may take.
 
-use super::{Description, Members, Pipeline, TimeoutInTrips};
+use super::contract::{Pipeline, TimeoutInTrips};
+use super::{Description, Members};
 use crate::protocol::Protocol;
 use sim_core::fault::Target;
 use sim_core::{Matching, NodeId, NodeSet, Nodes, Settings, Span};
@@ -9,32 +10,32 @@ use std::ops::RangeInclusive;
 impl<'a, P: Protocol> Description<'a, P> {
     /// The minimum and maximum number of nodes. Default: 1 to 1 000.
     pub fn nodes(mut self, nodes: RangeInclusive<u32>) -> Self {
-        self.fixed.nodes = nodes;
+        self.info.sizes = nodes;
         self
     }
 
     /// The number of nodes that the protocol needs to tolerate f faulty ones. Default: 2f + 1.
     pub fn nodes_to_tolerate(mut self, nodes: fn(u32) -> u32) -> Self {
-        self.fixed.nodes_to_tolerate = nodes;
+        self.info.nodes_to_tolerate = nodes;
         self
     }
 
     /// The roles that faults can target, by name. Default: `leader`, `a-follower`, `followers` and `candidate`, which
     /// nodes claim with facts. Random faults use the default only with the invariant `SingleLeader`.
     pub fn roles(mut self, roles: &[(&'static str, Target)]) -> Self {
-        (self.fixed.roles, self.fixed.has_own_roles) = (roles.to_vec(), true);
+        (self.info.roles, self.info.claims_roles) = (roles.to_vec(), true);
         self
     }
 
     /// How many Byzantine nodes the promises tolerate in a cluster of n nodes. Default: none.
     pub fn byzantine_nodes(mut self, tolerated: impl Fn(u32) -> u32 + 'a) -> Self {
-        self.terms.byzantine_nodes = Box::new(tolerated);
+        self.contract.byzantine_nodes = Box::new(tolerated);
         self
     }
 
     /// When clients accept an answer, in a cluster of n nodes. Default: the first one.
     pub fn matching(mut self, matching: impl Fn(u32) -> Matching + 'a) -> Self {
-        self.terms.matching = Box::new(matching);
+        self.contract.matching = Box::new(matching);
         self
     }
 
@@ -70,41 +71,41 @@ impl<'a, P: Protocol> Description<'a, P> {
 
     /// A node can decide a slot before it has decided all earlier ones.
     pub fn decides_in_any_order(mut self) -> Self {
-        self.fixed.decides_in_order = false;
+        self.info.decides_in_order = false;
         self
     }
 
     /// The maximum time, after all faults have healed, until clients get answers again, all nodes have caught up, and
     /// all [deadlines](Self::deadline) are met. Default: 10 s.
     pub fn recovery_time(mut self, time: impl Fn(&Settings) -> Span + 'a) -> Self {
-        self.terms.recovery_time = Box::new(time);
+        self.contract.recovery_time = Box::new(time);
         self
     }
 
     /// The additional recovery time if a live node lacks this many decided slots when all faults heal. Default: none.
     pub fn catch_up_time(mut self, time: impl Fn(&Settings, u64) -> Span + 'a) -> Self {
-        self.terms.catch_up_time = Box::new(time);
+        self.contract.catch_up_time = Box::new(time);
         self
     }
 
     /// How long a run continues after the cluster has recovered, so that clients and checks can see late effects of
     /// the faults. The run never exceeds the recovery time. Default: 1 s.
     pub fn time_after_recovery(mut self, time: impl Fn(&Settings) -> Span + 'a) -> Self {
-        self.terms.time_after_recovery = Box::new(time);
+        self.contract.time_after_recovery = Box::new(time);
         self
     }
 
     /// How often a run checks whether the cluster has recovered. A very large cluster takes millions of steps in the
     /// default of 50 ms, which is also the maximum.
     pub fn check_every(mut self, interval: Span) -> Self {
-        self.terms.check_every = Some(interval);
+        self.contract.check_every = Some(interval);
         self
     }
 
     /// The shortest timer that the protocol sets regularly. Scenarios with too many steps are refused by it. Default:
     /// 1 ms.
     pub fn shortest_timer(mut self, timer: Span) -> Self {
-        self.terms.shortest_timer = timer;
+        self.contract.shortest_timer = timer;
         self
     }
 
@@ -130,38 +131,38 @@ impl<'a, P: Protocol> Description<'a, P> {
 
     /// Clients may leave a long list for a new key, also beyond `clients.keys`.
     pub fn stores_any_key(mut self) -> Self {
-        self.fixed.stores_any_key = true;
+        self.info.stores_any_key = true;
         self
     }
 
-    /// The last kinds of message, which only added options cause. Random faults do not single them out.
-    pub fn added_kinds(mut self, kinds: &'static [&'static str]) -> Self {
-        self.fixed.added_kinds = kinds;
+    /// The last kinds of message, which only some options cause. Random faults do not single them out.
+    pub fn optional_kinds(mut self, kinds: &'static [&'static str]) -> Self {
+        self.info.optional_kinds = kinds;
         self
     }
 
     /// The options that limit the wait for another node. The one that detects failures is first.
     pub fn timeouts(mut self, all: &[(&'static str, Span)]) -> Self {
-        self.terms.timeouts = all.to_vec();
+        self.contract.timeouts = all.to_vec();
         self
     }
 
     /// Values of options that work together on any network, in round trips. A report suggests them if the network is
     /// too slow.
     pub fn timeouts_in_trips(mut self, all: &'static [TimeoutInTrips]) -> Self {
-        self.terms.timeouts_in_trips = all;
+        self.contract.timeouts_in_trips = all;
         self
     }
 
     /// The most requests in one message and in flight, and the option that raises the latter. A comparison shows them.
     pub fn pipeline(mut self, per_message: u64, in_flight: u64, option: &'static str) -> Self {
-        self.terms.pipeline = Some(Pipeline { per_message, in_flight, option });
+        self.contract.pipeline = Some(Pipeline { per_message, in_flight, option });
         self
     }
 
     /// The services that faults can name, each with its node in a cluster of n nodes.
     pub fn hosts(mut self, hosts: impl Fn(u32) -> Vec<(String, NodeId)> + 'a) -> Self {
-        self.terms.hosts = Box::new(hosts);
+        self.contract.hosts = Box::new(hosts);
         self
     }
 
@@ -174,20 +175,20 @@ impl<'a, P: Protocol> Description<'a, P> {
     /// The options give this number of nodes a state to start from. 0: all start empty.
     pub fn starts_from(mut self, nodes: usize, start: super::Start<P>) -> Self {
         if nodes > 0 {
-            (self.terms.given_nodes, self.start) = (Some(nodes as u32), Some(start));
+            (self.contract.given_nodes, self.start) = (Some(nodes as u32), Some(start));
         }
         self
     }
 
     /// What is wrong with a written operation under these options, and what to write.
-    pub fn checks_operations(mut self, objection: impl Fn(&str) -> Option<String> + 'a) -> Self {
-        self.terms.objection = Box::new(objection);
+    pub fn checks_operations(mut self, validate: impl Fn(&str) -> Option<String> + 'a) -> Self {
+        self.contract.validate_operation = Box::new(validate);
         self
     }
 
     /// The recovery time with these settings, for a protocol that contains this one.
     pub fn recovery_time_with(&self, settings: &Settings) -> Span {
-        (self.terms.recovery_time)(settings)
+        (self.contract.recovery_time)(settings)
     }
 }
 

@@ -1,12 +1,12 @@
 //! The methods of a description that add the checks of [`conduct`](crate::conduct).
 
-use super::{Description, Terms};
-use crate::conduct::{Check, DUTIES, Durable, Duties, Dutiful, Expected};
+use super::{Contract, Description};
+use crate::conduct::{Check, DUTIES, Durable, Duties, Dutiful};
 use crate::promise::{CRASH_RECOVERY, Promise};
 use crate::protocol::Protocol;
 use checkers::properties::{DURABLE_STATE, LEADER_AGAIN};
 use sim_core::fault::FaultKind;
-use sim_core::{Added, Process, Property};
+use sim_core::{Process, Property};
 
 pub(super) type NewCheck<P> = fn(&Description<'_, P>, &<P as Process>::Config) -> Box<dyn Check<P>>;
 pub(crate) type Checks<P> = Vec<(&'static str, Box<dyn Check<P>>)>;
@@ -21,18 +21,18 @@ impl<P: Protocol> Description<'_, P> {
     pub fn durable(mut self, what: &'static str, is_same: fn(&P, &P) -> bool) -> Self {
         self.durable.push((what, is_same, P::state_summary));
         match self.durable.len() {
-            1 => self.check(DURABLE_STATE, |description, config| {
-                Box::new(Durable::new(config, &description.durable))
+            1 => self.check(DURABLE_STATE, |description, _| {
+                Box::new(Durable::new(&description.durable))
             }),
             _ => self,
         }
     }
 
     /// The checks for a run with these options.
-    pub(crate) fn checks(&self, config: &P::Config, added: &Added) -> Checks<P> {
+    pub(crate) fn checks(&self, config: &P::Config, expected: &[String]) -> Checks<P> {
         let mut all = Vec::new();
-        for (name, new) in self.fixed.conduct.iter().zip(&self.checks) {
-            if !self.planting.is_planted(config, added) || self.fixed.is_named(name, added) {
+        for (name, new) in self.info.conduct.iter().zip(&self.checks) {
+            if !self.planting.is_planted(config) || self.info.is_named(name, expected) {
                 all.push((*name, new(self, config)));
             }
         }
@@ -55,27 +55,27 @@ impl<P: Protocol> Description<'_, P> {
 
     /// Promises a property that has a check of its own.
     pub fn check(mut self, property: Property, new: NewCheck<P>) -> Self {
-        self.fixed.conduct.push(property.name);
-        self.terms.conduct.push(property);
+        self.info.conduct.push(property.name);
+        self.contract.conduct.push(property);
         self.checks.push(new);
         self
     }
 }
 
-impl super::Fixed {
-    fn is_named(&self, property: &str, added: &Added) -> bool {
+impl super::ProtocolInfo {
+    fn is_named(&self, property: &str, expected: &[String]) -> bool {
         self.bugs.iter().any(|bug| bug.breaks.contains(&property))
-            || added.find::<Expected>().is_some_and(|all| all.0.iter().any(|name| name == property))
+            || expected.iter().any(|name| name == property)
     }
 }
 
-impl Terms<'_> {
+impl Contract<'_> {
     /// They hold under every fault that another promise covers, unless that one is only about the end. A protocol that
     /// contains this one does not get their checks, so [`Description::promised`] omits them.
     pub(crate) fn promises_of_conduct(&self) -> Vec<Promise> {
-        let is_covered = |kind: &FaultKind| match self.promises.is_empty() {
+        let is_covered = |kind: &FaultKind| match self.own_promises.is_empty() {
             true => CRASH_RECOVERY.contains(kind),
-            false => self.promises.iter().any(|promise| {
+            false => self.own_promises.iter().any(|promise| {
                 promise.under.contains(kind) && promise.property != LEADER_AGAIN.name
             }),
         };

@@ -1,6 +1,6 @@
 //! The methods of a description that say what is promised and what is checked.
 
-use super::{Condition, Deadline, Description, Fixed, Terms, Unfinished};
+use super::{Condition, Contract, Deadline, Description, ProtocolInfo, Unfinished};
 use crate::promise::Promise;
 use crate::protocol::{ClosedForm, Protocol, Setup};
 use sim_core::fault::FaultKind;
@@ -11,14 +11,14 @@ fn names(properties: &[Property]) -> Vec<&'static str> {
     properties.iter().map(|property| property.name).collect()
 }
 
-impl Terms<'_> {
+impl Contract<'_> {
     fn promise(&mut self, under: &[FaultKind], properties: &[Property]) {
         let named = properties.iter().map(|property| (property.name, property.sentence));
-        self.promises.extend(Promise::all_under(under, named));
+        self.own_promises.extend(Promise::all_under(under, named));
     }
 }
 
-impl Fixed {
+impl ProtocolInfo {
     fn add_conditional(&mut self, properties: &[Property]) {
         self.conditional.extend_from_slice(properties);
     }
@@ -36,32 +36,34 @@ impl<P: Protocol> Description<'_, P> {
     /// Other properties are checked too. If one of them fails, or a promised one under other faults, reports say "not
     /// promised". A promise that no invariant or deadline checks is reported as not judged.
     pub fn promise(mut self, under: &[FaultKind], properties: &[Property]) -> Self {
-        self.terms.promise(under, properties);
+        self.contract.promise(under, properties);
         self
     }
 
     /// Like [`promise`](Self::promise), for properties that only some options guarantee.
     pub fn promise_if(mut self, is_promised: bool, under: &[FaultKind], all: &[Property]) -> Self {
-        self.fixed.add_conditional(all);
+        self.info.add_conditional(all);
         if is_promised { self.promise(under, all) } else { self }
     }
 
     /// Adds promises in their plain form.
     #[doc(hidden)]
     pub fn promises(mut self, promises: Vec<Promise>) -> Self {
-        self.terms.promises.extend(promises);
+        self.contract.own_promises.extend(promises);
         self
     }
 
     /// The promises so far, for tests and for a protocol that contains this one.
     pub fn promised(&self) -> &[Promise] {
-        &self.terms.promises
+        &self.contract.own_promises
     }
 
     /// Promises these properties only while clocks drift by at most this many parts per million. None: at any drift.
     pub fn max_drift(mut self, ppm: impl Into<Option<u32>>, properties: &[Property]) -> Self {
         if let Some(ppm) = ppm.into() {
-            self.terms.max_drift.extend(names(properties).into_iter().map(|name| (name, ppm)));
+            self.contract
+                .drift_bounds
+                .extend(names(properties).into_iter().map(|name| (name, ppm)));
         }
         self
     }
@@ -69,7 +71,7 @@ impl<P: Protocol> Description<'_, P> {
     /// All promises need messages that take at most this long. Reports name the `option` from which the bound follows
     /// if the network is slower.
     pub fn max_delay(mut self, delay: Span, option: &'static str) -> Self {
-        self.terms.max_delay = Some((delay, option));
+        self.contract.max_delay = Some((delay, option));
         self
     }
 
@@ -83,8 +85,8 @@ impl<P: Protocol> Description<'_, P> {
     ///
     /// If this is a safety property.
     pub fn deadline(mut self, property: Property, unmet: Deadline<P>) -> Self {
-        self.fixed.add_liveness(&[property]);
-        self.terms.with_deadline.push(property);
+        self.info.add_liveness(&[property]);
+        self.contract.with_deadline.push(property);
         self.deadlines.push((property.name, unmet));
         self
     }
@@ -92,8 +94,8 @@ impl<P: Protocol> Description<'_, P> {
     /// Like [`deadline`](Self::deadline), with one function for several properties. It returns the name of each unmet
     /// property with its description. An entry with another name violates nothing, and only keeps the run going.
     pub fn deadlines(mut self, properties: &[Property], unmet: Unfinished<P>) -> Self {
-        self.fixed.add_liveness(properties);
-        self.terms.with_deadline.extend(properties);
+        self.info.add_liveness(properties);
+        self.contract.with_deadline.extend(properties);
         self.unfinished.push(unmet);
         self
     }
@@ -101,19 +103,19 @@ impl<P: Protocol> Description<'_, P> {
     /// These properties have no meaning for the protocol, such as `catch-up` without a log. Reports list them only if
     /// they fail.
     pub fn without(mut self, properties: &[Property]) -> Self {
-        self.terms.without.extend(names(properties));
+        self.contract.without.extend(names(properties));
         self
     }
 
     /// These properties have a meaning only if the options meet a condition; see [`without`](Self::without).
     pub fn only_if(mut self, applies: bool, properties: &[Property]) -> Self {
-        self.fixed.add_conditional(properties);
+        self.info.add_conditional(properties);
         if applies { self } else { self.without(properties) }
     }
 
     /// These properties have a meaning only in runs that meet a condition; see [`without`](Self::without).
     pub fn only_when(mut self, applies: Condition<P>, properties: &[Property]) -> Self {
-        self.fixed.add_conditional(properties);
+        self.info.add_conditional(properties);
         self.conditions.extend(names(properties).into_iter().map(|name| (name, applies)));
         self
     }
@@ -126,32 +128,32 @@ impl<P: Protocol> Description<'_, P> {
     ///
     /// If `fact` is not one of [`Fact::EVENTS`].
     pub fn evidence_from(mut self, fact: &'static str, properties: &[Property]) -> Self {
-        self.fixed.add_evidence(fact, properties);
+        self.info.add_evidence(fact, properties);
         self
     }
 
     /// A violation of one of the `causes` can lead to one of `property`. If a planted bug should violate `property`,
     /// the violation of a cause also counts as finding it.
     pub fn implied_by(mut self, property: Property, causes: &[Property]) -> Self {
-        self.fixed.implied_by.push((property.name, names(causes)));
+        self.info.causes.push((property.name, names(causes)));
         self
     }
 
     /// The measures that the invariants add to a run, and how reports show them.
     pub fn measures(mut self, measures: Vec<OwnMeasure>) -> Self {
-        self.fixed.measures = measures;
+        self.info.measures = measures;
         self
     }
 
     /// Formulas for the cost of operations without faults. Comparisons show them beside what was measured.
     pub fn closed_forms(mut self, forms: &'static [ClosedForm]) -> Self {
-        self.fixed.closed_forms = forms;
+        self.info.closed_forms = forms;
         self
     }
 
     pub(crate) fn applies(&self, setup: &Setup<'_, P>, property: &str) -> bool {
         let mut conditions = self.conditions.iter().filter(|(name, _)| *name == property);
-        !self.terms.without.contains(&property) && conditions.all(|(_, applies)| applies(setup))
+        !self.contract.without.contains(&property) && conditions.all(|(_, applies)| applies(setup))
     }
 
     /// The liveness properties that are not met yet.

@@ -1,66 +1,53 @@
 //! Runs a failure of a user's code again before it is reported. Such code can read what the seed does not decide.
 
-use super::{DETERMINISTIC, Job, RunOutput};
-use crate::catalogue::Entry;
-use crate::description::{Adapter, Recorded};
+use super::DETERMINISTIC;
+use crate::{
+    Adapter, Confirm, DigestDetail, DynProtocol, Extras, Job, Latch, Monitor, RunMode, RunOutput,
+    Simulate, TraceDetail,
+};
 use sim_core::Time;
 use sim_core::drive::replay::departure;
 use sim_core::outcome::{Finding, Outcome, Verdict};
-use sim_core::trace::Trace;
-use std::cell::Cell;
 
-/// One run of a job.
-pub type Simulate = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool) -> RunOutput;
-
-/// Runs a job, and returns its output. If the adapter asks for it, runs the job a second time, and fails the property
-/// `deterministic` if the runs differ. `first` gets the outcome of the first run before the second one starts.
-pub(crate) fn confirmed(
-    simulate: Simulate,
-    (job, trace): (&Job<'_>, Option<Trace>),
-    go_on: &dyn Fn(Time) -> bool,
-    first: &dyn Fn(&Outcome),
-    Adapter { runs_twice, must_repeat, usual_causes: causes, .. }: &Adapter,
+/// Runs a job inside its adapter. If the adapter asks for it, runs the job a second time, and fails the property
+/// `deterministic` if the runs differ.
+pub(super) fn confirmed(
+    adapter: &dyn Adapter,
+    simulate: Simulate<'_>,
+    job: &Job<'_>,
+    monitor: &dyn Monitor,
 ) -> RunOutput {
-    let is_always_repeated = runs_twice(job);
-
-    // Remember whether the caller has stopped a run. A stopped run differs from any other, which proves nothing.
-    let was_stopped = Cell::new(false);
-    let go_on = |at| {
-        if !was_stopped.get() && !go_on(at) {
-            was_stopped.set(true);
-        }
-        !was_stopped.get()
-    };
-
-    let mut output = simulate(job, trace, &go_on);
+    let monitor = &Latch::new(monitor);
+    let mut output = adapter.run(job, monitor, simulate);
 
     // Skip the second run if it cannot be compared. Brief runs are the attempts of shrinking, which are not reported.
-    let is_comparable =
-        job.digest && !job.brief && !output.outcome.is_real_time && !was_stopped.get();
-    if !is_comparable || output.outcome.has_met_host_limit {
+    let is_comparable = job.extras.digest != DigestDetail::Off
+        && job.mode != RunMode::Brief
+        && !output.outcome.is_real_time
+        && !output.outcome.has_met_host_limit
+        && !monitor.was_cancelled();
+    if job.extras.confirm == Confirm::Nothing || !is_comparable {
         return output;
     }
 
     // Skip it too if this run has already repeated a recorded one, or if the adapter does not ask for it.
-    if Recorded::of(job.options).is_some_and(|run| run.digest == output.outcome.digest) {
-        return output;
-    }
-    let needs_second_run = must_repeat(job, &output.outcome) || is_always_repeated;
-    if !needs_second_run {
+    let recorded = job.foreign.recorded.as_ref();
+    let is_repetition = recorded.is_some_and(|run| run.digest == output.outcome.digest);
+    if is_repetition || !adapter.must_repeat(job, &output.outcome) {
         return output;
     }
 
-    // Hand over the first outcome. The caller may then stop.
-    first(&output.outcome);
-    if !go_on(Time::ZERO) {
+    // Hand over the first outcome. The caller may then cancel.
+    monitor.on_unconfirmed(&output.outcome);
+    if monitor.is_cancelled(Time::ZERO) {
         return output;
     }
 
     // Run again with a trace, because the story of a failure comes from such a run.
-    let recorded = Job { record: true, ..job.clone() };
-    let run_again = || simulate(&recorded, Some(Trace::default()), &go_on);
+    let recorded = step_by_step(job);
+    let run_again = || adapter.run(&recorded, monitor, simulate);
     let second = run_again();
-    if second.outcome.digest == output.outcome.digest || was_stopped.get() {
+    if second.outcome.digest == output.outcome.digest || monitor.was_cancelled() {
         return output;
     }
 
@@ -71,7 +58,7 @@ pub(crate) fn confirmed(
     }
 
     // Report that the runs differ. A third run helps to find the first step at which they do.
-    let finding = not_deterministic(&output.outcome, &second, &run_again(), causes);
+    let finding = not_deterministic(&output.outcome, &second, &run_again(), adapter.usual_causes());
     output.outcome.findings.insert(0, finding);
     output
 }
@@ -79,32 +66,31 @@ pub(crate) fn confirmed(
 /// Runs the job of a `Process` again, up to this many times. If a run differs from the one with this outcome, fails the
 /// property `deterministic` in it, and returns false.
 pub fn repeat(
-    entry: &dyn Entry,
+    protocol: &dyn DynProtocol,
     job: &Job<'_>,
     outcome: &mut Outcome,
     times: u64,
-    go_on: &dyn Fn(Time) -> bool,
+    monitor: &dyn Monitor,
 ) -> bool {
     const CAUSES: &str = "The usual causes are iteration over a `HashMap` or `HashSet` (use `BTreeMap` or \
         `BTreeSet`), `std::time` or `rand` (use `ctx.now()` and `ctx.rng()`), and a `static` that outlives a run";
 
-    // A stopped run differs from any other, which proves nothing.
-    let run = |job: &Job<'_>| Some(entry.run_while(job, go_on)).filter(|_| go_on(Time::ZERO));
-    let plain = Job { trace: false, show: false, record: false, ..job.clone() };
-    let mut further_runs = (0..times).map_while(|_| run(&plain));
+    // A cancelled run differs from any other, which proves nothing.
+    let run = |_| Some(protocol.run(job, monitor)).filter(|_| !monitor.is_cancelled(Time::ZERO));
+    let mut further_runs = (0..times).map_while(run);
     if further_runs.all(|again| again.outcome.digest == outcome.digest) {
         return true;
     }
 
     // Record two different runs step by step, to find the first step at which they differ.
-    let recorded = Job { trace: true, record: true, ..plain.clone() };
-    let second = entry.run(&recorded);
-    let mut third = entry.run(&recorded);
+    let recorded = step_by_step(job);
+    let second = protocol.run(&recorded, &());
+    let mut third = protocol.run(&recorded, &());
     for _ in 0..times {
         if third.outcome.digest != second.outcome.digest {
             break;
         }
-        third = entry.run(&recorded);
+        third = protocol.run(&recorded, &());
     }
 
     // No replay could show the other violations of this run.
@@ -118,6 +104,12 @@ pub fn repeat(
     }
     outcome.findings.insert(0, finding);
     false
+}
+
+/// The job with a trace, and with the digest of each step.
+fn step_by_step<'a>(job: &Job<'a>) -> Job<'a> {
+    let extras = Extras { trace: TraceDetail::Steps, digest: DigestDetail::EachStep, ..job.extras };
+    Job { extras, ..job.clone() }
 }
 
 /// The violation of `deterministic` by three runs of one seed. `causes` is a sentence.

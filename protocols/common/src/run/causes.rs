@@ -1,7 +1,7 @@
 //! What can keep a correct cluster from working: a disk, a link or a network that is too slow for its timeouts.
 
-use super::Job;
 use super::simulation::Simulation;
+use crate::Job;
 use sim_core::CompactSort;
 use sim_core::environment::Holdup;
 use sim_core::foreign::Delays;

@@ -1,63 +1,46 @@
 //! The clients of a run, and what they ask.
 
-use super::Job;
-use super::simulation::{Rules, Simulation};
-use crate::catalogue::additions;
-use crate::description::{Fixed, fixed, with_default};
-use crate::protocol::Protocol;
-use checkers::client::{AnyKey, Backoff};
+use super::simulation::{RunRules, Simulation};
+use crate::{Description, Job, Protocol, ProtocolInfo};
 use checkers::model::ClientsOf;
-use sim_core::CompactSort;
 use sim_core::judge::{Claim, Source};
-use sim_core::service::WritesSentOnce;
-use sim_core::{Added, Client, ClientSettings, Matching, Service, SettingWarning, Span, Time};
+use sim_core::{Client, ClientPolicy, CompactSort, Service, SettingWarning, Span, Time};
 
-/// Returns the settings of the clients, with the planted bugs, or `None` if there are no clients.
-pub(super) fn settings<P: Protocol>(
-    job: &Job<'_>,
-    (config, added): (&mut P::Config, &mut Added),
-    warnings: &mut Vec<SettingWarning>,
-) -> Option<ClientsOf<P::Service>> {
-    type ClientOf<P> = <<P as sim_core::Process>::Service as Service>::Client;
-    type Load<P> = <ClientOf<P> as Client>::Load;
-    let settings = job.clients.as_ref()?;
-
-    // Ask the protocol for the bugs of its service, and add what the clients must know about the cluster.
-    let mut load = additions::base::<Load<P>>(&settings.load).clone();
-    let bugs = with_default::<P, _>(|description| description.planting.of_service(config));
-    add_cluster(added, job, fixed::<P>());
-
-    // Adapt the load to these bugs and to the limits of the servers.
-    if let Some(bugs) = bugs {
-        <ClientOf<P> as Client>::plant(&mut load, bugs);
-    }
-    *warnings = <ClientOf<P> as Client>::limit(&mut load, added);
-
-    Some(ClientSettings {
-        think: settings.think,
-        interval: settings.interval,
-        timeout: settings.timeout,
-        patience: settings.patience,
-        persists_from: settings.persists_from,
-        operations: settings.operations,
-        until: settings.until,
-        matching: Matching::default(),
-        load,
-        written: settings.written.clone(),
-    })
+/// The clients of a run, after they were fitted to the servers.
+pub(super) struct Fitted<S: Service> {
+    /// None if there are no clients.
+    pub clients: Option<ClientsOf<S>>,
+    /// Their policy. It decides about the promises of the service even without clients.
+    pub policy: ClientPolicy,
+    /// What the servers do not grant as the clients ask for it.
+    pub warnings: Vec<SettingWarning>,
 }
 
-/// Adds what clients know about the cluster.
-fn add_cluster(added: &mut Added, job: &Job<'_>, fixed: &Fixed) {
-    if fixed.stores_any_key {
-        *added = added.with(AnyKey::default());
+/// Gives the clients their planted bugs, and what they must know about the servers. The servers may learn about them.
+pub(super) fn fit<P: Protocol>(
+    description: &Description<'_, P>,
+    info: &ProtocolInfo,
+    job: &Job<'_>,
+    config: &mut P::Config,
+) -> Fitted<P::Service> {
+    type ClientOf<P> = <<P as sim_core::Process>::Service as Service>::Client;
+    let Some(given) = &job.clients else {
+        let policy = description.completed_policy(config, ClientPolicy::default());
+        return Fitted { clients: None, policy, warnings: Vec::new() };
+    };
+
+    let mut clients: ClientsOf<P::Service> = given.with_load(Clone::clone(given.load.get()));
+    clients.policy = description.completed_policy(config, given.policy);
+    clients.policy.has_any_key = info.stores_any_key;
+    clients.policy.sends_writes_once |= info.are_writes_sent_once;
+
+    if let Some(bugs) = description.planting.of_service(config) {
+        ClientOf::<P>::plant(&mut clients.load, bugs);
     }
-    if fixed.are_writes_sent_once {
-        *added = added.with(WritesSentOnce::default());
-    }
-    if let Some(sites) = sim_core::sites::Sites::of(&job.settings.network) {
-        *added = added.with(sites);
-    }
+    let warnings = ClientOf::<P>::limit(&mut clients.load, &mut clients.policy);
+    (description.connect)(config, &mut clients);
+
+    Fitted { policy: clients.policy, clients: Some(clients), warnings }
 }
 
 /// Creates the clients of a run.
@@ -96,16 +79,16 @@ pub(super) fn last_due(job: &Job<'_>, end: Time) -> Option<Time> {
 /// How long a client may need to find a live node if the maximum number of tolerated nodes is down forever. The
 /// client tries one node after the other, and each crashed node costs one timeout. With `backoff`, each failed attempt
 /// also costs a pause, and so do some attempts at nodes that are still recovering.
-pub(super) fn search(job: &Job<'_>, tolerating: fn(u32) -> u32) -> Span {
+pub(super) fn search(job: &Job<'_>, info: &ProtocolInfo) -> Span {
     let Some(clients) = &job.clients else { return Span::ZERO };
     let nodes = job.settings.nodes;
-    let down = (0..nodes).rev().find(|down| tolerating(*down) <= nodes).unwrap_or(0);
-    let pause = job.added().get::<Backoff>().backoff.map_or(Span::ZERO, |range| range.to);
+    let down = (0..nodes).rev().find(|down| info.tolerating(*down) <= nodes).unwrap_or(0);
+    let pause = clients.policy.backoff.backoff.map_or(Span::ZERO, |range| range.to);
     (clients.timeout + pause) * u64::from(down) + pause * 4
 }
 
 /// For each client, the first written operation that it never called.
-pub(super) fn unsent(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> Vec<Claim> {
+pub(super) fn unsent(sim: &dyn Simulation, job: &Job<'_>, rules: &RunRules) -> Vec<Claim> {
     let written = job.clients.as_ref().and_then(|clients| clients.written.as_deref());
     let mut all = Vec::from_iter(written.unwrap_or_default());
     all.retain(|operation| operation.client < job.settings.clients && (rules.is_op)(&operation.op));

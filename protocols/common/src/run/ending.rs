@@ -2,8 +2,9 @@
 
 use super::liveness::stays_apart;
 use super::observers::General;
-use super::simulation::{Rules, Simulation};
-use super::{Job, clients, flood};
+use super::simulation::{RunRules, Simulation};
+use super::{Execution, clients, flood};
+use crate::{Job, Monitor, RunMode};
 use sim_core::drive::timed::Stopped;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Outcome;
@@ -35,34 +36,36 @@ pub(super) struct Ended {
 }
 
 /// Runs the world until the cluster has recovered after the faults, or until the limit of time or steps is reached.
-/// If the scenario sets no recovery time, nodes that lack many slots get more time to catch up. `totals` gets the
-/// values at the end of the faults.
+/// If the scenario sets no recovery time, nodes that lack many slots get more time to catch up. `execution` gets that
+/// time, and the totals at the end of the faults.
 pub(super) fn until_recovered(
     sim: &mut dyn Simulation,
-    (job, rules): (&Job<'_>, &Rules),
-    go_on: &dyn Fn(Time) -> bool,
-    (settle, totals): (&mut Span, &mut Vec<(&'static str, u64)>),
+    job: &Job<'_>,
+    rules: &RunRules,
+    monitor: &dyn Monitor,
+    execution: &mut Execution,
 ) -> Ended {
-    let mut driver = Driver { sim, job, rules, go_on, at: Time::ZERO, goes_on: true };
+    let mut driver = Driver { sim, job, rules, monitor, at: Time::ZERO, goes_on: true };
 
     // Run while the faults occur.
     driver.run_until_healed();
     if !driver.goes_on {
         return Ended { at_limit: true, ..Ended::default() };
     }
-    *totals = totals_at(driver.at, driver.sim, rules);
+    execution.within_duration = totals_at(driver.at, driver.sim, rules);
 
-    // Start the recovery time (`settle`). Unless the scenario sets it, add time for nodes that lack many slots.
-    if job.settle.is_none() {
+    // Start the recovery time. Unless the scenario sets it, add time for nodes that lack many slots.
+    if job.recovery_time.is_none() {
         let sim = &*driver.sim;
         let slots = sim.observers().catch_up.backlog_among(&sim.live(false).members());
-        *settle += sim.catch_up_time(slots);
+        execution.recovery_time += (sim.contract().catch_up_time)(&job.settings, slots);
     }
-    let end = driver.at + *settle;
+    let settle = execution.recovery_time;
+    let end = driver.at + settle;
 
     // Wait for the recovery. New membership changes may start all the time, but each of them must end.
     let mut open_change = driver.sim.open_change();
-    let recovered = driver.await_recovery(end, *settle, &mut open_change);
+    let recovered = driver.await_recovery(end, settle, &mut open_change);
     if !recovered && !driver.goes_on {
         return Ended { at_limit: true, open_change, ..Ended::default() };
     }
@@ -88,8 +91,8 @@ pub(super) fn until_recovered(
 struct Driver<'a> {
     sim: &'a mut dyn Simulation,
     job: &'a Job<'a>,
-    rules: &'a Rules,
-    go_on: &'a dyn Fn(Time) -> bool,
+    rules: &'a RunRules,
+    monitor: &'a dyn Monitor,
     /// The end of the last stretch.
     at: Time,
     /// False once the run has reached its limit of steps, is flooded, or was stopped by its caller.
@@ -100,8 +103,8 @@ impl Driver<'_> {
     /// Runs the world until this time, unless the run must stop before.
     fn advance(&mut self, until: Time) {
         self.at = until;
-        let mut left = self.job.limit.saturating_sub(self.sim.environment().steps());
-        while left > 0 && (self.go_on)(self.sim.environment().now()) {
+        let mut left = self.job.limits.steps.saturating_sub(self.sim.environment().steps());
+        while left > 0 && !self.monitor.is_cancelled(self.sim.environment().now()) {
             let events = left.min(POLL_EVENTS);
             if self.sim.advance(until, events) != Stopped::AtLimit {
                 return;
@@ -114,8 +117,12 @@ impl Driver<'_> {
 
     /// Runs the world until the next check is due, at most until `end`.
     fn advance_to_next_check(&mut self, end: Time) {
-        let every =
-            self.rules.check_every.unwrap_or(POLL_INTERVAL).clamp(Span::millis(1), POLL_INTERVAL);
+        let every = self
+            .sim
+            .contract()
+            .check_every
+            .unwrap_or(POLL_INTERVAL)
+            .clamp(Span::millis(1), POLL_INTERVAL);
         self.advance((self.at + every).min(end));
     }
 
@@ -142,7 +149,8 @@ impl Driver<'_> {
         settle: Span,
         open_change: &mut Option<String>,
     ) -> bool {
-        let asked = clients::asked(self.job, self.rules.is_op).filter(|_| self.job.brief);
+        let asked =
+            clients::asked(self.job, self.rules.is_op).filter(|_| self.job.mode == RunMode::Brief);
 
         // The change that was open when half of the time had passed, and the number of committed changes then.
         let mut at_half_time = None;
@@ -257,10 +265,11 @@ impl Driver<'_> {
 }
 
 /// The measures that depend on the length of a run.
-fn totals_at(now: Time, sim: &dyn Simulation, rules: &Rules) -> Vec<(&'static str, u64)> {
+fn totals_at(now: Time, sim: &dyn Simulation, rules: &RunRules) -> Vec<(&'static str, u64)> {
     let mut all = sim.observers().measures.totals(now);
     let own = || {
         rules
+            .info
             .measures
             .iter()
             .filter(|declared| declared.is_total)

@@ -1,7 +1,7 @@
 //! Runs the [final check](checkers::final_check) of a service, and adds its verdicts to those of the run.
 
 use super::findings::Findings;
-use super::simulation::{Rules, Simulation};
+use super::simulation::{RunRules, Simulation};
 use super::{Job, liveness, panics};
 use checkers::final_check::{Exam, FinalVerdict};
 use checkers::properties::{LEADER_AGAIN, LEADERS_AGREE, LINEARIZABLE, LIVE_AGAIN, NO_PANIC};
@@ -27,8 +27,10 @@ pub(super) struct Starved {
 /// operation that explains a violation.
 pub(super) fn add(
     sim: &mut dyn Simulation,
-    (job, rules): (&Job<'_>, &Rules),
-    (was_stopped, starved): (bool, Option<Starved>),
+    job: &Job<'_>,
+    rules: &RunRules,
+    was_stopped: bool,
+    starved: Option<Starved>,
     outcome: &mut Outcome,
 ) -> Option<TraceBlame> {
     let properties = rules.final_check?;
@@ -41,7 +43,7 @@ pub(super) fn add(
     if !job.has_clients() {
         let is_promised =
             rules.promises.iter().any(|promise| promise.property == LEADER_AGAIN.name);
-        let needs_questions = is_promised && !has_leader && !rules.is_foreign && !was_stopped;
+        let needs_questions = is_promised && !has_leader && !rules.info.is_foreign && !was_stopped;
         if needs_questions {
             outcome.excuses.push((LEADER_AGAIN.name.to_owned(), Excuse::NoRequests));
         }
@@ -93,7 +95,7 @@ fn check_answers(sim: &dyn Simulation, job: &Job<'_>, exam: &mut Exam, outcome: 
         return;
     }
 
-    let judged = sim.judge_history(job.budget, &|| true);
+    let judged = sim.judge_history(job.limits.checker_states, &|| false);
     if judged.verdict == Verdict::Broken {
         // These words give it its own fingerprint, so that `shrink` keeps a read that the story can show.
         let why = format!("after the run, {}", judged.why);
@@ -215,7 +217,7 @@ fn prepare_exam(sim: &dyn Simulation, job: &Job<'_>, was_stopped: bool, outcome:
     exam.healed = job.plan.heal;
     exam.now = env.now();
     exam.clients = job.settings.clients;
-    exam.time = outcome.settle.max(sim.recovery_time()) * RECOVERY_TIMES;
+    exam.time = outcome.settle.max(sim.contract().recovery_time(&job.settings)) * RECOVERY_TIMES;
 
     // Look for an obstacle: a reason why the cluster need not answer at all.
     exam.obstacle = if was_stopped {

@@ -1,9 +1,9 @@
 //! Which properties hold, and which of them are promised under the faults that occurred.
 
-use super::Job;
 use super::liveness::NO_CLIENTS;
 use super::panics::Panic;
-use super::simulation::{Rules, Simulation};
+use super::simulation::{RunRules, Simulation};
+use crate::Job;
 use crate::promise::Promise;
 use checkers::model::{HistoryVerdict, TimedViolation};
 use sim_core::Time;
@@ -14,7 +14,7 @@ use sim_core::outcome::{Evidence, Finding, Verdict};
 /// The verdicts of a run.
 pub(super) struct Findings<'a> {
     pub job: &'a Job<'a>,
-    pub rules: &'a Rules,
+    pub rules: &'a RunRules,
     pub sim: &'a dyn Simulation,
     pub list: Vec<Finding>,
     pub evidence: Vec<(String, Evidence)>,
@@ -35,7 +35,7 @@ struct Exceeded {
 }
 
 impl<'a> Findings<'a> {
-    pub(crate) fn new(job: &'a Job<'a>, rules: &'a Rules, sim: &'a dyn Simulation) -> Self {
+    pub(crate) fn new(job: &'a Job<'a>, rules: &'a RunRules, sim: &'a dyn Simulation) -> Self {
         Findings {
             job,
             rules,
@@ -74,7 +74,7 @@ impl<'a> Findings<'a> {
 
         // Withdraw a pass if the adapter doubts that a violation would have been seen.
         if verdict == Verdict::Holds
-            && let Some(doubt) = (self.rules.fixed.adapter.doubts)(property)
+            && let Some(doubt) = self.rules.info.adapter.doubts(property)
         {
             (verdict, why) = (Verdict::NotJudged, doubt);
         }
@@ -125,7 +125,7 @@ impl<'a> Findings<'a> {
             }
             let is_named = promise.is_some_and(|promise| promise.under.contains(&kind));
             let drifts_too_far = exceeded.drift && kind == FaultKind::ClockDrift;
-            let has_too_many_liars = exceeded.liars && (rules.makes_liars)(kind);
+            let has_too_many_liars = exceeded.liars && rules.info.makes_liars(kind);
             is_named && !drifts_too_far && !has_too_many_liars
         };
         let fired = self.sim.environment().fired().by(by);
@@ -147,7 +147,9 @@ impl<'a> Findings<'a> {
             let excuse = match kind {
                 FaultKind::ClockDrift if exceeded.drift => Excuse::TooMuchDrift,
                 FaultKind::Delay if exceeded.delay => Excuse::SlowNetwork,
-                _ if exceeded.liars && (self.rules.makes_liars)(*kind) => Excuse::TooManyByzantine,
+                _ if exceeded.liars && self.rules.info.makes_liars(*kind) => {
+                    Excuse::TooManyByzantine
+                }
                 _ => Excuse::UncoveredFault,
             };
             self.excuse(property, excuse);
@@ -159,7 +161,7 @@ impl<'a> Findings<'a> {
         let env = self.sim.environment();
         let liars = env.became_liars(by).count() > self.rules.liars as usize;
 
-        let bound = self.sim.drift_bound(property).map(u64::from);
+        let bound = self.sim.contract().drift_bound(property).map(u64::from);
         let drift = bound.is_some_and(|bound| env.worst_drift_by(by) > bound);
 
         // A protocol may assume a maximum delay for all promises, or only for those that do not cover delays.
@@ -219,7 +221,7 @@ impl<'a> Findings<'a> {
     /// How many events have tested a property, as its check counts them or as the nodes have reported them.
     fn evidence_of(&self, property: &str) -> Option<Evidence> {
         self.sim.evidence(property).or_else(|| {
-            let fact = self.rules.fixed.evidence_of(property)?;
+            let fact = self.rules.info.evidence_of(property)?;
             let of = match fact {
                 "campaigns" => "elections",
                 "leads" => "leaders",
@@ -239,7 +241,7 @@ impl<'a> Findings<'a> {
     pub(crate) fn safety(&mut self) {
         let sim = self.sim;
         let by_clients = self.sim.client_violations();
-        let Rules { safety, client_endings, .. } = self.rules;
+        let RunRules { safety, client_endings, .. } = self.rules;
         for property in safety.iter().copied().filter(|name| !client_endings.contains(name)) {
             let mut found = sim.observers().violations.iter().chain(&by_clients);
             match found.find(|found| found.violation.property == property) {
@@ -254,7 +256,7 @@ impl<'a> Findings<'a> {
 
     /// Adds the verdict on the clients' history. An empty history passes every check, so it is not judged.
     pub(crate) fn history(&mut self, judged: &mut HistoryVerdict) {
-        let Some(property) = judged.property.filter(|_| self.rules.can_have_clients) else {
+        let Some(property) = judged.property.filter(|_| !self.rules.info.loads.is_empty()) else {
             return;
         };
         let (verdict, why) = match judged.verdict {

@@ -1,7 +1,7 @@
 //! Notices a run in which messages cause more and more messages. Such a run can use up the memory.
 
 use super::findings::Findings;
-use super::simulation::{Rules, Simulation};
+use super::simulation::{RunRules, Simulation};
 use super::{Job, causes, highlights};
 use sim_core::Span;
 use sim_core::drive::timed::most_pending;
@@ -34,7 +34,7 @@ fn is_storm(sim: &dyn Simulation, job: &Job<'_>) -> bool {
 
 /// Whether messages pile up in the network, because faults keep answers from a protocol that needs them in time. A
 /// cluster can recover from a short fault, so the limit is higher than for a network that is always too slow.
-fn is_congested_by_faults(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> bool {
+fn is_congested_by_faults(sim: &dyn Simulation, job: &Job<'_>, rules: &RunRules) -> bool {
     let measures = &sim.observers().measures;
     let links = u64::from(job.settings.nodes).pow(2);
     let most = BACKLOG + PER_SOURCE * links + measures.calls() + measures.retries();
@@ -46,7 +46,7 @@ fn is_congested_by_faults(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) ->
 }
 
 /// Whether the run must stop, because messages or retries pile up in the network or at a node.
-pub(super) fn is_flooded(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> bool {
+pub(super) fn is_flooded(sim: &dyn Simulation, job: &Job<'_>, rules: &RunRules) -> bool {
     let nodes = job.settings.nodes;
     let env = sim.environment();
     let measures = &sim.observers().measures;
@@ -78,7 +78,7 @@ impl Findings<'_> {
         )];
         why.extend(highlights::overload(self.sim).map(|overload| overload.text));
         let delay = self.job.settings.network.longest_delay();
-        match self.rules.delay_bound {
+        match self.sim.contract().max_delay {
             Some((bound, option)) if delay > bound && !option.is_empty() => why.push(format!(
                 "likely cause: `{option}` is too short for a round trip of {}",
                 (delay * 2).short()

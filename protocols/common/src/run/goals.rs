@@ -3,7 +3,7 @@
 
 use super::ALL_END;
 use super::findings::Findings;
-use super::simulation::{Rules, Simulation};
+use super::simulation::{RunRules, Simulation};
 use checkers::properties::{CATCH_UP, LEADERS_AGREE, LIVE_AGAIN};
 use sim_core::drive::order::Order;
 use sim_core::drive::timed::Stopped;
@@ -29,7 +29,7 @@ impl Goals {
     /// Runs until no goal is open, at most for the recovery time.
     pub(crate) fn pursue(
         sim: &mut dyn Simulation,
-        rules: &Rules,
+        rules: &RunRules,
         order: &Order,
         settle: Span,
     ) -> Goals {
@@ -71,7 +71,11 @@ impl Goals {
 }
 
 /// Each goal that applies, with a sentence about it if it is still open.
-fn open(sim: &dyn Simulation, rules: &Rules, start: Time) -> Vec<(&'static str, Option<String>)> {
+fn open(
+    sim: &dyn Simulation,
+    rules: &RunRules,
+    start: Time,
+) -> Vec<(&'static str, Option<String>)> {
     let observers = sim.observers();
     let live = sim.live(false);
     let unfinished = sim.unfinished(start);

@@ -1,6 +1,6 @@
 //! Checks the history of the clients, with the checker that fits the service.
 
-use checkers::linearizable::{check_told_while, points};
+use checkers::linearizable::{check_told_cancellable, points};
 use checkers::model::{ClientCheck, HistoryVerdict, Judged, Model};
 use checkers::serializable::{self, Level, Transaction};
 use sim_core::history::{History, Operation};
@@ -16,25 +16,25 @@ pub(super) fn judge<S: Model>(
     order: &[RequestId],
     client_check: Option<&dyn ClientCheck<S>>,
     budget: u64,
-    go_on: &dyn Fn() -> bool,
+    is_cancelled: &dyn Fn() -> bool,
 ) -> HistoryVerdict {
     // Run the checker that the service has chosen. The `const` conditions keep unused checkers out of its code.
     let judged = S::judged();
     let mut verdicts = match judged {
-        _ if !go_on() => HistoryVerdict {
+        _ if is_cancelled() => HistoryVerdict {
             verdict: Verdict::Unknown,
             why: "the run was stopped".to_owned(),
             ..HistoryVerdict::default()
         },
         Judged::Linearizable if const { is_ordered::<S>() } => {
-            as_operations(check_told_while(&history.operations, order, budget, go_on))
+            as_operations(check_told_cancellable(&history.operations, order, budget, is_cancelled))
         }
         Judged::Linearizable => panic!("`Model::judged` contradicts `Model::JUDGED`"),
         Judged::Transactions(micros) => {
             as_transactions(serializable::from_history(history, micros))
         }
         Judged::ByLoad(_) if const { matches!(S::JUDGED, Judged::ByLoad(_)) } => {
-            client_check.map(|check| check.judge(history, budget, go_on)).unwrap_or_default()
+            client_check.map(|check| check.judge(history, budget, is_cancelled)).unwrap_or_default()
         }
         Judged::Beliefs | Judged::ByLoad(_) => HistoryVerdict::default(),
     };

@@ -192,7 +192,7 @@ impl Findings<'_> {
     fn general_checks(&mut self, ended: &mut Ended, due: &Due, settle: Span) -> Vec<Check> {
         let sim = self.sim;
         let mut checks = Vec::new();
-        if self.rules.can_have_clients {
+        if !self.rules.info.loads.is_empty() {
             let served = served(sim.observers(), self.job.has_clients(), settle, ended.lacking);
             checks.push(("live-again", served));
         }
@@ -307,7 +307,7 @@ impl Findings<'_> {
         }
 
         // The timeouts of real servers are unknown.
-        if self.rules.fixed.adapter.services.is_some() {
+        if self.rules.info.adapter.runs_servers() {
             return why;
         }
         let causes = causes::of_standstill(self.sim, self.job);

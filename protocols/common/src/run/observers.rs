@@ -1,12 +1,12 @@
 //! What observes a run.
 
 use super::highlights::Voters;
-use super::{Job, does_transactions};
 use crate::description::{Checks, Description};
 use crate::protocol::Protocol;
+use crate::{DigestDetail, Job};
 use checkers::Model;
 use checkers::liveness::{AllEnd, CatchUp};
-use checkers::model::{ClientAct, ClientCheck, TimedViolation};
+use checkers::model::{ClientAct, ClientCheck, Judged, TimedViolation};
 use sim_core::context::Kinds;
 use sim_core::drive::replay::{Digest, Recording};
 use sim_core::fault::FaultKind;
@@ -52,18 +52,17 @@ pub(super) struct General {
 }
 
 impl General {
-    fn new(
-        job: &Job<'_>,
-        trace: Option<Trace>,
-        in_order: bool,
-        transactions: bool,
-    ) -> Box<General> {
+    fn new(job: &Job<'_>, in_order: bool, transactions: bool) -> Box<General> {
         let heal = job.plan.heal;
-        let is_recorded = trace.is_some() || job.record || job.reach;
-        let recording = job.record.then(|| Recording::with(job.added().find().copied()));
-        let records = (trace, recording, job.reach.then(Reach::default));
+        let extras = job.extras;
+        let trace = extras.trace.empty_trace();
+        let recording =
+            (extras.digest == DigestDetail::EachStep).then(|| Recording::with(extras.breakpoint));
+        let is_recorded = trace.is_some() || recording.is_some() || extras.coverage;
+        let records = (trace, recording, extras.coverage.then(Reach::default));
+
         Box::new(General {
-            digest: job.digest.then(Digest::default),
+            digest: (extras.digest != DigestDetail::Off).then(Digest::default),
             measures: Measures::new(heal)
                 .with_sites(sim_core::sites::Sites::of(&job.settings.network)),
             violations: Vec::new(),
@@ -103,14 +102,14 @@ fn checks_liars(job: &Job<'_>, promises: &[crate::Promise]) -> bool {
 }
 
 impl<P: Protocol> Observers<P> {
-    pub(crate) fn new(
-        job: &Job<'_>,
-        trace: Option<Trace>,
-        description: &Description<'_, P>,
-    ) -> Self {
-        let in_order = description.fixed.decides_in_order;
+    pub(crate) fn new(job: &Job<'_>, description: &Description<'_, P>) -> Self {
+        let in_order = description.info.decides_in_order;
         Observers {
-            general: General::new(job, trace, in_order, does_transactions::<P>()),
+            general: General::new(
+                job,
+                in_order,
+                matches!(P::Service::judged(), Judged::Transactions(_)),
+            ),
             voters: description.voters.or(description.members).unwrap_or(|_| None),
             history: History::default(),
             undescribed: Undescribed::NONE,

@@ -1,14 +1,11 @@
 //! What `explore` needs of a protocol: its handlers, and runs with an exact order of events.
 
-use super::{Job, Options, RunOutput, run_with};
-use crate::catalogue::additions;
-use crate::description::Configured;
-use crate::protocol::Protocol;
+use super::build::{Build, with_simulation};
+use crate::{Configured, Job, Options, Protocol};
 use sim_core::drive::handlers::{Handlers, handlers};
 use sim_core::drive::order::{Happening, Order};
 use sim_core::fault::Plan;
 use sim_core::settings::{Costs, Delay};
-use sim_core::trace::Trace;
 use sim_core::{Settings, Span, SpanRange, World};
 
 /// The delays of a run that continues an order. They are below the limit of any protocol.
@@ -19,7 +16,7 @@ const QUICK: SpanRange = SpanRange { from: Span::micros(100), to: Span::micros(4
 pub struct Explorable {
     /// Its code with these options, on this many nodes, and with one request of each client.
     pub code: fn(&Options, u32, &[String]) -> Code,
-    pub(crate) follow: fn(&Job<'_>, Option<Trace>) -> RunOutput,
+    pub(crate) build: Build,
 }
 
 /// The code of a cluster.
@@ -37,41 +34,27 @@ impl Explorable {
     pub const fn of<P: Protocol>() -> Explorable {
         Explorable {
             code: code::<P>,
-            follow: |job, trace| {
-                run_with::<P>(
-                    &plain(job),
-                    trace,
-                    &|_| true,
-                    Some((World::follow, World::ask_again)),
-                )
+            build: |request| {
+                let follow: super::simulation::Follow<P> = (World::follow, World::ask_again);
+                with_simulation(request.info, request.job, Some(follow), &mut |sim| {
+                    (request.then)(sim)
+                });
             },
         }
     }
 }
 
 fn code<P: Protocol>(options: &Options, nodes: u32, requests: &[String]) -> Code {
-    let config = additions::base::<P::Config>(options);
-    let added = additions::added(options);
-    let matching = (P::describe(Configured::new(config, &added)).terms.matching)(nodes).replies;
+    let config = options.get::<P::Config>();
+    let matching = (P::describe(Configured::new(config)).contract.matching)(nodes).replies;
     let has_own_clients = !<P::Service as checkers::Model>::promises().is_empty();
     let refusal = has_own_clients
         .then_some("the promises of its service depend on its clients and their clocks");
-    Code { handlers: handlers::<P>(config, &added, nodes, requests), matching, refusal }
-}
-
-/// The order that the options of a job carry, if any.
-pub fn order_of(options: &Options) -> Option<Order> {
-    additions::added(options).find().cloned()
-}
-
-/// Options with which a job follows this order.
-pub fn with_order(options: &Options, order: Order) -> Options {
-    additions::join(additions::plain(options), additions::added(options).with(order))
+    Code { handlers: handlers::<P>(config, nodes, requests), matching, refusal }
 }
 
 /// The job without all that the order replaces.
-fn plain<'a>(job: &Job<'a>) -> Job<'a> {
-    let order = order_of(job.options).unwrap_or_default();
+pub(crate) fn plain<'a>(job: &Job<'a>, order: &Order) -> Job<'a> {
     let nodes = job.settings.nodes;
     let clients = order.requests.len() as u32;
     let costs = Costs { message: Span::ZERO, ..Costs::default() };

@@ -1,10 +1,10 @@
 //! Collects what a run returns: its outcome with the measures, and its trace.
 
 use super::findings::Findings;
-use super::simulation::{Rules, Simulation};
-use super::{Job, RunOutput, WrittenOut, causes, highlights, liveness, warnings};
+use super::simulation::{RunRules, Simulation};
+use super::{causes, highlights, liveness, warnings};
+use crate::{Job, RandomEvents, RunOutput, TraceDetail};
 use checkers::model::HistoryVerdict;
-use sim_core::drive::order::Order;
 use sim_core::fault::{DiskLoss, Fault};
 use sim_core::outcome::Outcome;
 use sim_core::reach::Reach;
@@ -38,7 +38,7 @@ pub(super) fn outcome(findings: Findings<'_>, judged: &HistoryVerdict) -> Outcom
         idle: no_effect.iter().map(|fault| fault.id.to_string()).collect(),
         no_effect,
 
-        own_measures: rules.measures.clone(),
+        own_measures: rules.info.measures.clone(),
         ..Outcome::default()
     }
 }
@@ -46,8 +46,8 @@ pub(super) fn outcome(findings: Findings<'_>, judged: &HistoryVerdict) -> Outcom
 /// Adds the notes and the measures to the outcome, and takes the records that the job has asked for.
 pub(super) fn collect(
     sim: &mut dyn Simulation,
-    (job, rules): (&Job<'_>, &Rules),
-    order: Option<&Order>,
+    job: &Job<'_>,
+    rules: &RunRules,
     mut outcome: Outcome,
 ) -> RunOutput {
     // Add notes on what the verdicts do not show.
@@ -57,7 +57,7 @@ pub(super) fn collect(
     liveness::note_nodes_left_behind(sim, job, &mut outcome);
 
     // Read these first, because `finish` empties the observers' measures.
-    let written = job.write_out.then(|| WrittenOut {
+    let random_events = job.extras.random_events.then(|| RandomEvents {
         messages: sim.environment().disturbances().to_vec(),
         operations: sim.invoked().to_vec(),
     });
@@ -76,13 +76,13 @@ pub(super) fn collect(
 
     if let Some(trace) = &mut trace {
         trace.highlights = highlights.unwrap_or_default();
-        add_details(trace, job, order);
+        add_details(trace, job);
     }
-    RunOutput { outcome, trace, recording, written }
+    RunOutput { outcome, trace, recording, random_events }
 }
 
 /// Whether the protocol decides slots of a log: it promises `catch-up`, and leaves its check to the run.
-fn has_log(outcome: &Outcome, rules: &Rules) -> bool {
+fn has_log(outcome: &Outcome, rules: &RunRules) -> bool {
     outcome.finding("catch-up").is_some()
         && !rules.liveness.contains(&"catch-up")
         && rules.promises.iter().any(|promise| promise.property == "catch-up")
@@ -99,10 +99,10 @@ fn add_open_failover(outcome: &mut Outcome) {
 }
 
 /// Adds what the steps of a trace do not show: the sites, the end of an exact order, and details of faults.
-fn add_details(trace: &mut Trace, job: &Job<'_>, order: Option<&Order>) {
+fn add_details(trace: &mut Trace, job: &Job<'_>) {
     add_sites(trace, &job.settings);
     trace.details.ordered_until =
-        order.map(|order| order.continuation().map_or(Time::NEVER, |_| job.plan.heal));
+        job.mode.order().map(|order| order.continuation().map_or(Time::NEVER, |_| job.plan.heal));
     for planned in &job.plan.strikes {
         if let Fault::Crash { disk: DiskLoss::Kept, .. } = planned.fault {
             trace.details.kills.insert(planned.id.to_string());
@@ -131,7 +131,7 @@ pub(super) fn add_history(
     job: &Job<'_>,
     blame: Option<TraceBlame>,
 ) {
-    if job.show || blame.is_some() && !trace.is_outline() {
+    if job.extras.trace == TraceDetail::States || blame.is_some() && !trace.is_outline() {
         trace.operations = sim.show_history();
         trace.blame = blame;
     }

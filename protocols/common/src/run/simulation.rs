@@ -2,10 +2,9 @@
 
 use super::judged;
 use super::observers::{General, Observers};
-use super::{Job, clients};
-use crate::catalogue::{Section, additions};
-use crate::description::{Description, Fixed, fixed};
-use crate::promise::{self, Promise};
+use crate::catalogue::{Section, extension};
+use crate::description::{Contract, Description, ProtocolInfo};
+use crate::promise::Promise;
 use crate::protocol::{Protocol, Setup};
 use checkers::final_check::{Cluster, Exam};
 use checkers::liveness::live;
@@ -16,38 +15,32 @@ use sim_core::environment::Environment;
 use sim_core::fault::FaultKind;
 use sim_core::foreign::{describes_later, is_foreign};
 use sim_core::history::{History, Operation};
-use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Samples};
 use sim_core::requests::Route;
-use sim_core::trace::{Trace, TraceOperation};
+use sim_core::trace::TraceOperation;
 use sim_core::{
-    Added, Client, Evidence, Highlight, NodeId, NodeSet, Observer, Property, Safety,
-    ScriptedOperation, Service, SettingWarning, Span, Time, World,
+    Evidence, Highlight, NodeId, NodeSet, Observer, Property, Safety, ScriptedOperation, Service,
+    SettingWarning, Span, Time, World,
 };
 
 /// What a protocol declares for the options of a run. The fields are explained in [`Description`].
-pub(super) struct Rules {
+pub(super) struct RunRules {
     pub promises: Vec<Promise>,
     pub safety: Vec<&'static str>,
     /// The protocol's own liveness properties, and the promises that nothing checks.
     pub liveness: Vec<&'static str>,
     pub unchecked: Vec<&'static str>,
-    pub fixed: &'static Fixed,
+    pub info: &'static ProtocolInfo,
     /// The liveness properties of the service, and their time in addition to the recovery time.
     pub client_endings: &'static [&'static str],
     pub extra_time: Span,
     /// The properties of the service's final check, if it has one.
     pub final_check: Option<&'static [Property]>,
-    pub can_have_clients: bool,
-    pub is_foreign: bool,
-    pub measures: Vec<OwnMeasure>,
     pub liars: u32,
     pub delay_bound: Option<(Span, &'static str)>,
     /// The maximum delay for only the promises that do not cover delays.
     pub timely: Option<Span>,
-    pub check_every: Option<Span>,
     pub time_after_recovery: Span,
-    pub makes_liars: fn(FaultKind) -> bool,
     /// Whether a text is an operation of the service.
     pub is_op: fn(&str) -> bool,
 }
@@ -69,12 +62,10 @@ impl LiveNodes {
 
 /// One run of a protocol. Methods without a comment call the one of [`Description`] or [`World`] with the same name.
 pub(super) trait Simulation {
-    fn rules(&self) -> Rules;
+    fn rules(&self) -> RunRules;
     /// The protocol's options, by key.
     fn options(&self) -> Section;
-    fn recovery_time(&self) -> Span;
-    fn catch_up_time(&self, slots: u64) -> Span;
-    fn drift_bound(&self, property: &str) -> Option<u32>;
+    fn contract(&self) -> &Contract<'_>;
     fn start(&mut self);
     fn follow(&mut self, order: &Order) -> bool;
     fn ask_again(&mut self, order: &Order, round: Option<u32>) -> Option<u32>;
@@ -105,7 +96,7 @@ pub(super) trait Simulation {
     fn calls_of(&self, client: u32) -> usize;
     fn highlights(&self) -> Vec<Highlight>;
     fn warnings(&self) -> Vec<SettingWarning>;
-    fn judge_history(&self, budget: u64, go_on: &dyn Fn() -> bool) -> HistoryVerdict;
+    fn judge_history(&self, budget: u64, is_cancelled: &dyn Fn() -> bool) -> HistoryVerdict;
     fn show_history(&self) -> Vec<TraceOperation>;
     /// Adds the values that the measures of the protocol and its service have so far.
     fn add_own_measures(&self, outcome: &mut Outcome);
@@ -122,108 +113,57 @@ pub(super) type Follow<P> = (
     fn(&mut World<P>, &Order, Option<u32>, &mut dyn Observer<P>) -> Option<u32>,
 );
 
-pub(super) struct Typed<'a, P: Protocol> {
+/// A world with its observers, in the protocol's own types.
+pub(super) struct TypedSimulation<'a, P: Protocol> {
+    pub info: &'static ProtocolInfo,
     pub follow: Option<Follow<P>>,
-    config: &'a P::Config,
     pub description: Description<'a, P>,
-    clients: Option<ClientsOf<P::Service>>,
+    pub clients: Option<ClientsOf<P::Service>>,
     /// What the servers do not grant as the clients ask for it.
-    limits: Vec<SettingWarning>,
+    pub warnings: Vec<SettingWarning>,
     pub world: World<P>,
-    observers: Observers<P>,
+    pub observers: Observers<P>,
 }
 
-impl<'a, P: Protocol> Typed<'a, P> {
-    /// Builds the world of a job, with its clients and observers. `own` are the options of the nodes.
-    pub(crate) fn new(
-        (job, trace): (&Job<'a>, Option<Trace>),
-        (description, added): (Description<'a, P>, &Added),
-        own: P::Config,
-        mut clients: Option<ClientsOf<P::Service>>,
-        limits: Vec<SettingWarning>,
-    ) -> Self {
-        let config = additions::base::<P::Config>(job.options);
-        let is_narrated = trace.as_ref().is_some_and(|trace| !trace.is_outline());
-        let mut observers = Observers::<P>::new(job, trace, &description);
-        observers.checks = description.checks(&own, added);
-
-        // Tell the clients how many equal replies they need, and give their settings to their check.
-        if let Some(clients) = &mut clients {
-            clients.matching = (description.terms.matching)(job.settings.nodes);
-            if let Some(check) = &mut observers.client_check {
-                check.configure(added);
-                check.start(clients, &job.settings);
-            }
-        }
-
-        // Create the world.
-        let all_clients = clients::all::<P::Service>(job, clients.as_ref());
-        let (settings, plan) = job.settings_and_plan();
-        let mut world = World::new(settings, own, all_clients, plan, job.seed)
-            .with_guests(clients::guests(job))
-            .with_added(added);
-
-        // Fill the disks, if the scenario starts from a given state.
-        if let Some(start) = description.start {
-            start(&mut world, &mut observers.history);
-        }
-
-        if job.write_out {
-            world.write_out();
-        }
-        if is_narrated {
-            world.narrate();
-        }
-        Typed { follow: None, config, description, clients, limits, world, observers }
-    }
-
-    fn added(&self) -> &Added {
-        self.world.nodes().added()
-    }
-
+impl<P: Protocol> TypedSimulation<'_, P> {
     fn setup(&self) -> Setup<'_, P> {
         Setup {
-            config: self.config,
+            config: self.world.nodes().config(),
             settings: self.world.settings(),
             clients: self.clients.as_ref(),
-            added: self.added(),
             now: self.world.now(),
             history: &self.observers.history,
         }
     }
 }
 
-impl<P: Protocol> Simulation for Typed<'_, P> {
+impl<P: Protocol> Simulation for TypedSimulation<'_, P> {
     /// Collects what the protocol and its service declare, in a form without their types.
-    fn rules(&self) -> Rules {
-        let terms = &self.description.terms;
+    fn rules(&self) -> RunRules {
+        let contract = &self.description.contract;
         let settings = self.world.settings();
 
         // The description can add safety checks to the protocol's invariants.
-        let mut safety = super::safety::<P>();
+        let mut safety = self.info.safety.clone();
         for (name, _) in &self.observers.checks {
             safety.push(name);
         }
 
-        Rules {
+        RunRules {
             // These are the assumptions of the promises, and the pace of the checks.
-            liars: (terms.byzantine_nodes)(settings.nodes),
-            delay_bound: terms.max_delay,
-            timely: self.added().find::<crate::front::Timely>().map(|timely| timely.0),
-            check_every: terms.check_every,
-            time_after_recovery: (terms.time_after_recovery)(settings),
+            info: self.info,
+            liars: contract.max_byzantine(settings.nodes),
+            delay_bound: contract.max_delay,
+            timely: self.clients.as_ref().and_then(|clients| clients.policy.max_renewal_delay),
+            time_after_recovery: (contract.time_after_recovery)(settings),
 
-            // These are the properties and the measures.
-            promises: promise::all::<P::Service>(terms, self.added()),
+            // These are the properties.
+            promises: contract.promises(),
             safety,
-            liveness: self.description.fixed.liveness.clone(),
-            unchecked: super::unchecked(&self.description),
-            measures: super::measures::<P>(),
+            liveness: self.description.info.liveness.clone(),
+            unchecked: contract.unchecked(self.info),
 
-            // These depend on the types of the protocol and its service.
-            fixed: fixed::<P>(),
-            is_foreign: is_foreign::<P>(),
-            can_have_clients: !<P::Service as Service>::Client::loads().is_empty(),
+            // These depend on the type of the service.
             client_endings: P::Service::ENDINGS,
             final_check: P::Service::FINAL_CHECK.map(|check| check.properties),
             extra_time: self
@@ -231,25 +171,16 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
                 .client_check
                 .as_ref()
                 .map_or(Span::ZERO, |check| check.extra_time().in_tenths()),
-            makes_liars: World::<P>::makes_liars,
             is_op: |text| ScriptedOperation::read::<P::Service>(text).is_some(),
         }
     }
 
     fn options(&self) -> Section {
-        additions::table(serde_json::to_value(self.config))
+        extension::table(serde_json::to_value(self.world.nodes().config()))
     }
 
-    fn recovery_time(&self) -> Span {
-        self.description.recovery_time_with(self.world.settings())
-    }
-
-    fn catch_up_time(&self, slots: u64) -> Span {
-        (self.description.terms.catch_up_time)(self.world.settings(), slots)
-    }
-
-    fn drift_bound(&self, property: &str) -> Option<u32> {
-        promise::drift_bound(&self.description.terms, P::Service::promises(), property)
+    fn contract(&self) -> &Contract<'_> {
+        &self.description.contract
     }
 
     fn start(&mut self) {
@@ -382,21 +313,20 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
 
     fn warnings(&self) -> Vec<SettingWarning> {
         let own = self.description.warnings.map_or(Vec::new(), |own| own(&self.setup()));
-        let mut all = [own, self.limits.clone()].concat();
+        let mut all = [own, self.warnings.clone()].concat();
         if let Some(clients) = &self.clients {
             all.append(&mut P::Service::warnings(clients, self.world.settings()));
-            all.append(&mut P::Service::added_warnings(clients, self.added()));
         }
         all
     }
 
-    fn judge_history(&self, budget: u64, go_on: &dyn Fn() -> bool) -> HistoryVerdict {
+    fn judge_history(&self, budget: u64, is_cancelled: &dyn Fn() -> bool) -> HistoryVerdict {
         judged::judge(
             &self.observers.history,
             &self.observers.general.order.requests,
             self.observers.client_check.as_deref(),
             budget,
-            go_on,
+            is_cancelled,
         )
     }
 

@@ -1,8 +1,8 @@
 //! The settings of clients and the network that have no effect, whatever the protocol is.
 
-use super::Job;
-use checkers::client::Backoff;
+use crate::Job;
 use sim_core::environment::Environment;
+use sim_core::policy::Backoff;
 use sim_core::settings::Transport;
 use sim_core::{ScriptedOperation, SettingWarning};
 
@@ -11,7 +11,7 @@ pub(super) fn with_common(
     mut all: Vec<SettingWarning>,
     job: &Job<'_>,
     env: &Environment,
-    rules: &super::simulation::Rules,
+    rules: &super::simulation::RunRules,
 ) -> Vec<SettingWarning> {
     // Find the settings that replace others. Such a setting counts only if it is not ignored itself.
     let network = &job.settings.network;
@@ -23,14 +23,15 @@ pub(super) fn with_common(
     let has_no_random =
         written.is_some_and(|written| !written.iter().any(ScriptedOperation::is_random));
     let only_written = has_no_random && !is_ignored(".operations");
-    let only_jitter = job.added().find::<Backoff>().is_some_and(|set| set.backoff.is_none());
+    let only_jitter = Backoff { backoff: None, jitter: true };
+    let has_only_jitter = clients.is_some_and(|clients| clients.policy.backoff == only_jitter);
 
     // Add the warnings. Each row has a condition, the keys that are ignored under it, and the reason.
     all.extend(SettingWarning::all_ignored(&[
         (!job.has_clients(), "clients.*", "there are no clients"),
         (has_rate, "clients.think", "`rate` or `interval` replaces it"),
         (only_written, "clients.operations", "the clients send only the scripted requests"),
-        (only_jitter, "clients.jitter", "`backoff` is not set"),
+        (has_only_jitter, "clients.jitter", "`backoff` is not set"),
         (written.is_none(), "clients.others-random", "there are no scripted requests"),
         (network.has_sites(), "network.delay", "`topology` replaces it"),
         (
@@ -41,7 +42,7 @@ pub(super) fn with_common(
     ]));
 
     // Add the warnings that only the run can show: a clock that was never read, and messages that were never sent.
-    if job.settings.clocks.skew.0 > 0 && !rules.is_foreign {
+    if job.settings.clocks.skew.0 > 0 && !rules.info.is_foreign {
         let was_read = sim_core::context::take_wall_was_read();
         if !was_read {
             all.push(SettingWarning::ignored("clocks.skew", "no node read its wall clock"));

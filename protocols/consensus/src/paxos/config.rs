@@ -1,10 +1,12 @@
 //! Paxos's options in a scenario.
 
 use super::bugs::Bug;
+use super::start::GivenAcceptor;
 use crate::single_decree::pace::Pace;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Span, SpanRange};
+use std::collections::BTreeMap;
 
 /// Paxos's options.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -26,6 +28,8 @@ pub struct Config {
     pub catch_up: SpanRange,
     /// Maximum number of decisions in one message to a node that is behind.
     pub batch: usize,
+    /// What each acceptor has on its disk for decision 1: `n1 = { promised = 5, accepted = 3, value = 7 }`.
+    pub start: BTreeMap<String, GivenAcceptor>,
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug>,
 }
@@ -57,7 +61,16 @@ impl Default for Config {
         let Pace { retry, pause, catch_up, batch } = Pace::default();
         let back_off = BackOff::Random;
         let learning = Learning::All;
-        Config { retry, back_off, pause, learning, catch_up, batch, bugs: Vec::new() }
+        Config {
+            retry,
+            back_off,
+            pause,
+            learning,
+            catch_up,
+            batch,
+            start: BTreeMap::new(),
+            bugs: Vec::new(),
+        }
     }
 }
 

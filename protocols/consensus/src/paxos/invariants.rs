@@ -13,8 +13,9 @@ pub type Invariants = (Rules<Ballot>,);
 impl Decides for Paxos {
     type Number = Ballot;
 
-    fn given(added: &sim_core::Added) -> Option<(Key, crate::single_decree::rules::Given<Ballot>)> {
-        Some((super::start::KEY, added.find::<super::start::Start>()?.acceptors().ok()?))
+    fn given(config: &super::Config) -> Option<(Key, crate::single_decree::rules::Given<Ballot>)> {
+        let given = config.given_acceptors().ok().filter(|given| !given.is_empty())?;
+        Some((super::start::KEY, given))
     }
 
     fn saying(message: &Message) -> Option<(Key, Saying<Ballot>)> {

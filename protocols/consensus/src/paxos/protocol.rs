@@ -22,11 +22,8 @@ impl Protocol for Paxos {
                 a.node.learner.decisions() == b.node.learner.decisions()
             })
             .shown_as(|paxos| format!("{:?}", paxos.node.learner.decisions()))
-            .starts_from(
-                options.added.get::<super::start::Start>().start.len(),
-                super::start::fill_disks,
-            )
-            .validate(|options| options.complaint())
+            .starts_from(options.start.len(), super::start::fill_disks)
+            .validate(|options| options.start_complaint().or_else(|| options.complaint()))
             .warnings(|setup| {
                 let never_pauses = setup.config.back_off == BackOff::None;
                 SettingWarning::all_ignored(&[(never_pauses, "pause", "`back-off` is `none`")])

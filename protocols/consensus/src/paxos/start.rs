@@ -1,34 +1,23 @@
 //! The promises and votes from which an exercise starts. Their ballots belong to a proposer that is gone.
 
 use super::message::{Record, Vote};
-use super::{Key, Paxos, Value};
+use super::{Config, Key, Paxos, Value};
 use crate::given::{HIGHEST, in_order, refusal};
 use crate::single_decree::promises::{PROMISE_INTEGRITY, PROPOSAL_RULE};
 use crate::single_decree::rules::{Given, Rules};
 use checkers::model::decisions::{DecisionOp, Decisions};
 use common::ballot::Ballot;
-use common::catalogue::{AddedConfig, AddedOptions, Additions};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::history::History;
 use sim_core::{Ending, NodeId, RequestId, Time, World};
-use std::collections::BTreeMap;
 
 pub(crate) const KEY: Key = 1;
 
-pub(crate) const ADDITIONS: Additions =
-    Additions { section: &[AddedOptions::of::<Start>()], ..Additions::NONE };
-
+/// What an acceptor has on its disk at the start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub(crate) struct Start {
-    /// What each acceptor has on its disk for decision 1: `n1 = { promised = 5, accepted = 3, value = 7 }`.
-    pub start: BTreeMap<String, GivenAcceptor>,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub(crate) struct GivenAcceptor {
+pub struct GivenAcceptor {
     /// The highest ballot that it has promised. Default: the highest that any acceptor has accepted.
     promised: Option<u64>,
     /// The last ballot in which it has accepted a value, from 1.
@@ -37,9 +26,9 @@ pub(crate) struct GivenAcceptor {
     value: Option<Value>,
 }
 
-impl Start {
+impl Config {
     /// Returns the promise and the last vote of each given acceptor, or why no run leads to them.
-    pub(super) fn acceptors(&self) -> Result<Given<Ballot>, String> {
+    pub(super) fn given_acceptors(&self) -> Result<Given<Ballot>, String> {
         let given = in_order(&self.start)?;
 
         // The ballots belong to a proposer outside the cluster. Round 0 means no ballot.
@@ -85,11 +74,10 @@ impl Start {
         }
         Ok(all)
     }
-}
 
-impl AddedConfig for Start {
-    fn complaint(&self) -> Option<String> {
-        self.acceptors().map_or_else(Some, |all| {
+    /// Why no run can lead to `start`, if none can.
+    pub(super) fn start_complaint(&self) -> Option<String> {
+        self.given_acceptors().map_or_else(Some, |all| {
             let found = Rules::default().start_from(KEY, &all).err()?;
             Some(refusal(found.property, &format!("{}; give both the same value", found.why)))
         })
@@ -98,7 +86,7 @@ impl AddedConfig for Start {
 
 /// Each accepted value comes from a client that is gone, and that never learnt the result.
 pub(super) fn fill_disks(world: &mut World<Paxos>, history: &mut History<Decisions>) {
-    let given = world.nodes().added().get::<Start>().acceptors().unwrap_or_default();
+    let given = world.nodes().config().given_acceptors().unwrap_or_default();
     let mut values = Vec::new();
     for (node, (promised, vote)) in (0..).map(NodeId).zip(given) {
         let records = vote.map(|vote| Record::Voted(KEY, vote)).into_iter();

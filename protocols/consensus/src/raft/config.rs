@@ -1,6 +1,8 @@
 //! Raft's options in a scenario.
 
 use super::bugs::Bug;
+use super::etcd::{Connections, Lessor, Locking};
+use super::start::Start;
 use common::lease;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -63,6 +65,21 @@ pub struct Config {
     /// Planted bugs in the service that runs on top of Raft, or in the clients of that service. To see those of etcd,
     /// run `splitbrain list bugs --protocol etcd`.
     pub service_bugs: Vec<String> = Vec::new(),
+    /// The state from which an exercise starts. Only the protocol `raft` accepts it.
+    #[serde(skip)]
+    pub start: Start = Start::default(),
+    /// How leases and watches work. Only the protocols with etcd's store accept these keys.
+    #[serde(skip)]
+    pub lessor: Lessor = Lessor::default(),
+    /// How workers take the lock. Only the protocol `etcd` accepts this key.
+    #[serde(skip)]
+    pub locking: Locking = Locking::default(),
+    /// What the clients of a killed server notice. Only coordination services accept this key.
+    #[serde(skip)]
+    pub connections: Connections = Connections::default(),
+    /// Whether a server without a leader ends its watches. It follows from `clients.require-leader`.
+    #[serde(skip)]
+    pub ends_leaderless_watches: bool = false,
 }
 }
 

@@ -52,9 +52,9 @@ pub mod bugs;
 pub(crate) mod change;
 pub mod config;
 mod election;
+pub mod etcd;
 #[doc(hidden)]
 pub mod invariants;
-pub mod lessor;
 pub(crate) mod log;
 pub(crate) mod members;
 #[doc(hidden)]
@@ -167,7 +167,7 @@ impl<S: Service> Process for Raft<S> {
         .election_messages(elects)
         .purpose(Message::purpose);
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
-        .has_connections()
+        .has_connections(|config| config.connections.resets)
         .changes_members()
         .hands_over()
         .election_timer(Self::election_timer)
@@ -216,7 +216,10 @@ impl<S: Service> Process for Raft<S> {
 
         // A watch needs no log entry. A server that has long had no leader may refuse it, because no events will come.
         let patience = self.config.election_timeout.from * 3;
-        if S::is_watch(&request.op) && self.front.lacks_leader(leader.is_some(), patience, ctx) {
+        if S::is_watch(&request.op)
+            && self.front.lacks_leader(leader.is_some(), patience, ctx.now())
+            && self.config.ends_leaderless_watches
+        {
             return ctx.refuse(request.id, None);
         }
         if self.front.try_open(request, &self.service, ctx) {
@@ -282,7 +285,7 @@ impl<S: Service> Raft<S> {
             id: ctx.id(),
             config: Arc::new(config.clone()),
             bugs: Bugs::of(&config.bugs),
-            shown_whole: start::shown_whole(ctx.added()),
+            shown_whole: start::shown_whole(&config.start),
 
             // `recover` fills in the durable state from the disk.
             term: 0,
@@ -311,7 +314,7 @@ impl<S: Service> Raft<S> {
             reads: reads::Pending::new(ctx.rng().bits()),
             transfer: None,
             incoming: None,
-            front: WatchesAndTimeouts::new(ctx.added().get()),
+            front: WatchesAndTimeouts::new(config.lessor.rules(config)),
         }
     }
 

@@ -3,10 +3,10 @@
 use super::Raft;
 use super::bugs::Bug;
 use super::config::{Config, Reads};
-use super::lessor::Lessor;
+use super::etcd::Mutex;
 use super::promises::*;
 use super::snapshot::Snapshot;
-use super::start::{self, Start};
+use super::start;
 use crate::longest_trip;
 use checkers::Model;
 use common::planted::unknown_bug;
@@ -47,7 +47,7 @@ impl<S: Model> Protocol for Raft<S> {
             // These describe the cluster: its costs, its size, its start and its members.
             .closed_forms(CLOSED_FORMS)
             .nodes(1..=101)
-            .starts_from(options.added.get::<Start>().start.len(), start::fill_disks)
+            .starts_from(config.start.start.len(), start::fill_disks)
             .members(members)
             // The liveness checks need to know when progress is possible, and how long it may take.
             .can_make_progress(can_make_progress)
@@ -70,15 +70,18 @@ impl<S: Model> Protocol for Raft<S> {
                 if let Some(why) = options.complaint() {
                     return Some(why);
                 }
-                if options.added.find::<Start>().is_some() && options.voters > 0 {
+                if !options.start.start.is_empty() && options.voters > 0 {
                     return Some("with `start`, all servers vote; remove `voters`".into());
                 }
-                options.added.find::<Lessor>()?.complaint_about(options.config)
+                options.lessor.complaint_about(options.config)
             })
             .warnings(|setup| setup.config.warnings(setup.settings.nodes, changes_members(setup)))
-            .derive(|config, added| match added.find::<Lessor>() {
-                Some(lessor) => added.with(lessor.rules(config)),
-                None => added,
+            .client_policy(|config, policy| {
+                policy.sessions = config.lessor.rules(config);
+                policy.queues_for_lock = config.locking.mutex == Mutex::Queue;
+            })
+            .connect(|config, clients| {
+                config.ends_leaderless_watches = clients.policy.requires_leader;
             })
             .bugs(|config| &mut config.bugs)
             .unmask(Bug::config)

@@ -1,29 +1,30 @@
 //! The terms, votes and logs from which an exercise starts. Its entries have only a term.
 
-use super::Raft;
 use super::log::{Entry, Index, Payload, Term};
 use super::message::Record;
 use super::promises::{ELECTION_SAFETY, LEADER_COMPLETENESS, LOG_MATCHING, MONOTONICITY};
+use super::{Config, Raft};
 use crate::given::{HIGHEST, in_order, refusal};
-use common::catalogue::{AddedConfig, AddedOptions, Additions};
+use common::{Extension, KeyGroup, Keys};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::history::History;
-use sim_core::{Added, NodeId, Service, World};
+use sim_core::{NodeId, Service, World};
 use std::collections::BTreeMap;
 
 const MOST_ENTRIES: usize = 100;
 /// An exercise adds at most about this many entries.
 const NEW_ENTRIES: usize = 20;
 
-pub(crate) const ADDITIONS: Additions =
-    Additions { section: &[AddedOptions::of::<Start>()], ..Additions::NONE };
+pub(crate) const EXTENSION: Extension<Config> =
+    Extension { keys: &[KeyGroup::of::<Start>()], ..Extension::NONE };
 
+/// The state from which an exercise starts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub(crate) struct Start {
+pub struct Start {
     /// What each server has on its disk at the start: `n1 = { term = 3, log = [1, 1, 3] }`.
-    pub start: BTreeMap<String, GivenServer>,
+    pub(crate) start: BTreeMap<String, GivenServer>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -109,7 +110,13 @@ impl Start {
     }
 }
 
-impl AddedConfig for Start {
+impl Keys<Config> for Start {
+    fn of(config: &Config) -> Self {
+        config.start.clone()
+    }
+    fn set(self, config: &mut Config) {
+        config.start = self;
+    }
     fn complaint(&self) -> Option<String> {
         self.servers()
             .map_or_else(Some, |all| all.iter().find_map(|server| violation(server, &all)))
@@ -203,8 +210,7 @@ fn impossible_election(server: &Server<'_>, term: Term, all: &[Server<'_>]) -> O
 }
 
 /// Given logs can differ at any entry, so reports show them whole, until they have grown beyond this length.
-pub(super) fn shown_whole(added: &Added) -> Index {
-    let Some(given) = added.find::<Start>() else { return 0 };
+pub(super) fn shown_whole(given: &Start) -> Index {
     let longest = given.start.values().map(|server| server.log.len()).max();
     longest.map_or(0, |length| (length + NEW_ENTRIES) as Index)
 }
@@ -214,7 +220,7 @@ pub(super) fn entry<S: Service>(term: Term) -> Entry<S> {
 }
 
 pub(super) fn fill_disks<S: Service>(world: &mut World<Raft<S>>, _: &mut History<S>) {
-    let start = world.nodes().added().get::<Start>();
+    let start = world.nodes().config().start.clone();
     for Server { id, term, voted_for, log } in start.servers().unwrap_or_default() {
         let mut records = vec![Record::Hard { term, voted_for }];
         for (index, term) in (1..).zip(log) {

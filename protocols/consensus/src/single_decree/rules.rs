@@ -69,7 +69,7 @@ pub trait Decides: Process<Service = Decisions> {
 
     /// The decision for which the acceptors start with promises and votes.
     #[doc(hidden)]
-    fn given(_added: &sim_core::Added) -> Option<(Key, Given<Self::Number>)> {
+    fn given(_config: &Self::Config) -> Option<(Key, Given<Self::Number>)> {
         None
     }
 
@@ -487,7 +487,7 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
         // An exercise may start with promises and votes that are already given.
         if self.lives.is_empty() {
             self.lives.resize(count, 0);
-            if let Some((key, given)) = P::given(nodes.added()) {
+            if let Some((key, given)) = P::given(nodes.config()) {
                 self.start_from(key, &given)?;
             }
         }

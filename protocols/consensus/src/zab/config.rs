@@ -1,6 +1,7 @@
 //! Zab's options in a scenario.
 
 use super::bugs::Bug;
+use super::zookeeper::SessionTracker;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{NodeSet, Span};
@@ -44,10 +45,25 @@ pub struct Config {
     /// Maximum number of client sessions that a node keeps to detect retried requests. If there are more, the least
     /// recently used session expires.
     pub sessions: u32 = 1_000,
+    /// Delay before a client that was refused or disconnected tries the next server. The client waits 100 ms plus a
+    /// random part of this time, and this whole time again after it has tried all servers. 0s: it waits 20 to 50 ms.
+    pub reconnect_delay: Span = Span::ZERO,
+    /// If true, a follower or observer leaves a silent leader after exactly `sync-limit` ticks, as with a socket
+    /// timeout, and a leader checks its quorum once per tick. If false, both check twice per tick.
+    pub socket_timeouts: bool = false,
+    /// In an election, the time after which a server without a quorum sends its vote again. It doubles each time
+    /// (`minNotificationInterval`). 0s: after a tick.
+    pub notification_interval: Span = Span::ZERO,
+    /// If true, the machine of a killed process (a crash with `disk = "kept"`) resets its connections and refuses new
+    /// ones, so that others notice at once. If false, a killed process is as silent as a dead machine.
+    pub resets: bool = false,
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
     /// Planted bugs in the service that runs on top of Zab, or in its clients. You can also write them in `bugs`.
     pub service_bugs: Vec<String> = Vec::new(),
+    /// How sessions work. Only the protocols with ZooKeeper's tree accept these keys.
+    #[serde(skip)]
+    pub session_tracker: SessionTracker = SessionTracker::default(),
 }
 }
 

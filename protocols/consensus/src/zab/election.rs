@@ -79,7 +79,7 @@ impl<S: Service> Zab<S> {
         self.election.round += 1;
         self.election.vote = self.own_vote();
         self.election.heard.fill(None);
-        self.election.patience = match self.timing.notification_interval {
+        self.election.patience = match self.config.notification_interval {
             Span::ZERO => self.config.tick,
             interval => interval,
         };

@@ -336,7 +336,7 @@ impl<S: Service> Zab<S> {
 
         // Give up without a quorum of followers. A new leader has a limited time to get one. With socket timeouts, an
         // established leader counts only at every second round of pings, as ZooKeeper does.
-        self.skips_tick = self.timing.socket_timeouts && !self.skips_tick;
+        self.skips_tick = self.config.socket_timeouts && !self.skips_tick;
         let has_quorum = match self.phase {
             Phase::Broadcast if self.skips_tick => true,
             Phase::Broadcast => self.is_quorum(self.voting(|learner| learner.acked.is_some())),

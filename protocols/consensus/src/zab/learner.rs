@@ -6,7 +6,7 @@ use super::channel::{Channel, Connection};
 use super::log::{Epoch, Txn, Zxid};
 use super::message::{Message, Packet, Record, Timer};
 use super::{Phase, Role, Zab};
-use sim_core::service::{CONNECTION, Connections};
+use sim_core::service::CONNECTION;
 use sim_core::{Context, Fact, NodeId, RequestId, Service, Span};
 
 impl<S: Service> Zab<S> {
@@ -113,7 +113,7 @@ impl<S: Service> Zab<S> {
         channel.overdue().into_iter().for_each(|again| ctx.send(leader, again));
         let is_answered = channel.received > 0;
         let mut next = if is_answered { self.config.ping() } else { self.config.finalize_wait };
-        if self.timing.socket_timeouts {
+        if self.config.socket_timeouts {
             next = next.min((self.since + patience).since(ctx.now()) + Span::micros(1));
         }
         ctx.set_timer(Timer::Tick, next);
@@ -139,7 +139,7 @@ impl<S: Service> Zab<S> {
         }
         // A server that stops serving closes the connections of its clients. Their writes may still take effect.
         let waiting = std::mem::take(&mut self.unanswered);
-        if ctx.added().get::<Connections>().resets {
+        if self.config.resets {
             for id in waiting {
                 ctx.refuse(RequestId { number: CONNECTION, ..id }, None);
             }

@@ -29,7 +29,6 @@
 //! | "Zab", section III: integrity, total order, primary order | [`invariants`], `promises` |
 //! | known implementation mistakes | [`bugs`], `misread` |
 
-pub mod added;
 pub mod bugs;
 pub(crate) mod channel;
 pub mod config;
@@ -47,6 +46,7 @@ pub(crate) mod reads;
 mod sessions;
 mod show;
 pub(crate) mod snapshot;
+pub mod zookeeper;
 
 use bugs::Bugs;
 use channel::{Channel, Connection};
@@ -101,7 +101,6 @@ pub enum Phase {
 pub struct Zab<S: Service> {
     id: NodeId,
     config: Arc<Config>,
-    timing: added::Timing,
     bugs: Bugs,
     voters: NodeSet,
 
@@ -168,7 +167,7 @@ impl<S: Service> Process for Zab<S> {
         .status(show::status)
         .election_messages(elects);
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
-        .has_connections()
+        .has_connections(|config| config.resets)
         .resets(resets)
         .goes_ahead_of_disk(goes_ahead_of_disk);
 
@@ -286,7 +285,6 @@ impl<S: Service> Zab<S> {
         Zab {
             id: ctx.id(),
             config: Arc::new(config.clone()),
-            timing: ctx.added().get(),
             skips_tick: false,
             bugs: Bugs::of(&config.bugs),
             voters: config.voters(ctx.nodes()),
@@ -302,7 +300,7 @@ impl<S: Service> Zab<S> {
             applied: 0,
             last_checksum: 0,
             service: S::with_bugs(&config.service_bugs),
-            front: WatchesAndTimeouts::new(ctx.added().get()),
+            front: WatchesAndTimeouts::new(zookeeper::session_rules(config)),
             touched: VecSet::new(),
             sessions: Sessions::default(),
             unanswered: BTreeSet::new(),

@@ -93,7 +93,7 @@ impl<S: Model> Protocol for Zab<S> {
                 unknown_bug::<S>(&options.service_bugs).or_else(|| options.complaint())
             })
             .warnings(warnings)
-            .derive(super::added::derive)
+            .client_policy(super::zookeeper::set_client_policy)
             .bugs(|config| &mut config.bugs)
             .unmask(Bug::config)
             .service_bugs(|config| Some(&mut config.service_bugs))

@@ -1,6 +1,5 @@
 //! Which client of etcd runs what.
 
-use super::added::Election;
 use super::bugs::{Bug, Bugs};
 use super::copies::Copier;
 use super::elector::Elector;
@@ -8,10 +7,11 @@ use super::load::{Load, Recipe};
 use super::lock::Worker;
 use super::service::{Context, EtcdReply, EtcdService};
 use crate::resources::payments::Database;
-use crate::session::application::{self, Application, NeedsTimelyAnswers};
+use crate::session::application;
 use crate::session::{Input, forward_inputs, short_expiry};
 use serde::Serialize;
-use sim_core::{Added, Client, ClientSettings, NodeId, SettingWarning};
+use sim_core::policy::Application;
+use sim_core::{Client, ClientPolicy, ClientSettings, NodeId, SettingWarning};
 
 /// A client. With a lock, the last one is the database, and all others are workers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -37,26 +37,25 @@ impl Client for Participant {
         let kubernetes = Load { recipe: Recipe::Kubernetes, ..Load::default() };
         vec![("lock", Load::default()), ("copies", copies), ("kubernetes", kubernetes)]
     }
-    fn limit(load: &mut Load, added: &mut Added) -> Vec<SettingWarning> {
-        *added = added.with(match load.recipe {
-            Recipe::Lock => added.get(),
-            Recipe::Kubernetes => Application::with_only(added.get::<Application>().on_lost),
+    fn limit(load: &mut Load, policy: &mut ClientPolicy) -> Vec<SettingWarning> {
+        policy.application = match load.recipe {
+            Recipe::Lock => policy.application,
+            Recipe::Kubernetes => Application::with_only(policy.application.on_lost),
             Recipe::Copies => Application::default(),
-        });
+        };
         if load.recipe == Recipe::Kubernetes {
-            *added = added.with(NeedsTimelyAnswers);
+            policy.needs_timely_answers = true;
             // The checks take the time of a takeover from the expiry.
-            let times = added.get::<Election>();
-            load.expiry = times.lease_duration + times.retry_period * 5;
+            load.expiry = load.lease_duration + load.retry_period * 5;
             return Vec::new();
         }
-        application::limit(&mut load.expiry, added)
+        application::limit(&mut load.expiry, policy)
     }
     fn can_crash(&self) -> bool {
         !matches!(self, Participant::Copier(_))
     }
     fn load_complaint(load: &Load) -> Option<String> {
-        short_expiry(load.expiry)
+        load.election_complaint().or_else(|| short_expiry(load.expiry))
     }
     fn plant(load: &mut Load, bugs: &[String]) {
         load.bugs = Bugs::named(bugs);

@@ -6,7 +6,6 @@
 //! the lease duration, by its own clock. A leader that cannot renew until its deadline exits, and starts again as a new
 //! candidate. Kubernetes has no fencing token; here the revision of the takeover serves as one.
 
-use super::added::Election;
 use super::load::Load;
 use super::service::{Context, EtcdOp, EtcdReply, EtcdService};
 use super::store::{Compare, Edit, Entry, Keys, StoreOp, StoreResult};
@@ -23,7 +22,6 @@ const KEY: &str = "leader";
 pub struct Elector {
     session: Session<EtcdService, Load>,
     database: NodeId,
-    times: Election,
     /// Each start of the process has a new identity.
     starts: u32,
     /// The revision of the record, and when it first saw this one.
@@ -37,11 +35,9 @@ pub struct Elector {
 impl Elector {
     pub(super) fn new(settings: &ClientSettings<Load>, database: NodeId) -> Elector {
         let session = Session::new(settings, TIMERS, settings.load.expiry);
-        let times = Election::default();
         Elector {
             session,
             database,
-            times,
             starts: 0,
             observed: None,
             is_renewing: false,
@@ -101,7 +97,6 @@ impl Elector {
     }
 
     fn start(&mut self, ctx: &mut Context) {
-        self.times = ctx.added().get();
         (self.starts, self.observed, self.is_renewing) = (self.starts + 1, None, false);
         self.is_deposed = false;
         let pause = self.session.settings.think.draw(ctx.rng());
@@ -111,8 +106,8 @@ impl Elector {
     /// `tryAcquireOrRenew` starts with a read.
     fn read(&mut self, ctx: &mut Context) {
         if self.session.token.is_some() && !std::mem::replace(&mut self.is_renewing, true) {
-            self.session.lapses = ctx.now() + self.times.renew_deadline;
-            self.session.set(Timer::Lapse, self.times.renew_deadline, ctx);
+            self.session.lapses = ctx.now() + self.session.load().renew_deadline;
+            self.session.set(Timer::Lapse, self.session.load().renew_deadline, ctx);
         }
         let read = StoreOp::Range { keys: Keys::One(KEY.to_owned()), at: 0 };
         self.session.call(EtcdOp::Store(read), ctx);
@@ -123,7 +118,7 @@ impl Elector {
         self.observed.take_if(|(known, _)| *known != revision);
         let (_, since) = *self.observed.get_or_insert((revision, ctx.now()));
         let is_others = record.is_some_and(|record| record.value != self.identity(ctx));
-        if is_others && ctx.now() < since + self.times.lease_duration {
+        if is_others && ctx.now() < since + self.session.load().lease_duration {
             return self.retry(ctx);
         }
         let key = KEY.to_owned();
@@ -138,13 +133,14 @@ impl Elector {
             self.session.enter(revision, self.session.load().work, ctx);
         }
         self.is_renewing = false;
-        self.session.lapses = ctx.now() + self.times.retry_period + self.times.renew_deadline;
+        self.session.lapses =
+            ctx.now() + self.session.load().retry_period + self.session.load().renew_deadline;
         self.session.cancel(&[Timer::Lapse], ctx);
         self.retry(ctx);
     }
 
     fn retry(&mut self, ctx: &mut Context) {
-        let period = self.times.retry_period;
+        let period = self.session.load().retry_period;
         let jitter = if self.session.token.is_some() { 0 } else { period.0 / 5 * 6 };
         let pause = SpanRange { from: period, to: period + Span(jitter) }.draw(ctx.rng());
         self.session.set(Timer::Turn, pause, ctx);

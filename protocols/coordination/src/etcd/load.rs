@@ -20,6 +20,14 @@ pub struct Load {
     pub fenced: bool = true,
     /// With the workload `copies`: the number of keys of which each client keeps a cached copy.
     pub keys: u32 = 3,
+    /// With the workload `kubernetes`: a candidate takes over a lease that it has seen unchanged for this long.
+    pub lease_duration: Span = Span::secs(15),
+    /// With the workload `kubernetes`: a leader that has failed to renew its lease for this long exits, and restarts as
+    /// a new candidate.
+    pub renew_deadline: Span = Span::secs(10),
+    /// With the workload `kubernetes`: the time between two attempts to acquire or renew the lease. Candidates add a
+    /// random delay of up to 1.2 times this value.
+    pub retry_period: Span = Span::secs(2),
     /// The planted bugs, from the options of the protocol.
     #[serde(skip)]
     pub bugs: Bugs = Bugs::default(),
@@ -37,4 +45,21 @@ pub enum Recipe {
     Copies,
     /// Clients elect a leader as Kubernetes controllers do. The leader makes payments.
     Kubernetes,
+}
+
+impl Load {
+    /// Why Kubernetes would refuse these times, if it would.
+    pub(super) fn election_complaint(&self) -> Option<String> {
+        common::first_complaint(&[
+            (self.retry_period < Span::millis(1), "retry-period must be at least 1ms"),
+            (
+                self.lease_duration <= self.renew_deadline,
+                "lease-duration must be longer than renew-deadline, as in Kubernetes",
+            ),
+            (
+                self.renew_deadline.0 <= self.retry_period.0 / 5 * 6,
+                "renew-deadline must be longer than 1.2 times retry-period, as in Kubernetes",
+            ),
+        ])
+    }
 }

@@ -8,7 +8,6 @@
 //! write that depends on it. Only the system that receives the write can refuse it, by its fencing token. The token is
 //! the revision that created the key.
 
-use super::added::{Locking, Mutex};
 use super::bugs::Bug;
 use super::load::Load;
 use super::service::{Context, EtcdOp, EtcdReply, EtcdService};
@@ -17,6 +16,7 @@ use super::watch::News;
 use crate::resources::payments::Pay;
 use crate::session::{Input, Session, SessionEvent, TIMERS, Timer};
 use checkers::client::Sends;
+use consensus::raft::etcd::Mutex;
 use serde::Serialize;
 use sim_core::{ClientSettings, NodeId, RequestId};
 
@@ -49,7 +49,7 @@ impl Worker {
     pub(crate) fn on(&mut self, input: Input<'_, EtcdService>, ctx: &mut Context) {
         match self.session.on(input, ctx) {
             SessionEvent::Start => {
-                self.mutex = ctx.added().get::<Locking>().mutex;
+                self.mutex = if ctx.policy().queues_for_lock { Mutex::Queue } else { Mutex::Race };
                 self.rest(ctx);
             }
 

@@ -2,7 +2,6 @@
 //!
 //! This module connects the service to its clients and checks, so that the state machine imports neither.
 
-pub(crate) mod added;
 pub mod bugs;
 pub(crate) mod checks;
 pub(crate) mod client;
@@ -28,12 +27,11 @@ use crate::properties::sessions::{Purpose, SessionOps, Status};
 use crate::properties::*;
 use crate::resources::payments::{Paid, Payments};
 use crate::session::{application, unused_settings};
-use added::{Locking, Mutex};
 use bugs::{Bug, Bugs};
 use checkers::model::{BugAbout, ClientCheck, ClientsOf, Model, ServicePromise, Specification};
 use checks::Watches;
 use load::Recipe;
-use sim_core::{Added, Service, SettingWarning, Settings, Span};
+use sim_core::{ClientPolicy, Service, SettingWarning, Settings, Span};
 use specification::StoreRules;
 use store::{Store, StoreError, StoreOp, StoreReply, StoreResult};
 
@@ -125,23 +123,25 @@ impl Model for EtcdService {
                 "clients need at least one key to copy",
             ));
         }
-        all
-    }
-    fn added_warnings(clients: &ClientsOf<Self>, added: &Added) -> Vec<SettingWarning> {
+
         let locks = clients.load.recipe == Recipe::Lock;
-        let mut all = application::warnings(locks, clients.load.recipe != Recipe::Copies, added);
+        all.extend(application::warnings(
+            locks,
+            clients.load.recipe != Recipe::Copies,
+            &clients.policy,
+        ));
         all.extend(SettingWarning::all_ignored(&[
             (!locks, "mutex", "only the workload `lock` uses it"),
             (
-                locks && added.get::<Locking>().mutex == Mutex::Race,
+                locks && !clients.policy.queues_for_lock,
                 "reads",
                 "the log treats all operations of this workload as writes",
             ),
         ]));
         all
     }
-    fn promises_with(added: &Added) -> Vec<ServicePromise> {
-        application::promises(Self::promises(), added)
+    fn promises_with(policy: &ClientPolicy) -> Vec<ServicePromise> {
+        application::promises(Self::promises(), policy)
     }
     fn promises() -> &'static [ServicePromise] {
         const PROMISES: &[ServicePromise] = &[

@@ -6,8 +6,7 @@
 mod view;
 
 use crate::resources::payments::Paid;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use sim_core::{NodeId, Span, Time};
 use std::fmt::{Display, Formatter, Result};
 
@@ -87,20 +86,6 @@ impl Key {
     }
 }
 
-common::with_defaults! {
-/// The added options of the key in Redis.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[non_exhaustive]
-pub struct KeyOptions {
-    /// Whether the owner can take its own lock again. In Redis, a second `SET NX` fails, so a client that retries it
-    /// has to wait for its own key.
-    pub owner_retakes: bool = true,
-}
-}
-
-impl common::AddedConfig for KeyOptions {}
-
 /// The lock in Redis, which stores its end as a time of the wall clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct TimedKey {
@@ -123,10 +108,10 @@ impl TimedKey {
         reply
     }
 
-    /// Executes a command at this time of the wall clock, with the added options.
-    pub fn execute(&mut self, command: &Command, wall: Time, options: KeyOptions) -> Reply {
+    /// Executes a command at this time of the wall clock. `owner_retakes` is the option of that name.
+    pub fn execute(&mut self, command: &Command, wall: Time, owner_retakes: bool) -> Reply {
         match command {
-            Command::Take(..) if !options.owner_retakes && self.owner(wall).is_some() => Reply::No,
+            Command::Take(..) if !owner_retakes && self.owner(wall).is_some() => Reply::No,
             _ => self.apply(command, wall),
         }
     }

@@ -12,7 +12,6 @@
 //! | [`bugs`] | planted bugs of Redlock |
 //! | [`lease`] | leadership by a lease, among nodes whose clocks drift |
 
-pub(crate) mod added;
 pub mod bugs;
 pub(crate) mod checks;
 pub mod key;
@@ -34,7 +33,7 @@ use crate::session::application;
 use checkers::model::{
     BugAbout, ClientCheck, ClientsOf, Judged, Model, ServicePromise, Specification,
 };
-use sim_core::{Added, Service, SettingWarning, Settings, Span};
+use sim_core::{ClientPolicy, Service, SettingWarning, Settings, Span};
 
 impl<K: Kind> Service for Lock<K> {
     type Op = Op;
@@ -103,13 +102,11 @@ impl<K: Kind> Model for Lock<K> {
                 "that is the shortest think time of a worker",
             ));
         }
+        all.extend(application::warnings(true, true, &clients.policy));
         all
     }
-    fn added_warnings(_: &ClientsOf<Self>, added: &Added) -> Vec<SettingWarning> {
-        application::warnings(true, true, added)
-    }
-    fn promises_with(added: &Added) -> Vec<ServicePromise> {
-        application::promises(Self::promises(), added)
+    fn promises_with(policy: &ClientPolicy) -> Vec<ServicePromise> {
+        application::promises(Self::promises(), policy)
     }
     fn promises() -> &'static [ServicePromise] {
         const {

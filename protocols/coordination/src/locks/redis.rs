@@ -9,8 +9,8 @@
 //! With `failover = "sentinel"`, a node is a `host` instead, with a `server` and a `sentinel` as in Redis.
 
 mod bugs;
+mod config;
 mod config_file;
-mod deployment;
 mod failover;
 mod host;
 mod packet;
@@ -20,30 +20,29 @@ mod sentinel_rules;
 mod server;
 mod view;
 
-pub(super) use deployment::Deployment;
+use crate::session::application::stops_in_time;
+pub use config::Config;
 #[doc(hidden)]
 pub use packet::Packet;
 
 use super::checks::answers::{Answers, KeyServer};
-use super::key::{KeyOptions, Owner, Reply, TimedKey};
+use super::key::{Owner, Reply, TimedKey};
 use super::promises::exclusive_under;
 use super::service::{Kind, Lock, Op};
 use crate::properties::{FAILOVER_RULES, MIN_REPLICAS, ONE_PRIMARY, SENTINEL_RULES, WAIT_RULES};
-use bugs::Bug;
 use common::promise::CRASH_RECOVERY;
 use common::protocol::election_roles;
 use common::{Configured, Description, Protocol, Setup};
-use deployment::Mode;
+use config::Mode;
 use failover::Failover;
 use host::Host;
 use replica_rules::ReplicaRules;
-use schemars::JsonSchema;
 use sentinel_rules::SentinelRules;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use sim_core::fault::{FaultKind, Role, Target};
 use sim_core::{
-    Abilities, Added, Answer, Context, Fact, NodeId, Nodes, Process, Reporting, Request,
-    SettingWarning, Span, Time, VecMap, Wording,
+    Abilities, Answer, Context, Fact, NodeId, Nodes, Process, Reporting, Request, SettingWarning,
+    Span, Time, VecMap, Wording,
 };
 
 /// One server is the primary.
@@ -51,16 +50,6 @@ use sim_core::{
 pub struct Primary;
 
 impl Kind for Primary {}
-
-common::with_defaults! {
-/// The options of the servers.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub struct Config {
-    /// The time after which a silent primary counts as down (`down-after-milliseconds`).
-    pub down_after: Span = Span::secs(1),
-}
-}
 
 /// Who the primary is. A higher epoch replaces a lower one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -98,7 +87,7 @@ pub struct Redis {
     /// It starts no failover before this time.
     waits_until: Time,
     votes: VecMap<NodeId, u64>,
-    key_options: KeyOptions,
+    owner_retakes: bool,
     /// With `failover = "sentinel"`, it replaces all fields above.
     host: Option<Box<Host>>,
 }
@@ -115,7 +104,7 @@ impl Process for Redis {
         .wording(Wording::DEFAULT.roles("primary", "replica"))
         .status(|redis| Some(redis.status()));
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
-        .has_connections()
+        .has_connections(|config| config.resets)
         .resets(|redis| redis.server().map(server::Server::resets).unwrap_or_default());
 
     fn boot(config: &Config, disk: &[(View, u64)], ctx: &mut Context<Self>) -> Self {
@@ -129,12 +118,12 @@ impl Process for Redis {
             heard: ctx.now(),
             waits_until: Default::default(),
             votes: Default::default(),
-            key_options: ctx.added().get(),
+            owner_retakes: config.owner_retakes,
             host: None,
         };
 
-        if let Some(options) = with_sentinels(ctx.added()).cloned() {
-            redis.host = Some(Box::new(Host::boot(&options, config.down_after, disk, ctx)));
+        if with_sentinels(config).is_some() {
+            redis.host = Some(Box::new(Host::boot(config, disk, ctx)));
             return redis;
         }
 
@@ -151,7 +140,7 @@ impl Process for Redis {
         if self.view.primary != ctx.id() {
             return ctx.refuse(request.id, Some(self.view.primary));
         }
-        let reply = self.key.execute(command, ctx.wall(), self.key_options);
+        let reply = self.key.execute(command, ctx.wall(), self.owner_retakes);
         let changed = reply != Reply::No;
         ctx.reply(request.id, reply);
         if changed {
@@ -236,9 +225,9 @@ impl Process for Redis {
     }
 }
 
-/// The added options, if they select sentinels.
-fn with_sentinels(added: &Added) -> Option<&Deployment> {
-    added.find::<Deployment>().filter(|options| options.failover == Mode::Sentinel)
+/// The options, if they select sentinels.
+fn with_sentinels(config: &Config) -> Option<&Config> {
+    (config.failover == Mode::Sentinel).then_some(config)
 }
 
 impl Redis {
@@ -295,6 +284,9 @@ impl KeyServer for Redis {
     fn holder(&self) -> Option<(Owner, Span)> {
         self.server().map_or(&self.key, |server| &server.key).holder()
     }
+    fn owner_retakes(config: &Config) -> bool {
+        config.owner_retakes
+    }
     fn is_durable(&self) -> bool {
         false
     }
@@ -322,7 +314,7 @@ impl Protocol for Redis {
     /// Declares the promises and limits of Redis, with the simple failover or with sentinels.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
-        let sentinels = with_sentinels(options.added);
+        let sentinels = with_sentinels(config);
         let waits = sentinels.is_some_and(|deployment| deployment.wait_replicas > 0);
         let needs_replicas =
             sentinels.is_some_and(|deployment| deployment.min_replicas_to_write > 0);
@@ -368,30 +360,20 @@ impl Protocol for Redis {
             .recovery_time(move |_| config.down_after * 5 + Span::secs(10) + sentinel_recovery)
             .timeouts(&[("down-after", config.down_after)])
             .shortest_timer(Span(config.down_after.0 / 10))
-            .validate(|options| {
-                let why = || "down-after must be at least 1ms".to_owned();
-                (options.down_after < Span::millis(1)).then(why)
-            })
+            .validate(|options| options.complaint())
             .warnings(warnings)
-            .added_bugs(Bug::ABOUT.to_vec(), plant, |added| {
-                !added.get::<Deployment>().bugs.is_empty()
-            })
+            .connect(|config, clients| config.holders_continue = !stops_in_time(&clients.policy))
+            .bugs(|config| &mut config.bugs)
     }
 }
 
-fn layout(setup: &Setup<'_, Redis>) -> Option<deployment::Layout> {
-    with_sentinels(setup.added).map(|options| options.layout(setup.settings.nodes))
-}
-
-fn plant(added: &Added, bug: &str) -> Option<Added> {
-    let mut options = added.get::<Deployment>();
-    options.bugs.push(Bug::named(bug)?);
-    Some(added.with(options))
+fn layout(setup: &Setup<'_, Redis>) -> Option<config::Layout> {
+    with_sentinels(setup.config).map(|options| options.layout(setup.settings.nodes))
 }
 
 /// With sentinels: enough of them for a failover, and a server with the replicas that it needs.
 fn can_make_progress(nodes: &Nodes<Redis>) -> bool {
-    let Some(options) = with_sentinels(nodes.added()) else {
+    let Some(options) = with_sentinels(nodes.config()) else {
         return nodes.live().count() > nodes.len() / 2;
     };
     let layout = options.layout(nodes.len() as u32);
@@ -402,7 +384,7 @@ fn can_make_progress(nodes: &Nodes<Redis>) -> bool {
 }
 
 fn warnings(setup: &Setup<'_, Redis>) -> Vec<SettingWarning> {
-    if let Some(options) = with_sentinels(setup.added) {
+    if let Some(options) = with_sentinels(setup.config) {
         let mut all = options.warnings(setup.settings.nodes);
         if options.wait_replicas > 0
             && setup.clients.is_some_and(|clients| clients.timeout <= options.wait_timeout)

@@ -7,7 +7,7 @@
 
 use super::bugs::{Bug, Bugs};
 use super::checks::answers::{Answers, KeyServer};
-use super::key::{KeyOptions, Owner, Reply, TimedKey};
+use super::key::{Owner, Reply, TimedKey};
 use super::promises::exclusive_under;
 use super::service::{Kind, Lock, Op};
 use common::promise::CRASH_RECOVERY;
@@ -25,26 +25,31 @@ impl Kind for Independent {
     const INDEPENDENT: bool = true;
 }
 
+common::with_defaults! {
 /// The options of an instance.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// If true, a crash loses the key (`appendonly no`). Otherwise each change is on disk before the response is sent
     /// (`appendfsync always`).
-    pub in_memory: bool,
+    pub in_memory: bool = false,
     /// How long an instance ignores requests after a restart. With `in-memory`, the lock is safe only if this is longer
     /// than its expiry.
-    pub restart_delay: Span,
+    pub restart_delay: Span = Span::ZERO,
+    /// Whether the owner can take its own lock again. In Redis, a second `SET NX` fails, so a client that retries it
+    /// has to wait for its own key.
+    pub owner_retakes: bool = true,
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     #[schemars(with = "Vec<Bug>")]
-    pub bugs: Vec<String>,
+    pub bugs: Vec<String> = Vec::new(),
+}
 }
 
 /// An instance.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Instance {
     key: TimedKey,
-    key_options: KeyOptions,
+    owner_retakes: bool,
     in_memory: bool,
     serves_from: Time,
 }
@@ -68,7 +73,7 @@ impl Process for Instance {
         let serves_from = stored.map_or(Time::ZERO, |_| ctx.now() + config.restart_delay);
         Instance {
             key: stored.cloned().unwrap_or_default(),
-            key_options: ctx.added().get(),
+            owner_retakes: config.owner_retakes,
             in_memory: config.in_memory,
             serves_from,
         }
@@ -81,7 +86,7 @@ impl Process for Instance {
         if ctx.now() < self.serves_from {
             return;
         }
-        let reply = self.key.execute(command, ctx.wall(), self.key_options);
+        let reply = self.key.execute(command, ctx.wall(), self.owner_retakes);
         if reply != Reply::No && !self.in_memory {
             ctx.append(self.key.clone());
             ctx.sync();
@@ -99,6 +104,9 @@ impl KeyServer for Instance {
 
     fn holder(&self) -> Option<(Owner, Span)> {
         self.key.holder()
+    }
+    fn owner_retakes(config: &Config) -> bool {
+        config.owner_retakes
     }
     fn is_durable(&self) -> bool {
         !self.in_memory

@@ -8,7 +8,7 @@ use crate::resources::payments::{Database, Pay};
 use crate::session::{
     Input, Session, SessionEvent, Timer, TimerOrder, forward_inputs, reliable, short_expiry,
 };
-use checkers::client::{Backoff, Sends};
+use checkers::client::Sends;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{
@@ -67,7 +67,7 @@ impl<K: Kind> Worker<K> {
 
     /// The random pause also keeps rivals from splitting the instances between them again.
     fn rest(&mut self, ctx: &mut Context<K>) {
-        let backoff = ctx.added().get::<Backoff>();
+        let backoff = ctx.policy().backoff;
         let retry = (self.failures > 0).then(|| backoff.pause(self.failures, ctx.rng())).flatten();
         let has_turns = self.session.rest(ctx);
         if let Some(pause) = retry.or(self.is_waiting.then_some(RETRY)).filter(|_| has_turns) {

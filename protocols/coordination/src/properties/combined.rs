@@ -1,12 +1,12 @@
 //! Several checks of clients as one.
 
 use crate::properties::NO_ORPHANS;
-use crate::session::application::{Application, CARE};
+use crate::session::application::CARE;
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, Model, TimedViolation};
 use sim_core::fault::FaultKind;
 use sim_core::history::Operation;
 use sim_core::outcome::Outcome;
-use sim_core::{Added, Evidence, FaultStep, Highlight, Settings, Span, Time};
+use sim_core::{ClientPolicy, Evidence, FaultStep, Highlight, Settings, Span, Time};
 
 /// Whether a property applies to this load with this number of clients.
 type Applies<S> = fn(&ClientsOf<S>, u32, &str) -> bool;
@@ -38,9 +38,9 @@ impl<S: Model> Combined<S> {
 }
 
 impl<S: Model> ClientCheck<S> for Combined<S> {
-    fn configure(&mut self, added: &Added) {
-        self.is_careless = added.get::<Application>().is_careless();
-        self.checks.iter_mut().for_each(|check| check.configure(added));
+    fn configure(&mut self, policy: &ClientPolicy) {
+        self.is_careless = policy.application.is_careless();
+        self.checks.iter_mut().for_each(|check| check.configure(policy));
     }
     fn start(&mut self, clients: &ClientsOf<S>, settings: &Settings) {
         let all = S::promises().iter().map(|promise| promise.property);

@@ -3,11 +3,10 @@
 use super::report::Report;
 use super::sessions::{Purpose, SessionOps, Sessions, Status};
 use crate::properties::PROGRESS;
-use checkers::client::Backoff;
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
 use sim_core::{
-    Added, ClientEffect, ClientSettings, Ending, Evidence, FaultStep, Highlight, NodeId, RequestId,
-    Settings, Span, Time, VecSet,
+    ClientEffect, ClientPolicy, ClientSettings, Ending, Evidence, FaultStep, Highlight, NodeId,
+    RequestId, Settings, Span, Time, VecSet,
 };
 
 /// If a client loses this many sessions without faults, the network is too slow for the expiry.
@@ -215,9 +214,9 @@ impl<S: SessionOps> Workers<S> {
 }
 
 impl<S: SessionOps> ClientCheck<S> for Workers<S> {
-    fn configure(&mut self, added: &Added) {
-        self.progress.sessions.configure(added);
-        self.backoff = added.get::<Backoff>().backoff.map_or(Span::ZERO, |range| range.to);
+    fn configure(&mut self, policy: &ClientPolicy) {
+        self.progress.sessions.configure(policy);
+        self.backoff = policy.backoff.backoff.map_or(Span::ZERO, |range| range.to);
     }
     fn start(&mut self, clients: &ClientsOf<S>, settings: &Settings) {
         let habits = self.progress.sessions.habits;

@@ -7,13 +7,14 @@ use super::oracle::Oracle;
 use super::report::Report;
 use crate::properties::{WATCHES_FIRE, is_one_of};
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
-use common::front::{FIRST_RENEWAL, SessionRules, Watches};
+use common::front::FIRST_RENEWAL;
 use sim_core::Property;
 use sim_core::history::Operation;
+use sim_core::policy::Watches;
 use sim_core::service::CONNECTION;
 use sim_core::{
-    Added, Answer, ClientCause, ClientEffect, CompactSort, Ending, Evidence, FaultStep, Highlight,
-    NodeId, Request, RequestId, Service, Settings, Span, Time, VecMap,
+    Answer, ClientCause, ClientEffect, ClientPolicy, CompactSort, Ending, Evidence, FaultStep,
+    Highlight, NodeId, Request, RequestId, Service, Settings, Span, Time, VecMap,
 };
 use std::collections::BTreeMap;
 
@@ -216,8 +217,8 @@ impl<S: Service> Replay<S> {
 }
 
 impl<S: Service> ClientCheck<S> for Replay<S> {
-    fn configure(&mut self, added: &Added) {
-        self.moves = added.get::<SessionRules>().watches == Watches::Move;
+    fn configure(&mut self, policy: &ClientPolicy) {
+        self.moves = policy.sessions.watches == Watches::Move;
     }
     fn start(&mut self, _: &ClientsOf<S>, settings: &Settings) {
         self.nodes = settings.nodes;

@@ -6,14 +6,15 @@
 use super::faults::Faults;
 use super::report::Report;
 use crate::properties::SESSIONS_KEPT;
-use crate::session::application::{Application, stops_in_time};
+use crate::session::application::stops_in_time;
 use checkers::model::ClientAct;
-use common::front::{Deadline, FIRST_RENEWAL, SessionRules};
+use common::front::FIRST_RENEWAL;
 use sim_core::fault::FaultKind;
 use sim_core::observe::FaultPhase;
+use sim_core::policy::{Deadline, SessionRules};
 use sim_core::{
-    Added, Answer, ClientCause, ClientEffect, Ending, Fact, FaultStep, NodeId, RequestId, Service,
-    Span, Time, VecMap,
+    Answer, ClientCause, ClientEffect, ClientPolicy, Ending, Fact, FaultStep, NodeId, RequestId,
+    Service, Span, Time, VecMap,
 };
 
 /// What a request means for the session of its client.
@@ -93,10 +94,10 @@ pub(crate) struct Connection {
 }
 
 impl Sessions {
-    pub(crate) fn configure(&mut self, added: &Added) {
-        let is_impatient = added.get::<Application>().acquire_timeout.is_some();
+    pub(crate) fn configure(&mut self, policy: &ClientPolicy) {
+        let is_impatient = policy.application.acquire_timeout.is_some();
         self.habits =
-            Habits { rules: added.get(), is_impatient, trusts_servers: !stops_in_time(added) };
+            Habits { rules: policy.sessions, is_impatient, trusts_servers: !stops_in_time(policy) };
     }
 
     /// How long a client may use its session after a renewal: at least, and at most.

@@ -8,10 +8,13 @@ use super::service::{Op, Recipes, Reply};
 use crate::resources::LOCK;
 use crate::resources::payments::Database;
 use crate::resources::tasks::{Task, Tasks};
-use crate::session::application::{self, Application, Holder};
+use crate::session::application;
 use crate::session::{Input, forward_inputs};
 use serde::Serialize;
-use sim_core::{Added, Client, ClientContext, ClientSettings, Fact, RequestId, SettingWarning};
+use sim_core::policy::Application;
+use sim_core::{
+    Client, ClientContext, ClientPolicy, ClientSettings, Fact, RequestId, SettingWarning,
+};
 use std::collections::BTreeMap;
 
 /// A client.
@@ -41,11 +44,11 @@ impl<C: Coordinator> Client for Participant<C> {
     fn load_complaint(load: &Load) -> Option<String> {
         load.complaint()
     }
-    fn limit(load: &mut Load, added: &mut Added) -> Vec<SettingWarning> {
-        if load.has_holders() {
-            *added = added.with(Application::with_only(added.get::<Holder>().on_lost));
+    fn limit(load: &mut Load, policy: &mut ClientPolicy) -> Vec<SettingWarning> {
+        if !load.has_holders() {
+            policy.application = Application::default();
         }
-        application::limit(&mut load.expiry, added)
+        application::limit(&mut load.expiry, policy)
     }
     fn can_crash(&self) -> bool {
         match &self.0 {

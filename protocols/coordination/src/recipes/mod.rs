@@ -34,7 +34,7 @@ use crate::resources::tasks::Task;
 use crate::session::application;
 use checkers::model::{BugAbout, ClientCheck, ClientsOf, Model, ServicePromise, Specification};
 use coordinator::{Call, CallResult, Coordinator, Watch};
-use sim_core::{Added, Service, SettingWarning, Settings, Span};
+use sim_core::{ClientPolicy, Service, SettingWarning, Settings, Span};
 use specification::CallRules;
 
 impl<C: Coordinator> Service for Recipes<C> {
@@ -117,13 +117,12 @@ impl<C: Coordinator> Model for Recipes<C> {
         Some(Box::new(Exactly(CallRules::of()?)))
     }
     fn warnings(clients: &ClientsOf<Self>, settings: &Settings) -> Vec<SettingWarning> {
-        clients.load.warnings(settings.clients)
+        let mut all = clients.load.warnings(settings.clients);
+        all.extend(application::warnings(false, clients.load.has_holders(), &clients.policy));
+        all
     }
-    fn added_warnings(clients: &ClientsOf<Self>, added: &Added) -> Vec<SettingWarning> {
-        application::warnings(false, clients.load.has_holders(), added)
-    }
-    fn promises_with(added: &Added) -> Vec<ServicePromise> {
-        application::promises(Self::promises(), added)
+    fn promises_with(policy: &ClientPolicy) -> Vec<ServicePromise> {
+        application::promises(Self::promises(), policy)
     }
     fn promises() -> &'static [ServicePromise] {
         checks::PROMISES

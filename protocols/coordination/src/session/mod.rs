@@ -10,10 +10,10 @@ mod view;
 pub(crate) mod watch;
 
 use crate::resources::LOCK;
-use application::Application;
 use checkers::client::{Caller, Ended, Patience, Sends};
-use common::front::{FIRST_RENEWAL, Renewals, SessionRules, Watches};
+use common::front::FIRST_RENEWAL;
 use serde::Serialize;
+use sim_core::policy::{Application, Renewals, SessionRules, Watches};
 use sim_core::service::CONNECTION;
 use sim_core::{
     Answer, ClientContext, ClientSettings, Ending, Fact, NodeId, Request, RequestId, Rng, Service,
@@ -205,7 +205,7 @@ impl<S: Service, L: Clone> Session<S, L> {
 
     /// Only the counters survive a crash. They stand for the random ids of a real client.
     fn start(&mut self, ctx: &mut ClientContext<S>) -> SessionEvent<'static, S> {
-        (self.rules, self.application) = (ctx.added().get(), ctx.added().get());
+        (self.rules, self.application) = (ctx.policy().sessions, ctx.policy().application);
         self.caller.abandon(ctx);
         (self.id, self.token, self.lapses) = (None, None, Time::NEVER);
         (self.watch.op, self.renewal) = (None, None);

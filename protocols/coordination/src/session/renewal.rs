@@ -5,7 +5,8 @@
 
 use super::watch::send_direct;
 use super::{RESEND, Session, SessionEvent, reliable};
-use common::front::{Deadline, FIRST_RENEWAL, Renewals};
+use common::front::FIRST_RENEWAL;
+use sim_core::policy::{Deadline, Renewals};
 use sim_core::service::CONNECTION;
 use sim_core::{Answer, ClientContext, NodeId, RequestId, Service, Span, Time};
 

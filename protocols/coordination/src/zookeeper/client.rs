@@ -6,10 +6,11 @@ use super::load::{Load, Recipe};
 use super::lock::Worker;
 use super::service::{Context, ZooKeeperReply, ZooKeeperService};
 use crate::resources::payments::Database;
-use crate::session::application::{self, Application};
+use crate::session::application;
 use crate::session::{Input, forward_inputs, short_expiry};
 use serde::Serialize;
-use sim_core::{Added, Client, ClientSettings, NodeId, SettingWarning};
+use sim_core::policy::Application;
+use sim_core::{Client, ClientPolicy, ClientSettings, NodeId, SettingWarning};
 
 /// A client. With a lock, the last one is the database, and all others are workers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -35,10 +36,11 @@ impl Client for Participant {
     fn load_complaint(load: &Load) -> Option<String> {
         short_expiry(load.expiry)
     }
-    fn limit(load: &mut Load, added: &mut Added) -> Vec<SettingWarning> {
-        let own = if load.recipe == Recipe::Lock { added.get() } else { Application::default() };
-        *added = added.with(Application { renew: true, ..own });
-        application::limit(&mut load.expiry, added)
+    fn limit(load: &mut Load, policy: &mut ClientPolicy) -> Vec<SettingWarning> {
+        let own =
+            if load.recipe == Recipe::Lock { policy.application } else { Application::default() };
+        policy.application = Application { renew: true, ..own };
+        application::limit(&mut load.expiry, policy)
     }
     fn can_crash(&self) -> bool {
         !matches!(self, Participant::Editor(_))

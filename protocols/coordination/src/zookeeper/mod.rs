@@ -2,7 +2,6 @@
 //!
 //! This module connects the service to its clients and checks, so that the state machine imports neither.
 
-pub(crate) mod added;
 pub mod bugs;
 pub(crate) mod checks;
 pub(crate) mod client;
@@ -28,7 +27,7 @@ use bugs::{Bug, Bugs};
 use checkers::model::{BugAbout, ClientCheck, ClientsOf, Model, ServicePromise, Specification};
 use checks::{events::Events, queue::Queue, session_order::SessionOrder};
 use load::Recipe;
-use sim_core::{Added, Service, SettingWarning, Settings, Span};
+use sim_core::{ClientPolicy, Service, SettingWarning, Settings, Span};
 use specification::TreeRules;
 use tree::{Ask, Edit, Tree, TreeOp, TreeReply, TreeResult};
 
@@ -103,19 +102,17 @@ impl Model for ZooKeeperService {
                 "ZooKeeper's client abandons a request after two thirds of the session's expiry";
             all.push(SettingWarning::changed("clients.patience", patience, why));
         }
-        all
-    }
-    fn added_warnings(clients: &ClientsOf<Self>, added: &Added) -> Vec<SettingWarning> {
+
         let locks = clients.load.recipe == Recipe::Lock;
-        let mut all = application::warnings(locks, locks, added);
+        all.extend(application::warnings(locks, locks, &clients.policy));
         all.push(SettingWarning::ignored(
             "clients.renew",
             "ZooKeeper's client always renews its session",
         ));
         all
     }
-    fn promises_with(added: &Added) -> Vec<ServicePromise> {
-        application::promises(Self::promises(), added)
+    fn promises_with(policy: &ClientPolicy) -> Vec<ServicePromise> {
+        application::promises(Self::promises(), policy)
     }
     fn promises() -> &'static [ServicePromise] {
         const PROMISES: &[ServicePromise] = &[

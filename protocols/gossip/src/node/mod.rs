@@ -8,14 +8,12 @@
 //! | `rumours` | rumour mongering |
 //! | `replica`, `rules`, `added`, `message` | the data, the options and the messages |
 
-pub(crate) mod added;
 mod anti_entropy;
 mod message;
 mod replica;
 mod rules;
 mod rumours;
 
-pub use added::RumourOptions;
 pub(crate) use rules::options;
 pub use rules::{Exchange, LosesInterest};
 #[doc(hidden)]
@@ -56,7 +54,7 @@ impl<R: Replica> Process for Gossip<R> {
 
     fn boot(config: &R::Config, disk: &[Record<R>], ctx: &mut Context<Self>) -> Self {
         let (rules, policy) = R::rules(config);
-        let rules = rules.with(ctx.added().get());
+        let rules = rules.without_idle_options();
         let mut node = Gossip {
             rules,
             policy,

@@ -1,6 +1,5 @@
 //! The options that decide how updates spread.
 
-use super::RumourOptions;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Chance, SettingWarning, Settings, Span};
@@ -52,7 +51,6 @@ pub struct Rules {
     pub(crate) feedback: bool,
     pub(crate) stop: LosesInterest,
     pub(crate) k: u8,
-    /// Added options. They are false where they have no effect.
     pub(crate) reset_counter: bool,
     pub(crate) known_at_round_start: bool,
     /// Planted bugs.
@@ -64,14 +62,14 @@ pub struct Rules {
 }
 
 impl Rules {
-    /// These rules, changed by the added options.
-    pub(super) fn with(self, options: RumourOptions) -> Rules {
+    /// These rules, with those options of rumours switched off that would have no effect.
+    pub(super) fn without_idle_options(self) -> Rules {
         let has_feedback = self.feedback && self.rumours != Exchange::Off;
         Rules {
-            reset_counter: options.reset_counter
+            reset_counter: self.reset_counter
                 && has_feedback
                 && self.stop == LosesInterest::Counter,
-            known_at_round_start: options.known_at_round_start && has_feedback && self.lockstep,
+            known_at_round_start: self.known_at_round_start && has_feedback && self.lockstep,
             ..self
         }
     }
@@ -99,7 +97,8 @@ impl Rules {
     pub(crate) fn warnings(&self) -> Vec<SettingWarning> {
         let [no_rumours, no_digests] =
             [self.rumours, self.anti_entropy].map(|exchange| exchange == Exchange::Off);
-        let possible = self.with(RumourOptions { reset_counter: true, known_at_round_start: true });
+        let possible = Rules { reset_counter: true, known_at_round_start: true, ..*self }
+            .without_idle_options();
         let mut all = Vec::new();
         for (keys, are_ignored, why) in [
             (&["feedback", "stop", "k"][..], no_rumours, "`rumours` is off"),
@@ -175,6 +174,13 @@ macro_rules! options {
             pub stop: $crate::node::LosesInterest,
             /// Mean number of contacts after which a node loses interest in a rumour.
             pub k: u8,
+            /// If true, a rumour's counter counts rounds instead of contacts. It is reset after a round in which
+            /// any peer needed the rumour, and grows after a round in which all peers knew it. Needs `feedback` and a
+            /// counter.
+            pub reset_counter: bool,
+            /// If true, a peer that first heard a rumour in the current round still counts as needing it. Needs
+            /// `feedback` and `lockstep`.
+            pub known_at_round_start: bool,
             $($(#[$doc])* pub $field: $type,)*
         }
 
@@ -191,6 +197,8 @@ macro_rules! options {
                     feedback: true,
                     stop: $crate::node::LosesInterest::Counter,
                     k: 2,
+                    reset_counter: false,
+                    known_at_round_start: false,
                     $($field: Default::default(),)*
                 }
             }
@@ -210,8 +218,8 @@ macro_rules! options {
                     feedback: self.feedback,
                     stop: self.stop,
                     k: self.k,
-                    reset_counter: false,
-                    known_at_round_start: false,
+                    reset_counter: self.reset_counter,
+                    known_at_round_start: self.known_at_round_start,
                     same_peer: false,
                     skips_sync: false,
                     compacts_to_news: false,

@@ -12,7 +12,6 @@
 //!
 //! Each node decides from its own timeouts which others are down.
 
-pub(crate) mod added;
 mod anti_entropy;
 mod bugs;
 mod config;
@@ -23,6 +22,7 @@ mod invariants;
 mod membership;
 mod merkle;
 mod message;
+pub(crate) mod products;
 pub(crate) mod properties;
 mod protocol;
 mod quorum;

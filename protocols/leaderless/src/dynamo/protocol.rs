@@ -112,7 +112,7 @@ impl Protocol for Dynamo {
             // The measures, sizes and times of a run, and the checks of the options.
             .measures(crate::measures::dynamo())
             .closed_forms(&[MESSAGES])
-            .added_kinds(&["reap", "finished", "stream", "stream-ack"])
+            .optional_kinds(&["reap", "finished", "stream", "stream-ack"])
             .nodes(1..=MOST_NODES)
             .roles(&[])
             .can_make_progress(can_make_progress)

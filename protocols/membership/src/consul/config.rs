@@ -1,7 +1,9 @@
 //! The options of Consul.
 
 use super::bugs::Bug;
+use super::clients::Load;
 use super::rules::{Access, Resource};
+use super::tuning::Tuning;
 use crate::swim;
 use consensus::raft;
 use schemars::JsonSchema;
@@ -103,6 +105,12 @@ pub struct Config {
     pub swim: swim::Config = swim::Config::default(),
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
+    /// The options that are no part of an agent's message to its applications.
+    #[serde(skip)]
+    pub tuning: Tuning = Tuning::default(),
+    /// The options of the applications, which decide what servers store and what is promised.
+    #[serde(skip)]
+    pub load: Load = Load::default(),
 }
 }
 

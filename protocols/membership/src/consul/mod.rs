@@ -13,7 +13,6 @@
 //! | `layout` | which node and client belongs where |
 //! | `invariants`, [`bugs`] | the checks, and the planted bugs that test them |
 
-pub(crate) mod added;
 pub mod agent;
 pub mod api;
 pub mod bugs;
@@ -27,6 +26,7 @@ mod protocol;
 pub mod rules;
 mod specification;
 mod store;
+pub(crate) mod tuning;
 mod view;
 mod warnings;
 

@@ -1,8 +1,8 @@
 //! Consul as a `Protocol`: its promises, sizes and time limits.
 
-use super::added::{Edits, Options, Usage, Watch};
 use super::bugs::Bug;
 use super::catalog::Catalog;
+use super::clients::load::{Edits, Watch};
 use super::config::{DRIFT, Reads, SessionChecks};
 use super::invariants::{
     Answers, Background, Health, Holders, Leaders, Pools, Queries, Reports, Routes, Sessions,
@@ -12,12 +12,12 @@ use super::layout::Dc;
 use super::{Agent, Config};
 use crate::properties::*;
 use crate::swim::invariants::{Detection, Updates};
-use crate::swim::{self, LIST_PROMISES, Mechanisms};
+use crate::swim::{self, LIST_PROMISES};
 use common::promise::CRASH_RECOVERY;
 use common::{Configured, Description, Protocol, Setup};
 use consensus::raft::{self, Raft};
 use sim_core::fault::FaultKind;
-use sim_core::{Added, NodeSet, Nodes, Property, Settings, Span, SpanRange};
+use sim_core::{NodeSet, Nodes, Property, Settings, Span, SpanRange};
 
 const ALWAYS: &[Property] = &[
     SWIM_RULES,
@@ -71,15 +71,14 @@ impl Protocol for Agent {
     /// Declares the promises, limits and measures of Consul for these options.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
-        let added = options.added;
-        let usage = added.get::<Usage>();
+        let load = &config.load;
         let timers = config.check_interval.min(config.anti_entropy);
         let measures =
             [common::lock_measures(), crate::measures::swim(), crate::measures::consul()];
         let election_timeout =
-            added.get::<Options>().raft_timeout().unwrap_or(config.raft().election_timeout.from);
+            config.tuning.raft_timeout().unwrap_or(config.raft().election_timeout.from);
 
-        promises(config, &usage)
+        promises(config)
             .deadlines(
                 &[CRASHES_DETECTED, MEMBERS_REJOIN, CATALOG_CONVERGES, RULES_REPLICATE],
                 |(detection, ..), nodes, healed| {
@@ -98,9 +97,9 @@ impl Protocol for Agent {
             .only_when(makes_calls, &[CALLS_ANSWERED])
             .only_when(|setup| setup.clients.is_some() && makes_calls(setup), &[ACCESS_RULES])
             // These depend on the options.
-            .only_if(added.get::<Options>().services > 1, &[SEPARATE_SERVICES])
-            .only_if(usage.watch != Watch::None, &[BLOCKING_QUERIES])
-            .only_if(matches!(usage.edits, Edits::Cas | Edits::Put), &[NO_LOST_UPDATE])
+            .only_if(config.tuning.services > 1, &[SEPARATE_SERVICES])
+            .only_if(load.watch != Watch::None, &[BLOCKING_QUERIES])
+            .only_if(matches!(load.edits, Edits::Cas | Edits::Put), &[NO_LOST_UPDATE])
             .only_if(config.swim.suspicion > 0, &[TIME_TO_REFUTE])
             .only_if(config.session_checks == SessionChecks::None, &[SESSION_TTL])
             .only_if(config.lock_delay > Span::ZERO, &[LOCK_DELAY])
@@ -114,7 +113,7 @@ impl Protocol for Agent {
             .quorum(has_quorum)
             .members(primary_servers)
             // The times of a run, and the checks of the options.
-            .recovery_time(|settings| recovery_time(config, added, settings))
+            .recovery_time(|settings| recovery_time(config, settings))
             // As in SWIM, a network that loses messages can disturb the lists again at any time.
             .time_after_recovery(|_| Span::ZERO)
             .timeouts(&[
@@ -127,21 +126,21 @@ impl Protocol for Agent {
             .validate(validate)
             .warnings(super::warnings::all)
             .measures(measures.concat())
+            .connect(|config, clients| config.load = clients.load.clone())
             .bugs::<Bug>(|config| &mut config.bugs)
     }
 }
 
-fn promises<'a>(config: &Config, usage: &Usage) -> Description<'a, Agent> {
+fn promises<'a>(config: &Config) -> Description<'a, Agent> {
     let raft = config.raft();
-    let added = Added::default();
-    let mut of_log = Raft::<Catalog>::describe(Configured::new(&raft, &added)).promised().to_vec();
+    let mut of_log = Raft::<Catalog>::describe(Configured::new(&raft)).promised().to_vec();
     of_log.retain(|promise| [LIVE_AGAIN.name, CATCH_UP.name].contains(&promise.property));
 
     // The promises of a service usually come with `linearizable`.
     let of_clients = [APPLICATION_RULES, LOCK_RECIPE, CALLS_ANSWERED, LOCK_PROGRESS];
     let of_reads = if config.reads == Reads::Stale { &of_clients } else { UNLESS_STALE };
     let mut own = [&LIST_PROMISES, ALWAYS, of_reads].concat();
-    own.retain(|property| usage.edits != Edits::Put || *property != NO_LOST_UPDATE);
+    own.retain(|property| config.load.edits != Edits::Put || *property != NO_LOST_UPDATE);
 
     let mut without_pauses = CRASH_RECOVERY.to_vec();
     without_pauses.retain(|kind| *kind != FaultKind::Pause);
@@ -162,7 +161,7 @@ fn looks_up(setup: &Setup<'_, Agent>) -> bool {
 }
 
 fn makes_calls(setup: &Setup<'_, Agent>) -> bool {
-    uses_locks(setup) || looks_up(setup) || setup.added.get::<Usage>().makes_calls()
+    uses_locks(setup) || looks_up(setup) || setup.config.load.makes_calls()
 }
 
 /// Each data center needs a majority of its servers.
@@ -178,27 +177,25 @@ fn primary_servers(nodes: &Nodes<Agent>) -> Option<NodeSet> {
     Some(agent.layout.servers(Dc::PRIMARY).into_iter().collect())
 }
 
-fn recovery_time(config: &Config, added: &Added, settings: &Settings) -> Span {
+fn recovery_time(config: &Config, settings: &Settings) -> Span {
     let of_log = |raft: raft::Config| {
-        Raft::<Catalog>::describe(Configured::new(&raft, &Added::default()))
-            .recovery_time_with(settings)
+        Raft::<Catalog>::describe(Configured::new(&raft)).recovery_time_with(settings)
     };
     // A follower of HashiCorp's Raft can take three timeouts to start an election.
-    let elections = added.get::<Options>().raft_timeout().map_or(Span::ZERO, |from| {
+    let elections = config.tuning.raft_timeout().map_or(Span::ZERO, |from| {
         let election_timeout = SpanRange { from, to: from * 3 };
         of_log(raft::Config { election_timeout, ..config.raft() })
     });
     let usual = config.swim.settling(settings.nodes).in_tenths();
-    let lists = swim::recovery_time(&config.swim, added, settings).max(usual);
+    let lists = swim::recovery_time(&config.swim, settings).max(usual);
     let reports = (config.anti_entropy + config.check_interval + config.renew) * 2;
-    lists + of_log(config.raft()) + elections + reports + added.get::<Usage>().longest_wait()
+    lists + of_log(config.raft()) + elections + reports + config.load.longest_wait()
 }
 
 fn validate(options: Configured<'_, Agent>) -> Option<String> {
     let config = options.config;
-    let added = options.added;
-    if !added.get::<Mechanisms>().reconnect {
+    if !config.swim.mechanisms.reconnect {
         return Some("reconnect must be true, because Consul's agents always reconnect".to_owned());
     }
-    config.complaint().or_else(|| added.get::<Options>().session_complaint(config))
+    config.complaint().or_else(|| config.tuning.session_complaint(config))
 }

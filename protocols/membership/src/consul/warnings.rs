@@ -1,7 +1,7 @@
 //! The settings that a run of Consul changes or ignores.
 
 use super::Agent;
-use super::added::{Edits, Usage, Watch};
+use super::clients::load::{Edits, Watch};
 use common::Setup;
 use sim_core::{Chance, SettingWarning};
 
@@ -45,7 +45,7 @@ fn add_ignored(setup: &Setup<'_, Agent>, all: &mut Vec<SettingWarning>) {
     let load = setup.clients.map(|clients| &clients.load);
     let locks = load.is_some_and(|load| load.locks);
     let lookups = load.is_some_and(|load| load.lookups);
-    let usage = setup.added.get::<Usage>();
+    let usage = &setup.config.load;
 
     // Sessions and the lock.
     let session_options = [

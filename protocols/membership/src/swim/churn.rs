@@ -1,5 +1,7 @@
 //! The options that make nodes join and leave the group.
 
+use super::Config;
+use common::Keys;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{NodeId, SettingWarning, Span, SpanRange, VecSet};
@@ -69,7 +71,13 @@ pub struct Churn {
 }
 }
 
-impl common::AddedConfig for Churn {
+impl Keys<Config> for Churn {
+    fn of(config: &Config) -> Self {
+        config.churn.clone()
+    }
+    fn set(self, config: &mut Config) {
+        config.churn = self;
+    }
     fn complaint(&self) -> Option<String> {
         let is_odd = |change: &Change| change.join.is_some() == change.leave.is_some();
         let has_odd_seed = |change: &Change| {
@@ -175,7 +183,6 @@ impl Churn {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use common::AddedConfig;
 
     #[test]
     fn impossible_changes_are_refused() {

@@ -1,7 +1,7 @@
 //! The options of SWIM, and the limits that follow from them.
 
-use super::Mechanisms;
 use super::bugs::Bug;
+use super::{Churn, Mechanisms};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{SettingWarning, Span};
@@ -58,6 +58,12 @@ pub struct Config {
     pub in_step: bool = false,
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
+    /// The mechanisms of memberlist. Consul has these keys in its own section, and not in its table `swim`.
+    #[serde(skip)]
+    pub mechanisms: Mechanisms = Mechanisms::default(),
+    /// The nodes that join and leave. Consul does not accept these keys.
+    #[serde(skip)]
+    pub churn: Churn = Churn::default(),
 }
 }
 

@@ -58,7 +58,7 @@ impl Swim {
         let is_in = last_change.is_none() && is_founder(ctx.id());
         let entry = |node| (node, if is_in && is_founder(node) { FIRST } else { Belief::UNKNOWN });
         let list = (0..ctx.nodes()).map(NodeId).map(entry).collect();
-        let mut swim = Swim::new(ctx.id(), config, ctx.added().get(), list);
+        let mut swim = Swim::new(ctx.id(), config, config.mechanisms, list);
         let Churn { retry_join, leave_delay, .. } = *churn;
         swim.agenda = Some(Agenda { coming, retry_join, leave_delay });
 

@@ -2,6 +2,7 @@
 
 use super::Config;
 use super::config::CONFIRMATIONS;
+use common::Keys;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{SettingWarning, Span};
@@ -58,7 +59,13 @@ pub struct Mechanisms {
 }
 }
 
-impl common::AddedConfig for Mechanisms {
+impl Keys<Config> for Mechanisms {
+    fn of(config: &Config) -> Self {
+        config.mechanisms
+    }
+    fn set(self, config: &mut Config) {
+        config.mechanisms = self;
+    }
     fn complaint(&self) -> Option<String> {
         let is_odd = |span| !(Span::millis(1)..=Span::secs(3_600)).contains(&span);
         let why = "gossip-interval must be between 1ms and 1h";

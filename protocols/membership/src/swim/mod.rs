@@ -13,7 +13,6 @@
 //! | only in memberlist: the second ping over TCP | `fallback` |
 //! | joins and leaves, as in memberlist | `joining` |
 
-pub(crate) mod added;
 pub mod bugs;
 pub mod churn;
 pub mod config;
@@ -24,6 +23,7 @@ mod joining;
 pub mod mechanisms;
 pub(crate) mod message;
 mod probing;
+pub(crate) mod products;
 mod protocol;
 mod suspicion;
 mod view;
@@ -175,12 +175,11 @@ impl Process for Swim {
     const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT.status(|swim| Some(swim.view()));
 
     fn boot(config: &Config, _: &[()], ctx: &mut Context<Self>) -> Self {
-        let churn: Churn = ctx.added().get();
-        if !churn.changes.is_empty() {
-            return Swim::boot_with(config, &churn, ctx);
+        if !config.churn.changes.is_empty() {
+            return Swim::boot_with(config, &config.churn, ctx);
         }
         let group: Vec<NodeId> = (0..ctx.nodes()).map(NodeId).collect();
-        Swim::join_with(config, ctx.added().get(), &group, ctx)
+        Swim::join_with(config, config.mechanisms, &group, ctx)
     }
 
     /// Learns the updates on a message, and then handles its body.

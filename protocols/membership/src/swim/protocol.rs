@@ -3,12 +3,12 @@
 use super::bugs::Bug;
 use super::config::Targets;
 use super::invariants::{Conduct, Detection, Probes, Roster, Updates};
-use super::{Churn, Config, Mechanisms, Swim};
+use super::{Config, Swim};
 use crate::properties::*;
 use common::promise::CRASH_RECOVERY;
 use common::{ClosedForm, Configured, Description, Protocol, Setup};
 use sim_core::fault::FaultKind;
-use sim_core::{Added, Property, SettingWarning, Settings, Span};
+use sim_core::{Property, SettingWarning, Settings, Span};
 
 /// The promises about member lists. They also hold for SWIM inside another protocol.
 pub(crate) const LIST_PROMISES: [Property; 5] =
@@ -31,9 +31,8 @@ impl Protocol for Swim {
     /// Declares the promises, limits and measures of SWIM for these options.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
-        let added = options.added;
-        let mechanisms = added.get::<Mechanisms>();
-        let churn = added.get::<Churn>();
+        let mechanisms = config.mechanisms;
+        let churn = &config.churn;
         let has_changes = !churn.changes.is_empty();
 
         // Each member follows the rules of the protocol. Joins and leaves have promises of their own.
@@ -80,9 +79,9 @@ impl Protocol for Swim {
             .nodes(2..=1_000)
             .nodes_to_tolerate(|faults| faults.saturating_add(1).max(2))
             .roles(&[])
-            .added_kinds(&["tcp-ping"])
+            .optional_kinds(&["tcp-ping"])
             .can_make_progress(|nodes| nodes.live().next().is_some())
-            .recovery_time(|settings| recovery_time(config, added, settings))
+            .recovery_time(|settings| recovery_time(config, settings))
             // The run ends when the lists are right. A network that loses messages can disturb them again at any time.
             .time_after_recovery(|_| Span::ZERO)
             // The times and the checks of the options, and what a run can measure and plant.
@@ -96,9 +95,9 @@ impl Protocol for Swim {
     }
 }
 
-pub(crate) fn recovery_time(config: &Config, added: &Added, settings: &Settings) -> Span {
-    let usual = config.settling_with(&added.get(), settings.nodes);
-    added.get::<Churn>().settling(usual).in_tenths()
+pub(crate) fn recovery_time(config: &Config, settings: &Settings) -> Span {
+    let usual = config.settling_with(&config.mechanisms, settings.nodes);
+    config.churn.settling(usual).in_tenths()
 }
 
 pub(crate) fn shortest_timer(config: &Config) -> Span {
@@ -107,8 +106,8 @@ pub(crate) fn shortest_timer(config: &Config) -> Span {
 
 fn warnings(setup: &Setup<'_, Swim>) -> Vec<SettingWarning> {
     let mut all = setup.config.warnings("swim", setup.settings.nodes);
-    all.extend(setup.added.get::<Mechanisms>().warnings(setup.config));
-    let churn: Churn = setup.added.get();
+    all.extend(setup.config.mechanisms.warnings(setup.config));
+    let churn = &setup.config.churn;
     all.extend(churn.warnings(setup.settings.nodes));
     let times = churn.changes.iter().map(|change| change.at.to);
     all.extend(setup.too_late("swim.changes", &Vec::from_iter(times)));

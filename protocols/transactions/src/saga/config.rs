@@ -1,6 +1,7 @@
 //! The options that a scenario can set.
 
 use super::bugs::Bug;
+use super::design::Listed;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Chance, SettingWarning, Span};
@@ -63,6 +64,9 @@ pub struct Config {
     pub hiccups: Chance = Chance::default(),
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
+    /// The steps of a user's design. Only the protocol `own-saga` accepts them.
+    #[serde(skip)]
+    pub listed: Listed = Listed::default(),
 }
 }
 

@@ -1,10 +1,11 @@
 //! The steps that a scenario lists, with the weaknesses of their design.
 
+use super::Config;
 use super::steps::{Kind, Step, Steps};
-use common::catalogue::{AddedConfig, AddedOptions, Additions};
+use common::{Extension, KeyGroup, Keys};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Added, Chance, Span, SpanRange};
+use sim_core::{Chance, Span, SpanRange};
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -12,12 +13,13 @@ const MOST_STEPS: usize = 20;
 const LONGEST_NAME: usize = 60;
 const LONGEST_STEP: Span = Span::secs(600);
 
-pub(crate) const ADDITIONS: Additions =
-    Additions { section: &[AddedOptions::of::<Listed>()], ..Additions::NONE };
+pub(crate) const EXTENSION: Extension<Config> =
+    Extension { keys: &[KeyGroup::of::<Listed>()], ..Extension::NONE };
 
+/// The steps that a scenario lists.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub(crate) struct Listed {
+pub struct Listed {
     /// The steps of your saga, in order. Each is a table such as
     /// `{ name = "book hotel", service = "hotels", refusal = "10%" }`.
     steps: Vec<OwnStep>,
@@ -100,7 +102,13 @@ impl Default for Listed {
     }
 }
 
-impl AddedConfig for Listed {
+impl Keys<Config> for Listed {
+    fn of(config: &Config) -> Self {
+        config.listed.clone()
+    }
+    fn set(self, config: &mut Config) {
+        config.listed = self;
+    }
     /// Returns the first mistake in the list of steps and how to correct it, if there is one.
     fn complaint(&self) -> Option<String> {
         if !(1..=MOST_STEPS).contains(&self.steps.len()) {
@@ -227,8 +235,8 @@ impl Hash for Design {
 }
 
 impl Design {
-    pub(crate) fn of(added: &Added) -> Design {
-        Design(Some(Arc::new(Outline::of(&added.get()))))
+    pub(crate) fn of(config: &Config) -> Design {
+        Design(Some(Arc::new(Outline::of(&config.listed))))
     }
 
     /// Counted from 1.

@@ -172,7 +172,7 @@ impl<S: Sagas> Process for Saga<S> {
             questions: VecMap::new(),
             freeing: VecMap::new(),
             working: VecMap::new(),
-            design: if S::IS_LISTED { Design::of(ctx.added()) } else { Design::default() },
+            design: if S::IS_LISTED { Design::of(config) } else { Design::default() },
         };
 
         disk.iter().for_each(|record| saga.recall(record, ctx));

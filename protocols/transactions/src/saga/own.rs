@@ -5,13 +5,12 @@ use super::steps::{Kind, Sagas, Steps, Why};
 use super::{Bug, Config, Saga, Style};
 use checkers::client::{Paced, Sends, Workload};
 use checkers::model::{Judged, Model};
-use serde::Serialize;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use sim_core::context::Kinds;
 use sim_core::judge::{Claim, Source};
 use sim_core::outcome::Outcome;
-use sim_core::{
-    ClientContext, Invariant, NoOptions, Nodes, Service, Span, Step, Time, VecMap, Violation,
-};
+use sim_core::{ClientContext, Invariant, Nodes, Service, Span, Step, Time, VecMap, Violation};
 use smallvec::SmallVec;
 
 /// By step: its executions minus its compensations.
@@ -121,6 +120,9 @@ impl Sagas for Effects {
     fn steps(op: &Start, _: u32) -> Steps {
         op.design.0.as_ref().map(|plan| plan.steps.clone()).unwrap_or_default()
     }
+    fn inform_clients(config: &Config, load: &mut Load) {
+        load.design = Design::of(config);
+    }
     fn shows(_: Bug) -> bool {
         false
     }
@@ -189,27 +191,26 @@ pub(crate) struct Starter {
     design: Design,
 }
 
-impl Starter {
-    fn design(&mut self, ctx: &ClientContext<Effects>) -> Design {
-        if self.design.0.is_none() {
-            self.design = Design::of(ctx.added());
-        }
-        self.design.clone()
-    }
+/// The clients have no options. They get the steps from the options of the protocol.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Load {
+    #[serde(skip)]
+    design: Design,
 }
 
 impl Workload for Starter {
     type Service = Effects;
-    type Load = NoOptions;
+    type Load = Load;
 
-    fn loads() -> Vec<(&'static str, NoOptions)> {
-        vec![("sagas", NoOptions {})]
+    fn loads() -> Vec<(&'static str, Load)> {
+        vec![("sagas", Load::default())]
     }
-    fn new(_: &NoOptions, index: u32, _: u32) -> Starter {
-        Starter { item: u64::from(index) << 32, design: Design::default() }
+    fn new(load: &Load, index: u32, _: u32) -> Starter {
+        Starter { item: u64::from(index) << 32, design: load.design.clone() }
     }
     fn next(&mut self, ctx: &mut ClientContext<Effects>) -> Start {
-        let design = self.design(ctx);
+        let design = &self.design;
         let refused = design
             .0
             .iter()
@@ -220,9 +221,9 @@ impl Workload for Starter {
     fn sends(&self, _: &Start) -> Sends {
         Sends::ToLeader
     }
-    fn prepare(&mut self, op: &mut Start, ctx: &ClientContext<Effects>) {
+    fn prepare(&mut self, op: &mut Start, _: &ClientContext<Effects>) {
         self.item += 1;
-        (op.item, op.design) = (self.item, self.design(ctx));
+        (op.item, op.design) = (self.item, self.design.clone());
     }
 }
 

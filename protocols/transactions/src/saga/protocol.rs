@@ -27,7 +27,7 @@ impl<S: Sagas> Protocol for Saga<S> {
         let has_locks = config.locks != Locks::None;
 
         // A scenario may list its own steps. A weak design gives up some of the promises.
-        let design = if S::IS_LISTED { Design::of(options.added) } else { Design::default() };
+        let design = if S::IS_LISTED { Design::of(config) } else { Design::default() };
         let is_weak = design.is_weak();
         let design_for_times = design.clone();
         let design_for_hosts = design.clone();
@@ -77,6 +77,7 @@ impl<S: Sagas> Protocol for Saga<S> {
             .timeouts(&[("step-timeout", config.step_timeout)])
             .shortest_timer(shortest_retry.min(config.heartbeat).min(config.watch_every()))
             // The options and the planted bugs.
+            .connect(|config, clients| S::inform_clients(config, &mut clients.load))
             .validate(|options| {
                 if S::IS_LISTED && options.locks != Locks::None {
                     let why =

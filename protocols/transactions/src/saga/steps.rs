@@ -62,6 +62,9 @@ pub trait Sagas: Model {
     #[doc(hidden)]
     const IS_LISTED: bool = false;
 
+    /// Gives the clients what they must know about the steps that a scenario lists.
+    fn inform_clients(_: &super::Config, _: &mut <Self::Client as sim_core::Client>::Load) {}
+
     /// Checks of what clients see, whether it is promised or not.
     type Views: Invariant<Saga<Self>>;
 

@@ -3,7 +3,7 @@
 use super::super::fault::{Leap, Wait, What};
 use super::super::target::SHAPES;
 use super::parts::quoted;
-use common::Entry;
+use common::DynProtocol;
 use sim_core::fault::{ArgumentValue, DiskLoss, Fault, Links, Sides, Target, Targets, Verb};
 use sim_core::{Chance, Span};
 
@@ -16,8 +16,8 @@ pub(super) struct Speaker<'v> {
 type Keys = Vec<(&'static str, String)>;
 
 impl<'v> Speaker<'v> {
-    pub(crate) fn new(entry: &dyn Entry) -> Self {
-        Speaker { roles: entry.roles() }
+    pub(crate) fn new(entry: &dyn DynProtocol) -> Self {
+        Speaker { roles: entry.info().roles.clone() }
     }
 
     fn word(&self, target: &Target) -> Result<String, String> {

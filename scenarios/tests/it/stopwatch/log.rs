@@ -1,6 +1,6 @@
 //! A trace as a list of events, and the state of the faults after each of them.
 
-use common::Entry;
+use common::DynProtocol;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Outcome;
 use sim_core::trace::{Trace, TraceCause, TraceEffect, TraceStep};
@@ -97,7 +97,7 @@ impl Fault {
 }
 
 impl Log {
-    pub fn of(trace: &Trace, outcome: &Outcome, heal: Time, entry: &dyn Entry) -> Log {
+    pub fn of(trace: &Trace, outcome: &Outcome, heal: Time, entry: &dyn DynProtocol) -> Log {
         let mut log = Log {
             events: Vec::new(),
             faults: Vec::new(),
@@ -115,7 +115,7 @@ impl Log {
             if let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause {
                 let kind = FaultKind::named(kind).expect("a kind");
                 if *phase == "strikes" {
-                    log.liars.extend(hit.iter().filter(|_| entry.makes_liars(kind)));
+                    log.liars.extend(hit.iter().filter(|_| entry.info().makes_liars(kind)));
                     ids.insert(id, log.faults.len());
                     log.start_fault(kind, hit, text, step.at);
                 } else if *phase == "heals" {

@@ -5,7 +5,7 @@ use super::log::Log;
 use scenarios::compare::matrix;
 use scenarios::format::read;
 use scenarios::library::LIBRARY;
-use scenarios::run::{Extras, Runner};
+use scenarios::run::{Extras, Runner, TraceDetail};
 use sim_core::matrix::State;
 use std::sync::atomic::AtomicBool;
 
@@ -53,7 +53,7 @@ fn sized_a_seed_is_blocked_if_outages_take_most_of_the_time_of_its_faults() {
                 let found =
                     matrix(scenario, &runners, seed..seed + 1, &AtomicBool::new(false), &|_| ());
                 let (cell, case) = (&found.rows[0].cells[0], runner.case(seed));
-                let run = runner.run_case(&case, Extras { trace: true, ..Extras::default() });
+                let run = runner.run_case(&case, Extras::traced(TraceDetail::Steps), &());
                 let log =
                     Log::of(&run.trace.unwrap(), &run.outcome, case.plan.heal, runner.entry());
                 let (least, most) = shares(&log, run.outcome.rhythm.bin.0);

@@ -11,7 +11,7 @@ use log::Log;
 use rayon::prelude::*;
 use scenarios::format::{Scenario, read};
 use scenarios::library::LIBRARY;
-use scenarios::run::{Extras, Runner};
+use scenarios::run::{Extras, Runner, TraceDetail};
 use sim_core::outcome::Outcome;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -71,7 +71,7 @@ fn compare(name: &str, scenario: &Scenario, seeds: Range<u64>) -> (Vec<String>, 
         let runner = Runner::new(crate::all(), name, scenario, subject, &[]).expect(name);
         for seed in seeds.clone() {
             let case = runner.case(seed);
-            let run = runner.run_case(&case, Extras { trace: true, ..Extras::default() });
+            let run = runner.run_case(&case, Extras::traced(TraceDetail::Steps), &());
             let trace = run.trace.expect("a trace");
             let log = Log::of(&trace, &run.outcome, case.plan.heal, runner.entry());
             let mut all = Vec::from(expected(&log, &run.outcome));
@@ -177,8 +177,7 @@ fn a_byzantine_node_that_becomes_the_primary_ends_a_failover() {
         let runner =
             Runner::new(crate::all(), loss, &scenario, &scenario.subjects[0], &[]).expect(loss);
         for seed in 0..3 {
-            let run =
-                runner.run_case(&runner.case(seed), Extras { trace: true, ..Extras::default() });
+            let run = runner.run_case(&runner.case(seed), Extras::traced(TraceDetail::Steps), &());
             let log = Log::of(
                 &run.trace.expect("a trace"),
                 &run.outcome,

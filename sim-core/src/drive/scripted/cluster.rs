@@ -69,7 +69,7 @@ pub(super) struct Live<P: Process> {
 }
 
 impl<P: Process> Live<P> {
-    pub(super) fn new(nodes: u32, config: P::Config, added: &crate::Added) -> Self {
+    pub(super) fn new(nodes: u32, config: P::Config) -> Self {
         let settings = Settings {
             nodes,
             network: NetworkSettings {
@@ -79,8 +79,7 @@ impl<P: Process> Live<P> {
             costs: Costs { message: Span::ZERO, sync: SpanRange::exactly(Span::micros(100)) },
             ..Settings::default()
         };
-        let world =
-            World::new(settings, config, Vec::new(), Default::default(), 0).with_added(added);
+        let world = World::new(settings, config, Vec::new(), Default::default(), 0);
         let mut live = Live { world, notes: Notes::default(), asked: Vec::new() };
         live.world.start(&mut live.notes);
         live

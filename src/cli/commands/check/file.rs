@@ -5,9 +5,9 @@ use histories::Error;
 use histories::read::{self, MOST_BYTES};
 use std::path::Path;
 
-pub(crate) fn text(path: &Path, go_on: &dyn Fn() -> bool) -> Result<String, String> {
-    let bytes = files::read_while(path, MOST_BYTES, go_on);
-    let text = bytes.and_then(|bytes| read::decode_while(bytes, go_on));
+pub(crate) fn text(path: &Path, is_cancelled: &dyn Fn() -> bool) -> Result<String, String> {
+    let bytes = files::read_cancellable(path, MOST_BYTES, is_cancelled);
+    let text = bytes.and_then(|bytes| read::decode_cancellable(bytes, is_cancelled));
     text.map_err(|why| format!("cannot read {}: {why}", path.display()))
 }
 

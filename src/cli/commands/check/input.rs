@@ -112,8 +112,8 @@ impl Input {
 
     pub(crate) fn read(&self, reading: &Reading, watch: Watch<'_>) -> Result<History, String> {
         let stopped = Cell::new(None);
-        let go_on = || watch(0).map(|reason| stopped.set(Some(reason))).is_none();
-        let history = self.read_whole(reading, watch, &|path| text(path, &go_on));
+        let is_cancelled = || watch(0).map(|reason| stopped.set(Some(reason))).is_some();
+        let history = self.read_whole(reading, watch, &|path| text(path, &is_cancelled));
         stopped.take().map_or(history, |reason| Ok(History::unread(reason)))
     }
 
@@ -125,7 +125,7 @@ impl Input {
         read_text: &dyn Fn(&Path) -> Result<String, String>,
     ) -> Result<History, String> {
         let read_file = |path: &Path| {
-            read::history_while(&read_text(path)?, reading, watch)
+            read::history_cancellable(&read_text(path)?, reading, watch)
                 .map_err(|error| located(&self.name(), &error))
         };
 

@@ -84,14 +84,14 @@ impl Store {
 
     pub(crate) fn stored(&self) -> Stored {
         let folder = self.folder();
-        let results = stored(folder, "results.edn").map(|path| (text(&path, &|| true), path));
+        let results = stored(folder, "results.edn").map(|path| (text(&path, &|| false), path));
 
         // Without a log, the other sources are used.
         let log = match stored(folder, LOG) {
             Some(path) if path.ends_with(LOG) => {
                 String::from_utf8_lossy(&start(&path).unwrap_or_default()).into()
             }
-            Some(packed) => text(&packed, &|| true).unwrap_or_default(),
+            Some(packed) => text(&packed, &|| false).unwrap_or_default(),
             None => String::new(),
         };
 
@@ -121,7 +121,7 @@ pub(crate) fn stored(folder: &Path, name: &str) -> Option<PathBuf> {
 pub(crate) fn lacks_operations(path: &Path) -> bool {
     let whole = start(path).filter(|bytes| bytes.len() < SETTINGS);
     // This unpacks at most one megabyte.
-    let text = whole.and_then(|bytes| read::decode_while(bytes, &|| false).ok());
+    let text = whole.and_then(|bytes| read::decode_cancellable(bytes, &|| true).ok());
     text.is_some_and(|text| read::lacks_operations(&text))
 }
 

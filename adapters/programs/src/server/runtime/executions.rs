@@ -9,36 +9,26 @@ use crate::launch::{capture, dump, loops, opened, tape};
 use crate::server::spec::options::Options;
 use crate::server::spec::patterns;
 use crate::session::{SESSION, lock, worker};
-use common::catalogue::base_options;
-use common::{Job, OtherSeeds, Recorded, RunOutput};
+use common::{DigestDetail, Job, Monitor, Recorded, RunMode, RunOutput, Simulate, TraceDetail};
 use sim_core::drive::replay::hash_of;
 use sim_core::fault::{FaultKind, Lasts};
-use sim_core::trace::Trace;
 use sim_core::{Span, Time};
 use std::cell::RefCell;
 
-type Simulate = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool) -> RunOutput;
-
 struct Executions<'a> {
     job: &'a Job<'a>,
-    trace: Option<Trace>,
-    go_on: &'a dyn Fn(Time) -> bool,
-    simulate: Simulate,
+    monitor: &'a dyn Monitor,
+    simulate: Simulate<'a>,
     is_cold: bool,
     known: &'a RefCell<Answers>,
 }
 
 /// Runs a job with the rehearsals that it needs, and keeps their answers for the other seeds of the scenario.
-pub(crate) fn around(
-    job: &Job<'_>,
-    trace: Option<Trace>,
-    go_on: &dyn Fn(Time) -> bool,
-    simulate: Simulate,
-) -> RunOutput {
-    let options: &Options = base_options(job.options);
+pub(crate) fn around(job: &Job<'_>, monitor: &dyn Monitor, simulate: Simulate<'_>) -> RunOutput {
+    let options: &Options = job.options.get();
     let proofs = Proofs::of(options);
     let key = format!("{options:?}{:?}", job.settings);
-    let key_of_seeds = format!("{key}{}", hash_of(&*OtherSeeds::of(job.options).0));
+    let key_of_seeds = format!("{key}{}", hash_of(&job.foreign.other_seeds));
 
     // Start from the answers that the rehearsals of earlier runs have found. A web page ignores them, because it stays
     // open while its user edits the programs.
@@ -49,25 +39,27 @@ pub(crate) fn around(
     }
 
     // A cold run executes the programs from their start, and plays nothing from a tape.
-    let is_cold = job.record || is_page || dump::wants_calls() || proofs.is_unsteady();
-    let executions = Executions { job, trace, go_on, simulate, is_cold, known: &known.into() };
+    let is_step_by_step = job.extras.digest == DigestDetail::EachStep;
+    let is_cold = is_step_by_step || is_page || dump::wants_calls() || proofs.is_unsteady();
+    let executions = Executions { job, monitor, simulate, is_cold, known: &known.into() };
 
     // If this run repeats the last one, it need not find the same busy loops again.
-    let is_repetition =
-        job.record && Proofs::is_due() && worker().repetition.last_seed.get() == Some(job.seed);
+    let is_repetition = is_step_by_step
+        && Proofs::is_due()
+        && worker().repetition.last_seed.get() == Some(job.seed);
     if is_repetition {
         loops::keep_for_next_run();
     }
 
-    let subject = rehearsal::is_only_start(job).then_some(Question::Starts);
-    let output = executions.run_as_recorded(subject, Recorded::of(job.options));
+    let subject = (job.mode == RunMode::UntilStarted).then_some(Question::Starts);
+    let output = executions.run_as_recorded(subject, job.foreign.recorded.as_ref());
     worker().repetition.last_seed.set(Some(job.seed));
-    if job.record && !native::host_limit::is_met() {
+    if is_step_by_step && !native::host_limit::is_met() {
         proofs.see_cold_run(&output.outcome);
     }
 
     // Keep the answers only if neither the user nor the host has interrupted the run, or a rehearsal has shown nothing.
-    if go_on(Time::ZERO) && !native::host_limit::is_met() {
+    if !monitor.is_cancelled(Time::ZERO) && !native::host_limit::is_met() {
         // What other seeds have proved holds only for a command with the same seeds and faults.
         let is_of_seeds = |(key, _): &(String, bool)| !Question::patterns_in(key).is_empty();
         let (of_seeds, others) = executions.known.take().into_iter().partition(is_of_seeds);
@@ -105,10 +97,10 @@ fn remove_restarts(job: &mut Job<'_>) {
 
 impl Executions<'_> {
     /// Takes the answers of a stored failure on trust. If the run is then another one, it runs again without them.
-    fn run_as_recorded(&self, subject: Option<Question>, recorded: Option<Recorded>) -> RunOutput {
+    fn run_as_recorded(&self, subject: Option<Question>, recorded: Option<&Recorded>) -> RunOutput {
         let own = self.known.borrow().clone();
         let mut stored =
-            recorded.as_ref().map_or(Vec::new(), |recorded| recorded.other_runs.rehearsals.clone());
+            recorded.map_or(Vec::new(), |recorded| recorded.other_runs.rehearsals.clone());
         stored.retain(|(key, _)| own.iter().all(|(known, _)| known != key));
         self.known.borrow_mut().extend(stored.iter().cloned());
 
@@ -126,8 +118,7 @@ impl Executions<'_> {
 
     /// Runs until no question is left. The last value is the answer to `subject`.
     fn run(&self, subject: Option<Question>, machines: Machines) -> (RunOutput, Option<Break>) {
-        let key =
-            (base_options::<Options>(self.job.options), format!("{:?}", self.job.settings.costs));
+        let key = (self.job.options.get::<Options>(), format!("{:?}", self.job.settings.costs));
         // The run would ask for this in its first step.
         let first = Question::baseline(self.job.plan.heal);
         if subject.is_none()
@@ -162,14 +153,12 @@ impl Executions<'_> {
 
     /// Runs the other seeds of the command until each log pattern with these keys has matched. Returns whether they do.
     fn match_in_other_seeds(&self, mut keys: Vec<&str>) -> bool {
-        let options = &OtherSeeds::default().added_to(self.job.options);
-        let go_on = &|_| (self.go_on)(Time::ZERO);
+        let monitor = &|_| self.monitor.is_cancelled(Time::ZERO);
         for job in rehearsal::other_jobs(self.job) {
-            if keys.is_empty() || !go_on(Time::ZERO) {
+            if keys.is_empty() || monitor.is_cancelled(Time::ZERO) {
                 break;
             }
-            let job = &Job { options, ..job };
-            let other = Executions { job, trace: None, go_on, ..*self };
+            let other = Executions { job: &job, monitor, ..*self };
             let (output, _) = other.run(None, Machines::Drawn);
             keys.retain(|key| !output.outcome.notes.has_matched_pattern(key));
         }
@@ -187,7 +176,7 @@ impl Executions<'_> {
             None => self.job.clone(),
         };
         // Never bring back a node without a disk. This is done here, because control runs and shrinking change plans.
-        if base_options::<Options>(job.options).disk == Some(false) {
+        if job.options.get::<Options>().disk == Some(false) {
             remove_restarts(&mut job);
         }
         let shared = self.prepare_state(&job, subject, machines);
@@ -195,9 +184,13 @@ impl Executions<'_> {
         // Simulate. The tests run on one more node.
         job.settings.nodes += u32::from(shared.settings.tester.is_some());
         let (mut output, mut shared) = run_state::around(shared, &job, &|| match subject {
-            None | Some(Question::Starts) => (self.simulate)(&job, self.trace.clone(), self.go_on),
+            None | Some(Question::Starts) => (self.simulate)(&job, self.monitor),
             // Hide the virtual time of a rehearsal, because a limit on it is meant for the run itself.
-            Some(_) => (self.simulate)(&job, None, &|_| (self.go_on)(Time::ZERO)),
+            Some(_) => {
+                let mut untraced = job.clone();
+                untraced.extras.trace = TraceDetail::Off;
+                (self.simulate)(&untraced, &|_| self.monitor.is_cancelled(Time::ZERO))
+            }
         });
 
         shared.finish_set_up(&output.outcome);
@@ -225,7 +218,7 @@ impl Executions<'_> {
                 question.reduce(tests);
             }
         }
-        if self.trace.is_some() {
+        if job.extras.trace != TraceDetail::Off {
             shared.evidence.connections.keep_requests();
             shared.evidence.transcript = Some(Default::default());
         }

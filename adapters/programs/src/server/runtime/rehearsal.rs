@@ -5,8 +5,7 @@
 
 use crate::server::spec::steps::{Selection, Steps};
 use crate::workload::facts::Baseline;
-use common::catalogue::added_options;
-use common::{Job, OnlyStart, OtherSeeds};
+use common::{DigestDetail, Job, OtherSeed, RunMode, TraceDetail};
 use sim_core::fault::Plan;
 use sim_core::{Chance, NodeId, Span, Time};
 
@@ -132,21 +131,23 @@ impl Rehearsal {
     }
 }
 
-pub(crate) fn is_only_start(job: &Job<'_>) -> bool {
-    added_options(job.options).find::<OnlyStart>().is_some()
-}
-
 /// The jobs of the other seeds of the command, which can answer [`Question::Match`].
 pub(crate) fn other_jobs<'a>(usual: &Job<'a>) -> Vec<Job<'a>> {
     let mut jobs = Vec::new();
-    for (seed, nodes, plan) in OtherSeeds::of(usual.options).0.iter() {
+    for OtherSeed { seed, nodes, plan } in usual.foreign.other_seeds.iter() {
         let is_same_run = *seed == usual.seed && *plan == usual.plan;
         if is_same_run || *nodes != usual.settings.nodes {
             continue;
         }
 
-        let mut job = Job { seed: *seed, plan: plan.clone(), limit: u64::MAX, ..usual.clone() };
-        (job.trace, job.show, job.record, job.brief) = (false, false, false, false);
+        let mut job = Job { seed: *seed, plan: plan.clone(), ..usual.clone() };
+        job.foreign.other_seeds = Default::default();
+        job.extras.trace = TraceDetail::Off;
+        if job.extras.digest == DigestDetail::EachStep {
+            job.extras.digest = DigestDetail::Final;
+        }
+        job.limits.steps = u64::MAX;
+        job.mode = RunMode::Full;
         if let Some(clients) = &mut job.clients {
             clients.persists_from = plan.heal;
         }
@@ -242,11 +243,10 @@ impl Question {
         // The rehearsal has no faults, and the same seed and limits for all runs.
         job.plan = Plan { strikes: Vec::new(), messages: Vec::new(), heal };
         job.seed = 0;
-        job.settle = Some(Span::secs(1));
-        job.limit = u64::MAX;
-        job.record = false;
-        job.digest = true;
-        job.brief = false;
+        job.recovery_time = Some(Span::secs(1));
+        job.limits.steps = u64::MAX;
+        job.extras.digest = DigestDetail::Final;
+        job.mode = RunMode::Full;
 
         // Remove the clients if the question is about one service.
         let is_about_one_service = matches!(

@@ -4,6 +4,8 @@ mod lenient;
 
 use crate::json::printable;
 use crate::server::spec::installed::{REPAIRED, STOP_FAULTS};
+use common::DynProtocol;
+use common::catalogue::Erased;
 use native::LONGEST_RULE;
 use serde::Deserialize;
 use serde_json::Value;
@@ -361,9 +363,9 @@ fn reason_for(rule: &Rule, node: NodeId, details: &Value) -> Reason {
 /// A rule must not take the place of one of our properties.
 fn name_for(message: &str) -> String {
     let name = printable(&crate::launch::secrets::redact(message.trim()), LONGEST_NAME);
-    // Through `dyn Entry`, this crate would compile all methods of the entry.
-    let entry = common::catalogue::Named::<super::process::Server>::new("server");
-    let is_ours = || common::Entry::properties(&entry).contains(&&*name);
+    // Through `dyn DynProtocol`, this crate would compile all methods of the protocol.
+    static SERVER: Erased<super::process::Server> = Erased::new("server");
+    let is_ours = || SERVER.info().properties.contains(&&*name);
     let own = ["", "started", "deterministic", "drivers", "eventually", "finally", READABLE];
     if !name.contains(' ') && (own.contains(&&*name) || is_ours()) {
         format!("the rule '{name}'")

@@ -18,7 +18,7 @@ mod transcript;
 mod verdict;
 
 pub(crate) use missing_evidence::is_first_look;
-pub(crate) use proofs::with_proofs;
+pub(crate) use proofs::add_proofs;
 pub(super) use verdict::{Complaint, Suspect};
 
 use super::addresses::Addresses;
@@ -37,7 +37,6 @@ use crate::server::spec::http_store::VALUE_OFFSET;
 use crate::server::spec::patterns::Statement;
 use crate::workload::facts::{Election, Presence};
 use crate::workload::{Cluster, Requests, run};
-use common::catalogue::base_options;
 use common::{Job, RunOutput};
 use connection_log::ConnectionLog;
 use crash_points::{CrashPoints, Place};
@@ -265,7 +264,7 @@ impl RunState {
 
     fn prepare(job: &Job<'_>, machines: Machines) -> Result<RunState, String> {
         let settings = Settings::new(job, machines)?;
-        let options = &*compose::expand(base_options(job.options))?;
+        let options = &*compose::expand(job.options.get())?;
         Ok(RunState {
             nodes: settings.roles.nodes.iter().map(|_| Past::default()).collect(),
             start: SharedStart::new(job, options, &settings.roles),
@@ -447,7 +446,7 @@ impl RunState {
 
     /// Whether a random fault would hit the start.
     pub(super) fn is_too_early(&self, planned: &PlannedFault) -> bool {
-        let is_random = self.settings.first_random.is_some_and(|first| planned.id.fault >= first.0);
+        let is_random = self.settings.first_random.is_some_and(|first| planned.id.fault >= first);
         is_random && !self.has_started()
     }
 

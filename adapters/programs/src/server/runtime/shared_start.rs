@@ -5,7 +5,7 @@ use crate::launch::tape::{self, Purpose};
 use crate::server::spec::groups;
 use crate::server::spec::options::Options;
 use crate::server::spec::roles::Roles;
-use common::{Job, WarmUp};
+use common::{DigestDetail, Job};
 use sim_core::drive::replay::stable_hash;
 use sim_core::sorted::VecSet;
 use sim_core::{NodeId, Span, Time};
@@ -77,7 +77,7 @@ impl SharedStart {
         let family = family(job.seed, most, start_matters);
 
         let phase = if has_setup { Phase::Setup } else { Phase::Start };
-        let warm_up = WarmUp::of(job.options).max(options.warm_up).unwrap_or_default();
+        let warm_up = job.foreign.warm_up.max(options.warm_up).unwrap_or_default();
 
         // List the seeds of the three phases: the setup, the start, and the run's own.
         let seeds = [
@@ -88,7 +88,8 @@ impl SharedStart {
         SharedStart {
             phase,
             seeds,
-            is_worth_a_copy: family.end - family.start > 1 || !job.digest,
+            is_worth_a_copy: family.end - family.start > 1
+                || job.extras.digest == DigestDetail::Off,
             new_seed: Some(seeds[phase as usize]),
             busy_clients: (0..roles.clients.len() as u32).map(NodeId::client).collect(),
             waits_since: None,

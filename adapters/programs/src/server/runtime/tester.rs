@@ -239,9 +239,9 @@ impl Tester {
         } else {
             Period::Recovery
         };
-        let may_go_on = self.running.is_empty() && self.may_go_on(stage, ctx);
+        let may_proceed = self.running.is_empty() && self.may_proceed(stage, ctx);
         let pending = self.pending.first().copied();
-        let situation = Situation { stage, period, may_go_on, pending, rounds: self.rounds };
+        let situation = Situation { stage, period, may_proceed, pending, rounds: self.rounds };
         let next = match transitions::next(situation) {
             Action::Wait => None,
             Action::DrawDriver => self.next_driver(ctx),
@@ -357,7 +357,7 @@ impl Tester {
         }
     }
 
-    fn may_go_on(&self, stage: Stage, ctx: &mut Ctx<'_>) -> bool {
+    fn may_proceed(&self, stage: Stage, ctx: &mut Ctx<'_>) -> bool {
         let now = ctx.true_now();
         if stage != Stage::First {
             // A service that stays down must not keep the tests from running.

@@ -27,6 +27,8 @@ pub(crate) struct Options {
     /// `two-phase-commit` or `saga`. They must then keep the promises of that built-in protocol. See
     /// docs/reference/terminals.md#the-algorithm.
     pub algorithm: Option<String>,
+    #[serde(skip)]
+    pub model: AlgorithmModel,
     /// Whether the programs persist their state. With `false`, a crashed node stays down. Default: `true`.
     pub disk: Option<bool>,
     /// Lines to write to the standard input of the commands in `terminals`. See docs/reference/terminals.md#typing.
@@ -249,6 +251,29 @@ pub(crate) struct Test {
 pub(crate) enum Commands {
     One(String),
     Several(Vec<String>),
+}
+
+/// The built-in protocol that `algorithm` names, once a catalogue has resolved the name. It follows from that key, so it
+/// takes no part in comparisons.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct AlgorithmModel(pub Option<&'static dyn common::DynProtocol>);
+
+impl PartialEq for AlgorithmModel {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for AlgorithmModel {}
+
+impl std::hash::Hash for AlgorithmModel {
+    fn hash<H: std::hash::Hasher>(&self, _: &mut H) {}
+}
+
+impl std::fmt::Debug for AlgorithmModel {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("_")
+    }
 }
 
 impl Commands {

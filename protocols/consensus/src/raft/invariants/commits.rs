@@ -82,11 +82,11 @@ fn acknowledged<S: Service>(message: &Message<S>) -> Option<(Term, Index)> {
 /// Leader completeness for what was committed before the run.
 #[cold]
 fn keeps_given<S: Service>(
-    added: &sim_core::Added,
+    given: &crate::raft::start::Start,
     raft: &Raft<S>,
     me: NodeId,
 ) -> Result<(), Violation> {
-    match added.find().and_then(crate::raft::start::Start::committed) {
+    match given.committed() {
         Some((index, term))
             if index >= raft.log().base() && raft.log().term_at(index) != Some(term) =>
         {
@@ -269,7 +269,7 @@ impl<S: Service> Invariant<Raft<S>> for Commits {
                         if raft.role() == Role::Leader && raft.term() == epoch =>
                     {
                         self.elect(raft, step)?;
-                        keeps_given(nodes.added(), raft, step.node)?;
+                        keeps_given(&nodes.config().start, raft, step.node)?;
                     }
                     _ => {}
                 },

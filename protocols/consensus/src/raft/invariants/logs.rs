@@ -112,7 +112,7 @@ impl LogMatching {
     /// Remembers the logs with which the servers have started.
     #[cold]
     fn see_given<S: Service>(&mut self, nodes: &Nodes<Raft<S>>) {
-        let start = nodes.added().get::<start::Start>();
+        let start = &nodes.config().start;
         for (by, server) in (0..).map(NodeId).zip(start.servers().unwrap_or_default()) {
             let mut log = super::super::log::Log::<S>::default();
             for (index, &term) in (1..).zip(server.log) {

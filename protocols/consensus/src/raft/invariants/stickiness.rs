@@ -2,7 +2,6 @@
 
 use super::super::log::Term;
 use super::super::message::{AppendResult, Message};
-use super::super::start::Start;
 use super::super::{Raft, Role};
 use super::{PerMachine, PreVoteFree};
 use crate::raft::promises::{LEADER_STICKINESS, PRE_VOTE_FREE};
@@ -155,7 +154,7 @@ impl LeaderStickiness {
         // Reset a restarted server to its term and its vote. `begun` is the highest term with an election, which may
         // have taken place before a given start.
         if matches!(step.cause, Cause::Boot) {
-            self.begun = self.begun.max(nodes.added().find().map_or(0, Start::highest_term));
+            self.begun = self.begun.max(nodes.config().start.highest_term());
             *known = Known { term, voted_for: raft.voted_for(), ..Known::default() };
             return None;
         }

@@ -3,7 +3,7 @@
 //! The check follows all states that the key can have. There are several after a crash with unanswered commands, and
 //! while the time of the expiry is not known.
 
-use crate::locks::key::{Command, KeyOptions, Owner, Reply};
+use crate::locks::key::{Command, Owner, Reply};
 use crate::locks::service::{Kind, Lock, Op};
 use crate::locks::specification::{next_owner, next_owner_nx};
 use crate::properties::KEY_RULES;
@@ -19,6 +19,8 @@ pub trait KeyServer: Process<Service = Lock<Self::Kind>> {
     type Kind: Kind;
     /// The owner and the expiry. The check uses them only after the key was copied from elsewhere.
     fn holder(&self) -> Option<(Owner, Span)>;
+    /// The option `owner-retakes`.
+    fn owner_retakes(config: &Self::Config) -> bool;
     /// Whether the key must survive a crash.
     fn is_durable(&self) -> bool;
     /// Whether the key is a copy of the one in this message.
@@ -175,7 +177,7 @@ impl<P: KeyServer> Invariant<P> for Answers {
         let mut wrong = None;
         match step.cause {
             Cause::Boot => {
-                server.owner_retakes = nodes.added().get::<KeyOptions>().owner_retakes;
+                server.owner_retakes = P::owner_retakes(nodes.config());
                 server.unsent.clear();
                 server.restart(process.is_durable(), copy);
             }

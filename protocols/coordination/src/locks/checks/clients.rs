@@ -7,13 +7,14 @@ use crate::locks::key::{Command, Reply};
 use crate::locks::service::{Kind, Lock, Op};
 use crate::locks::worker::Load;
 use crate::properties::{LOCK_AGAIN, MUTUAL_EXCLUSION, RENEW_AND_RELEASE, VALID_GRANT};
-use crate::session::application::{Application, CARE};
+use crate::session::application::CARE;
 use checkers::kit::Ledger;
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::fault::FaultKind;
 use sim_core::observe::FaultPhase;
 use sim_core::{
-    Added, ClientSettings, Evidence, FaultStep, Highlight, NodeId, Settings, Span, Time, VecSet,
+    ClientPolicy, ClientSettings, Evidence, FaultStep, Highlight, NodeId, Settings, Span, Time,
+    VecSet,
 };
 
 pub(crate) struct Clients<K: Kind> {
@@ -59,9 +60,9 @@ impl<K: Kind> Default for Clients<K> {
 }
 
 impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
-    fn configure(&mut self, added: &Added) {
-        self.lock.configure(added);
-        self.is_careless = added.get::<Application>().is_careless();
+    fn configure(&mut self, policy: &ClientPolicy) {
+        self.lock.configure(policy);
+        self.is_careless = policy.application.is_careless();
     }
     fn start(&mut self, clients: &ClientSettings<Load>, settings: &Settings) {
         self.lock.start(clients, settings);

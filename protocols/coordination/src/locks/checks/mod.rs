@@ -10,8 +10,7 @@ pub(super) mod workers;
 use crate::properties::{FENCED, LIVE_AGAIN, LOCK_AGAIN, MUTUAL_EXCLUSION, is_one_of};
 use crate::resources::LOCK;
 use crate::resources::payments::{Paid, PaymentOps};
-use crate::session::application::{Application, stops_in_time};
-use checkers::client::Backoff;
+use crate::session::application::stops_in_time;
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
 use checkers::safety::locks::Holders;
 use occupancy::Occupancy;
@@ -19,8 +18,8 @@ use progress::{Progress, Turns};
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Outcome;
 use sim_core::{
-    Added, Client, ClientCause, ClientEffect, Evidence, Fact, FaultStep, Highlight, RequestId,
-    Service, Settings, Span, Time, VecMap,
+    Client, ClientCause, ClientEffect, ClientPolicy, Evidence, Fact, FaultStep, Highlight,
+    RequestId, Service, Settings, Span, Time, VecMap,
 };
 use std::collections::BTreeMap;
 use waits::Waits;
@@ -85,10 +84,10 @@ impl<S: Service> LockCheck<S> {
 }
 
 impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
-    fn configure(&mut self, added: &Added) {
-        self.holders.trusts_servers = !stops_in_time(added);
-        let timeout = added.get::<Application>().acquire_timeout;
-        let backoff = added.get::<Backoff>().backoff;
+    fn configure(&mut self, policy: &ClientPolicy) {
+        self.holders.trusts_servers = !stops_in_time(policy);
+        let timeout = policy.application.acquire_timeout;
+        let backoff = policy.backoff.backoff;
         self.waits = (timeout.is_some() || backoff.is_some()).then(|| Waits::new(timeout));
         self.backoff = backoff.map_or(Span::ZERO, |range| range.to);
     }

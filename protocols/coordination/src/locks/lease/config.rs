@@ -3,7 +3,7 @@
 use super::bugs::Bug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Span, SpanRange};
+use sim_core::{Chance, Span, SpanRange};
 
 common::with_defaults! {
 /// The options of lease leadership.
@@ -24,6 +24,17 @@ pub struct Config {
     /// With `fencing = "stonith"`: how long the grantor waits for the old leader to be powered off. With
     /// `power-switch`, it then repeats its command.
     pub power_off: Span = Span::secs(1),
+    /// If true, n2 is a power switch, and a leader change waits until it confirms that the old leader is off. Needs
+    /// `fencing = "stonith"` and at least 3 nodes.
+    pub power_switch: bool = false,
+    /// How long the switch needs to power a node off.
+    pub switch_time: SpanRange = SpanRange::exactly(Span::millis(500)),
+    /// The time from the power loss until the node runs again.
+    pub reboot_time: Span = Span::secs(5),
+    /// The probability that the switch ignores a power-off command.
+    pub switch_ignores: Chance = Chance::NEVER,
+    /// The probability that the switch reports success without powering the node off.
+    pub false_success: Chance = Chance::NEVER,
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
@@ -42,6 +53,15 @@ pub enum Fencing {
 }
 
 impl Config {
+    pub(super) fn wants_switch(&self) -> bool {
+        self.power_switch && self.fencing == Fencing::Stonith
+    }
+
+    /// A cluster with a switch also needs the grantor and a candidate.
+    pub(super) fn has_switch(&self, nodes: u32) -> bool {
+        self.wants_switch() && nodes >= 3
+    }
+
     pub(super) fn has(&self, bug: Bug) -> bool {
         self.bugs.contains(&bug)
     }

@@ -10,7 +10,6 @@
 //! the option `power-switch`, the second node is the *switch*, and the grantor waits for its confirmation. Without it,
 //! the grantor waits for a fixed time, and a scenario models the switch as a crash on the event `sends power-off`.
 
-pub(crate) mod added;
 pub mod bugs;
 mod candidate;
 mod checks;
@@ -19,7 +18,6 @@ mod grantor;
 mod protocol;
 mod switch;
 
-pub use added::SwitchOptions;
 pub use config::{Config, Fencing};
 
 use candidate::Candidate;
@@ -103,9 +101,10 @@ impl Process for Node {
         .cuts_power(|message| if let Message::PowerCut(off) = message { Some(*off) } else { None });
 
     fn boot(config: &Config, disk: &[Stored], ctx: &mut Context<Self>) -> Self {
-        match (ctx.id(), SwitchOptions::of(config, ctx.added(), ctx.nodes())) {
-            (GRANTOR, switch) => Node::Grantor(Grantor::new(config, switch.is_some(), disk, ctx)),
-            (SWITCH, Some(options)) => Node::Switch(Switch::new(config, options)),
+        let has_switch = config.has_switch(ctx.nodes());
+        match ctx.id() {
+            GRANTOR => Node::Grantor(Grantor::new(config, has_switch, disk, ctx)),
+            SWITCH if has_switch => Node::Switch(Switch::new(config)),
             _ => Node::Candidate(Candidate::new(config, ctx)),
         }
     }

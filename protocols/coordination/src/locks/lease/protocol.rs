@@ -5,12 +5,12 @@ use super::checks::grants::Grants;
 use super::checks::leaders::Leaders;
 use super::checks::power::Power;
 use super::checks::terms::Terms;
-use super::{Config, Fencing, GRANTOR, Node, SWITCH, SwitchOptions};
+use super::{Config, Fencing, GRANTOR, Node, SWITCH};
 use crate::properties::*;
 use common::promise::CRASH_RECOVERY;
 use common::{Configured, Description, Protocol, Setup};
 use sim_core::fault::{FaultKind, Role, Target};
-use sim_core::{Added, Chance, Nodes, Property, SettingWarning, Settings, Span};
+use sim_core::{Chance, Nodes, Property, SettingWarning, Settings, Span};
 
 const EXCLUSIVE: Property =
     MUTUAL_EXCLUSION.means("two nodes never believe at the same time that they lead");
@@ -27,13 +27,10 @@ impl Protocol for Node {
     /// Declares the promises, limits and measures of lease leadership for these options.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
-        let added = options.added;
-        let switch = SwitchOptions::wanted(config, added);
 
         // A switch that really cuts the power also stops a leader that is too slow to notice the end of its lease.
-        let cuts_power =
-            switch.as_ref().is_some_and(|switch| switch.false_success == Chance::NEVER);
-        let always_answers = switch.is_none_or(|switch| switch.switch_ignores == Chance::NEVER);
+        let cuts_power = config.wants_switch() && config.false_success == Chance::NEVER;
+        let always_answers = !config.wants_switch() || config.switch_ignores == Chance::NEVER;
 
         // Without such a switch, the lease is exclusive only under faults that do not delay a leader.
         let mut faults_without_delay = CRASH_RECOVERY.to_vec();
@@ -68,7 +65,7 @@ impl Protocol for Node {
             ])
             // The times of a run, and the checks of the options.
             .can_make_progress(can_make_progress)
-            .recovery_time(|settings| recovery_time(config, added, settings))
+            .recovery_time(|settings| recovery_time(config, settings))
             .timeouts(&[("lease", config.lease)])
             .shortest_timer(config.shortest())
             .validate(|options| options.config.complaint())
@@ -85,18 +82,20 @@ fn can_make_progress(nodes: &Nodes<Node>) -> bool {
 }
 
 /// A late request can get a lease that no node uses, so there is time for several. Each can end with a power cut.
-fn recovery_time(config: &Config, added: &Added, settings: &Settings) -> Span {
+fn recovery_time(config: &Config, settings: &Settings) -> Span {
     let trips = settings.network.longest_delay() * 3 + settings.costs.sync.to * 2;
     let lease = config.lease + config.power_off + config.retry + config.work.to + trips;
-    let cut = SwitchOptions::of(config, added, settings.nodes).map_or(Span::ZERO, |switch| {
-        switch.switch_time.to + switch.reboot_time + settings.network.longest_delay() * 2
-    });
+    let cut = if config.has_switch(settings.nodes) {
+        config.switch_time.to + config.reboot_time + settings.network.longest_delay() * 2
+    } else {
+        Span::ZERO
+    };
     ((lease * 4).in_tenths() + cut * 4).in_tenths()
 }
 
 fn warnings(setup: &Setup<'_, Node>) -> Vec<SettingWarning> {
     let is_stonith = setup.config.fencing == Fencing::Stonith;
-    let is_wanted = SwitchOptions::wanted(setup.config, setup.added).is_some();
+    let is_wanted = setup.config.wants_switch();
     let details = "switch-time reboot-time switch-ignores false-success";
     SettingWarning::all_ignored(&[
         (!is_stonith, "power-off power-switch", "only `fencing = \"stonith\"` uses a power switch"),
@@ -106,5 +105,5 @@ fn warnings(setup: &Setup<'_, Node>) -> Vec<SettingWarning> {
 }
 
 fn has_switch(setup: &Setup<'_, Node>) -> bool {
-    SwitchOptions::of(setup.config, setup.added, setup.settings.nodes).is_some()
+    setup.config.has_switch(setup.settings.nodes)
 }

@@ -6,7 +6,6 @@ use super::host::Host;
 use super::{Message, Redis, View};
 use crate::locks::checks::{MAX_SHOWN, require};
 use crate::properties::{FAILOVER_RULES, MUTUAL_EXCLUSION, ONE_PRIMARY};
-use crate::session::application::stops_in_time;
 use sim_core::context::Target;
 use sim_core::fault::FaultKind;
 use sim_core::{
@@ -272,7 +271,7 @@ impl Invariant<Redis> for Failover {
     fn check(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Result<(), Violation> {
         let Some(redis) = nodes.process(step.machine) else { return Ok(()) };
         if matches!(step.cause, Cause::Boot) {
-            self.holders_continue = !stops_in_time(nodes.added());
+            self.holders_continue = nodes.config().holders_continue;
         }
         self.messages += u64::from(matches!(step.cause, Cause::Message { .. }));
 
@@ -347,7 +346,7 @@ mod tests {
     #[test]
     fn a_majority_must_promote_its_most_complete_replica() {
         for (primary, is_right) in [(NodeId(1), false), (NodeId(2), true)] {
-            let (key, sent, heard, waits_until, votes, key_options, host) = Default::default();
+            let (key, sent, heard, waits_until, votes, owner_retakes, host) = Default::default();
             let view = View { epoch: 1, primary };
             let down_after = Span::secs(1);
             let redis = Redis {
@@ -359,7 +358,7 @@ mod tests {
                 heard,
                 waits_until,
                 votes,
-                key_options,
+                owner_retakes,
                 host,
             };
             let mut seen = Seen { voted: 1, ..Seen::default() };

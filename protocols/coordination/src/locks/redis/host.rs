@@ -1,7 +1,7 @@
 //! A node with `failover = "sentinel"`: a server, a sentinel, or both. They share its disk and its timer.
 
+use super::config::Config;
 use super::config_file::Record;
-use super::deployment::Deployment;
 use super::packet::Packet;
 use super::sentinel::Sentinel;
 use super::server::Server;
@@ -20,17 +20,12 @@ pub(crate) struct Host {
 }
 
 impl Host {
-    pub(crate) fn boot(
-        options: &Deployment,
-        down_after: Span,
-        disk: &[Record],
-        ctx: &mut Context<Redis>,
-    ) -> Host {
+    pub(crate) fn boot(options: &Config, disk: &[Record], ctx: &mut Context<Redis>) -> Host {
         let layout = options.layout(ctx.nodes());
         let me = ctx.id();
         let server = layout.has_server(me).then(|| Server::boot(options, disk, ctx));
         let has_sentinel = layout.sentinel_nodes().any(|node| node == me);
-        let sentinel = has_sentinel.then(|| Sentinel::boot(options, down_after, disk, ctx));
+        let sentinel = has_sentinel.then(|| Sentinel::boot(options, disk, ctx));
         let mut host = Host { server, sentinel, alarm: Time::NEVER };
         host.on_timer(ctx);
         host

@@ -1,6 +1,6 @@
 //! `wait-rules` and `min-replicas`: what a primary confirms, judged by what its replicas have received and sent.
 
-use super::deployment::{Deployment, Layout};
+use super::config::{Config, Layout};
 use super::packet::Packet;
 use super::{Message, Redis, with_sentinels};
 use crate::locks::key::{Command, Reply};
@@ -39,7 +39,7 @@ impl Seen {
     fn judge_command(
         &self,
         me: NodeId,
-        options: &Deployment,
+        options: &Config,
         layout: Layout,
         now: Time,
     ) -> Option<Violation> {
@@ -104,7 +104,7 @@ impl Invariant<Redis> for ReplicaRules {
         let Some(server) = nodes.process(step.machine).and_then(Redis::server) else {
             return Ok(());
         };
-        let Some(options) = with_sentinels(nodes.added()) else { return Ok(()) };
+        let Some(options) = with_sentinels(nodes.config()) else { return Ok(()) };
         let me = step.node;
         let now = nodes.clock(step.machine, step.at);
         let layout = options.layout(nodes.len() as u32);

@@ -4,8 +4,8 @@
 //! the steps in [`Sentinel::tick`]: each phase takes a tick, and the leader learns of the promotion only from `INFO`.
 
 use super::bugs::{Bug, Bugs};
+use super::config::{Config, Layout};
 use super::config_file::{ConfigFile, Record};
-use super::deployment::{Deployment, Layout};
 use super::packet::Packet;
 use super::{Message, Redis, View};
 use serde::Serialize;
@@ -95,12 +95,8 @@ fn is_older(time: Option<Time>, age: Span, now: Time) -> bool {
 
 impl Sentinel {
     /// Starts a sentinel with the view and the vote from its configuration file.
-    pub(crate) fn boot(
-        options: &Deployment,
-        down_after: Span,
-        disk: &[Record],
-        ctx: &mut Context<Redis>,
-    ) -> Sentinel {
+    pub(crate) fn boot(options: &Config, disk: &[Record], ctx: &mut Context<Redis>) -> Sentinel {
+        let down_after = options.down_after;
         let now = ctx.now();
         let (view, voted) = ConfigFile::Sentinel.read(disk);
 

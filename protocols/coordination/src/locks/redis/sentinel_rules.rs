@@ -1,6 +1,6 @@
 //! `sentinel-rules`: each decision of a sentinel, judged by the messages that it has received.
 
-use super::deployment::Layout;
+use super::config::Layout;
 use super::packet::Packet;
 use super::sentinel::{Phase, Sentinel};
 use super::{Message, Redis, with_sentinels};
@@ -113,7 +113,7 @@ impl SentinelRules {
     fn judge(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Judged {
         let Some(redis) = nodes.process(step.machine) else { return Ok(()) };
         let Some(sentinel) = redis.sentinel() else { return Ok(()) };
-        let Some(options) = with_sentinels(nodes.added()) else { return Ok(()) };
+        let Some(options) = with_sentinels(nodes.config()) else { return Ok(()) };
         let me = step.node;
         let now = nodes.clock(step.machine, step.at);
 

@@ -4,11 +4,11 @@
 //! when an acknowledgement shows that a replica lacks it.
 
 use super::bugs::{Bug, Bugs};
+use super::config::{Config, Layout};
 use super::config_file::{ConfigFile, Record};
-use super::deployment::{Deployment, Layout};
 use super::packet::Packet;
 use super::{Message, Redis, View};
-use crate::locks::key::{Command, KeyOptions, Reply, TimedKey};
+use crate::locks::key::{Command, Reply, TimedKey};
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, RequestId, Span, Time, VecMap, VecSet};
 
@@ -35,8 +35,7 @@ struct Waiting {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub(crate) struct Server {
-    options: Deployment,
-    key_options: KeyOptions,
+    options: Config,
     layout: Layout,
     bugs: Bugs,
     me: NodeId,
@@ -65,7 +64,7 @@ pub(crate) struct Server {
 impl Server {
     /// Starts a server from its configuration file, which alone survives a restart. At the start of a run, the
     /// replicas are already in sync.
-    pub(crate) fn boot(options: &Deployment, disk: &[Record], ctx: &mut Context<Redis>) -> Server {
+    pub(crate) fn boot(options: &Config, disk: &[Record], ctx: &mut Context<Redis>) -> Server {
         let layout = options.layout(ctx.nodes());
         let is_first = ctx.now() == Time::ZERO;
         let (announced, follows) = ConfigFile::Server.read(disk);
@@ -73,7 +72,6 @@ impl Server {
 
         let mut server = Server {
             options: options.clone(),
-            key_options: ctx.added().get(),
             layout,
             bugs: Bugs::of(&options.bugs),
             me: ctx.id(),
@@ -133,7 +131,7 @@ impl Server {
 
         self.clients.insert(id.client);
         let before = self.key.version();
-        let reply = self.key.execute(command, ctx.wall(), self.key_options);
+        let reply = self.key.execute(command, ctx.wall(), self.options.owner_retakes);
         let offset = self.key.version();
         self.result = Some(reply.clone());
 

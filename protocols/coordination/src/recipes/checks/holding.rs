@@ -62,8 +62,8 @@ impl<C: Coordinator> Holding<C> {
 }
 
 impl<C: Coordinator> ClientCheck<Recipes<C>> for Holding<C> {
-    fn configure(&mut self, added: &sim_core::Added) {
-        self.lock.configure(added);
+    fn configure(&mut self, policy: &sim_core::ClientPolicy) {
+        self.lock.configure(policy);
     }
     fn start(&mut self, clients: &ClientSettings<Load>, _: &Settings) {
         self.recipe = Some(clients.load.recipe);

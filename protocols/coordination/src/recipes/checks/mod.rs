@@ -27,7 +27,6 @@ use crate::properties::report::Report;
 use crate::properties::*;
 use crate::resources::payments::Paid;
 use crate::resources::tasks::Task;
-use checkers::client::Backoff;
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use common::front::FIRST_RENEWAL;
 use sim_core::fault::FaultKind;
@@ -219,9 +218,9 @@ impl Checks {
 }
 
 impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
-    fn configure(&mut self, added: &sim_core::Added) {
-        self.run.progress.sessions.configure(added);
-        self.backoff = added.get::<Backoff>().backoff.map_or(Span::ZERO, |range| range.to);
+    fn configure(&mut self, policy: &sim_core::ClientPolicy) {
+        self.run.progress.sessions.configure(policy);
+        self.backoff = policy.backoff.backoff.map_or(Span::ZERO, |range| range.to);
     }
     fn start(&mut self, clients: &ClientSettings<Load>, settings: &Settings) {
         let sessions = std::mem::take(&mut self.run.progress.sessions);

@@ -68,8 +68,8 @@ impl Queue {
 }
 
 impl ClientCheck<ZooKeeperService> for Queue {
-    fn configure(&mut self, added: &sim_core::Added) {
-        self.sessions.configure(added);
+    fn configure(&mut self, policy: &sim_core::ClientPolicy) {
+        self.sessions.configure(policy);
     }
     fn start(&mut self, clients: &ClientsOf<ZooKeeperService>, _: &Settings) {
         (self.sessions.expiry, self.lacks_lock) =

@@ -18,7 +18,6 @@ mod server;
 mod waiting;
 
 use super::Config;
-use super::added::Options;
 use super::api::{Op, Registry};
 use super::bugs::Bug;
 use super::catalog::{Catalog, Lock};
@@ -99,8 +98,8 @@ impl Process for Agent {
     fn boot(config: &Config, disk: &[Record<Catalog>], ctx: &mut Context<Self>) -> Self {
         let layout = Layout::new(config, ctx.nodes());
         let dc = layout.dc(ctx.id());
-        let options = ctx.added().get::<Options>();
-        let mechanisms = ctx.added().get();
+        let options = &config.tuning;
+        let mechanisms = config.swim.mechanisms;
 
         // Each agent is a member of the group of its data center.
         let lan = Pool::Lan
@@ -112,7 +111,7 @@ impl Process for Agent {
         if server.is_some() && config.datacenters > 1 {
             let servers: Vec<_> = layout.datacenters().flat_map(|dc| layout.servers(dc)).collect();
             let mechanisms = options.wan_mechanisms(mechanisms);
-            let wan_config = options.wan.unwrap_or_else(|| config.wan());
+            let wan_config = options.wan.clone().unwrap_or_else(|| config.wan());
             wan = Some(
                 Pool::Wan.run(ctx, |ctx| Swim::join_with(&wan_config, mechanisms, &servers, ctx)),
             );

@@ -5,10 +5,10 @@ use super::message::{Message, Rpc, Timer};
 use super::waiting::{Held, Waiting};
 use super::{Agent, RETRY};
 use crate::consul::Config;
-use crate::consul::added::{Options, Usage, Watch};
 use crate::consul::api::{Call, Op, Registry, Reply, SessionId, Update};
 use crate::consul::bugs::Bug;
 use crate::consul::catalog::Catalog;
+use crate::consul::clients::load::Watch;
 use crate::consul::layout::{Dc, Layout, host, service};
 use crate::consul::rules::Rules;
 use crate::swim::message::Status;
@@ -158,8 +158,7 @@ impl Server {
         let own_place = place(&servers, ctx.id())?;
         let group = Group { dc, own_place, servers, forbidden: VecMap::new() };
 
-        let options = ctx.added().get::<Options>();
-        let usage = ctx.added().get::<Usage>();
+        let options = &config.tuning;
 
         // With `raft-multiplier`, elections follow the timers of HashiCorp's Raft.
         let timeout = options.raft_timeout();
@@ -170,7 +169,7 @@ impl Server {
         let raft = group.run(ctx, None, |ctx| Raft::boot(&raft_config, disk, ctx));
 
         ctx.set_timer(Timer::Reconcile, RETRY);
-        let names_services = options.services > 1 || usage.watch == Watch::Service;
+        let names_services = options.services > 1 || config.load.watch == Watch::Service;
         let mut server = Server {
             raft,
             group,

@@ -5,10 +5,10 @@ use super::editor::Editor;
 use super::watcher::Watcher;
 use super::worker::Worker;
 use super::{Ctx, consumer, timer};
-use crate::consul::added::{Edits, Watch};
 use crate::consul::api::{Asker, Call, Direct, Op, Reply};
 use crate::consul::bugs::Bug;
 use crate::consul::catalog::Catalog;
+use crate::consul::clients::load::{Edits, Watch};
 use crate::consul::config::{Check, RuleChange};
 use crate::consul::layout::Dc;
 use checkers::client::Ended;
@@ -52,10 +52,10 @@ impl Application {
         if consul.settings.load.locks {
             consul.next_turn(timer::CALL, ctx);
         }
-        if consul.usage.edits != Edits::None {
+        if consul.settings.load.edits != Edits::None {
             self.editor.pause(consul, ctx);
         }
-        if consul.usage.watch != Watch::None {
+        if consul.settings.load.watch != Watch::None {
             self.watcher.ask(consul, ctx);
         }
         self.register(ctx);

@@ -2,7 +2,6 @@
 
 use super::{Ctx, Load};
 use crate::consul::Config;
-use crate::consul::added::{Options, Usage};
 use crate::consul::api::{Call, Direct, Op, ServiceId, Terms, unnumbered};
 use crate::consul::catalog::Catalog;
 use crate::consul::layout::{Dc, Layout, host, service};
@@ -15,7 +14,6 @@ use sim_core::{ClientSettings, NodeId, Request, RequestId, Span};
 pub(super) struct Connection {
     pub settings: ClientSettings<Load>,
     pub config: Config,
-    pub usage: Usage,
     pub services: u32,
     /// The service that it calls.
     pub callee: ServiceId,
@@ -41,16 +39,14 @@ impl Connection {
     ) -> Connection {
         let agent = host(ctx.id(), ctx.nodes());
         let dc = Layout::new(config, ctx.nodes()).dc(agent);
-        let usage = ctx.added().get::<Usage>();
-        let services = ctx.added().get::<Options>().services;
+        let services = config.tuning.services;
 
-        let patience = settings.patience + usage.longest_wait();
+        let patience = settings.patience + settings.load.longest_wait();
         let caller = Caller::new(Patience { patience, ..Patience::of(settings) });
 
         Connection {
             settings: settings.clone(),
             config: config.clone(),
-            usage,
             services,
             callee: (service(ctx.id(), services) + 1) % services,
             agent,

@@ -2,8 +2,8 @@
 
 use super::connection::Connection;
 use super::{Ctx, timer};
-use crate::consul::added::Edits;
 use crate::consul::api::{Behavior, Call, Index, Key, Reply, SessionId, Write};
+use crate::consul::clients::load::Edits;
 use serde::Serialize;
 use sim_core::VecMap;
 
@@ -21,8 +21,8 @@ impl Editor {
     }
 
     pub(crate) fn edit(&mut self, consul: &mut Connection, ctx: &mut Ctx) {
-        let key = ctx.rng().below(consul.usage.keys.into()) as Key;
-        let call = match consul.usage.edits {
+        let key = ctx.rng().below(consul.settings.load.keys.into()) as Key;
+        let call = match consul.settings.load.edits {
             Edits::Random => self.draw(key, consul, ctx),
             _ => Call::Get(key),
         };
@@ -58,7 +58,7 @@ impl Editor {
             (Call::Get(key), Some(Reply::Entry(_, entry))) => {
                 let entry = entry.unwrap_or_default();
                 self.read.insert(key, entry.modified);
-                let write = match consul.usage.edits {
+                let write = match consul.settings.load.edits {
                     Edits::Cas => Write::Cas(entry.value + 1, entry.modified),
                     Edits::Put => Write::Put(entry.value + 1),
                     Edits::None | Edits::Random => return self.pause(consul, ctx),

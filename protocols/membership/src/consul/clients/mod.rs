@@ -9,8 +9,11 @@ mod application;
 mod connection;
 mod consumer;
 mod editor;
+pub(super) mod load;
 mod watcher;
 mod worker;
+
+pub use load::Load;
 
 use super::api::{Direct, Op, Reply};
 use super::bugs::Bug;
@@ -18,11 +21,9 @@ use super::catalog::Catalog;
 use super::layout::{Dc, host};
 use application::Application;
 use connection::{Connection, send};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use sim_core::{
-    Answer, Chance, Client, ClientContext, ClientSettings, Fact, NodeId, Request, RequestId,
-    SpanRange, VecMap,
+    Answer, Client, ClientContext, ClientSettings, Fact, NodeId, Request, RequestId, VecMap,
 };
 
 type Ctx = ClientContext<Catalog>;
@@ -38,25 +39,6 @@ mod timer {
     pub(crate) const STOP: u32 = u32::MAX - 6;
     pub(crate) const EDIT: u32 = u32::MAX - 7;
     pub(crate) const WATCH: u32 = u32::MAX - 8;
-}
-
-common::with_defaults! {
-/// What the applications do.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[schemars(rename = "ConsulLoad")]
-pub struct Load {
-    /// Whether applications look up the healthy instances, and call one of them.
-    pub lookups: bool = true,
-    /// The share of lookups that go to the other data center.
-    pub remote: Chance = Chance::NEVER,
-    /// Whether applications ask the other data center if their own has no healthy instance.
-    pub failover: bool = false,
-    /// Whether applications take the lock, and write to the database while they hold it.
-    pub locks: bool = false,
-    /// How long applications hold the lock before they write.
-    pub work: SpanRange = SpanRange::millis(200, 500),
-}
 }
 
 /// A client.
@@ -110,6 +92,10 @@ impl Client for Participant {
             ("lookups", Load::default()),
             ("lock", Load { lookups: false, locks: true, ..Load::default() }),
         ]
+    }
+
+    fn load_complaint(load: &Load) -> Option<String> {
+        load.complaint()
     }
 
     fn new(settings: &ClientSettings<Load>, _: u32, count: u32) -> Participant {

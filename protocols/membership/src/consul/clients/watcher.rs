@@ -2,8 +2,8 @@
 
 use super::connection::Connection;
 use super::{Ctx, timer};
-use crate::consul::added::Watch;
 use crate::consul::api::{Call, Index, Query, Reply};
+use crate::consul::clients::load::Watch;
 use serde::Serialize;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -14,11 +14,11 @@ pub(super) struct Watcher {
 
 impl Watcher {
     pub(crate) fn ask(&self, consul: &mut Connection, ctx: &mut Ctx) {
-        let query = match consul.usage.watch {
+        let query = match consul.settings.load.watch {
             Watch::Service => Query::Service(consul.callee),
             Watch::Key | Watch::None => Query::Key(0),
         };
-        consul.call(consul.dc, Call::Watch(query, self.index, consul.usage.wait), ctx);
+        consul.call(consul.dc, Call::Watch(query, self.index, consul.settings.load.wait), ctx);
     }
 
     /// The pause limits the rate of queries for something that changes often.

@@ -3,7 +3,6 @@
 use super::{Places, SOON, leads, live_servers, proposals, proposes, sent, timer};
 use crate::checking::evidence_of;
 use crate::consul::Agent;
-use crate::consul::added::Options;
 use crate::consul::agent::message::{Message, Timer};
 use crate::consul::api::{SessionId, Update};
 use crate::consul::catalog::{Catalog, Lock};
@@ -124,8 +123,7 @@ impl Leaders {
     }
 
     fn see_delays(&mut self, nodes: &Nodes<Agent>, agent: &Agent, step: &Step<'_, Agent>) {
-        if matches!(step.cause, Cause::Boot) && !nodes.added().get::<Options>().lock_delay_restarts
-        {
+        if matches!(step.cause, Cause::Boot) && !nodes.config().tuning.lock_delay_restarts {
             self.delays.insert(step.machine, VecMap::new());
         }
         let (Some(known), Some(raft)) = (self.delays.get_mut(&step.machine), agent.raft()) else {

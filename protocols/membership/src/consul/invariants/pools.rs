@@ -2,8 +2,8 @@
 
 use super::Places;
 use crate::consul::Agent;
-use crate::consul::added::Options;
 use crate::consul::agent::message::{Message, Pool, Timer};
+use crate::consul::tuning::Tuning;
 use crate::properties::{PROBE_PACE, SWIM_RULES};
 use crate::swim::invariants::{Act, Conduct, Event};
 use crate::swim::{Config, Mechanisms};
@@ -15,7 +15,7 @@ use sim_core::{Cause, Effect, Evidence, Invariant, NodeId, Nodes, Step, Time, Vi
 pub struct Pools {
     lan: Conduct,
     wan: Conduct,
-    options: Options,
+    options: Tuning,
     mechanisms: Mechanisms,
 }
 
@@ -93,7 +93,8 @@ impl Invariant<Agent> for Pools {
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
         if let Cause::Boot = step.cause {
-            (self.options, self.mechanisms) = (nodes.added().get(), nodes.added().get());
+            self.options = nodes.config().tuning.clone();
+            self.mechanisms = nodes.config().swim.mechanisms;
         }
         let mut see =
             |pool, event| self.see(pool, event, agent, nodes.clock(step.machine, step.at), step);

@@ -2,8 +2,8 @@
 
 use crate::checking::evidence_of;
 use crate::consul::Agent;
-use crate::consul::added::{Edits, Options, Usage};
 use crate::consul::api::{Call, Index, Key, Op, Reply, Write};
+use crate::consul::clients::load::Edits;
 use crate::consul::layout::Dc;
 use crate::properties::{BLOCKING_QUERIES, NO_LOST_UPDATE, SEPARATE_SERVICES};
 use common::Measured;
@@ -112,9 +112,8 @@ impl Invariant<Agent> for Queries {
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         if let Cause::Boot = step.cause {
-            self.services = nodes.added().get::<Options>().services;
-            self.has_counters =
-                matches!(nodes.added().get::<Usage>().edits, Edits::Cas | Edits::Put);
+            self.services = nodes.config().tuning.services;
+            self.has_counters = matches!(nodes.config().load.edits, Edits::Cas | Edits::Put);
         }
         let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
         let Some(raft) = agent.raft() else { return Ok(()) };

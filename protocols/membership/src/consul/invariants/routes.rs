@@ -3,7 +3,6 @@
 use super::{Places, leads, live_servers, proposals, replies, sent};
 use crate::checking::evidence_of;
 use crate::consul::Agent;
-use crate::consul::added::Options;
 use crate::consul::agent::message::{Message, Rpc, Timer};
 use crate::consul::api::{Direct, Op, Registry, Reply, Update};
 use crate::consul::config::Reads;
@@ -179,7 +178,7 @@ impl Invariant<Agent> for Routes {
     /// Judges each step in which an agent has a request or an answer to pass on.
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         if let Cause::Boot = step.cause {
-            self.holds = nodes.added().get::<Options>().rpc_hold_timeout > Span::ZERO;
+            self.holds = nodes.config().tuning.rpc_hold_timeout > Span::ZERO;
         }
 
         // Skip the step while a server waits for its disk, because it does not show the server's messages.

@@ -44,8 +44,8 @@ fn members(nodes: &Nodes<Swim>) -> impl Iterator<Item = &Swim> {
 
 /// Whether a node runs that neither joins nor leaves. All members know it, so they can find each other through it.
 fn has_anchor(nodes: &Nodes<Swim>) -> bool {
-    let churn = nodes.added().find::<Churn>();
-    churn.is_some_and(|churn| members(nodes).any(|swim| churn.is_permanent(swim.id)))
+    let churn = &nodes.config().churn;
+    *churn != Churn::default() && members(nodes).any(|swim| churn.is_permanent(swim.id))
 }
 
 fn open_join(nodes: &Nodes<Swim>) -> Option<String> {
@@ -212,10 +212,10 @@ impl Invariant<Swim> for Roster {
     }
 
     fn add_measures(&self, nodes: &Nodes<Swim>, end: Time, outcome: &mut Outcome) {
-        let Some(churn) = nodes.added().find::<Churn>().filter(|churn| **churn != Churn::default())
-        else {
+        let churn = &nodes.config().churn;
+        if *churn == Churn::default() {
             return;
-        };
+        }
 
         outcome.distribution("join-time", &self.join_times);
         outcome.distribution("leave-time", &self.leave_times);

@@ -178,7 +178,7 @@ impl<S: Sagas> Safety<Saga<S>> for Invariants<S> {
 }
 
 fn is_weak<S: Sagas>(nodes: &Nodes<Saga<S>>) -> bool {
-    S::IS_LISTED && super::design::Design::of(nodes.added()).is_weak()
+    S::IS_LISTED && super::design::Design::of(nodes.config()).is_weak()
 }
 
 /// Describes what started before this time and should have ended: sagas (L1), events without acknowledgement

@@ -1,10 +1,10 @@
 //! What real servers take from the shipped model of their algorithm.
 
 use super::RunState;
+use crate::server::spec::options::Options;
 use crate::server::spec::patterns::Statement;
 use crate::workload::facts::Algorithm;
-use common::run::are_quorums;
-use common::{Job, Textbook};
+use common::Job;
 use sim_core::outcome::Outcome;
 use sim_core::{NodeId, Settings};
 
@@ -20,24 +20,26 @@ pub(crate) struct Model {
 
 impl Model {
     pub(crate) fn new(algorithm: Algorithm, job: &Job<'_>) -> Result<Model, String> {
-        let Some(entry) = Textbook::of(job.options) else {
+        let Some(entry) = job.options.get::<Options>().model.0 else {
             return Err(format!(
                 "this build of splitbrain has no built-in protocol `{}`; remove `algorithm`",
                 algorithm.name()
             ));
         };
-        let options = &entry.default_options();
+        let options = &entry.format().default_options();
 
         let mut tolerated = vec![0; job.settings.nodes as usize + 1];
-        for nodes in (1..=job.settings.nodes).filter(|nodes| entry.sizes().contains(nodes)) {
+        for nodes in (1..=job.settings.nodes).filter(|nodes| entry.info().sizes.contains(nodes)) {
             let settings = Settings { nodes, clients: 0, ..Settings::default() };
-            let question = Job { options, settings, clients: None, ..job.clone() };
-            let smaller = (1..nodes).map(|live| Vec::from_iter((0..live).map(NodeId))).collect();
-            let answers = are_quorums(entry, &question, smaller).unwrap_or_default();
+            let question = Job::new(options, settings, job.seed);
+            let smaller: Vec<_> =
+                (1..nodes).map(|live| Vec::from_iter((0..live).map(NodeId))).collect();
+            let answers = entry.quorums(&question, &smaller).unwrap_or_default();
             tolerated[nodes as usize] = answers.iter().filter(|is_quorum| **is_quorum).count();
         }
 
-        let promises = entry.promises(options).iter().map(|promise| promise.property).collect();
+        let promises =
+            entry.contract(options).promises().iter().map(|promise| promise.property).collect();
         Ok(Model { algorithm, promises, tolerated })
     }
 }

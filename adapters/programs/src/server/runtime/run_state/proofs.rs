@@ -1,7 +1,7 @@
 //! A missing log line is a violation only if its pattern is right. This module decides whether that is proved.
 //!
 //! The run itself or the run without faults usually proves a pattern. Otherwise the other seeds of the command are
-//! asked ([`common::OtherSeeds`]), because some lines appear only under faults. Without a proof, it is not judged.
+//! asked (`other_seeds` of the job), because some lines appear only under faults. Without a proof, it is not judged.
 
 use super::RunState;
 use super::guesses::Guess;
@@ -9,14 +9,10 @@ use crate::server::runtime::rehearsal::Question;
 use crate::server::spec::options::Options;
 use crate::server::spec::patterns::Statement;
 use crate::workload::facts::Facts;
-use common::catalogue::base_options;
 use sim_core::outcome::{Finding, Outcome, Verdict};
-use std::sync::Arc;
 
-/// Returns the options with `proved-patterns` for all that other seeds have proved for this outcome.
-pub(crate) fn with_proofs(options: &common::Options, outcome: &Outcome) -> common::Options {
-    let mut written = base_options::<Options>(options).clone();
-    let before = written.proved_patterns.len();
+/// Adds to `proved-patterns` all that other seeds have proved for this outcome.
+pub(crate) fn add_proofs(written: &mut Options, outcome: &Outcome) {
     for (question, _) in outcome.rehearsals.iter().filter(|(_, answer)| *answer) {
         for key in Question::patterns_in(question) {
             if !written.proved_patterns.iter().any(|known| known == key) {
@@ -24,7 +20,6 @@ pub(crate) fn with_proofs(options: &common::Options, outcome: &Outcome) -> commo
             }
         }
     }
-    if written.proved_patterns.len() == before { options.clone() } else { Arc::new(written) }
 }
 
 fn is_violation(finding: &Finding) -> bool {

@@ -11,8 +11,7 @@ use crate::server::spec::options::FirstStart;
 use crate::server::spec::roles::{Roles, in_key};
 use crate::server::spec::{compose, groups, patterns};
 use crate::workload::run;
-use common::catalogue::{added_options, base_options};
-use common::{FirstRandom, Job};
+use common::{DigestDetail, Job};
 use regex_lite::Regex;
 use sim_core::NodeId;
 use sim_core::fault::{Fault, FaultId, PlannedFault};
@@ -66,7 +65,7 @@ pub(crate) struct Settings {
     pub awaited: VecMap<u32, Vec<Regex>>,
     pub deadlines: Deadlines,
     /// The faults from this id on occur only after the start.
-    pub first_random: Option<FirstRandom>,
+    pub first_random: Option<u32>,
     /// Without clients, nothing shows that the programs have finished. So they get all of a written recovery time.
     pub runs_to_the_end: bool,
 }
@@ -93,7 +92,7 @@ impl Settings {
 
     /// Resolves the options of a job. An error says what is wrong in the scenario.
     pub(crate) fn new(job: &Job<'_>, machines: Machines) -> Result<Settings, String> {
-        let written = base_options(job.options);
+        let written = job.options.get();
         let nodes = job.settings.nodes;
         let clients = job.clients.as_ref().map_or(0, |_| job.settings.clients);
         let installed = installed::load(written)?;
@@ -118,7 +117,7 @@ impl Settings {
         let cpu_factor = if crate::session::worker().replays_violation.get() { 10 } else { 1 };
         let has_safe_start = options.has_safe_start(job.seed);
         let first_random =
-            if options.faults_at_start { None } else { added_options(job.options).find().copied() };
+            if options.faults_at_start { None } else { job.foreign.first_random_fault };
         let is_untested_compose = options.compose.is_some() && options.test.is_none();
         let mut http_requests = written.put.iter().chain(&written.get);
         let faults = job.plan.strikes.iter().map(|planned| (planned.id, planned.fault.clone()));
@@ -150,7 +149,7 @@ impl Settings {
             networks,
             groups: services.groups.iter().map(|(_, nodes)| nodes.clone()).collect(),
             group_names: services.groups.iter().map(|(name, _)| name.clone()).collect(),
-            is_attempt: !job.digest,
+            is_attempt: job.extras.digest == DigestDetail::Off,
 
             // These describe the disks and the first start.
             disk_rules: if machines == Machines::Kind {
@@ -170,9 +169,9 @@ impl Settings {
 
             // These describe the faults and the end of the run.
             faults: faults.collect(),
-            deadlines: Deadlines::new(job.plan.heal, job.settle.unwrap_or(run::RECOVERY)),
+            deadlines: Deadlines::new(job.plan.heal, job.recovery_time.unwrap_or(run::RECOVERY)),
             first_random,
-            runs_to_the_end: clients == 0 && (job.settle.is_some() || is_untested_compose),
+            runs_to_the_end: clients == 0 && (job.recovery_time.is_some() || is_untested_compose),
         })
     }
 }

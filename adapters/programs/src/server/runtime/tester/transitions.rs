@@ -9,7 +9,7 @@ pub(crate) struct Situation {
     pub stage: Stage,
     pub period: Period,
     /// Whether no command runs, and the services are ready for this stage.
-    pub may_go_on: bool,
+    pub may_proceed: bool,
     /// The first command of the stage that has yet to pass.
     pub pending: Option<usize>,
     /// The rounds of all drivers that are left.
@@ -37,7 +37,7 @@ pub(crate) fn next(now: Situation) -> Action {
     match (now.stage, now.period, now.pending) {
         (Stage::Drivers, Period::Start, _) => Action::Wait,
         (Stage::Drivers, Period::Faults, _) => Action::DrawDriver,
-        _ if !now.may_go_on => Action::Wait,
+        _ if !now.may_proceed => Action::Wait,
         (_, _, Some(command)) => Action::Run(command),
         (Stage::First, ..) => Action::Enter(Some(Stage::Drivers)),
         (Stage::Drivers, ..) if now.rounds > 0 => Action::PlanRound,
@@ -87,11 +87,11 @@ mod tests {
     fn no_stage_ends_before_its_commands_have_passed() {
         for stage in STAGES {
             for period in [Period::Start, Period::Faults, Period::Recovery] {
-                let done = Situation { stage, period, may_go_on: true, pending: None, rounds: 0 };
+                let done = Situation { stage, period, may_proceed: true, pending: None, rounds: 0 };
                 let ends = |now| matches!(next(now), Action::Enter(_));
                 assert_eq!(ends(done), stage != Stage::Drivers || period == Period::Recovery);
                 assert!(!ends(Situation { pending: Some(0), ..done }));
-                assert!(!ends(Situation { may_go_on: false, ..done }));
+                assert!(!ends(Situation { may_proceed: false, ..done }));
                 assert_eq!(ends(Situation { rounds: 1, ..done }), stage != Stage::Drivers);
             }
         }

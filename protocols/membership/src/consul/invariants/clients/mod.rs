@@ -9,7 +9,6 @@ mod recipe;
 use super::Places;
 use crate::checking::evidence_of;
 use crate::consul::Config;
-use crate::consul::added::{Options, Usage};
 use crate::consul::api::{Call, Direct, Op, Reply};
 use crate::consul::catalog::Catalog;
 use crate::consul::layout::Dc;
@@ -20,7 +19,7 @@ use duties::{Duties, Duty};
 use sim_core::fault::FaultKind;
 use sim_core::observe::FaultPhase;
 use sim_core::{
-    Added, Answer, ClientCause, ClientEffect, Ending, Evidence, Fact, FaultStep, NodeId, RequestId,
+    Answer, ClientCause, ClientEffect, Ending, Evidence, Fact, FaultStep, NodeId, RequestId,
     Settings, Span, Time, VecMap, Violation,
 };
 
@@ -137,7 +136,6 @@ impl Record {
 pub(crate) struct Clients {
     settings: Option<ClientsOf<Catalog>>,
     config: Option<Config>,
-    services: u32,
     wait: Span,
     nodes: usize,
     records: Vec<Record>,
@@ -182,7 +180,7 @@ impl Clients {
             step,
             config,
             settings,
-            services: self.services,
+            services: config.tuning.services,
             agent: places.host(client),
             dc: places.dc(client),
             database,
@@ -227,13 +225,9 @@ impl Clients {
 }
 
 impl ClientCheck<Catalog> for Clients {
-    fn configure(&mut self, added: &Added) {
-        (self.services, self.wait) =
-            (added.get::<Options>().services, added.get::<Usage>().longest_wait());
-    }
-
     fn start(&mut self, clients: &ClientsOf<Catalog>, settings: &Settings) {
         self.settings = Some(clients.alone());
+        self.wait = clients.load.longest_wait();
         self.nodes = settings.nodes as usize;
         self.records.resize_with(settings.clients as usize, Record::default);
         self.records.iter_mut().for_each(|record| record.duties.expect(Duty::Greet, Time::ZERO));

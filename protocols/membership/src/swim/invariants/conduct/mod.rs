@@ -16,7 +16,7 @@ use super::is_in;
 use crate::checking::evidence_of;
 use crate::properties::*;
 use crate::swim::message::{Body, Message, Status, Timer};
-use crate::swim::{Churn, Config, Mechanisms, Swim};
+use crate::swim::{Config, Mechanisms, Swim};
 use sim_core::context::Target;
 use sim_core::{
     Cause, Effect, Evidence, Invariant, Machine, NodeId, Nodes, Span, Step, Time, VecMap, Violation,
@@ -165,7 +165,7 @@ impl Invariant<Swim> for Conduct {
 
         // Collect what the member sends, and the timers that it sets or cancels.
         let mut act = Act::new(swim, &swim.config, nodes.clock(step.machine, step.at), event);
-        act.mechanisms = nodes.added().get();
+        act.mechanisms = nodes.config().mechanisms;
         for effect in step.effects {
             match effect {
                 Effect::Send { to: Target::One(to), message } => act.sent.push((*to, message)),
@@ -176,9 +176,8 @@ impl Invariant<Swim> for Conduct {
         }
 
         // Judge joins and leaves, if the scenario has any. The other rules apply only while the node is in the group.
-        if let Some(churn) = nodes.added().find::<Churn>()
-            && !churn.changes.is_empty()
-        {
+        let churn = &nodes.config().churn;
+        if !churn.changes.is_empty() {
             let judged = self.changes.entry(step.machine).or_default().check(&mut act, churn);
             self.announcements += u64::from(act.announces.is_some());
             self.has_failed |= judged.is_err();

@@ -1,11 +1,12 @@
-//! The added options of etcd: how its servers and its Go client keep leases and watches.
+//! The options that only services such as etcd accept: how servers and clients keep leases, watches and locks.
 //!
 //! **Sources.** etcd 3.4: `lease/lessor.go`, `etcdserver/server.go` and `clientv3/lease.go`.
 
 use super::Config;
-use common::front::{Deadline, Renewals, SessionRules, Watches};
+use common::Keys;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use sim_core::policy::{Deadline, Renewals, SessionRules, Watches};
 use sim_core::{Span, SpanRange};
 
 /// How leases and watches work.
@@ -37,7 +38,13 @@ pub struct Lessor {
     pub watch_keepalive: Span,
 }
 
-impl common::AddedConfig for Lessor {
+impl Keys<Config> for Lessor {
+    fn of(config: &Config) -> Self {
+        config.lessor
+    }
+    fn set(self, config: &mut Config) {
+        config.lessor = self;
+    }
     fn complaint(&self) -> Option<String> {
         let stays = self.watch_keepalive != Span::ZERO;
         common::first_complaint(&[
@@ -97,4 +104,52 @@ impl Lessor {
             ..SessionRules::default()
         }
     }
+}
+
+/// What the clients of a killed server notice.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Connections {
+    /// If true, the machine of a killed process (a crash with `disk = "kept"`) resets its connections and refuses new
+    /// ones, so that others notice at once. If false, a killed process is as silent as a dead machine.
+    pub resets: bool,
+}
+
+impl Keys<Config> for Connections {
+    fn of(config: &Config) -> Self {
+        config.connections
+    }
+    fn set(self, config: &mut Config) {
+        config.connections = self;
+    }
+}
+
+/// How workers take the lock.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Locking {
+    /// How workers compete for the lock. `race`: the lock is one key, and all waiting workers try to create it when it
+    /// is deleted. `queue`: each worker creates its own key, and waits for the one created before it, as in
+    /// `concurrency.Mutex`.
+    pub mutex: Mutex,
+}
+
+impl Keys<Config> for Locking {
+    fn of(config: &Config) -> Self {
+        config.locking
+    }
+    fn set(self, config: &mut Config) {
+        config.locking = self;
+    }
+}
+
+/// The recipe of the lock.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Mutex {
+    /// One key, for which all workers race.
+    #[default]
+    Race,
+    /// A key for each worker, in the order of their creation.
+    Queue,
 }

@@ -3,12 +3,9 @@
 //! A log derives these rules from its options. The defaults describe the safest design: each renewal is an entry of the
 //! log, and a client counts the expiry from its request.
 
+use crate::Span;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::Span;
-
-/// Renewals that bypass the log have request numbers from here on.
-pub const FIRST_RENEWAL: u32 = 3 << 30;
 
 /// The rules.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -72,22 +69,6 @@ pub enum Watches {
     /// It stays until the server refuses it, or is silent for this time. None: for two thirds of the expiry.
     Stay(Option<Span>),
 }
-
-/// The added option of `[clients]` for watches that stay.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub struct RequireLeader {
-    /// If true, a member that has had no leader for three election timeouts ends its watches, and clients move to
-    /// another member (etcd's `WithRequireLeader`).
-    pub require_leader: bool,
-}
-
-impl crate::AddedConfig for RequireLeader {}
-
-/// The longest delay of a network that does not hinder renewals. Clients that rely on timely answers add it to the
-/// options of a run.
-#[derive(Clone, Copy, Debug)]
-pub struct Timely(pub Span);
 
 impl SessionRules {
     /// The expiry that servers grant to a client that asks for this one.

@@ -1,28 +1,25 @@
-//! The added options of ZooKeeper: how its servers and its Java client keep sessions and connections.
+//! The model of ZooKeeper: how its servers and its Java client keep sessions and connections.
 //!
 //! **Sources.** ZooKeeper 3.8: `SessionTrackerImpl`, `LearnerSessionTracker`, `ClientCnxn` and `StaticHostProvider`.
 
 use super::Config;
-use checkers::client::Reconnect;
-use common::front::{Deadline, Renewals, SessionRules, Watches};
-use common::{AddedConfig, AddedOptions, Additions, Product};
+use common::{Extension, Keys, Product};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::service::Connections;
-use sim_core::{Added, Span, SpanRange};
+use sim_core::policy::{ClientPolicy, Deadline, Reconnect, Renewals, SessionRules, Watches};
+use sim_core::{Span, SpanRange};
 
 /// The Java client sleeps for this time after it has closed a socket (`ClientCnxnSocketNIO.cleanup`).
 const CLEANUP: Span = Span::millis(100);
 
-/// What `zab` accepts in addition to the released options.
-pub const ADDITIONS: Additions = Additions {
-    section: &[AddedOptions::of::<Connections>(), AddedOptions::of::<Timing>()],
-    clients: &[],
+/// The product that `zab` accepts.
+pub(crate) const EXTENSION: Extension<Config> = Extension {
     products: &[Product {
         name: "zookeeper-3.8",
         is_measured: true,
         options: concat!(include_str!("zookeeper-3.8.toml"), "reads = \"leader-sync\""),
     }],
+    ..Extension::NONE
 };
 
 /// The product for a service with sessions.
@@ -34,23 +31,6 @@ pub const WITH_SESSIONS: &[Product] = &[Product {
         include_str!("zookeeper-3.8-sessions.toml")
     ),
 }];
-
-/// How servers and clients notice that a connection is dead.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub struct Timing {
-    /// Delay before a client that was refused or disconnected tries the next server. The client waits 100 ms plus a
-    /// random part of this time, and this whole time again after it has tried all servers. 0s: it waits 20 to 50 ms.
-    pub reconnect_delay: Span,
-    /// If true, a follower or observer leaves a silent leader after exactly `sync-limit` ticks, as with a socket
-    /// timeout, and a leader checks its quorum once per tick. If false, both check twice per tick.
-    pub socket_timeouts: bool,
-    /// In an election, the time after which a server without a quorum sends its vote again. It doubles each time
-    /// (`minNotificationInterval`). 0s: after a tick.
-    pub notification_interval: Span,
-}
-
-impl AddedConfig for Timing {}
 
 /// How sessions work.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -71,25 +51,34 @@ pub struct SessionTracker {
     pub deadline: Deadline,
 }
 
-impl AddedConfig for SessionTracker {
+impl Keys<Config> for SessionTracker {
+    fn of(config: &Config) -> Self {
+        config.session_tracker
+    }
+    fn set(self, config: &mut Config) {
+        config.session_tracker = self;
+    }
     fn complaint(&self) -> Option<String> {
         let is_empty = (1..self.min_session_ticks).contains(&self.max_session_ticks);
         is_empty.then(|| "max-session-ticks must be at least min-session-ticks".to_owned())
     }
 }
 
-/// The options, and what follows from them.
-pub(super) fn derive(config: &Config, mut added: Added) -> Added {
-    let delay = added.get::<Timing>().reconnect_delay;
+/// Sets what the Java client does with these servers.
+pub(super) fn set_client_policy(config: &Config, policy: &mut ClientPolicy) {
+    let delay = config.reconnect_delay;
     if delay != Span::ZERO {
         let pause = SpanRange { from: CLEANUP, to: CLEANUP + delay };
-        added = added.with(Reconnect { pause, after_round: delay });
+        policy.reconnect = Some(Reconnect { pause, after_round: delay });
     }
+    policy.sessions = session_rules(config);
+}
 
-    let Some(&own) = added.find::<SessionTracker>() else { return added };
+pub(super) fn session_rules(config: &Config) -> SessionRules {
+    let own = config.session_tracker;
     let ticks = |count: u32| config.tick * u64::from(count);
     let stays = own.pings == Renewals::Connected;
-    added.with(SessionRules {
+    SessionRules {
         renewals: own.pings,
         expiry_check: ticks(u32::from(own.pings != Renewals::Log)),
         shortest: ticks(own.min_session_ticks),
@@ -99,5 +88,5 @@ pub(super) fn derive(config: &Config, mut added: Added) -> Added {
         // Otherwise the first election would send the clients away from their own servers.
         start: config.finalize_wait * if stays { 3 } else { 0 },
         ..SessionRules::default()
-    })
+    }
 }

@@ -1,7 +1,7 @@
-//! The added options of SWIM, and the products that `like` can name.
+//! The products that `like` can name.
 
-use super::{Churn, Mechanisms};
-use common::{AddedOptions, Additions, Product};
+use super::{Churn, Config, Mechanisms};
+use common::{Extension, KeyGroup, Product};
 
 /// From `config.go` (`DefaultLANConfig`), `state.go`, `net.go` and `util.go` of memberlist 0.5.
 const MEMBERLIST: &str = r#"
@@ -23,9 +23,8 @@ early-nacks = false             # handleIndirectPing waits for ProbeTimeout
 reconnect = false               # pushPull chooses only live members; Serf adds the reconnection
 "#;
 
-/// What the catalogue accepts in addition to the released options.
-pub(crate) const ADDITIONS: Additions = Additions {
-    section: &[AddedOptions::of::<Mechanisms>(), AddedOptions::of::<Churn>()],
-    clients: &[],
+pub(crate) const EXTENSION: Extension<Config> = Extension {
+    keys: &[KeyGroup::of::<Mechanisms>(), KeyGroup::of::<Churn>()],
+    client_keys: &[],
     products: &[Product { name: "memberlist-0.5", is_measured: false, options: MEMBERLIST }],
 };

@@ -1,16 +1,15 @@
-//! The added options of Consul, and the products that `like` can name.
+//! The options of Consul that only its agents know, and the products that `like` can name.
 
 use super::Config;
 use crate::swim::{self, Mechanisms};
-use common::{AddedConfig, AddedOptions, Additions, Product};
+use common::{Extension, KeyGroup, Keys, Product};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::Span;
 
-/// What the catalogue accepts in addition to the released options.
-pub(crate) const ADDITIONS: Additions = Additions {
-    section: &[AddedOptions::of::<Options>(), AddedOptions::of::<Mechanisms>()],
-    clients: &[AddedOptions::of::<Usage>()],
+pub(crate) const EXTENSION: Extension<Config> = Extension {
+    keys: &[KeyGroup::of::<Tuning>(), KeyGroup::of::<Mechanisms>()],
+    client_keys: &[],
     products: &[Product { name: "consul-1.7", is_measured: true, options: CONSUL_1_7 }],
 };
 
@@ -36,10 +35,10 @@ wan = { period = "5s", timeout = "3s", suspicion = 6, fanout = 4, push-pull = "6
 "#;
 
 common::with_defaults! {
-/// More options of `[consul]`.
+/// The options of `[consul]` that an agent does not send to its applications.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub struct Options {
+pub struct Tuning {
     /// If set, servers use the timers of HashiCorp's Raft: heartbeat and election timeouts of this many seconds, and a
     /// leader lease of half that time. From 1 to 10. Not set: the defaults of the protocol `raft`.
     pub raft_multiplier: Option<u32> = None,
@@ -64,7 +63,13 @@ pub struct Options {
 }
 }
 
-impl AddedConfig for Options {
+impl Keys<Config> for Tuning {
+    fn of(config: &Config) -> Self {
+        config.tuning.clone()
+    }
+    fn set(self, config: &mut Config) {
+        config.tuning = self;
+    }
     fn complaint(&self) -> Option<String> {
         let own = common::first_complaint(&[
             (
@@ -81,13 +86,26 @@ impl AddedConfig for Options {
                 "wan.bugs must be empty; plant these bugs in the protocol `swim`",
             ),
         ]);
-        let of_mechanisms = self.wan_mechanisms(Mechanisms::default()).complaint();
+        let of_mechanisms =
+            Keys::<swim::Config>::complaint(&self.wan_mechanisms(Mechanisms::default()));
         own.or(of_mechanisms.map(|why| format!("wan-{why}")))
             .or_else(|| self.wan.as_ref()?.complaint().map(|why| format!("wan.{why}")))
     }
 }
 
-impl Options {
+impl Keys<Config> for Mechanisms {
+    fn of(config: &Config) -> Self {
+        config.swim.mechanisms
+    }
+    fn set(self, config: &mut Config) {
+        config.swim.mechanisms = self;
+    }
+    fn complaint(&self) -> Option<String> {
+        Keys::<swim::Config>::complaint(self)
+    }
+}
+
+impl Tuning {
     /// Why Consul would refuse the sessions of these options, if it would.
     pub(super) fn session_complaint(&self, config: &Config) -> Option<String> {
         let ttl = config.session_ttl?;
@@ -116,69 +134,5 @@ impl Options {
     /// The heartbeat timeout of HashiCorp's Raft, which is also its election timeout.
     pub(super) fn raft_timeout(&self) -> Option<Span> {
         self.raft_multiplier.map(|factor| Span::secs(factor.into()))
-    }
-}
-
-/// What applications do with the key-value store.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub(crate) enum Edits {
-    /// Nothing.
-    None,
-    /// Applications read a counter, and write the next number with compare-and-set.
-    Cas,
-    /// Applications read a counter, and write the next number unconditionally.
-    Put,
-    /// Applications call random operations, including those with sessions.
-    Random,
-}
-
-/// What applications follow with blocking queries.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub(crate) enum Watch {
-    /// Nothing.
-    None,
-    /// The first key.
-    Key,
-    /// The service that they call.
-    Service,
-}
-
-common::with_defaults! {
-/// More options of `[clients]`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub struct Usage {
-    /// What applications do with the key-value store. `none`: nothing. `cas`: read a counter, and write the next number
-    /// with compare-and-set. `put`: the same, but write unconditionally. `random`: all operations, including those with
-    /// sessions.
-    pub edits: Edits = Edits::None,
-    /// Number of keys that applications edit.
-    pub keys: u32 = 1,
-    /// What applications follow with blocking queries: `none`, the first `key`, or the `service` that they call.
-    pub watch: Watch = Watch::None,
-    /// How long a server holds a blocking query if nothing changes. At most 10 minutes. With 0s, applications poll.
-    pub wait: Span = Span::secs(10),
-}
-}
-
-impl AddedConfig for Usage {
-    fn complaint(&self) -> Option<String> {
-        common::first_complaint(&[
-            (!(1..=1_000).contains(&self.keys), "keys must be between 1 and 1000"),
-            (self.wait > Span::secs(600), "wait must be at most 10 minutes, as in Consul"),
-        ])
-    }
-}
-
-impl Usage {
-    /// How much longer than other calls a call of these applications can take.
-    pub(super) fn longest_wait(&self) -> Span {
-        if self.watch == Watch::None { Span::ZERO } else { self.wait }
-    }
-
-    pub(super) fn makes_calls(&self) -> bool {
-        self.edits != Edits::None || self.watch != Watch::None
     }
 }

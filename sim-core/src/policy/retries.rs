@@ -1,8 +1,8 @@
 //! How long a client waits before it tries again.
 
+use crate::{Rng, Span, SpanRange};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Rng, Span, SpanRange};
 
 /// Exponential backoff. These options belong to `[clients]`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -26,8 +26,8 @@ impl Backoff {
     }
 }
 
-/// How the client library of a product connects to its servers. A protocol adds this to the options of a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// How the client library of a product connects to its servers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Reconnect {
     /// The pause before it tries the next server.
     pub pause: SpanRange,

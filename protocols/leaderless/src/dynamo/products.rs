@@ -1,10 +1,9 @@
 //! The products that `like` can name. Both follow their documents; docs/systems/dynamo.md lists the sources.
 
-use common::{Additions, Product};
+use common::{Extension, Product};
 
-/// What the catalogue accepts in addition to the released options.
-pub(crate) const ADDITIONS: Additions =
-    Additions { products: &[CASSANDRA, RIAK], ..Additions::NONE };
+pub(crate) const EXTENSION: Extension<super::Config> =
+    Extension { products: &[CASSANDRA, RIAK], ..Extension::NONE };
 
 const CASSANDRA: Product = Product {
     name: "cassandra-4",

@@ -1,4 +1,4 @@
-//! The options of servers and sentinels that work like those of Redis, and the nodes on which they run.
+//! The options of Redis, and the nodes on which they run.
 
 use super::bugs::Bug;
 use schemars::JsonSchema;
@@ -8,7 +8,7 @@ use sim_core::{NodeId, SettingWarning, Span};
 /// How a replica becomes the primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum Mode {
+pub enum Mode {
     /// A majority of the nodes promotes a replica at once, and the old primary stops when it hears of this.
     Simple,
     /// Sentinels promote a replica, with the steps and timers of Redis Sentinel.
@@ -16,10 +16,18 @@ pub(crate) enum Mode {
 }
 
 common::with_defaults! {
-/// The added options of `redis`.
+/// The options of the servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub struct Deployment {
+pub struct Config {
+    /// The time after which a silent primary counts as down (`down-after-milliseconds`).
+    pub down_after: Span = Span::secs(1),
+    /// Whether the owner can take its own lock again. In Redis, a second `SET NX` fails, so a client that retries it
+    /// has to wait for its own key.
+    pub owner_retakes: bool = true,
+    /// If true, the machine of a killed process (a crash with `disk = "kept"`) resets its connections and refuses new
+    /// ones, so that others notice at once. If false, a killed process is as silent as a dead machine.
+    pub resets: bool = false,
     /// How a replica becomes the primary. The options for sentinels, replicas and `WAIT` work only with `"sentinel"`.
     pub failover: Mode = Mode::Simple,
     /// How many nodes run a server, counted from n1, which starts as the primary. Default: the nodes without a
@@ -46,12 +54,18 @@ pub struct Deployment {
     pub wait_timeout: Span = Span::millis(400),
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
+    /// Whether holders may go on after their lock has expired. It follows from the options of the clients.
+    #[serde(skip)]
+    pub holders_continue: bool = false,
 }
 }
 
-impl common::AddedConfig for Deployment {
-    fn complaint(&self) -> Option<String> {
-        let unchanged = Deployment { bugs: self.bugs.clone(), ..Deployment::default() };
+impl Config {
+    /// Why the servers cannot run with these options, if they cannot.
+    pub(super) fn complaint(&self) -> Option<String> {
+        let Config { down_after, owner_retakes, resets, .. } = *self;
+        let bugs = self.bugs.clone();
+        let unchanged = Config { down_after, owner_retakes, resets, bugs, ..Config::default() };
         let needs_sentinels = "the options for sentinels, replicas and WAIT need the model of Redis \
                                Sentinel; add like = \"redis-8\" or failover = \"sentinel\"";
         if self.failover == Mode::Simple && *self != unchanged {
@@ -68,6 +82,7 @@ impl common::AddedConfig for Deployment {
             ("failover-timeout", self.failover_timeout, Span::millis(1)),
             ("wait-timeout", self.wait_timeout, Span::millis(1)),
             ("min-replicas-max-lag", self.min_replicas_max_lag, Span::secs(1)),
+            ("down-after", self.down_after, Span::millis(1)),
         ];
         let (key, _, least) = times.iter().find(|(_, time, least)| time < least)?;
         Some(format!("{key} must be at least {least}"))
@@ -95,7 +110,7 @@ impl Layout {
     }
 }
 
-impl Deployment {
+impl Config {
     /// Each node runs a server, a sentinel or both. The numbers are changed until they fit.
     pub(super) fn layout(&self, nodes: u32) -> Layout {
         let sentinels = self.sentinels.unwrap_or(nodes).min(nodes);
@@ -174,7 +189,7 @@ mod tests {
             (6, Some(2), Some(3), (3, 3, 2)),
             (1, Some(2), Some(3), (1, 1, 1)),
         ] {
-            let used = Deployment { servers, sentinels, ..Deployment::default() }.layout(nodes);
+            let used = Config { servers, sentinels, ..Config::default() }.layout(nodes);
             assert_eq!((used.servers, used.sentinels, used.quorum), expected);
         }
     }
