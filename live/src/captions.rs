@@ -3,6 +3,7 @@
 use scenarios::format::Scenario;
 use serde::{Deserialize, Serialize};
 use sim_core::fault::FaultId;
+use sim_core::fault::FaultPhase;
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use sim_core::{Fact, NodeId, Time, VecSet};
@@ -162,7 +163,7 @@ fn count(on: &On, step: &TraceStep) -> usize {
         let is = |wanted: Option<u32>, wanted_phase| {
             wanted.is_some_and(|wanted| *id == wanted.to_string()) && *phase == wanted_phase
         };
-        return usize::from(is(on.fault, "strikes") || is(on.healed, "heals"));
+        return usize::from(is(on.fault, FaultPhase::Starts) || is(on.healed, FaultPhase::Heals));
     }
 
     let Some(event) = &on.event else { return 0 };
@@ -192,7 +193,7 @@ fn nodes(name: &str, scenario: &Scenario, trace: &Trace) -> Vec<NodeId> {
     let line = scenario.faults.iter().find(|line| line.name.as_deref() == Some(name));
     let id = line.map(|line| FaultId { fault: line.id, nth: line.nth }.to_string());
     let hit = trace.steps.iter().find_map(|step| match &step.cause {
-        TraceCause::Fault { id: other, phase: "strikes", hit, .. }
+        TraceCause::Fault { id: other, phase: FaultPhase::Starts, hit, .. }
             if Some(other) == id.as_ref() =>
         {
             Some(hit)

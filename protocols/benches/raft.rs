@@ -71,8 +71,8 @@ fn checked(entry: &dyn DynProtocol, clients: u32, digest: bool) -> Rates {
     let begun = ProcessTime::now();
     let outcome = entry.run(&job, &()).outcome;
     let seconds = begun.elapsed().as_secs_f64();
-    for finding in outcome.findings.iter().filter(|finding| !finding.why.is_empty()) {
-        println!("      {}: {}", finding.property, finding.why);
+    for finding in outcome.findings.iter().filter(|finding| !finding.why().is_empty()) {
+        println!("      {}: {}", finding.property, finding.why());
     }
     let (messages, commits) = (outcome.counts["messages"] as f64, outcome.counts["commits"] as f64);
     Rates {

@@ -129,13 +129,7 @@ pub fn in_context(
 ) -> String {
     // The page has one story: that of the leading violation.
     let outcome = &with_failed_claims(outcome, judgement);
-    let violation = lead(outcome, trace).map(|finding| SeedViolation {
-        property: finding.property.clone(),
-        why: finding.why.clone(),
-        at: finding.at,
-        step: finding.step,
-        ..SeedViolation::default()
-    });
+    let violation = lead(outcome, trace).map(|finding| SeedViolation::of(outcome, finding));
     let violation = violation.as_ref();
     let around = violation.map_or(0, |violation| place_of(violation, trace));
 
@@ -152,7 +146,7 @@ pub fn in_context(
     };
 
     // Add the tables of a small run, and the grid of a run that aims faults at requests.
-    let small = match (&outcome.small, &trace.details.sequence) {
+    let small = match (&outcome.details.small, &trace.details.sequence) {
         (Some(run), Some(sequence)) => {
             Some(Small { tables: tables::of(run), steps: &sequence.steps })
         }
@@ -354,7 +348,7 @@ struct ShownFinding<'a> {
     about: String,
     verdict: Verdict,
     promised: bool,
-    why: &'a str,
+    why: String,
     at: Option<u64>,
     step: Option<u64>,
 }
@@ -377,7 +371,7 @@ impl<'a> Run<'a> {
     ) -> Self {
         let trace = senders.trace();
         let lanes = Lanes::new(outcome.nodes, about.clients, trace);
-        let end = outcome.lasted.0;
+        let end = outcome.duration.0;
         let faults = Faults::of(trace, &lanes, end);
         let columns = Columns::of(senders, &lanes, &faults, part);
 
@@ -447,21 +441,20 @@ fn with_failed_claims(outcome: &Outcome, judgement: &Judgement) -> Outcome {
         let is_same = |finding: &&mut Finding| {
             finding.property == claim.name && finding.verdict == Verdict::Broken
         };
-        match outcome.findings.iter_mut().find(is_same) {
-            Some(finding) => finding.promised = true,
-            None => outcome.findings.push(Finding {
-                property: format!("expected {}", claim.name),
-                verdict: Verdict::Broken,
-                promised: true,
-                why: match claim.source {
-                    Source::Regression => format!("{} fails: {}", claim.name, claim.why),
-                    _ => format!("expectation not met: {} ({})", claim.name, claim.why),
-                },
-                at: None,
-                step: None,
-                beyond: Vec::new(),
-            }),
+        if let Some(finding) = outcome.findings.iter_mut().find(is_same) {
+            finding.promised = true;
+            continue;
         }
+
+        let why = match claim.source {
+            Source::Regression => format!("{} fails: {}", claim.name, claim.why),
+            _ => format!("expectation not met: {} ({})", claim.name, claim.why),
+        };
+        outcome.findings.push(Finding::new(
+            format!("expected {}", claim.name),
+            Verdict::Broken,
+            why,
+        ));
     }
     outcome
 }
@@ -503,7 +496,7 @@ fn findings<'a>(
         about: about(&finding.property),
         verdict: finding.verdict,
         promised: finding.promised,
-        why: &finding.why,
+        why: finding.why(),
         at: finding.at.map(|at| at.0),
         step: finding.step,
     };

@@ -18,6 +18,7 @@ use crate::layout::Layout;
 use crate::steps::debug_text::{message, plain};
 use crate::words::{count, width, wrap};
 use anstyle::Style;
+use results::fault::FaultPhase;
 use results::sorted::VecMap;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{Fact, NodeId, Span, Time};
@@ -208,8 +209,10 @@ pub(crate) fn caused(cause: &TraceCause) -> String {
         TraceCause::Synced => "synced".to_owned(),
         TraceCause::Killed => "is killed".to_owned(),
         TraceCause::Client => "acts".to_owned(),
-        TraceCause::Fault { id, phase: "heals" | "strikes", text, .. } => format!("{id}  {text}"),
-        TraceCause::Fault { id, phase, text, .. } => format!("{id}  {text} ({phase})"),
+        TraceCause::Fault { id, phase: FaultPhase::Heals | FaultPhase::Starts, text, .. } => {
+            format!("{id}  {text}")
+        }
+        TraceCause::Fault { id, phase, text, .. } => format!("{id}  {text} ({})", phase.name()),
     }
 }
 

@@ -87,7 +87,7 @@ pub fn text(
     }
 
     // Write the heading. If something has failed to happen, no step "led to" the violation.
-    let has_cause = violation.step.is_some() || !involved(trace, violation).is_empty();
+    let has_cause = violation.step.is_some() || !involved(violation).is_empty();
     let how = if has_cause { "led to" } else { "before" };
     let past = &trace.steps[..=outline.acts.end];
     let shown = count(outline.steps.len() as u64);
@@ -176,11 +176,9 @@ fn events(heading: &str, events: &[&Highlight], layout: Layout) -> String {
 
 /// The events that explain a wrong history, if the violation is about it.
 fn clues(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
-    let is_about = trace
-        .blame
-        .as_ref()
-        .is_some_and(|blame| stored_text::quotes(&violation.why, &blame.sentence));
-    let Some(first) = trace.clues.first().filter(|_| is_about) else { return String::new() };
+    let Some(first) = trace.clues.first().filter(|_| violation.involved.is_of_history) else {
+        return String::new();
+    };
     events(first.kind, &Vec::from_iter(&trace.clues), layout)
 }
 
@@ -203,7 +201,7 @@ fn log(steps: &[TraceStep], nodes: &[NodeId], layout: Layout) -> String {
 
 /// The last main events before the violation. If it names nodes or clients, only those about them.
 pub(crate) fn highlights<'a>(violation: &SeedViolation, trace: &'a Trace) -> Vec<&'a Highlight> {
-    let named = stored_text::nodes(&violation.why);
+    let named = &violation.involved.nodes;
     let concerns = |text: &str| {
         named.is_empty()
             || trace.details.is_reduced
@@ -212,7 +210,7 @@ pub(crate) fn highlights<'a>(violation: &SeedViolation, trace: &'a Trace) -> Vec
 
     let mut all = Vec::from_iter(&trace.highlights);
     all.retain(|event| violation.at.is_none_or(|at| event.at <= at));
-    all.retain(|event| concerns(&event.text) && !stored_text::quotes(&violation.why, &event.text));
+    all.retain(|event| concerns(&event.text) && !violation.involved.quoted.contains(&event.text));
     all.split_off(all.len().saturating_sub(MAX_HIGHLIGHTS))
 }
 
@@ -288,7 +286,7 @@ fn operations_text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
 
 /// The operations that a violation names: when each started and ended, and its result.
 pub(crate) fn operations(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
-    let mut named = involved(trace, violation);
+    let mut named = involved(violation);
 
     // The story of real servers has no row for a request.
     if trace.is_of_servers {
@@ -355,8 +353,7 @@ const MAX_ORDERED: usize = 4;
 /// The end of the longest order that explains the results on this key. Empty if the violation is not about
 /// that order: the same run can have another one, at another time.
 fn order(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
-    let blame =
-        trace.blame.as_ref().filter(|blame| stored_text::quotes(&violation.why, &blame.sentence));
+    let blame = trace.blame.as_ref().filter(|_| violation.involved.is_of_history);
     let Some(blame) = blame else { return String::new() };
 
     let on_key = trace.operations.iter().filter(|operation| operation.key == blame.key);

@@ -257,8 +257,8 @@ fn in_all(outcome: &Outcome, events: &[Event], trace: &Trace) -> String {
 
     // Every run ends while some transactions are on their way. They count only if clients waited in vain.
     let open = number("transactions").saturating_sub(number("committed") + number("aborted"));
-    let has_waited_in_vain =
-        outcome.open_waits.contains_key("recovery") || outcome.open_waits.contains_key("latency");
+    let has_waited_in_vain = outcome.details.open_waits.contains_key("recovery")
+        || outcome.details.open_waits.contains_key("latency");
     if open > 0 && has_waited_in_vain {
         parts.push(format!("{} unfinished", counted(open, "transaction")));
     }

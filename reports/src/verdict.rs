@@ -432,25 +432,26 @@ pub fn caveats_under(outcome: &Outcome, judgement: &Judgement) -> String {
     }
 
     // Put these into words, together with a cluster that never served again.
-    let is_unserved = outcome.open_waits.contains_key("recovery")
-        && outcome.small.as_ref().is_none_or(|run| run.operations.is_empty());
+    let is_unserved = outcome.details.open_waits.contains_key("recovery")
+        && outcome.details.small.as_ref().is_none_or(|run| run.operations.is_empty());
     let mut parts = Caveats {
         runs: 1,
         unserved: is_unserved.into(),
         why: outcome.why_unserved().unwrap_or_default(),
         unpromised,
-        is_real_time: outcome.is_real_time,
+        is_real_time: outcome.program.is_real_time,
     }
     .phrases();
 
     // If nothing at all is promised, that comes first.
     if !outcome.findings.is_empty() && outcome.findings.iter().all(|finding| !finding.promised) {
         let kinds: VecSet<_> =
-            tree(outcome.findings.iter().flat_map(|finding| &finding.beyond).copied());
+            tree(outcome.findings.iter().flat_map(|finding| &finding.uncovered_faults).copied());
         let kinds: Vec<String> = kinds.iter().map(|kind| format!("`{kind}`")).collect();
 
         // A protocol may tolerate these kinds of fault, but in fewer nodes.
-        let has_too_many = outcome.excuses.iter().any(|(_, why)| *why == Excuse::TooManyByzantine);
+        let has_too_many =
+            outcome.excuses().iter().any(|(_, why)| *why == Excuse::TooManyByzantine);
         let why = if has_too_many {
             ", because more nodes were Byzantine than the protocol tolerates".to_owned()
         } else {

@@ -249,6 +249,22 @@ pub enum ReadPath {
 }
 
 impl Fact {
+    /// The transaction that it is about, if any.
+    #[doc(hidden)]
+    pub fn transaction(&self) -> Option<u64> {
+        match *self {
+            Fact::Begins { transaction }
+            | Fact::Ends { transaction }
+            | Fact::Votes { transaction, .. }
+            | Fact::Concludes { transaction, .. }
+            | Fact::Does { transaction, .. }
+            | Fact::Undoes { transaction, .. }
+            | Fact::Declines { transaction, .. }
+            | Fact::DeadLetters { transaction, .. } => Some(transaction),
+            _ => None,
+        }
+    }
+
     /// The names of the facts that a fault can wait for.
     pub const EVENTS: [&'static str; 30] = [
         "campaigns",

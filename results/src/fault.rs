@@ -503,6 +503,30 @@ impl fmt::Display for FaultId {
     }
 }
 
+/// The phase of a fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum FaultPhase {
+    /// It starts.
+    #[serde(rename = "strikes")]
+    Starts,
+    /// It heals.
+    Heals,
+    /// It has no effect, for example because it never found a target.
+    Idle,
+}
+
+impl FaultPhase {
+    /// Its word in traces.
+    pub fn name(self) -> &'static str {
+        match self {
+            FaultPhase::Starts => "strikes",
+            FaultPhase::Heals => "heals",
+            FaultPhase::Idle => "idle",
+        }
+    }
+}
+
 /// How long a fault lasts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -34,7 +34,9 @@ pub mod compared;
 pub mod explored;
 pub mod fact;
 pub mod fault;
+mod finding;
 pub mod id;
+pub mod involved;
 pub mod json;
 #[doc(hidden)]
 pub mod judge;

@@ -1,6 +1,7 @@
 //! The facts of a violation. Each part of a run adds those that it knows, and they are put into words last.
 
-use crate::outcome::{Finding, LIKELY_CAUSE, Outcome};
+use crate::involved::Involved;
+use crate::outcome::LIKELY_CAUSE;
 use crate::time::Time;
 use std::fmt;
 
@@ -8,7 +9,7 @@ pub(crate) const OUTPUT: &str = ". Its output:";
 pub(crate) const NO_OUTPUT: &str = ". It wrote nothing";
 pub(crate) const REMARK: &str = "\n→ ";
 
-/// Why a property fails. Its text is [`Finding::why`].
+/// Why a property fails. Its text is [`Finding::why`](crate::outcome::Finding::why).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Reason {
@@ -34,6 +35,8 @@ pub struct Reason {
     pub are_threads_later: bool,
     /// The ids that it is about, each with its key. A story follows them through the logs.
     pub values: Vec<(String, String)>,
+    /// The nodes, requests and transactions that it is about. They are no part of its text.
+    pub involved: Involved,
 }
 
 /// Some lines of a program, each with its number.
@@ -43,6 +46,12 @@ pub struct Output(pub Vec<(usize, String)>);
 impl From<String> for Reason {
     fn from(what: String) -> Reason {
         Reason { what, ..Reason::default() }
+    }
+}
+
+impl From<&str> for Reason {
+    fn from(what: &str) -> Reason {
+        what.to_owned().into()
     }
 }
 
@@ -113,37 +122,5 @@ impl fmt::Display for Reason {
             f.write_str("\nThese threads are those of the services at their next crash, or at the end of the run")?;
         }
         Ok(())
-    }
-}
-
-#[doc(hidden)]
-impl Outcome {
-    /// The facts of a finding. An invariant gives only a sentence.
-    pub fn reason(&self, finding: &Finding) -> Reason {
-        // A later check can replace a finding.
-        let known = self.reasons.iter().rfind(|(property, reason)| {
-            *property == finding.property && reason.to_string() == finding.why
-        });
-        known.map_or_else(|| finding.why.clone().into(), |(_, reason)| reason.clone())
-    }
-
-    /// Sets the facts and the words of the finding at this place.
-    pub fn set_reason(&mut self, place: usize, reason: Reason) {
-        let finding = &mut self.findings[place];
-        finding.why = reason.to_string();
-        self.reasons.retain(|(property, _)| *property != finding.property);
-        self.reasons.push((finding.property.clone(), reason));
-    }
-
-    /// Lets a function add to the facts of each violated property.
-    pub fn add_to_violations(&mut self, add: &dyn Fn(&str, &mut Reason)) {
-        for place in 0..self.findings.len() {
-            let finding = &self.findings[place];
-            if finding.verdict == crate::outcome::Verdict::Broken {
-                let mut reason = self.reason(finding);
-                add(&finding.property, &mut reason);
-                self.set_reason(place, reason);
-            }
-        }
     }
 }

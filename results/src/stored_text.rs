@@ -121,7 +121,7 @@ pub fn headline(why: &str) -> &str {
 }
 
 /// Its words, in order. A name can have hyphens, and a number dots.
-pub fn words(why: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn words(why: &str) -> impl Iterator<Item = &str> {
     why.split([' ', '\n', '`', ',', ':', ';', '(', ')'])
 }
 
@@ -181,19 +181,20 @@ pub fn nodes(text: &str) -> Vec<NodeId> {
     found
 }
 
-/// The requests that a text names, in the form of [`RequestId`](crate::RequestId): `c1#5`.
-pub fn requests(text: &str) -> Vec<String> {
-    let mut found: Vec<String> = Vec::new();
+/// The requests that a text names, such as `c1#5`: each once, in the order of the text.
+pub(crate) fn requests(text: &str) -> Vec<RequestId> {
+    let mut found = Vec::new();
     for word in text.split(|c: char| !c.is_alphanumeric() && c != '#') {
-        let is_request = word.split_once('#').is_some_and(|(client, number)| {
-            nodes(client).first().is_some_and(|node| node.is_client())
-                && number.parse::<u32>().is_ok()
-        });
-        if is_request && !found.iter().any(|known| known == word) {
-            found.push(word.to_owned());
-        }
+        found.extend(request(word).filter(|request| !found.contains(request)));
     }
     found
+}
+
+/// The request that this word names.
+pub(crate) fn request(word: &str) -> Option<RequestId> {
+    let (client, number) = word.split_once('#')?;
+    let client = nodes(client).pop().filter(|node| node.is_client())?;
+    Some(RequestId { client, number: number.parse().ok()? })
 }
 
 /// Whether a text contains this phrase, and not only as the start of a longer one.
@@ -205,7 +206,7 @@ pub fn mentions(text: &str, phrase: &str) -> bool {
 }
 
 /// The numbers that a violation quotes as words of their own, such as a lost element.
-pub fn numbers(why: &str) -> Vec<&str> {
+pub(crate) fn numbers(why: &str) -> Vec<&str> {
     let words = why
         .split('`')
         .step_by(2)
@@ -215,7 +216,7 @@ pub fn numbers(why: &str) -> Vec<&str> {
 }
 
 /// The element that a set has lost.
-pub fn lost_element(why: &str) -> Option<&str> {
+pub(crate) fn lost_element(why: &str) -> Option<&str> {
     numbers(why.strip_prefix("lost-element")?).first().copied()
 }
 
@@ -348,4 +349,20 @@ pub fn with_requests(why: &str, has_transactions: bool, requests: &[RequestId]) 
     let why = rename(Vec::from_iter(lines).join("\n"), "on line ", ["(", ")"]);
     let why = rename(why, "(line ", ["(", ""]);
     if has_transactions { rename(why, "T", ["", ""]) } else { why }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_are_found_in_prose() {
+        let why = "n2 and n1 both lead term 4: n3 voted for both (c1#5, then c2#11), none of n0";
+        let names: Vec<String> = nodes(why).iter().map(NodeId::to_string).collect();
+        assert_eq!(names, ["n2", "n1", "n3", "c1", "c2"]);
+        assert_eq!(
+            Vec::from_iter(requests(why).iter().map(RequestId::to_string)),
+            ["c1#5", "c2#11"]
+        );
+    }
 }

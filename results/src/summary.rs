@@ -1,8 +1,10 @@
 //! The result of many runs of one scenario, as plain data for reports and programs.
 
 use crate::fault::FaultKind;
+use crate::involved::Involved;
 use crate::measure::OwnMeasure;
 use crate::outcome::{Evidence, Notes, SettingWarning, Verdict};
+use crate::outcome::{Finding, Outcome};
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -360,6 +362,39 @@ pub struct SeedViolation {
     pub fingerprint: String,
     /// The command that replays the run.
     pub replay: String,
+    /// What it is about. Only a violation of a run with a trace has this.
+    #[serde(skip)]
+    pub involved: Involved,
+}
+
+impl SeedViolation {
+    /// The violation of a finding, without its fingerprint and the command that replays it.
+    pub fn of(outcome: &Outcome, finding: &Finding) -> SeedViolation {
+        SeedViolation {
+            seed: outcome.seed,
+            property: finding.property.clone(),
+            why: finding.why(),
+            at: finding.at,
+            step: finding.step,
+            promised: finding.promised,
+            beyond: finding.uncovered_faults.clone(),
+            digest: outcome.digest,
+            fingerprint: String::new(),
+            replay: String::new(),
+            involved: finding.reason.involved.clone(),
+        }
+    }
+
+    /// This violation with what a traced repetition of its run knows about it.
+    pub fn with_facts_of(&self, traced: &Outcome) -> SeedViolation {
+        let involved = traced.finding(&self.property).map(|it| it.reason.involved.clone());
+        SeedViolation { involved: involved.unwrap_or_default(), ..self.clone() }
+    }
+
+    /// The reason in one line, without the output of a program.
+    pub fn headline(&self) -> &str {
+        crate::stored_text::headline(&self.why)
+    }
 }
 
 /// An expectation of the scenario.

@@ -14,6 +14,7 @@ mod wording;
 pub use self::causes::Purpose;
 pub use self::status::{Row, Status, StatusChange};
 pub use self::wording::Wording;
+use crate::fault::{FaultKind, FaultPhase};
 #[doc(hidden)]
 pub use {
     self::causes::{Arrow, Sequence},
@@ -165,8 +166,8 @@ pub enum TraceCause {
     Client,
     Fault {
         id: String,
-        kind: &'static str,
-        phase: &'static str,
+        kind: FaultKind,
+        phase: FaultPhase,
         hit: Vec<NodeId>,
         text: String,
     },

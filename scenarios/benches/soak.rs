@@ -24,7 +24,7 @@ fn main() {
         let begun = ProcessTime::now();
         let broken = (0..SEEDS).filter(|seed| {
             let outcome = runner.run(*seed, Extras::default()).outcome;
-            outcome.findings.iter().any(|finding| finding.promised && !finding.why.is_empty())
+            outcome.findings.iter().any(|finding| finding.promised && !finding.why().is_empty())
         });
         assert_eq!(broken.count(), 0);
         begun.elapsed().as_secs_f64() * 1e3 / SEEDS as f64

@@ -62,7 +62,7 @@ pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     let mut case = case.clone();
     let outcome = runner.run_case(&case, Default::default(), &()).outcome;
     if has_random_faults {
-        let idle = &outcome.no_effect;
+        let idle = &outcome.faults.no_effect;
         case.plan.strikes.retain(|fault| {
             !idle
                 .iter()

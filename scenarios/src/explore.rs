@@ -157,7 +157,7 @@ fn witnesses<'f>(
             Shows::Unpromised
         };
         let mut witness = new_witness(shows, &finding.property, order, bounds);
-        witness.why.clone_from(&finding.why);
+        witness.why.clone_from(&finding.why());
         all.push((witness, order));
     }
 

@@ -153,8 +153,11 @@ impl Failure {
         let nodes =
             if has_other_choices || drawn.nodes != case.nodes { Some(case.nodes) } else { None };
 
-        let files =
-            outcome.files.iter().map(|(name, hash)| (format!("{FILE}{name}"), hash.clone()));
+        let files = outcome
+            .program
+            .files
+            .iter()
+            .map(|(name, hash)| (format!("{FILE}{name}"), hash.clone()));
         let mut failure = Failure {
             schema: SCHEMA.into(),
             engine: env!("CARGO_PKG_VERSION").into(),
@@ -174,10 +177,10 @@ impl Failure {
             // What the replay must show.
             verdict: Broke {
                 property: finding.property.clone(),
-                why: finding.why.clone(),
+                why: finding.why(),
                 at: finding.at,
                 step: finding.step,
-                fingerprint: crate::fingerprint::fingerprint(&finding.property, &finding.why),
+                fingerprint: crate::fingerprint::fingerprint(&finding.property, &finding.why()),
             },
             digest: hex(if outcome.is_cut_short { CUT_SHORT } else { outcome.digest }),
             steps: outcome.steps,
@@ -188,8 +191,12 @@ impl Failure {
         };
 
         failure.asked = Some(failure.asks());
-        if !outcome.rehearsals.is_empty() {
-            failure.other_runs.get_or_insert_default().rehearsals.clone_from(&outcome.rehearsals);
+        if !outcome.program.rehearsals.is_empty() {
+            failure
+                .other_runs
+                .get_or_insert_default()
+                .rehearsals
+                .clone_from(&outcome.program.rehearsals);
         }
         failure
     }

@@ -54,10 +54,13 @@ impl Runner<'_> {
 
         // Only a run without a failure gets controls, and a control can add a known one.
         known_failures::set_aside(self, case, outcome, trace.as_ref());
-        if !outcome.excuses.is_empty() {
+        if !outcome.excuses().is_empty() {
             control::test_excuses(self, case, outcome, monitor);
             known_failures::set_aside(self, case, outcome, trace.as_ref());
         }
+
+        // A control or a known failure may have given a finding another reason.
+        output.add_involved();
     }
 }
 

@@ -7,7 +7,7 @@ use sim_core::outcome::Outcome;
 /// The measures of a run, in the order of the catalogue. A measure without any value has only a count of 0.
 pub fn of_run(outcome: &Outcome) -> Vec<Measured> {
     let mut measured = Vec::new();
-    for measure in with_own(&outcome.own_measures) {
+    for measure in with_own(&outcome.details.own_measures) {
         let number = |statistic, value| Measured { measure, statistic, value };
         if let Some(count) = outcome.counts.get(measure.name) {
             measured.push(number("", *count));

@@ -109,7 +109,7 @@ fn convicts(
     let broken = |property: &str| {
         let finding = outcome.finding(property)?;
         (finding.verdict == Verdict::Broken && finding.promised)
-            .then(|| (finding.property.clone(), finding.why.clone()))
+            .then(|| (finding.property.clone(), finding.why()))
     };
     let implying = bug.breaks.iter().flat_map(|property| entry.info().implied_by(property));
     bug.breaks.iter().chain(implying).find_map(|property| broken(property))

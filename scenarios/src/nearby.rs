@@ -211,7 +211,8 @@ impl<'a> Search<'a> {
         // Without a finding for the property, use the run's verdict: a program may state a rule only when it fails.
         let finding = runner.finding(&outcome, &self.property);
         let verdict = finding.map_or(outcome.verdict(), |finding| finding.verdict);
-        let has_faults = scenario.faults.is_empty() || outcome.fired.iter().next().is_some();
+        let has_faults =
+            scenario.faults.is_empty() || outcome.faults.counts.iter().next().is_some();
         Some(if verdict == Verdict::Holds && has_faults { Run::Passes } else { Run::NotJudged })
     }
 
@@ -221,7 +222,8 @@ impl<'a> Search<'a> {
             Vec::from_iter(outcome.notes.reached_crash_points().into_iter().flatten().cloned());
         let has_missed = |line: &FaultLine| missed_point(line, &reached).is_some();
 
-        let mut idle = Vec::from_iter(outcome.no_effect.iter().map(|report| report.id.fault));
+        let mut idle =
+            Vec::from_iter(outcome.faults.no_effect.iter().map(|report| report.id.fault));
         idle.retain(|id| scenario.faults.iter().any(|line| line.id == *id && has_missed(line)));
         if idle.is_empty() { None } else { Some(Run::MissesPoint(idle, reached)) }
     }

@@ -154,11 +154,11 @@ impl Collector {
         // Count the size of the run, and add its digest.
         self.nodes.insert(outcome.nodes);
         self.clients.insert(outcome.clients);
-        self.settle = self.settle.max(outcome.settle);
+        self.settle = self.settle.max(outcome.recovery_time);
         self.operations += outcome.operations;
-        self.keys += outcome.keys;
-        self.virtual_time += outcome.lasted;
-        for (routes, route) in self.routes.iter_mut().zip(outcome.requests.routes) {
+        self.keys += outcome.details.keys;
+        self.virtual_time += outcome.duration;
+        for (routes, route) in self.routes.iter_mut().zip(outcome.details.requests.routes) {
             routes.extend(route);
         }
         self.digest = self.digest.wrapping_add(stable_hash(&(seed, outcome.digest)));
@@ -171,15 +171,15 @@ impl Collector {
 
         // Count its verdicts, and whether it has met the expectations.
         self.add_findings(&outcome, expect);
-        self.excuses.extend(outcome.excuses.iter().cloned());
-        for mut claim in outcome.open_claims.iter().cloned() {
+        self.excuses.extend(outcome.excuses().iter().map(|&(name, it)| (name.to_owned(), it)));
+        for mut claim in outcome.untested.iter().cloned() {
             claim.seed = Some(seed);
             self.add_open_claim(1, claim);
         }
         self.small.add(&outcome, expect);
         self.signs.add(&outcome);
         self.known_failures.add(&outcome);
-        self.files.add(outcome.files.iter().cloned());
+        self.files.add(outcome.program.files.iter().cloned());
         if let Some(why) = outcome.why_unserved() {
             self.keep_reason(UNSERVED, seed, &why);
         }
@@ -188,21 +188,15 @@ impl Collector {
         // Keep what a report says besides the verdicts.
         self.warnings.add(&outcome.warnings);
         self.notes.merge(&outcome.notes);
-        for (property, evidence) in &outcome.evidence {
-            self.add_evidence(property, evidence);
-        }
-        for (property, rule) in &outcome.rules {
-            self.add_rule(property, rule);
-        }
-        for (name, Samples(waits)) in &outcome.open_waits {
+        for (name, Samples(waits)) in &outcome.details.open_waits {
             if let Some(waits) = OpenWaits::of(waits) {
                 self.add_open_waits(name, waits);
             }
         }
-        no_effect::add(&mut self.no_effect, outcome.no_effect);
+        no_effect::add(&mut self.no_effect, outcome.faults.no_effect);
 
         // Add its measures.
-        self.add_totals(outcome.within_duration);
+        self.add_totals(outcome.details.within_duration);
         for (name, count) in &outcome.counts {
             self.measures.entry(name.clone()).or_default().add(*count);
         }
@@ -240,7 +234,7 @@ impl Collector {
             let tally = self.properties.entry(finding.property.clone()).or_default();
             tally.property.clone_from(&finding.property);
             tally.promised |= finding.promised;
-            self.beyond.extend(&finding.beyond);
+            self.beyond.extend(&finding.uncovered_faults);
             match finding.verdict {
                 Verdict::Holds => tally.held += 1,
                 Verdict::NotJudged => tally.not_judged += 1,
@@ -250,6 +244,12 @@ impl Collector {
             }
 
             // Keep the details that a report shows.
+            if let Some(evidence) = &finding.evidence {
+                self.add_evidence(&finding.property, evidence);
+            }
+            if let Some(rule) = &finding.rule {
+                self.add_rule(&finding.property, rule);
+            }
             match finding.verdict {
                 Verdict::Broken => {
                     let violation = breach(outcome, finding);
@@ -258,7 +258,7 @@ impl Collector {
                 }
                 Verdict::Unknown if counts => self.keep_undecided(vec![breach(outcome, finding)]),
                 Verdict::NotJudged => {
-                    self.keep_reason(&finding.property, outcome.seed, &finding.why)
+                    self.keep_reason(&finding.property, outcome.seed, &finding.why())
                 }
                 _ => {}
             }
@@ -274,7 +274,7 @@ impl Collector {
 
         // A run with a known failure has neither held nor failed.
         match worst {
-            Verdict::Holds if !outcome.known_failures.is_empty() => {}
+            Verdict::Holds if outcome.has_known_failure() => {}
             Verdict::Holds | Verdict::NotJudged => self.tally.held += 1,
             Verdict::Unknown => self.tally.unknown += 1,
             Verdict::Broken => self.tally.broken += 1,

@@ -283,12 +283,12 @@ impl Measures {
     /// Passes the start or the end of a fault to the measures that use it.
     fn note_fault(&mut self, step: &FaultStep<'_>) {
         let at = step.at;
-        let starts = step.phase == FaultPhase::Strikes;
+        let starts = step.phase == FaultPhase::Starts;
 
         // Show the fault to the measures that need each start and end.
         self.clients.fault(step);
         match step.phase {
-            FaultPhase::Strikes => self.beats.strikes(step.id, step.kind, at),
+            FaultPhase::Starts => self.beats.strikes(step.id, step.kind, at),
             FaultPhase::Heals => self.beats.heals(step.id, at),
             FaultPhase::Idle => {}
         }
@@ -453,7 +453,7 @@ impl Measures {
             if let Some(wait) = &wait {
                 let mut outage = self.explain(name, wait);
                 outage.is_behind_reads = name == "write-outage" && own * 2 < wait.length;
-                outcome.outages.push(outage);
+                outcome.details.outages.push(outage);
             }
             outages::add_wait(
                 name,
@@ -494,7 +494,7 @@ impl Measures {
 
         // Add what the clients saw, and then the measures of each topic.
         self.clients.add_latencies(end, outcome);
-        outcome.requests = self.clients.take_requests(end);
+        outcome.details.requests = self.clients.take_requests(end);
         self.add_outages(end, outcome);
         let has_decided = self.catch_up.decided > 0;
         self.leaders.finish((end, &self.outages), has_decided, outcome);
@@ -505,7 +505,7 @@ impl Measures {
         self.disks.finish(outcome);
         self.payments.finish(outcome);
         self.locks.finish(end, outcome);
-        outcome.rhythm = self.beats.finish(end);
+        outcome.details.time_series = self.beats.finish(end);
     }
 }
 

@@ -126,7 +126,7 @@ impl Reach {
 
     fn note_fault(&mut self, nodes: &dyn Roster, step: &FaultStep<'_>) {
         let phase = match step.phase {
-            FaultPhase::Strikes => 1,
+            FaultPhase::Starts => 1,
             FaultPhase::Heals => 2,
             FaultPhase::Idle => return,
         };

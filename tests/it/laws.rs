@@ -106,6 +106,7 @@ fn sized_each_cell_has_the_values_of_its_runs() {
             for row in table.rows.iter().filter(|row| !row.measure.is_empty()) {
                 let mut values = Vec::from_iter(runs.iter().filter_map(|run| {
                     let total = run
+                        .details
                         .within_duration
                         .iter()
                         .find(|one| one.0 == row.measure)

@@ -41,7 +41,7 @@ fn a_wrong_answer_to_a_transfer_shows_in_the_final_balances() {
 fn an_account_that_stays_locked_is_found_although_others_work() {
     let all = runs("commit", LOSS, "never-asks");
     let mut reasons = all.iter().filter_map(|run| run.finding("live-again"));
-    assert!(reasons.any(|one| one.why.contains("one client tried `transfer")));
+    assert!(reasons.any(|one| one.why().contains("one client tried `transfer")));
 }
 
 #[test]

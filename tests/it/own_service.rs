@@ -102,7 +102,7 @@ fn run_with(more: &str, operations: u32, budget: u64) -> (Outcome, String) {
 fn a_specification_finds_a_mistake_in_the_service_itself() {
     assert_eq!(run(50, 1_000).0.verdict(), Verdict::Holds);
     let (outcome, _) = run(51, 1_000);
-    let why = &outcome.finding("linearizable").expect("checked").why;
+    let why = &outcome.finding("linearizable").expect("checked").why();
     assert!(why.ends_with("returned 1, but the specification requires a number above 50"), "{why}");
 }
 

@@ -60,7 +60,9 @@ fn list_tolerated_faults(model: Option<&dyn DynProtocol>) -> Vec<FaultKind> {
     // Keep the faults that only servers have, such as an upgrade, because a model cannot exclude them.
     if let Some(model) = model {
         let covered = model.contract(&model.format().default_options()).tolerated_faults();
-        kinds.retain(|kind| covered.contains(&kind.general()) || kind.general().is_for_servers());
+        kinds.retain(|kind| {
+            covered.contains(&kind.counts_as()) || kind.counts_as().is_for_servers()
+        });
     }
     kinds
 }

@@ -1,6 +1,7 @@
 //! Lists the texts of a run that can quote a program. A new field with such a text needs a line here.
 
 use crate::Redactor;
+use results::outcome::Finding;
 use results::outcome::Outcome;
 use results::reason::Reason;
 use results::trace::programs::{Programs, Subject};
@@ -56,16 +57,17 @@ impl Redactor {
     }
 
     fn findings(&self, outcome: &mut Outcome) {
-        // A reason belongs to a finding only while both have the same words.
-        for (_, reason) in &mut outcome.reasons {
-            let words = reason.to_string();
+        for Finding { reason, .. } in &mut outcome.findings {
             self.reason(reason);
-            for finding in outcome.findings.iter_mut().filter(|finding| finding.why == words) {
-                finding.why = reason.to_string();
+
+            // A secret can reach from one part of a reason into the next.
+            let text = reason.to_string();
+            let redacted = self.redact(&text);
+            if redacted != text {
+                let involved = std::mem::take(&mut reason.involved);
+                *reason = redacted.into();
+                reason.involved = involved;
             }
-        }
-        for finding in &mut outcome.findings {
-            self.text(&mut finding.why);
         }
     }
 
@@ -87,15 +89,15 @@ impl Redactor {
 
     /// Redacts what an outcome says besides its findings.
     fn remarks(&self, outcome: &mut Outcome) {
-        for claim in &mut outcome.open_claims {
+        for claim in &mut outcome.untested {
             self.text(&mut claim.why);
             self.text(&mut claim.advice);
             self.texts(&mut claim.seen);
         }
-        for sign in outcome.signs.iter_mut().flatten() {
+        for sign in outcome.program.signs.iter_mut().flatten() {
             self.text(&mut sign.text);
         }
-        for fault in &mut outcome.no_effect {
+        for fault in &mut outcome.faults.no_effect {
             self.text(&mut fault.why);
         }
 

@@ -113,8 +113,11 @@ fn a_panic_has_its_node_its_place_and_its_step() {
     let output =
         run("nodes = 2\nfaults = [{ at = '2s', hold = 'n1 > n2', for = '6s' }]", 0, true).unwrap();
     let finding = output.outcome.finding("no-panic").unwrap();
-    assert!(finding.why.starts_with("n2 panicked at adapters/sans-io/tests/it.rs:"), "{finding:?}");
-    assert!(finding.why.ends_with("while it handled `ping` from n1: too late"), "{finding:?}");
+    assert!(
+        finding.why().starts_with("n2 panicked at adapters/sans-io/tests/it.rs:"),
+        "{finding:?}"
+    );
+    assert!(finding.why().ends_with("while it handled `ping` from n1: too late"), "{finding:?}");
     let last = output.trace.unwrap().steps.pop().unwrap();
     assert_eq!(Some(last.number), finding.step);
     assert!(matches!(last.cause, TraceCause::Message { text, .. } if text.contains("hello")));
@@ -126,7 +129,11 @@ fn default_faults_outlast_a_timeout_and_aim_at_no_roles() {
     let failures = |times: &str| {
         let lines = format!("nodes = 2\n[nemesis]\nkinds = ['pause']\nevery = '4s'\n{times}");
         let runs = Vec::from_iter((0..30).map(|seed| run(&lines, seed, false).unwrap().outcome));
-        assert!(runs.iter().flat_map(|run| &run.no_effect).all(|idle| !idle.why.contains("role")));
+        assert!(
+            runs.iter()
+                .flat_map(|run| &run.faults.no_effect)
+                .all(|idle| !idle.why.contains("role"))
+        );
         runs.iter().filter(|run| run.verdict() == Verdict::Broken).count()
     };
     assert!(failures("") > 3);

@@ -28,7 +28,7 @@ impl<P: Process> Invariant<P> for DamagedDisks {
     }
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
-        if step.kind.hurts_disks() && step.phase == FaultPhase::Strikes {
+        if step.kind.hurts_disks() && step.phase == FaultPhase::Starts {
             self.damaged.extend(step.hit);
         }
     }

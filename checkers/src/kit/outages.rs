@@ -43,7 +43,7 @@ struct Outage {
 impl Outages {
     /// Call this for every fault that starts or heals.
     pub fn see(&mut self, step: &FaultStep<'_>) {
-        let starts = step.phase == FaultPhase::Strikes;
+        let starts = step.phase == FaultPhase::Starts;
         let is_crash = step.kind.is_crash();
 
         // An outage ends when its fault heals, or when the process restarts.
@@ -108,8 +108,8 @@ mod tests {
     #[test]
     fn a_node_is_paused_until_all_its_pauses_have_healed() {
         let mut outages = Outages::default();
-        see(&mut outages, 1, 1, FaultKind::Pause, FaultPhase::Strikes);
-        see(&mut outages, 2, 2, FaultKind::Pause, FaultPhase::Strikes);
+        see(&mut outages, 1, 1, FaultKind::Pause, FaultPhase::Starts);
+        see(&mut outages, 2, 2, FaultKind::Pause, FaultPhase::Starts);
         assert_eq!((outages.since(NODE), outages.since(NodeId(0))), (Some(Time(1)), None));
         see(&mut outages, 3, 1, FaultKind::Pause, FaultPhase::Heals);
         assert!(outages.is_paused(NODE) && !outages.is_down(NODE));
@@ -121,8 +121,8 @@ mod tests {
     #[test]
     fn a_crash_ends_a_pause() {
         let mut outages = Outages::default();
-        see(&mut outages, 1, 1, FaultKind::Pause, FaultPhase::Strikes);
-        see(&mut outages, 2, 2, FaultKind::Crash, FaultPhase::Strikes);
+        see(&mut outages, 1, 1, FaultKind::Pause, FaultPhase::Starts);
+        see(&mut outages, 2, 2, FaultKind::Crash, FaultPhase::Starts);
         assert_eq!((outages.since(NODE), outages.is_paused(NODE)), (Some(Time(1)), false));
         see(&mut outages, 3, 2, FaultKind::Crash, FaultPhase::Heals);
         assert!(!outages.is_stopped(NODE));
@@ -131,9 +131,9 @@ mod tests {
     #[test]
     fn a_restart_ends_a_crash() {
         let mut outages = Outages::default();
-        see(&mut outages, 1, 1, FaultKind::Crash, FaultPhase::Strikes);
+        see(&mut outages, 1, 1, FaultKind::Crash, FaultPhase::Starts);
         assert!(outages.is_down(NODE) && !outages.is_paused(NODE));
-        see(&mut outages, 2, 2, FaultKind::Restart, FaultPhase::Strikes);
+        see(&mut outages, 2, 2, FaultKind::Restart, FaultPhase::Starts);
         assert!(!outages.is_stopped(NODE));
     }
 }

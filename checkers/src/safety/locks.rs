@@ -164,7 +164,7 @@ mod tests {
         let see = |locks: &mut Locks, kind, client| {
             let at = Time(2);
             let id = FaultId { fault: 1, nth: 1 };
-            let phase = FaultPhase::Strikes;
+            let phase = FaultPhase::Starts;
             locks.see_fault(&FaultStep {
                 at,
                 number: 0,

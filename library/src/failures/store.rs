@@ -102,7 +102,8 @@ impl<'a> FailureStore<'a> {
         let expect = &self.runner.scenario.expect;
         if let Ok(mut candidates) = self.candidates.lock() {
             let is_written = |id| case.scenario.faults.iter().any(|line| line.id == id);
-            let idle = outcome.no_effect.iter().filter(|fault| is_written(fault.id.fault)).count();
+            let idle =
+                outcome.faults.no_effect.iter().filter(|fault| is_written(fault.id.fault)).count();
             candidates.insert(
                 outcome.seed,
                 (Candidate::of(outcome, &expect.breaks), outcome.steps, idle),
@@ -335,18 +336,18 @@ impl<'a> FailureStore<'a> {
         let trace = if self.may_run() {
             story::trace(self.runner, &find.failure)
         } else {
-            Trace::default()
+            story::Traced::default()
         };
         story::for_file(self.runner, violation, &trace)
     }
 
     /// Writes the story of a failure beside its file. The file of an earlier campaign has a story already.
-    pub fn write_story(&self, violation: &SeedViolation, trace: &Trace) {
+    pub fn write_story(&self, violation: &SeedViolation, traced: &story::Traced) {
         let shape = shape_of(violation);
         if !self.stored.lock().is_ok_and(|stored| stored.left.contains(&shape)) {
-            let story = story::for_file(self.runner, violation, trace);
+            let story = story::for_file(self.runner, violation, traced);
             self.write_beside(&shape, "txt", &story);
-            self.write_log(violation, trace);
+            self.write_log(violation, &traced.trace);
         }
     }
 
@@ -401,7 +402,7 @@ impl<'a> FailureStore<'a> {
                 return None;
             }
         }
-        self.write_story(&own, &ran.trace?);
+        self.write_story(&own, &story::Traced { trace: ran.trace?, outcome: ran.outcome });
         Some(path)
     }
 

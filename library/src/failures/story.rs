@@ -26,8 +26,17 @@ pub fn shows_states(runner: &Runner<'_>, steps: u64) -> bool {
     steps <= 50_000 && !runner.entry().info().is_foreign
 }
 
+/// A repetition of a failed run. Its outcome says what the violation is about, which files do not store.
+#[derive(Default)]
+pub struct Traced {
+    /// Its findings.
+    pub outcome: Outcome,
+    /// Its steps.
+    pub trace: Trace,
+}
+
 /// Runs a failure again and records all that its story shows. A huge run has no steps.
-pub fn trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
+pub fn trace(runner: &Runner<'_>, failure: &Failure) -> Traced {
     let case = failure.case(runner);
     let verdict = &failure.verdict;
     let is_cheap = |steps| steps <= CHEAP_STEPS && shows_states(runner, steps) && !is_huge(&case);
@@ -39,24 +48,24 @@ pub fn trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
         (Some(step), Some(at)) if is_cheap(step) => runner.record_until(&case, at + AFTERMATH),
         _ => record(runner, &case, false),
     };
-    let Some((outcome, mut trace)) = recorded else { return Trace::default() };
+    let Some((outcome, mut trace)) = recorded else { return Traced::default() };
 
     // The steps of another run would be a false explanation.
     let violation = outcome.finding(&verdict.property);
-    let has_same_violation = violation.is_some_and(|finding| finding.why == verdict.why);
+    let has_same_violation = violation.is_some_and(|finding| finding.why() == verdict.why);
     if !has_same_violation && verdict.property != DETERMINISTIC && !runner.is_repeatable(&case) {
-        return Trace::default();
+        return Traced::default();
     }
 
     trace.details.lead = Some(failure.verdict.property.clone());
     runner.mark_bugs(&case, &outcome, &mut trace);
-    trace
+    Traced { outcome, trace }
 }
 
 /// The same for a story that only goes to a file. It saves the time for states, where it can.
-pub fn quick_trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
+pub fn quick_trace(runner: &Runner<'_>, failure: &Failure) -> Traced {
     let recorded = record(runner, &failure.case(runner), needs_states(runner, failure));
-    recorded.map(|(_, trace)| trace).unwrap_or_default()
+    recorded.map(|(outcome, trace)| Traced { outcome, trace }).unwrap_or_default()
 }
 
 /// Whether the story of a failure says little without states.
@@ -97,9 +106,10 @@ pub fn at_step(
 }
 
 /// A story for a file. It starts with the planted bugs, because a file has no headline.
-pub fn for_file(runner: &Runner<'_>, violation: &SeedViolation, trace: &Trace) -> String {
+pub fn for_file(runner: &Runner<'_>, violation: &SeedViolation, traced: &Traced) -> String {
+    let violation = &violation.with_facts_of(&traced.outcome);
     let about = about_property(runner, &violation.property);
-    let story = reports::story::story(violation, about, trace, reports::Colour::Never);
+    let story = reports::story::story(violation, about, &traced.trace, reports::Colour::Never);
     match runner.planted.as_slice() {
         [] => story,
         [bug] => format!("The bug {bug} was planted in this run.\n\n{story}"),

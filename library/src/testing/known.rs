@@ -266,7 +266,7 @@ impl Known<'_> {
         if recorded.is_some_and(|failure| failure.order.is_some())
             && let Some(misfit) = outcome.finding(DETERMINISTIC)
         {
-            return Err(format!("{}; run the test without SPLITBRAIN_REPLAY", misfit.why));
+            return Err(format!("{}; run the test without SPLITBRAIN_REPLAY", misfit.why()));
         }
 
         match self.reporter.as_found(&store) {

@@ -156,8 +156,8 @@ impl Reporter<'_> {
         let search = nearby::Search::new(self.catalogue, runner, &scenario, task.property, steps);
         scenario.regression = search.measure(number("SPLITBRAIN_NEARBY")?);
         let violation = shrunk.outcome.finding(task.property);
-        let why = violation.map_or(&failure.verdict.why, |finding| &finding.why);
-        format::write(&scenario, &self.catalogue, std::slice::from_ref(why))
+        let why = violation.map_or(failure.verdict.why.clone(), |finding| finding.why());
+        format::write(&scenario, &self.catalogue, &[why])
     }
 
     /// Runs a shrunk scenario, and stores its failures. It is shown by its earliest violation, which can be the cause

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use sim_core::drive::order::Order;
 use sim_core::drive::replay::Recording;
 use sim_core::fault::{Disturbance, Plan};
-use sim_core::outcome::Outcome;
+use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::Trace;
 use sim_core::{ClientSettings, ScriptedOperation, Settings, Span};
 use std::sync::Arc;
@@ -250,6 +250,17 @@ pub struct RunOutput {
 }
 
 impl RunOutput {
+    /// Gives each failure of a traced run the nodes, requests and transactions that its text names.
+    pub fn add_involved(&mut self) {
+        let Some(trace) = &self.trace else { return };
+        for finding in &mut self.outcome.findings {
+            if finding.verdict >= Verdict::Unknown {
+                let why = finding.why();
+                finding.reason.involved.add_named(&why, finding.at, trace);
+            }
+        }
+    }
+
     /// None if the run was cancelled before its result was known.
     pub fn if_complete(self) -> Option<RunOutput> {
         (!self.outcome.is_cut_short).then_some(self)

@@ -102,11 +102,14 @@ pub(crate) fn run(
         });
         output.expect("`build` calls `then`")
     };
-    if info.is_foreign {
+    let mut output = if info.is_foreign {
         again::confirmed(info.adapter, &once, job, monitor)
     } else {
         once(job, monitor)
-    }
+    };
+
+    output.add_involved();
+    output
 }
 
 /// What a slow processor adds to the delay of a message, which may wait for three others. A protocol's limit for
@@ -135,7 +138,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, monitor: &dyn Monitor) -> R
     let is_ordered = job.mode.order().is_some();
     let (mut outcome, judged) = judge(sim, job, rules, execution, monitor);
     if !is_ordered && !was_stopped {
-        outcome.open_claims.append(&mut clients::unsent(sim, job, rules));
+        outcome.untested.append(&mut clients::unsent(sim, job, rules));
     }
 
     // Collect the measures and the trace.
@@ -237,7 +240,7 @@ fn judge(
     findings.unchecked();
 
     let mut outcome = output::outcome(findings, &judged);
-    outcome.settle = recovery_time;
-    outcome.within_duration = execution.within_duration;
+    outcome.recovery_time = recovery_time;
+    outcome.details.within_duration = execution.within_duration;
     (outcome, judged)
 }

@@ -95,7 +95,7 @@ impl<S: Model> Run<S> {
         let at = self.now;
         let id = FaultId { fault: 1, nth: 1 };
         let kind = FaultKind::Pause;
-        let phase = FaultPhase::Strikes;
+        let phase = FaultPhase::Starts;
         self.check.fault(&FaultStep {
             at,
             number: 0,
@@ -335,7 +335,7 @@ fn a_version_that_no_client_uses_is_an_open_wait() {
     let run = recipe("config", &[publish("1 good")]);
     let mut outcome = Outcome::default();
     run.check.add_measures(run.now, &mut outcome);
-    assert_eq!(outcome.open_waits["rollout-time"].0, [Span::millis(50).0; 2]);
+    assert_eq!(outcome.details.open_waits["rollout-time"].0, [Span::millis(50).0; 2]);
 }
 
 #[test]

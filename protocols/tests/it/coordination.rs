@@ -61,7 +61,7 @@ fn a_paused_holder_breaks_mutual_exclusion_and_its_token_is_refused() {
     let outcome = run(&etcd().format().default_options(), "lock", 50, pause());
     let overlap = finding(&outcome, "mutual-exclusion");
     assert_eq!((overlap.verdict, overlap.promised), (Verdict::Broken, false));
-    assert!(overlap.why.ends_with("and the write was refused"), "{}", overlap.why);
+    assert!(overlap.why().ends_with("and the write was refused"), "{}", overlap.why());
     for property in ["fenced", "linearizable", "live-again", "catch-up"] {
         assert_eq!(finding(&outcome, property).verdict, Verdict::Holds, "{property}");
     }
@@ -95,7 +95,7 @@ fn a_dead_cluster_makes_no_progress() {
 fn a_run_goes_on_until_the_lease_of_a_stopped_holder_has_expired() {
     let stop = PlannedFault { lasts: Lasts::Forever, ..pause() };
     let outcome = run(&etcd().format().default_options(), "lock", 8, stop);
-    assert!(outcome.lasted > Span::secs(30), "{}", outcome.lasted);
+    assert!(outcome.duration > Span::secs(30), "{}", outcome.duration);
     for property in ["lock-again", "progress", "timely-expiry"] {
         assert_eq!(finding(&outcome, property).verdict, Verdict::Holds, "{property}");
     }

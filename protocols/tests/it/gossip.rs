@@ -148,7 +148,7 @@ fn rounds_of_a_plain_loop(nodes: usize, direction: &str, rng: &mut Rng) -> u64 {
 fn measured(options: &str, nodes: u32, measure: &str) -> (f64, f64) {
     let options = entry("epidemic").format().read_options(section(options)).expect("valid options");
     let run = |seed| entry("epidemic").run(&cluster(&options, nodes, seed), &()).outcome;
-    let predicted = run(0).predictions.into_iter().find(|one| one.measure == measure);
+    let predicted = run(0).details.predictions.into_iter().find(|one| one.measure == measure);
     let sum: u64 = (0..400).map(|seed| run(seed).counts[measure]).sum();
     (sum as f64 / 400e3, predicted.expect("there is a formula").millionths as f64 / 1e6)
 }
@@ -204,7 +204,7 @@ fn news_that_misses_a_node_is_an_open_wait_and_unused_options_are_named() {
         entry("epidemic").format().read_options(section("anti-entropy = 'off'\nrumours = 'push'"));
     let outcome =
         entry("epidemic").run(&cluster(&options.expect("valid options"), 300, 1), &()).outcome;
-    assert!(outcome.open_waits.contains_key("spread-time"));
+    assert!(outcome.details.open_waits.contains_key("spread-time"));
     assert!(outcome.warnings.iter().any(|one| one.key == "anti-entropy-every"));
     assert!(outcome.finding("live-again").is_none() && outcome.finding("catch-up").is_none());
 }

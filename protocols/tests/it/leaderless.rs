@@ -226,6 +226,9 @@ fn repairs_and_snapshots_that_never_end_are_open_waits() {
         ("snapshots", ("bugs = ['no-marker-back']", "", 0, 0), "snapshot-time"),
     ] {
         let options = entry(name).format().read_options(section(setup.0)).expect("valid options");
-        assert!(run(entry(name), &options, setup, 0).open_waits.contains_key(measure), "{name}");
+        assert!(
+            run(entry(name), &options, setup, 0).details.open_waits.contains_key(measure),
+            "{name}"
+        );
     }
 }

@@ -73,7 +73,7 @@ fn a_grant_that_was_stored_but_never_sent_counts_after_a_restart() {
         let (event, after) = ("syncs".to_owned(), Span::micros(100));
         job.plan.strikes[1].on = Some(Moment { event, by: vec![N1], nth: 1, after, before: false });
     });
-    assert!(outcome.no_effect.is_empty(), "{:?}", outcome.no_effect);
+    assert!(outcome.faults.no_effect.is_empty(), "{:?}", outcome.faults.no_effect);
     assert_eq!(verdict(&outcome, "grantor-rules"), Verdict::Holds);
 }
 
@@ -151,7 +151,7 @@ fn a_clock_may_jump_between_a_command_and_its_sync() {
 #[test]
 fn a_deadlock_that_never_ends_is_an_open_wait() {
     let (outcome, story) = run("db-locks", "deadlocks = 'ignore'", "rows = 4", |_| {});
-    assert_eq!(outcome.open_waits["deadlock-time"].0.len(), 1);
+    assert_eq!(outcome.details.open_waits["deadlock-time"].0.len(), 1);
     assert!(story.ends_with("wait for each other's locks"), "{story}");
     assert!(outcome.finding("needed-victims").is_none());
     let ignored: Vec<&str> = outcome.warnings.iter().map(|one| one.key.as_str()).collect();

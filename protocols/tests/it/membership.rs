@@ -180,7 +180,7 @@ fn a_fault_excuses_two_holders_only_if_it_can_cause_them() {
     let beyond = |target| {
         let plan = only(Fault::Pause { nodes: vec![target] }, Lasts::For(Span::secs(3)));
         let outcome = run_plan(entry("consul"), &options("consul"), 0, 0, plan);
-        outcome.finding("mutual-exclusion").expect("it is checked").beyond.clone()
+        outcome.finding("mutual-exclusion").expect("it is checked").uncovered_faults.clone()
     };
     assert!(beyond(Target::All).is_empty());
     assert!(beyond(Target::Node(NodeId::client(4))).is_empty(), "the database holds no lock");
@@ -209,7 +209,7 @@ fn agents_and_applications_do_not_make_dead_servers_live() {
 fn a_crash_that_no_member_detects_is_an_open_wait() {
     let planted = entry("swim").plant(&options("swim"), "relay-always-acks").expect("a known bug");
     let plan = only(crash(Target::Node(NodeId(0))), Lasts::Forever);
-    let waits = |options| run_plan(entry("swim"), options, 0, 0, plan.clone()).open_waits;
+    let waits = |options| run_plan(entry("swim"), options, 0, 0, plan.clone()).details.open_waits;
     assert!(waits(&planted)["full-detection"].0[0] > Span::secs(5).0);
     assert!(!waits(&options("swim")).contains_key("full-detection"));
 }

@@ -116,7 +116,7 @@ fn run(config: &Config, nodes: u32, seed: u64) -> Vec<String> {
     };
     let outcome = entry("pbft").run(&job, &()).outcome;
     let broken = outcome.findings.iter().filter(|finding| finding.verdict != Verdict::Holds);
-    broken.map(|finding| format!("{}: {}", finding.property, finding.why)).collect()
+    broken.map(|finding| format!("{}: {}", finding.property, finding.why())).collect()
 }
 
 /// The configurations in which PBFT must keep its promises.

@@ -92,8 +92,8 @@ fn cause(cause: &TraceCause) -> Value {
             "fault",
             [
                 ("id", text(id)),
-                ("kind", text(kind)),
-                ("phase", text(phase)),
+                ("kind", text(kind.name())),
+                ("phase", text(phase.name())),
                 ("hit", Value::Array(hit.iter().map(name).collect())),
                 ("text", text(says)),
             ],

@@ -5,7 +5,8 @@ use super::Shown;
 use crate::steps;
 use crate::steps::node_states::Lives;
 use crate::steps::senders::Senders;
-use results::fault::{FaultKind, Role};
+use results::fault::FaultPhase;
+use results::fault::Role;
 use results::sorted::{VecMap, VecSet};
 use results::trace::{TraceCause, TraceOperation, TraceStep};
 use results::{NodeId, Time};
@@ -86,14 +87,14 @@ fn fault_event<'a>(step: &'a TraceStep, open: &mut VecMap<&'a str, &'a str>) -> 
     let TraceCause::Fault { id, kind, phase, text, .. } = &step.cause else { return None };
 
     // A fault without a duration, or without a node to hit, is a single moment.
-    let lasts = FaultKind::named(kind).is_some_and(FaultKind::lasts);
+    let lasts = kind.lasts();
     Some(match *phase {
-        "strikes" if lasts => {
+        FaultPhase::Starts if lasts => {
             open.insert(id, text);
             fault("b", id, text, step.at)
         }
         // The end of a span must have the same name as its beginning.
-        "heals" => fault("e", id, open.remove(&id.as_str()).unwrap_or(text), step.at),
+        FaultPhase::Heals => fault("e", id, open.remove(&id.as_str()).unwrap_or(text), step.at),
         _ => fault("n", id, text, step.at),
     })
 }

@@ -11,18 +11,18 @@ pub(super) fn run(outcome: &outcome::Outcome, judgement: &results::judge::Judgem
         property: finding.property.clone(),
         verdict: finding.verdict,
         promised: finding.promised,
-        why: finding.why.clone(),
+        why: finding.why(),
         at: finding.at,
         at_ns: finding.at.map(|at| at.0),
         step: finding.step,
-        beyond: finding.beyond.clone(),
+        beyond: finding.uncovered_faults.clone(),
     });
-    let no_effect = outcome.no_effect.iter().map(|fault| NoEffect {
+    let no_effect = outcome.faults.no_effect.iter().map(|fault| NoEffect {
         id: fault.id.to_string(),
         kind: fault.kind,
         why: fault.why.clone(),
     });
-    let fired = outcome.fired.iter().map(|(kind, times)| (kind.name().to_owned(), times));
+    let fired = outcome.faults.counts.iter().map(|(kind, times)| (kind.name().to_owned(), times));
     let samples = outcome.samples.iter();
 
     Outcome {
@@ -33,16 +33,16 @@ pub(super) fn run(outcome: &outcome::Outcome, judgement: &results::judge::Judgem
         claims: judgement.claims.clone(),
         digest: hex(outcome.digest),
         steps: outcome.steps,
-        lasted: outcome.lasted,
-        lasted_ns: outcome.lasted.0,
+        lasted: outcome.duration,
+        lasted_ns: outcome.duration.0,
 
         findings: findings.collect(),
         fired: super::map_of(fired),
-        idle: outcome.idle.clone(),
+        idle: outcome.faults.no_effect.iter().map(|fault| fault.id.to_string()).collect(),
         no_effect: no_effect.collect(),
         counts: outcome.counts.clone(),
         samples: super::map_of(samples.map(|(name, s)| (name.clone(), s.0.clone()))),
         operations: outcome.operations,
-        keys: outcome.keys,
+        keys: outcome.details.keys,
     }
 }

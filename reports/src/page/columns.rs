@@ -7,7 +7,8 @@ use crate::steps::debug_text::plain;
 use crate::steps::node_states::{Life, Lives as Alive};
 use crate::steps::senders::Senders;
 use results::fact::Fact;
-use results::fault::{FaultKind, Role};
+use results::fault::FaultPhase;
+use results::fault::Role;
 use results::sorted::VecMap;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceOperation};
 use results::{NodeId, RequestId, Time};
@@ -95,7 +96,7 @@ impl Faults {
             let at = step.at.0;
 
             // The step in which a fault heals only ends the entry of that fault.
-            if *phase == "heals"
+            if *phase == FaultPhase::Heals
                 && let Some(healed) = open.remove(&id.as_str())
             {
                 faults.list[healed].until = Some(at);
@@ -104,7 +105,7 @@ impl Faults {
             }
 
             // Any other step of a fault starts an entry. It stays open if the fault has a duration.
-            let lasts = *phase == "strikes" && FaultKind::named(kind).is_some_and(FaultKind::lasts);
+            let lasts = *phase == FaultPhase::Starts && kind.lasts();
             if lasts {
                 open.insert(id, faults.list.len());
             }
@@ -113,7 +114,7 @@ impl Faults {
             let sides = trace.details.sides.get(&place).into_iter().flatten();
             faults.list.push(Struck {
                 id: id.clone(),
-                kind,
+                kind: kind.name(),
                 words: text.clone(),
                 hit: hit.iter().map(|node| lanes.of(*node)).collect(),
                 sides: sides
@@ -121,7 +122,7 @@ impl Faults {
                     .collect(),
                 from: at,
                 until: lasts.then_some(end),
-                idle: !["strikes", "heals"].contains(phase),
+                idle: *phase == FaultPhase::Idle,
             });
         }
         faults
@@ -319,8 +320,12 @@ impl Columns {
             TraceCause::Synced => (5, 0, ""),
             TraceCause::Killed => (10, 0, ""),
             TraceCause::Client => (6, 0, ""),
-            TraceCause::Fault { phase: "strikes", .. } => (7, fault.unwrap_or_default(), ""),
-            TraceCause::Fault { phase: "heals", .. } => (8, fault.unwrap_or_default(), ""),
+            TraceCause::Fault { phase: FaultPhase::Starts, .. } => {
+                (7, fault.unwrap_or_default(), "")
+            }
+            TraceCause::Fault { phase: FaultPhase::Heals, .. } => {
+                (8, fault.unwrap_or_default(), "")
+            }
             TraceCause::Fault { .. } => (9, fault.unwrap_or_default(), ""),
         };
 

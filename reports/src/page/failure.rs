@@ -17,7 +17,6 @@ use crate::story::space_time_diagram::{BALLOTS, Words};
 use crate::story::{self, further};
 use results::fault::Role;
 use results::outcome::Outcome;
-use results::stored_text;
 use results::summary::SeedViolation;
 use results::trace::{Tone, Trace, TraceCause};
 use serde::Serialize;
@@ -103,7 +102,7 @@ struct StateRow {
 #[derive(Serialize)]
 struct Other<'a> {
     property: &'a str,
-    why: &'a str,
+    why: String,
 }
 
 impl<'a> Failure<'a> {
@@ -147,10 +146,8 @@ impl<'a> Failure<'a> {
             .iter()
             .map(|(id, about)| Bug { id, about: about.trim_end_matches('.') });
         let others = further(outcome, trace, context.properties).into_iter();
-        let others = others.map(|finding| Other {
-            property: &finding.property,
-            why: stored_text::headline(&finding.why),
-        });
+        let others =
+            others.map(|finding| Other { property: &finding.property, why: finding.headline() });
 
         Some(Failure {
             is_reduced: trace.details.is_reduced,

@@ -4,6 +4,7 @@ use crate::steps::fault_sentences;
 use crate::story::server_timeline;
 use crate::typical::{self, Sentence};
 use results::Time;
+use results::fault::FaultPhase;
 use results::outcome::Outcome;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
@@ -58,6 +59,6 @@ fn causes(trace: &Trace, violation: &SeedViolation) -> Vec<Cause> {
 }
 
 fn is_major(step: &TraceStep) -> bool {
-    matches!(step.cause, TraceCause::Fault { kind, phase: "strikes", .. } if fault_sentences::is_major(kind))
+    matches!(step.cause, TraceCause::Fault { kind, phase: FaultPhase::Starts, .. } if fault_sentences::is_major(kind))
         || step.effects.iter().any(|effect| matches!(effect, TraceEffect::File { lost: true, .. }))
 }

@@ -18,7 +18,8 @@ const EVENTS: usize = 60;
 
 /// The diagram and the tables, for a replay. Empty if the run is not small.
 pub fn whole(outcome: &Outcome, trace: &Trace, layout: Layout) -> String {
-    let (Some(run), Some(diagram)) = (&outcome.small, rows::Diagram::of(outcome, trace)) else {
+    let (Some(run), Some(diagram)) = (&outcome.details.small, rows::Diagram::of(outcome, trace))
+    else {
         return String::new();
     };
     format!("\n{}{}", drawing::text(&diagram, layout), tables::text(&tables::of(run), layout))

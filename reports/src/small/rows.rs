@@ -1,13 +1,13 @@
 //! The rows of a sequence diagram, for all formats: one for each message with all its receivers, and for each event.
 
 use crate::steps::debug_text::{self, plain};
-use crate::steps::node_states::{Lives, is_crash};
+use crate::steps::node_states::Lives;
 use crate::steps::sentences::Explainer;
 use crate::story::causal_past::facts;
 use crate::words::{counted, cut, join};
+use results::fault::FaultPhase;
 use results::fault::Role;
 use results::outcome::{Outcome, Verdict};
-use results::stored_text;
 use results::trace::{Arrow, DeedKind, LogEntry, Topic, Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
 
@@ -147,9 +147,9 @@ impl Diagram {
     fn add_violations(&mut self, outcome: &Outcome) {
         for finding in outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken)
         {
-            let at = finding.at.unwrap_or(Time::ZERO + outcome.lasted);
+            let at = finding.at.unwrap_or(Time::ZERO + outcome.duration);
             let promised = if finding.promised { "" } else { " (not promised)" };
-            let why = stored_text::headline(&finding.why);
+            let why = finding.headline();
             let event = format!("violation of {}{promised}: {why}", finding.property);
             self.insert(at, event);
         }
@@ -238,7 +238,8 @@ fn of_step(
     // A step without a node is a fault.
     let Some(node) = step.node else {
         // Skip the end of a crash, because the restart has its own row.
-        if matches!(&step.cause, TraceCause::Fault { kind, phase: "heals", .. } if is_crash(kind)) {
+        if matches!(&step.cause, TraceCause::Fault { kind, phase: FaultPhase::Heals, .. } if kind.is_crash())
+        {
             return Vec::new();
         }
         let event = Explainer::new(trace).fault(place, lives);
@@ -304,7 +305,7 @@ fn of_client(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> V
     let mut says = Vec::new();
     for effect in &trace.steps[place].effects {
         let TraceEffect::Return { text, .. } = effect else { continue };
-        let mut operations = outcome.small.iter().flat_map(|run| &run.operations);
+        let mut operations = outcome.details.small.iter().flat_map(|run| &run.operations);
         let Some(operation) =
             operations.find(|operation| text.split(' ').next() == Some(&operation.id))
         else {
@@ -487,7 +488,7 @@ fn executed(outcome: &Outcome, step: &TraceStep, wanted: u64) -> String {
     for fact in facts(step) {
         let Fact::Executes { slot, client, number } = *fact else { continue };
         let id = crate::steps::sentences::request(client, number);
-        let mut operations = outcome.small.iter().flat_map(|run| &run.operations);
+        let mut operations = outcome.details.small.iter().flat_map(|run| &run.operations);
         if let Some(operation) = operations.find(|operation| slot == wanted && operation.id == id) {
             all += &format!(" ({})", operation.request);
         }

@@ -1,12 +1,11 @@
 //! Faults in sentences.
 
 use crate::collect_btree::tree;
-use crate::steps::node_states::is_crash;
 use crate::words::{count, join};
 use results::fault::{Disturbs, FaultKind};
 use results::sorted::VecSet;
 use results::trace::{Highlight, Trace, TraceCause};
-use results::{CompactSort, NodeId};
+use results::{CompactSort, NodeId, stored_text};
 
 /// A highlight of this kind has the id of a fault, and then says at or after which point it occurred.
 const CRASH_POINTS: &str = "crash points";
@@ -28,71 +27,59 @@ pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
         points.filter_map(|event| event.text.split_once(' ')).find(|(fault, _)| fault == id);
     let at = point.map_or(String::new(), |(_, when)| format!("{when}, "));
 
-    // A partition is described by its sides. Other faults are described by their kind and their nodes.
-    let is_or_are = if hit.len() == 1 { "is" } else { "are" };
-    at + &match trace.details.sides.get(&place) {
-        Some(sides) => separates(sides, is(kind, FaultKind::OneWayCut)),
-        None if hit.is_empty() => statement(kind, hit, text),
-        None if is(kind, FaultKind::Pause) => format!("{} {is_or_are} paused", nodes(hit)),
-        None if is(kind, FaultKind::Timeout) => {
-            format!("{} {is_or_are} the first to time out", nodes(hit))
-        }
-        None if is(kind, FaultKind::Kill) => gets(hit, "SIGKILL"),
-        None if is(kind, FaultKind::Stop) => gets(hit, "SIGTERM"),
-        None if is(kind, FaultKind::Freeze) => match trace.details.frozen_programs.get(id) {
-            Some(program) => format!("`{program}` on {} gets SIGSTOP", nodes(hit)),
-            None => gets(hit, "SIGSTOP"),
-        },
-        None if is_crash(kind) => crashes(kind, hit, trace.details.kills.contains(id)),
-        // A fault without a number changes a single message of an exact order, so nothing starts.
-        None if id == "0" => text.clone(),
-        None => statement(kind, hit, text),
+    // A partition is described by its sides.
+    if let Some(sides) = trace.details.sides.get(&place) {
+        return at + &separates(sides, *kind == FaultKind::OneWayCut);
     }
+
+    // A fault without a number changes a single message of an exact order, so nothing starts.
+    if id == "0" && !hit.is_empty() && !kind.takes_down() && *kind != FaultKind::Timeout {
+        return at + text;
+    }
+
+    // Only the plan of the run knows which program is frozen, and whether a disk keeps its writes.
+    if let Some(program) = trace.details.frozen_programs.get(id) {
+        return format!("{at}`{program}` on {} gets SIGSTOP", nodes(hit));
+    }
+    let mut pattern = kind.sentences().starts.to_owned();
+    if trace.details.kills.contains(id) {
+        pattern += " ({its|their} unsynced writes survive)";
+    }
+    at + &fill(&pattern, hit, text).unwrap_or_else(|| text.clone())
 }
 
-/// States what a fault does. `text` is its description in the trace, an imperative such as `fill the disk of n1`. Only
-/// that text has the fault's rate, factor or kinds of message, so such a fault keeps it, after a subject.
-fn statement(kind: &str, hit: &[NodeId], text: &str) -> String {
-    use FaultKind::{Corrupt, Delay, Duplicate, Loss, Reorder};
-    let Some(kind) = FaultKind::named(kind) else { return text.to_owned() };
+/// What happens when a fault ends. `text` is the description in the trace, such as `healed: pause n1`.
+pub(crate) fn ends(kind: FaultKind, hit: &[NodeId], text: &str) -> String {
+    let text = stored_text::healed_fault(text).unwrap_or(text);
+    fill(kind.sentences().ends, hit, text).unwrap_or_else(|| format!("no longer {text}"))
+}
 
-    let who = nodes(hit);
-    let s = if hit.len() == 1 { "s" } else { "" };
-    match kind {
-        Loss | Delay | Duplicate | Reorder | Corrupt => format!("the network starts to {text}"),
-        _ if hit.is_empty() => text.to_owned(),
-        FaultKind::FullDisk => format!("{who} run{s} out of disk space"),
-        FaultKind::IoError => format!("fsyncs start to fail on {who}"),
-        FaultKind::LyingSync => format!("fsyncs on {who} start to report success without writing"),
-        FaultKind::Restart => format!("{who} restart{s}"),
-        FaultKind::Twins => format!("two copies of {who} run under one identity"),
-        FaultKind::Reset => format!("a connection of {who} will be reset at its next message"),
-        FaultKind::HoldConnection => {
-            format!("a connection of {who} will stall at its next message")
+/// Fills in the pattern of a sentence. `text` describes the fault as an imperative, such as `fill the disk of n1`. None
+/// if the pattern needs what this fault lacks.
+fn fill(pattern: &str, hit: &[NodeId], text: &str) -> Option<String> {
+    let mut sentence = String::new();
+    for (index, part) in pattern.split(['{', '}']).enumerate() {
+        let is_literal = index % 2 == 0;
+        match part {
+            _ if is_literal => sentence += part,
+            "nodes" if hit.is_empty() => return None,
+            "nodes" => sentence += &nodes(hit),
+            "text" => sentence += text,
+            "behaviour" => sentence += stored_text::byzantine_behaviour(text)?,
+            _ => {
+                let (singular, plural) = part.split_once('|').expect("it is a choice of two words");
+                sentence += if hit.len() == 1 { singular } else { plural };
+            }
         }
-        FaultKind::FalseReply => format!("{who} start{s} to send wrong responses to clients"),
-        _ if kind.makes_liars() => match results::stored_text::byzantine_behaviour(text) {
-            Some(does) => format!("{who} turn{s} Byzantine, and start{s} to {does}"),
-            None => format!("the simulator starts to {text}"),
-        },
-        FaultKind::SlowNode | FaultKind::SlowDisk | FaultKind::ClockDrift => {
-            format!("the simulator starts to {text}")
-        }
-        _ => text.to_owned(),
     }
+    Some(sentence)
 }
 
 /// Whether a fault stops a process, a link or a disk, and does not only change a speed, a clock or single messages.
-pub(crate) fn is_major(kind: &str) -> bool {
+pub(crate) fn is_major(kind: FaultKind) -> bool {
     use FaultKind::{ClockDrift, ClockJump, SlowDisk, SlowNode};
-    !FaultKind::named(kind).is_some_and(|known| {
-        known.disturbs() == Disturbs::Messages
-            || [ClockDrift, ClockJump, SlowDisk, SlowNode].contains(&known)
-    })
-}
-
-fn gets(hit: &[NodeId], signal: &str) -> String {
-    format!("{} get{} {signal}", nodes(hit), if hit.len() == 1 { "s" } else { "" })
+    kind.disturbs() != Disturbs::Messages
+        && ![ClockDrift, ClockJump, SlowDisk, SlowNode].contains(&kind)
 }
 
 fn separates(sides: &[Vec<NodeId>], is_one_way: bool) -> String {
@@ -117,52 +104,6 @@ fn separates(sides: &[Vec<NodeId>], is_one_way: bool) -> String {
     }
 }
 
-/// That nodes crash, and what their disks keep.
-fn crashes(kind: &str, hit: &[NodeId], keeps_all: bool) -> String {
-    let is_one = hit.len() == 1;
-    let how = match keeps_all {
-        _ if is(kind, FaultKind::TornCrash) => ", which can tear unsynced writes",
-        _ if is(kind, FaultKind::WipedCrash) && is_one => " and loses its disk",
-        _ if is(kind, FaultKind::WipedCrash) => " and lose their disks",
-        false => "",
-        _ if is_one => " (its unsynced writes survive)",
-        _ => " (their unsynced writes survive)",
-    };
-    format!("{} {}{how}", nodes(hit), if is_one { "crashes" } else { "crash" })
-}
-
-/// What happens when a fault ends. `text` is the description in the trace, such as `healed: pause n1`.
-pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
-    let text = results::stored_text::healed_fault(text)
-        .map_or(text.to_owned(), |text| format!("no longer {text}"));
-    let Some(kind) = FaultKind::named(kind) else { return text };
-
-    let who = nodes(hit);
-    let (s, has) = if hit.len() == 1 { ("s", "has") } else { ("", "have") };
-    match kind {
-        FaultKind::Cut | FaultKind::OneWayCut => "the network partition heals".to_owned(),
-        // Other faults may still do the same, so these sentences are about this one.
-        FaultKind::Loss => "the network stops losing these messages".to_owned(),
-        FaultKind::Delay | FaultKind::Reorder => {
-            "the network stops delaying these messages".to_owned()
-        }
-        FaultKind::HoldConnection => "the stalled connection continues".to_owned(),
-        FaultKind::Duplicate => "the network stops duplicating these messages".to_owned(),
-        FaultKind::Corrupt => "the network stops damaging these messages".to_owned(),
-        _ if hit.is_empty() => text,
-        FaultKind::Stop => format!("{who} may start again"),
-        FaultKind::Pause | FaultKind::Freeze => format!("{who} continue{s}"),
-        FaultKind::SlowNode => format!("{who} run{s} at normal speed again"),
-        FaultKind::SlowDisk => format!("{who} {has} a disk with normal speed again"),
-        FaultKind::FullDisk => format!("{who} {has} free disk space again"),
-        FaultKind::IoError => format!("the fsyncs of {who} succeed again"),
-        FaultKind::LyingSync => format!("the fsyncs of {who} write to disk again"),
-        FaultKind::ClockDrift => format!("{who} {has} a clock with normal speed again"),
-        kind if kind.makes_liars() => format!("this Byzantine behaviour of {who} ends"),
-        _ => text,
-    }
-}
-
 /// `n1, n2 and n3` in the order of their numbers.
 fn nodes(hit: &[NodeId]) -> String {
     let mut hit = hit.to_vec();
@@ -178,13 +119,19 @@ fn briefly(names: &[String]) -> String {
     }
 }
 
-fn is(name: &str, kind: FaultKind) -> bool {
-    name == kind.name()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn each_kind_of_fault_has_whole_sentences() {
+        for kind in FaultKind::ALL {
+            for pattern in [kind.sentences().starts, kind.sentences().ends] {
+                let sentence = fill(pattern, &[NodeId(0)], "make n1 send nothing").unwrap();
+                assert!(!sentence.is_empty() && !sentence.contains('|'), "{kind}: {sentence}");
+            }
+        }
+    }
 
     #[test]
     fn partitions_are_described() {
@@ -202,20 +149,21 @@ mod tests {
             "messages from n1 no longer reach n2 and n3"
         );
         assert_eq!(nodes(&Vec::from_iter((0..50).map(NodeId))), "n1, n2, n3 and 47 others");
-        assert_eq!(crashes("crash", &[n1], true), "n1 crashes (its unsynced writes survive)");
-        assert_eq!(crashes("crash", &[n1, n2], false), "n1 and n2 crash");
     }
 
     #[test]
     fn a_fault_is_a_statement() {
         let one = [NodeId(0)];
-        assert_eq!(statement("full-disk", &one, ""), "n1 runs out of disk space");
+        let statement =
+            |kind: FaultKind, hit, text| fill(kind.sentences().starts, hit, text).unwrap();
+        assert_eq!(statement(FaultKind::Crash, &[NodeId(0), NodeId(1)][..], ""), "n1 and n2 crash");
+        assert_eq!(statement(FaultKind::FullDisk, &one, ""), "n1 runs out of disk space");
         assert_eq!(
-            statement("equivocate", &one, "make n1 send conflicting messages"),
+            statement(FaultKind::Equivocate, &one, "make n1 send conflicting messages"),
             "n1 turns Byzantine, and starts to send conflicting messages"
         );
         assert_eq!(
-            statement("silence", &one, "make n1 send no messages to n2"),
+            statement(FaultKind::Silence, &one, "make n1 send no messages to n2"),
             "n1 turns Byzantine, and starts to send no messages to n2"
         );
     }
@@ -224,12 +172,12 @@ mod tests {
     fn the_end_of_a_fault_is_described() {
         let one = [NodeId(0)];
         let two = [NodeId(0), NodeId(1)];
-        assert_eq!(ends("pause", &one, "healed: pause n1"), "n1 continues");
-        assert_eq!(ends("slow-node", &two, ""), "n1 and n2 run at normal speed again");
+        assert_eq!(ends(FaultKind::Pause, &one, "healed: pause n1"), "n1 continues");
+        assert_eq!(ends(FaultKind::SlowNode, &two, ""), "n1 and n2 run at normal speed again");
         assert_eq!(
-            ends("loss", &[], "healed: lose messages"),
+            ends(FaultKind::Loss, &[], "healed: lose messages"),
             "the network stops losing these messages"
         );
-        assert_eq!(ends("silence", &one, ""), "this Byzantine behaviour of n1 ends");
+        assert_eq!(ends(FaultKind::Silence, &one, ""), "this Byzantine behaviour of n1 ends");
     }
 }

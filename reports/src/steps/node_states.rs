@@ -1,6 +1,7 @@
 //! The state of each node at a moment of a trace: up or down, paused, leader or not.
 
 use crate::story::causal_past::facts;
+use results::fault::FaultPhase;
 use results::fault::{FaultKind, Role};
 use results::sorted::VecMap;
 use results::trace::{TraceCause, TraceStep};
@@ -47,9 +48,11 @@ impl Lives {
             for node in hit {
                 let life = self.0.entry(*node).or_default();
                 match (*phase, *kind) {
-                    ("strikes", "pause") => life.pauses += 1,
-                    ("heals", "pause") => life.pauses = life.pauses.saturating_sub(1),
-                    ("strikes", kind) if is_crash(kind) => {
+                    (FaultPhase::Starts, FaultKind::Pause) => life.pauses += 1,
+                    (FaultPhase::Heals, FaultKind::Pause) => {
+                        life.pauses = life.pauses.saturating_sub(1)
+                    }
+                    (FaultPhase::Starts, kind) if kind.is_crash() => {
                         *life = Life { is_down: true, ..Life::default() };
                     }
                     _ => {}
@@ -74,9 +77,4 @@ impl Lives {
             };
         }
     }
-}
-
-/// Whether a fault of this kind ends processes.
-pub(crate) fn is_crash(kind: &str) -> bool {
-    FaultKind::named(kind).is_some_and(FaultKind::is_crash)
 }

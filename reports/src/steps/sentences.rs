@@ -6,11 +6,12 @@ mod transactions;
 pub(crate) use transactions::transaction;
 
 use crate::steps::debug_text::{content_within, plain, plain_within};
-use crate::steps::node_states::{Lives, is_crash};
+use crate::steps::node_states::Lives;
 use crate::steps::{fault_sentences, json_body};
 use crate::story::causal_past::{Row, facts};
 use crate::words::{cut, join};
 use results::fact::Number;
+use results::fault::FaultPhase;
 use results::fault::Role;
 use results::trace::{DeedKind, Trace, TraceCause, TraceEffect, TraceStep, Wording};
 use results::{CompactSort, Fact, NodeId, ReadPath};
@@ -194,13 +195,13 @@ impl<'a> Explainer<'a> {
             return String::new();
         };
         let mut words = match *phase {
-            "strikes" => fault_sentences::occurs(self.trace, place),
-            "heals" => fault_sentences::ends(kind, hit, text),
+            FaultPhase::Starts => fault_sentences::occurs(self.trace, place),
+            FaultPhase::Heals => fault_sentences::ends(*kind, hit, text),
             _ => text.clone(),
         };
         let leaders = hit.iter().filter(|node| lives.of(**node).role == Role::Leader);
-        for leader in leaders.filter(|_| *phase == "strikes") {
-            let was = if is_crash(kind) { "was" } else { "is" };
+        for leader in leaders.filter(|_| *phase == FaultPhase::Starts) {
+            let was = if kind.is_crash() { "was" } else { "is" };
             words += &format!("; {leader} {was} the {}", self.leader_of(lives.of(*leader).epoch));
         }
         words

@@ -11,11 +11,12 @@ use super::causal_past::{Part, Row, facts};
 use crate::steps::acts::Acts;
 use crate::steps::debug_text::plain;
 use crate::steps::disks::Disk;
-use crate::steps::node_states::{Lives, is_crash};
+use crate::steps::node_states::Lives;
 use crate::steps::phrases::{self, id_of, is_narrated};
 use crate::steps::sentences::{Explainer, client_act};
 use crate::steps::variables;
 use crate::words::{brief, counted, cut, join};
+use results::fault::FaultPhase;
 use results::trace::{TraceCause, TraceEffect};
 use results::{Fact, NodeId, Span};
 
@@ -95,25 +96,29 @@ impl<'a> Captions<'a> {
     /// A fault, and the writes that a crash has lost.
     fn fault(&self, row: &Row, lives: &Lives) -> String {
         // The diagram shows who leads, unless the leader is down from here on.
-        let ends_role = matches!(row.whole.cause, TraceCause::Fault { kind, .. } if is_crash(kind));
+        let ends_role =
+            matches!(row.whole.cause, TraceCause::Fault { kind, .. } if kind.is_crash());
         let no_roles = Lives::default();
         let lives = if ends_role { lives } else { &no_roles };
 
         // The number of a fault only helps to match its end with its start.
-        let ends = |row: &&Row| matches!(row.whole.cause, TraceCause::Fault { phase: "heals", .. });
+        let ends = |row: &&Row| {
+            matches!(row.whole.cause, TraceCause::Fault { phase: FaultPhase::Heals, .. })
+        };
         let mut text = if self.rows.iter().filter(ends).count() > 1 {
             self.explainer.fault(row.step, lives)
         } else {
             self.explainer.fault_without_number(row.step, lives)
         };
 
-        let TraceCause::Fault { kind, phase: "strikes", hit, .. } = &row.whole.cause else {
+        let TraceCause::Fault { kind, phase: FaultPhase::Starts, hit, .. } = &row.whole.cause
+        else {
             return text;
         };
 
         // If a crash has left the disk as it was, the node has lost its unsynced records. Only the first such node is
         // named.
-        for node in hit.iter().filter(|_| is_crash(kind)) {
+        for node in hit.iter().filter(|_| kind.is_crash()) {
             if let Some(before) = Disk::before(self.acts, *node, row.step)
                 && let Some(after) = Disk::after(self.acts, *node, row.step)
                 && (before.records, &before.newest) == (after.records, &after.newest)

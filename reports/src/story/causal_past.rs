@@ -20,7 +20,6 @@ use crate::steps::acts::Acts;
 use crate::steps::json_body;
 use relate::{contradict, is_of};
 use results::sorted::VecMap;
-use results::stored_text;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{Fact, NodeId, Time};
@@ -127,9 +126,9 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
 
     // Find the causal past: the acts that could influence the violation. Each call below then gives some of them a
     // weight, which decides whether the story shows them.
-    let named = stored_text::nodes(&violation.why);
+    let named = &violation.involved.nodes;
     let mut past = Past::new(acts);
-    past.look_back(end, &named, violation.step.is_some());
+    past.look_back(end, named, violation.step.is_some());
 
     // Weigh what the violation is about.
     let is_own_step = is_own_step(violation, &trace.steps[end]);
@@ -138,17 +137,17 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     // If a restart is the violation, only the steps that it undoes matter, and not what the node has done since.
     if is_own_step && past.weigh_undone(end) {
         past.add_needed_columns();
-        return past.pick(&named);
+        return past.pick(named);
     }
 
-    past.weigh_last_promises(&named);
-    let requests = involved(trace, violation);
+    past.weigh_last_promises(named);
+    let requests = involved(violation);
     past.weigh_operations(&requests);
-    past.weigh_repeated_writes(&violation.why, &requests);
-    past.weigh_transactions(&violation.why);
-    past.weigh_last_acts(&named, is_own_step);
-    past.weigh_last_news(&named);
-    past.weigh_roles(&named);
+    past.weigh_repeated_writes(&violation.involved.numbers, &requests);
+    past.weigh_transactions(&violation.involved);
+    past.weigh_last_acts(named, is_own_step);
+    past.weigh_last_news(named);
+    past.weigh_roles(named);
 
     // Weigh the faults around it, and give their nodes a column.
     past.weigh_faults();
@@ -164,16 +163,16 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     if trace.details.is_reduced {
         past.weigh_victims();
         past.weigh_retries();
-        past.weigh_last_changes(&named);
+        past.weigh_last_changes(named);
         past.weigh_changes();
     }
 
-    past.pick(&named)
+    past.pick(named)
 }
 
 /// Whether this step, the last of a story, is the violation. A deadline can pass in the step of any node.
 pub(crate) fn is_own_step(violation: &SeedViolation, step: &TraceStep) -> bool {
-    let named = stored_text::nodes(&violation.why);
+    let named = &violation.involved.nodes;
     let is_named = named.is_empty() || step.node.is_none_or(|node| named.contains(&node));
     violation.step.is_some() && (is_named || facts(step).next().is_some())
 }
@@ -188,7 +187,7 @@ pub(crate) fn end_of(trace: &Trace, violation: &SeedViolation) -> Option<usize> 
     }
     let by = violation.at.unwrap_or(Time::NEVER);
     let after = steps.partition_point(|step| step.at <= by);
-    let named = stored_text::nodes(&violation.why);
+    let named = &violation.involved.nodes;
     let is_named = |step: &TraceStep| step.node.is_some_and(|node| named.contains(&node));
     steps[..after].iter().rposition(is_named).or(after.checked_sub(1))
 }

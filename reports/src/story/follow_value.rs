@@ -4,7 +4,8 @@ use super::server_timeline::{Line, MAX_WITH_VALUE, is_event};
 use crate::colour::NAME;
 use crate::layout::Layout;
 use crate::steps::fault_sentences;
-use results::fault::{Disturbs, FaultKind};
+use results::fault::Disturbs;
+use results::fault::FaultPhase;
 use results::logs::has_value;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause};
@@ -157,13 +158,12 @@ impl Trail {
         let steps = trace.steps[..steps].iter().take_while(|step| step.at <= self.to + SILENT_WORK);
         for (place, step) in steps.enumerate() {
             let TraceCause::Fault { id, kind, phase, hit, .. } = &step.cause else { continue };
-            let Some(known) = FaultKind::named(kind) else { continue };
 
-            if *phase == "strikes" && (known.lasts() || self.is_near(step.at)) {
+            if *phase == FaultPhase::Starts && (kind.lasts() || self.is_near(step.at)) {
                 // Rank a fault that starts. Faults of clocks, minor faults, late faults and those at other nodes are
                 // less likely causes.
-                let is_of_clock = known.disturbs() == Disturbs::Clock;
-                let is_minor = !fault_sentences::is_major(kind);
+                let is_of_clock = kind.disturbs() == Disturbs::Clock;
+                let is_minor = !fault_sentences::is_major(*kind);
                 let is_late = step.at > self.to + LATE_ERROR;
                 let is_elsewhere =
                     !hit.is_empty() && !self.lines.iter().any(|(_, node)| hit.contains(node));
@@ -173,7 +173,7 @@ impl Trail {
                 // Drop a fault that has ended before the first log line with the value. Keep a recent major one,
                 // because that line can be about an error that it has caused, but rank it like a late one.
                 let is_recent =
-                    fault_sentences::is_major(kind) && self.from <= step.at + LATE_ERROR;
+                    fault_sentences::is_major(*kind) && self.from <= step.at + LATE_ERROR;
                 found.retain(|(.., other)| *other != id || is_recent);
                 for ((_, _, is_late, ..), _, other) in &mut found {
                     *is_late |= *other == id;

@@ -15,9 +15,8 @@ use crate::steps::state_fields;
 use crate::words::{counted, cut, wrap};
 use results::fact::Number;
 use results::fault::Role;
-use results::stored_text;
 use results::summary::SeedViolation;
-use results::trace::{Label, Tone, Trace, TraceBlame, TraceCause, TraceEffect, TraceStep};
+use results::trace::{Label, Tone, Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
 
 /// The maximum number of nodes beside captions, the same in a stall, and beside full sentences.
@@ -51,9 +50,8 @@ impl States {
         let trace = outline.acts.trace;
 
         // A violation without a step is a stall, unless a checker has found it in the history of the clients.
-        let is_blamed = |blame: &TraceBlame| stored_text::quotes(&violation.why, &blame.sentence);
         let is_of_history =
-            violation.property == "serializable" || trace.blame.iter().any(is_blamed);
+            violation.property == "serializable" || violation.involved.is_of_history;
         let is_stall = violation.step.is_none() && !is_of_history;
         let stalled = if is_stall { violation.at } else { None };
         let title = if stalled.is_some() {
@@ -210,7 +208,7 @@ fn shown(
     lives: &Lives,
     most: usize,
 ) -> Vec<NodeId> {
-    let mut wanted = stored_text::nodes(&violation.why);
+    let mut wanted = violation.involved.nodes.clone();
     wanted.extend(outline.steps.iter().rev().filter_map(|step| step.row.whole.node));
     wanted.extend((0..most as u32).map(NodeId));
 

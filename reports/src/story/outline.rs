@@ -4,8 +4,9 @@ use super::arrows::{self, Arrow};
 use super::caption::Captions;
 use super::causal_past::{RelevantSteps, Row, end_of, facts, is_own_step, relevant_acts};
 use crate::steps::acts::Acts;
-use crate::steps::node_states::{Lives, is_crash};
+use crate::steps::node_states::Lives;
 use crate::steps::sentences::Explainer;
+use results::fault::FaultPhase;
 use results::fault::{FaultKind, Role};
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceStep};
@@ -91,9 +92,7 @@ impl<'a> Outline<'a> {
         }
 
         let is_byzantine = |step: &TraceStep| match &step.cause {
-            TraceCause::Fault { kind, hit, .. } => {
-                hit.contains(&node) && FaultKind::named(kind).is_some_and(FaultKind::makes_liars)
-            }
+            TraceCause::Fault { kind, hit, .. } => hit.contains(&node) && kind.makes_liars(),
             _ => false,
         };
         let past = &trace.steps[..=self.acts.end];
@@ -154,9 +153,9 @@ fn describe(acts: &Acts<'_>, rows: &[Row]) -> Vec<Step> {
 
 fn sign(step: &TraceStep) -> Sign {
     match step.cause {
-        TraceCause::Fault { phase: "strikes", kind, .. } if is_crash(kind) => Sign::Crash,
-        TraceCause::Fault { phase: "strikes", kind: "pause", .. } => Sign::Pause,
-        TraceCause::Fault { phase: "heals", .. } => Sign::Heal,
+        TraceCause::Fault { phase: FaultPhase::Starts, kind, .. } if kind.is_crash() => Sign::Crash,
+        TraceCause::Fault { phase: FaultPhase::Starts, kind: FaultKind::Pause, .. } => Sign::Pause,
+        TraceCause::Fault { phase: FaultPhase::Heals, .. } => Sign::Heal,
         TraceCause::Fault { .. } => Sign::Fault,
         TraceCause::Boot if step.at.0 > 0 => Sign::Restart,
         _ if facts(step).any(|fact| matches!(fact, Fact::Leads { .. })) => Sign::Leader,

@@ -131,7 +131,7 @@ pub fn further_text(
         if !finding.promised {
             place += " (not promised)";
         }
-        lines.push(line(&finding.property, &place, &finding.why));
+        lines.push(line(&finding.property, &place, &finding.why()));
     }
     list("Also in this run", &lines, layout)
 }

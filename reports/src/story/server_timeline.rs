@@ -6,15 +6,14 @@ use super::subject::Story;
 use crate::colour::NAME;
 use crate::layout::Layout;
 use crate::steps::fault_sentences;
-use crate::steps::node_states::is_crash;
 use crate::story::causal_past::involved;
 use crate::typical::line;
 use crate::words::{count, cut, wrap};
 use Weight::{Minor, Named, Usual};
 use results::fault::FaultKind;
+use results::fault::FaultPhase;
 use results::logs::{self, has_value};
 use results::sorted::VecMap;
-use results::stored_text;
 use results::summary::SeedViolation;
 use results::trace::{Highlight, Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
@@ -126,7 +125,7 @@ pub(super) fn events_near(
     let mut chosen = 0;
     for group in groups {
         let cause = group[0].fault.map(|place| &trace.steps[place].cause);
-        let is_of_crash = matches!(cause, Some(TraceCause::Fault { kind, .. }) if is_crash(kind));
+        let is_of_crash = matches!(cause, Some(TraceCause::Fault { kind, .. }) if kind.is_crash());
         let may_matter =
             is_stalled || is_of_crash || distance(&group).0 <= NEAR || chosen < MIN_NEAR;
         if may_matter && chosen < MAX_NEAR || trace.details.is_reduced {
@@ -191,7 +190,7 @@ fn promote_events_of_failed_node(violation: &SeedViolation, rows: &mut [Row]) {
     if !["nodes-recover", "no-panic"].contains(&violation.property.as_str()) {
         return;
     }
-    let Some(node) = stored_text::words(&violation.why).next() else { return };
+    let node = &violation.involved.subject;
     let own = rows.iter_mut().filter(|row| row.text.split([' ', ',']).any(|word| word == node));
     for row in own.take(MAX_EVENTS / 2) {
         row.weight = Named;
@@ -200,12 +199,12 @@ fn promote_events_of_failed_node(violation: &SeedViolation, rows: &mut [Row]) {
 
 /// All events of these steps that a story could show. `end` is the time of the violation.
 fn all_rows(violation: &SeedViolation, trace: &Trace, steps: &[TraceStep], end: Time) -> Vec<Row> {
-    let requests = involved(trace, violation);
+    let requests = involved(violation);
     let mut rows =
         Vec::from_iter((0..steps.len()).flat_map(|place| events(trace, place, &requests)));
 
-    let named = stored_text::nodes(&violation.why);
-    rows.extend(named.into_iter().filter_map(|client| last_grant(steps, client)));
+    let named = &violation.involved.nodes;
+    rows.extend(named.iter().filter_map(|client| last_grant(steps, *client)));
 
     for (property, at, text) in &trace.details.requests {
         if *property == violation.property {
@@ -228,7 +227,7 @@ fn likely_cause(
     // The cause is most likely soon after the first operation involved, or else soon before the end.
     let focus =
         rows.iter().filter(|row| row.weight == Named).map(|row| row.at).fold(end, Time::min);
-    let focus = last_seen(&violation.why, steps).map_or(focus, |at| at.max(focus));
+    let focus = last_seen(violation, steps).map_or(focus, |at| at.max(focus));
 
     // Without any other clue, look at the time when a stuck node was last ready.
     let stuck =
@@ -248,8 +247,8 @@ fn near_trail(rows: Vec<Row>, trail: &Trail, end: Time) -> Vec<Row> {
 }
 
 /// When a read last had the element that was lost.
-fn last_seen(why: &str, steps: &[TraceStep]) -> Option<Time> {
-    let element = stored_text::lost_element(why)?;
+fn last_seen(violation: &SeedViolation, steps: &[TraceStep]) -> Option<Time> {
+    let element = violation.involved.lost_element.as_deref()?;
     let has_it = |effect: &TraceEffect| match effect {
         TraceEffect::Return { text, .. } => {
             text.split_once('[').is_some_and(|(_, list)| has_value(list, element))
@@ -275,22 +274,21 @@ fn highlights(trace: &Trace, end: Time, is_wanted: &dyn Fn(&str) -> bool) -> Vec
             .last()
             .map(|last| format!(" ({} times, until {})", events.len(), last.at.short()));
         let cause = REMARKS.iter().find(|(remark, _)| *remark == kind);
-        let fault = cause.and_then(|(_, cause)| {
-            last_fault(trace, at, &|_, kind, _| FaultKind::named(kind) == Some(*cause))
-        });
+        let fault =
+            cause.and_then(|(_, cause)| last_fault(trace, at, &|_, kind, _| kind == *cause));
         rows.push(Row { fault, ..Row::new(at, text.clone() + &more.unwrap_or_default(), Usual) });
     }
     rows
 }
 
 /// Whether a fault with this id, this kind and these nodes is the one that is searched for.
-type IsFault<'a> = &'a dyn Fn(&str, &str, &[NodeId]) -> bool;
+type IsFault<'a> = &'a dyn Fn(&str, FaultKind, &[NodeId]) -> bool;
 
 /// The place of the last step until this time in which such a fault occurs.
 fn last_fault(trace: &Trace, until: Time, fits: IsFault<'_>) -> Option<usize> {
     let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= until)];
     steps.iter().rposition(|step| {
-        matches!(&step.cause, TraceCause::Fault { id, kind, phase: "strikes", hit, .. } if fits(id, kind, hit))
+        matches!(&step.cause, TraceCause::Fault { id, kind, phase: FaultPhase::Starts, hit, .. } if fits(id, *kind, hit))
     })
 }
 
@@ -348,7 +346,7 @@ fn choose_log_lines(
 
     // Without a trail, prefer the lines that have a number of the violation, and those near the likely cause.
     let Some(trail) = trail else {
-        let values = rare_numbers(violation, trace, &lines);
+        let values = rare_numbers(violation, &lines);
         let is_named = |(_, _, text): &Line<'_>| values.iter().any(|value| has_value(text, value));
         return log_lines(&lines, (events, tester), &is_named, &|at| distance(focus, at));
     };
@@ -376,13 +374,9 @@ fn choose_log_lines(
 }
 
 /// The numbers of a violation of the history that are rare enough to find its log lines.
-fn rare_numbers<'a>(
-    violation: &'a SeedViolation,
-    trace: &Trace,
-    lines: &[Line<'_>],
-) -> Vec<&'a str> {
-    let is_of_history = trace.blame.as_ref().is_some_and(|blame| blame.sentence == violation.why);
-    let mut values = if is_of_history { stored_text::numbers(&violation.why) } else { Vec::new() };
+fn rare_numbers<'a>(violation: &'a SeedViolation, lines: &[Line<'_>]) -> Vec<&'a str> {
+    let numbers = violation.involved.numbers.iter().filter(|_| violation.involved.is_of_history);
+    let mut values = Vec::from_iter(numbers.map(String::as_str));
 
     // The values of registers are single digits, which any line can have.
     values.retain(|value| value.len() > 1 || violation.property != "linearizable");
@@ -410,14 +404,14 @@ fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
     // The end of a crash is left out, because the restart shows it.
     if let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause {
         let text = match *phase {
-            "strikes" => fault_sentences::occurs(trace, place),
-            "heals" if !is_crash(kind) => fault_sentences::ends(kind, hit, text),
+            FaultPhase::Starts => fault_sentences::occurs(trace, place),
+            FaultPhase::Heals if !kind.is_crash() => fault_sentences::ends(*kind, hit, text),
             _ => return Vec::new(),
         };
         let text = if id == "0" { text } else { format!("fault {id}: {text}") };
-        let weight = if fault_sentences::is_major(kind) { Usual } else { Minor };
+        let weight = if fault_sentences::is_major(*kind) { Usual } else { Minor };
         let fault = match *phase {
-            "strikes" => Some(place),
+            FaultPhase::Starts => Some(place),
             _ => last_fault(trace, step.at, &|other, _, _| other == id),
         };
         let mut at_once = trace.steps[..place].iter().rev().take_while(|other| other.at == step.at);
@@ -427,7 +421,7 @@ fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
 
     let Some(node) = step.node else { return Vec::new() };
     let crash =
-        || last_fault(trace, step.at, &|_, kind, hit| is_crash(kind) && hit.contains(&node));
+        || last_fault(trace, step.at, &|_, kind, hit| kind.is_crash() && hit.contains(&node));
     let mut rows = Vec::new();
     if step.cause == TraceCause::Boot && step.at > Time::ZERO {
         rows.push(Row { fault: crash(), ..row(format!("{node} restarts"), Usual) });

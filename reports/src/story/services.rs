@@ -3,13 +3,14 @@
 use super::server_timeline::{Line, is_event, lines_of_servers};
 use crate::colour::NAME;
 use crate::layout::Layout;
-use crate::steps::node_states::is_crash;
 use crate::words::{cut, wrap};
 use results::cause::{Awaits, Silence};
+use results::fault::FaultKind;
+use results::fault::FaultPhase;
 use results::logs::StackReader;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceStep};
-use results::{CompactSort, NodeId, Span, Time, stored_text};
+use results::{CompactSort, NodeId, Span, Time};
 
 const MOST_NODES: usize = 9;
 /// The most entries of each kind for one node.
@@ -25,7 +26,7 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
     let at = violation.at.or(trace.steps.last().map(|step| step.at)).unwrap_or_default();
     let steps = steps_until(trace, at);
     let lines = lines_of_servers(trace, steps.len());
-    let named = stored_text::nodes(stored_text::headline(&violation.why));
+    let named = &violation.involved.nodes[..violation.involved.main_nodes];
 
     // Collect the facts of each node.
     let mut blocks = Vec::new();
@@ -99,7 +100,7 @@ struct Block {
 /// Says what the first threads of a node do at the end of the run, unless the violation quotes that already.
 fn describe_threads(violation: &SeedViolation, trace: &Trace, node: NodeId) -> Vec<String> {
     let threads = trace.details.threads.iter().filter(|(owner, _)| *owner == node).take(MOST);
-    let unquoted = threads.filter(|(_, text)| !stored_text::quotes(&violation.why, text));
+    let unquoted = threads.filter(|(_, text)| !violation.involved.quoted.contains(text));
     unquoted.map(|(_, text)| format!("at the end of the run, {text}")).collect()
 }
 
@@ -127,16 +128,16 @@ fn down(trace: &Trace, steps: &[TraceStep], node: NodeId) -> Option<String> {
     for step in steps.iter().rev() {
         match &step.cause {
             TraceCause::Boot if step.node == Some(node) => return None,
-            TraceCause::Fault { id, phase: "heals", .. } => healed.push(id),
-            TraceCause::Fault { id, kind, phase: "strikes", hit, .. }
+            TraceCause::Fault { id, phase: FaultPhase::Heals, .. } => healed.push(id),
+            TraceCause::Fault { id, kind, phase: FaultPhase::Starts, hit, .. }
                 if hit.contains(&node) && !healed.contains(&id) =>
             {
                 let state = match *kind {
                     // The other processes of the node still run.
-                    "freeze" if trace.details.frozen_programs.contains_key(id) => continue,
-                    "pause" | "freeze" => "paused",
-                    "stop" => "stopped",
-                    _ if is_crash(kind) => "down",
+                    FaultKind::Freeze if trace.details.frozen_programs.contains_key(id) => continue,
+                    FaultKind::Pause | FaultKind::Freeze => "paused",
+                    FaultKind::Stop => "stopped",
+                    _ if kind.is_crash() => "down",
                     _ => continue,
                 };
                 return Some(format!("is still {state}, since fault {id} at {}", step.at.short()));

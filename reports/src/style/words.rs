@@ -225,8 +225,6 @@ fn wrapping<'a>(to: usize) -> Options<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use results::NodeId;
-    use results::stored_text::{nodes as named, requests};
 
     #[test]
     fn numbers_read_as_people_write_them() {
@@ -289,13 +287,5 @@ mod tests {
     fn cells_hold_no_markup() {
         assert_eq!(cell("raft/minority-leader.toml"), "raft/minority-leader.toml");
         assert_eq!(cell("a|b\n<i>[x](y) `_*"), "a\\|b \\<i\\>\\[x\\](y) \\`\\_\\*");
-    }
-
-    #[test]
-    fn names_are_found_in_prose() {
-        let why = "n2 and n1 both lead term 4: n3 voted for both (c1#5, then c2#11), none of n0";
-        let names: Vec<String> = named(why).iter().map(NodeId::to_string).collect();
-        assert_eq!(names, ["n2", "n1", "n3", "c1", "c2"]);
-        assert_eq!(requests(why), ["c1#5", "c2#11"]);
     }
 }

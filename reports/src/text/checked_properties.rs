@@ -257,7 +257,7 @@ fn examples(summary: &Summary, all: bool) -> Vec<(String, String)> {
     let mut examples = Vec::new();
     for violation in firsts {
         let at = violation.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
-        let why = stored_text::headline(&violation.why);
+        let why = violation.headline();
         let text = format!("{} failed in seed {}{at}: {why}", violation.property, violation.seed);
         examples.push((text, violation.replay.clone()));
     }

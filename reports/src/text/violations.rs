@@ -156,7 +156,7 @@ fn sentence(summary: &Summary, group: &[&SeedViolation]) -> String {
     let seeds: Vec<u64> = group.iter().map(|violation| violation.seed).collect();
 
     // Only the quoted lines of output distinguish two exits.
-    let mut why = stored_text::headline(&first.why).to_owned();
+    let mut why = first.headline().to_owned();
     for line in stored_text::exit_in(&first.why).map_or(Vec::new(), |(_, lines)| lines) {
         why += &format!(", `{line}`");
     }
@@ -182,7 +182,7 @@ fn followed(groups: &[Vec<&SeedViolation>], run: &str) -> Vec<String> {
         .filter(|violation| violation.seed == groups[0][0].seed);
     let later = later.map(|violation| {
         let at = violation.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
-        let why = stored_text::headline(&violation.why);
+        let why = violation.headline();
         let order = if when(violation) < when(groups[0][0]) { "Earlier" } else { "Later" };
         format!("{order} in {run}, {} failed{at}: {}", named(&violation.property), why)
     });

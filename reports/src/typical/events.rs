@@ -2,14 +2,15 @@
 
 use crate::collect_btree::tree;
 use crate::steps::fault_sentences;
-use crate::steps::node_states::{Life, Lives, is_crash};
+use crate::steps::node_states::{Life, Lives};
 use crate::steps::sentences::{Explainer, transaction};
 use crate::story::causal_past::facts;
 use crate::words::{brief, join};
+use results::fault::FaultKind;
+use results::fault::FaultPhase;
 use results::fault::Role;
 use results::outcome::{Outcome, Verdict};
 use results::sorted::{VecMap, VecSet};
-use results::stored_text;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
 
@@ -173,12 +174,12 @@ impl Collector<'_> {
     fn fault(&mut self, place: usize, step: &TraceStep) {
         let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause else { return };
         match *phase {
-            "strikes" => {
+            FaultPhase::Starts => {
                 let occurs = fault_sentences::occurs(self.trace, place);
-                let words = format!("fault {id}: {occurs}{}", self.describe_victims(kind, hit));
+                let words = format!("fault {id}: {occurs}{}", self.describe_victims(*kind, hit));
 
                 // A crash ends the hold on a lock.
-                if is_crash(kind) {
+                if kind.is_crash() {
                     self.holders.retain(|holder, _| !hit.contains(holder));
                 }
 
@@ -190,8 +191,8 @@ impl Collector<'_> {
             }
 
             // Skip the end of a crash: the restart is already reported.
-            "heals" if !is_crash(kind) => {
-                let words = format!("fault {id} ends: {}", fault_sentences::ends(kind, hit, text));
+            FaultPhase::Heals if !kind.is_crash() => {
+                let words = format!("fault {id} ends: {}", fault_sentences::ends(*kind, hit, text));
                 self.add(step.at, CONSEQUENCE, words);
             }
             _ => {}
@@ -199,13 +200,13 @@ impl Collector<'_> {
     }
 
     /// Says if a fault hits a leader or the holder of the lock, as in "; n1 was the leader".
-    fn describe_victims(&self, kind: &str, hit: &[NodeId]) -> String {
+    fn describe_victims(&self, kind: FaultKind, hit: &[NodeId]) -> String {
         let leads = |node: &&NodeId| self.lives.of(**node).role == Role::Leader;
         let leaders: Vec<String> = hit.iter().filter(leads).map(NodeId::to_string).collect();
         let mut words = match leaders.as_slice() {
             [] => String::new(),
             [leader] => {
-                let verb = if is_crash(kind) { "was" } else { "is" };
+                let verb = if kind.is_crash() { "was" } else { "is" };
                 format!("; {leader} {verb} the {}", self.trace.details.wording.leader)
             }
             _ if leaders.len() == hit.len() => String::new(),
@@ -442,7 +443,7 @@ impl Collector<'_> {
         let usual = if answers(outcome) > 0 { median } else { 0 };
 
         let is_unusual = waited >= OUTAGE_FROM && waited.0 / OUTAGE_FACTOR >= usual;
-        is_unusual.then(|| (waited, outcome.waits_ended.get(measure).copied()))
+        is_unusual.then(|| (waited, outcome.details.waits_ended.get(measure).copied()))
     }
 
     /// Adds the end of the longest outage. If it never `ended`, the event is at the `end` of the run.
@@ -466,7 +467,7 @@ impl Collector<'_> {
                 format!("the run ends; no request has succeeded for {waited}")
             }
             None => format!("the run ends; no request has got a response for {waited}"),
-            Some(_) if ended == outcome.waits_ended.get("start-up").copied() => {
+            Some(_) if ended == outcome.details.waits_ended.get("start-up").copied() => {
                 format!("this ends an outage of {waited}, counted from the first fault")
             }
             Some(at) => {
@@ -570,7 +571,7 @@ impl Collector<'_> {
         let end = self.trace.steps.last().map_or(Time::ZERO, |step| step.at);
         let broken = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
         for finding in broken {
-            let why = stored_text::headline(&finding.why);
+            let why = finding.headline();
             let promised = if finding.promised { "" } else { " (not promised)" };
             let words = format!(
                 "violation of {}{promised}: {}",

@@ -1,6 +1,7 @@
 //! Traces and summaries that were written by hand.
 
 use results::fault::FaultKind;
+use results::fault::FaultPhase;
 use results::summary::{
     Expectation, FiredSummary, MeasureSummary, PropertyTally, SeedViolation, Summary, Tally,
 };
@@ -88,17 +89,12 @@ impl Story {
     pub fn fault(
         &mut self,
         at: Time,
-        (id, kind, phase): (&str, FaultKind, &'static str),
+        (id, kind, phase): (&str, FaultKind, FaultPhase),
         hit: &[NodeId],
         text: &str,
     ) {
-        let cause = TraceCause::Fault {
-            id: id.into(),
-            kind: kind.name(),
-            phase,
-            hit: hit.to_vec(),
-            text: text.into(),
-        };
+        let cause =
+            TraceCause::Fault { id: id.into(), kind, phase, hit: hit.to_vec(), text: text.into() };
         self.step(at, None, 0, cause, Vec::new());
     }
 
@@ -127,10 +123,10 @@ pub fn forgotten_vote() -> (Trace, SeedViolation) {
     story.timer(ms(161), N1, vec![claim(Fact::Leads { epoch: 3 })]);
     story.heartbeats(ms(200), 40, N1, N2);
     story.heartbeats(ms(300), 40, N1, N3);
-    story.fault(ms(5_000), ("1", FaultKind::Crash, "strikes"), &[N1], "crash n1");
+    story.fault(ms(5_000), ("1", FaultKind::Crash, FaultPhase::Starts), &[N1], "crash n1");
     story.trace.details.wording = results::trace::Wording::DEFAULT.epoch("term");
     story.trace.details.sides.insert(story.trace.steps.len(), vec![vec![N1], vec![N2]]);
-    story.fault(ms(5_000), ("2", FaultKind::Cut, "strikes"), &[N1, N2], "cut n1 | n2");
+    story.fault(ms(5_000), ("2", FaultKind::Cut, FaultPhase::Starts), &[N1, N2], "cut n1 | n2");
     let ask = "Ask { term: 4 }";
     let vote = "Vote { term: 4, granted: true }";
     let asks = TraceEffect::Send { to: None, kind: "ask", text: ask.into() };
@@ -144,17 +140,17 @@ pub fn forgotten_vote() -> (Trace, SeedViolation) {
     );
     story.fault(
         ms(5_190) + Span::micros(400),
-        ("3", FaultKind::Crash, "strikes"),
+        ("3", FaultKind::Crash, FaultPhase::Starts),
         &[N3],
         "crash n3",
     );
     let leads = || vec![claim(Fact::Leads { epoch: 4 })];
     story.trace.details.voters.insert(story.trace.steps.len(), vec![N3]);
     story.gets(ms(5_193), N2, (voted, N3, "vote", vote), leads());
-    story.fault(ms(5_200), ("1", FaultKind::Crash, "heals"), &[N1], "crash n1 is over");
+    story.fault(ms(5_200), ("1", FaultKind::Crash, FaultPhase::Heals), &[N1], "crash n1 is over");
     story.boot(ms(5_200), N1);
     let asked = story.timer(ms(5_388), N1, campaigns());
-    story.fault(ms(5_390), ("3", FaultKind::Crash, "heals"), &[N3], "crash n3 is over");
+    story.fault(ms(5_390), ("3", FaultKind::Crash, FaultPhase::Heals), &[N3], "crash n3 is over");
     story.boot(ms(5_390), N3);
     let voted =
         story.gets(ms(5_391), N3, (asked + 1, N1, "ask", ask), vec![send(N1, "vote", vote)]);
@@ -169,7 +165,7 @@ pub fn forgotten_vote() -> (Trace, SeedViolation) {
         why: "crash",
     });
     story.heartbeats(ms(5_400), 5, N1, N3);
-    let breach = SeedViolation {
+    let mut breach = SeedViolation {
         seed: 17,
         property: "election-safety".into(),
         why:
@@ -183,6 +179,7 @@ pub fn forgotten_vote() -> (Trace, SeedViolation) {
         replay: "splitbrain replay failures/raft-election-safety-9c41e7.json".into(),
         ..SeedViolation::default()
     };
+    breach.involved.add_named(&breach.why, breach.at, &story.trace);
     (story.trace, breach)
 }
 
@@ -214,13 +211,13 @@ pub fn stale_read() -> (Trace, SeedViolation) {
         let effects = vec![TraceEffect::Return { text: format!("{id} {reply}"), ok: true }];
         story.step(at + Span::millis(4), client, answer, cause, effects);
     };
-    story.fault(ms(400), ("1", FaultKind::Pause, "strikes"), &[N1], "pause n1");
+    story.fault(ms(400), ("1", FaultKind::Pause, FaultPhase::Starts), &[N1], "pause n1");
     story.timer(ms(600), N2, vec![claim(Fact::Campaigns { epoch: 2 })]);
     story.timer(ms(604), N2, vec![claim(Fact::Leads { epoch: 2 })]);
     operation(&mut story, ms(700), C1, N2, "c1#5", ("put x 2", "ok"));
-    story.fault(ms(705), ("1", FaultKind::Pause, "heals"), &[N1], "pause n1 is over");
+    story.fault(ms(705), ("1", FaultKind::Pause, FaultPhase::Heals), &[N1], "pause n1 is over");
     operation(&mut story, ms(710), C2, N1, "c2#3", ("get x", "1"));
-    let breach = SeedViolation {
+    let mut breach = SeedViolation {
         seed: 4,
         property: "linearizable".into(),
         why:
@@ -232,6 +229,8 @@ pub fn stale_read() -> (Trace, SeedViolation) {
         replay: "splitbrain replay raft/lease --seed 4".into(),
         ..SeedViolation::default()
     };
+    breach.involved.is_of_history = true;
+    breach.involved.add_named(&breach.why, breach.at, &story.trace);
     (story.trace, breach)
 }
 

@@ -3,6 +3,7 @@
 use crate::build::{C1, N1, N2, Story, claim, forgotten_vote, ms, send, stale_read};
 use reports::export::{FORMS, Shown, form};
 use results::fault::FaultKind;
+use results::fault::FaultPhase;
 use results::outcome::Outcome;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceOperation};
@@ -25,7 +26,7 @@ fn evil() -> (Trace, SeedViolation) {
     story.boot(Time::ZERO, N2);
     let asked = vec![TraceEffect::Invoke { text: format!("c1#1 put {EVIL} 1") }];
     story.step(ms(1), C1, 0, TraceCause::Client, asked);
-    story.fault(ms(2), ("1", FaultKind::Cut, "strikes"), &[N1], EVIL);
+    story.fault(ms(2), ("1", FaultKind::Cut, FaultPhase::Starts), &[N1], EVIL);
     let sent = story.timer(ms(3), N1, vec![claim(Fact::Leads { epoch: 1 }), send(N2, "m", EVIL)]);
     let leads = vec![claim(Fact::Leads { epoch: 1 })];
     story.gets(ms(4), N2, (sent, N1, "m", EVIL), leads);

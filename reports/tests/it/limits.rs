@@ -6,6 +6,7 @@ use crate::build::{
 use reports::mutants::{MutantRow, table};
 use reports::{Colour, Layout, columns, json, steps, story, text, trace, typical};
 use results::fault::FaultKind;
+use results::fault::FaultPhase;
 use results::outcome::Outcome;
 use results::summary::{PropertyTally, SeedViolation, Summary};
 use results::trace::{Trace, TraceCause, TraceEffect};
@@ -129,8 +130,18 @@ pub fn busy_for(nodes: u32, mut seed: u64, steps: u64) -> Trace {
             0 => story.boot(at, node),
             1 => drop(story.timer(at, node, vec![claim(Fact::Campaigns { epoch: draw(9) })])),
             2 => drop(story.timer(at, node, vec![claim(Fact::Leads { epoch: draw(9) })])),
-            3 => story.fault(at, ("7", FaultKind::Crash, "strikes"), &[node, other], "crash some"),
-            4 => story.fault(at, ("8.2", FaultKind::Pause, "heals"), &[node], "pause is over"),
+            3 => story.fault(
+                at,
+                ("7", FaultKind::Crash, FaultPhase::Starts),
+                &[node, other],
+                "crash some",
+            ),
+            4 => story.fault(
+                at,
+                ("8.2", FaultKind::Pause, FaultPhase::Heals),
+                &[node],
+                "pause is over",
+            ),
             5 => {
                 let cause = TraceCause::Answer { from: node, text: "c9#1".into() };
                 let text = "c9#1 put \u{1b}[2J x".to_owned();

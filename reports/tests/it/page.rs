@@ -6,6 +6,7 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use reports::page::{About, page};
 use results::fault::FaultKind;
+use results::fault::FaultPhase;
 use results::outcome::{Finding, Outcome, Verdict};
 use results::trace::{Trace, TraceBlame, TraceCause, TraceOperation};
 use results::{NodeId, RequestId, Span, Time};
@@ -26,22 +27,15 @@ const ABOUT: About<'_> = About {
 };
 
 fn outcome(trace: &Trace, broken: Option<u64>) -> Outcome {
-    let finding = |property: &str, verdict, step| Finding {
-        property: property.to_owned(),
-        verdict,
-        promised: true,
-        why: String::new(),
-        at: None,
-        step,
-        beyond: Vec::new(),
-    };
+    let finding =
+        |property: &str, verdict, step| Finding { step, ..Finding::new(property, verdict, "") };
     let mut findings = vec![finding("log-matching", Verdict::Holds, None)];
     findings.extend(broken.map(|step| finding("election-safety", Verdict::Broken, Some(step))));
     Outcome {
         seed: 7,
         nodes: 3,
         steps: trace.steps.len() as u64,
-        lasted: Span(trace.steps.last().map_or(0, |step| step.at.0)),
+        duration: Span(trace.steps.last().map_or(0, |step| step.at.0)),
         findings,
         ..Outcome::default()
     }
@@ -168,11 +162,16 @@ fn the_steps_that_led_to_a_violation_are_sentences() {
 fn faults_last_until_they_heal_or_the_end() {
     let mut story = Story::default();
     story.boot(Time::ZERO, NodeId(0));
-    story.fault(ms(10), ("1", FaultKind::Cut, "strikes"), &[], "cut n1 | rest");
-    story.fault(ms(20), ("2", FaultKind::BitRot, "strikes"), &[NodeId(1)], "rot a record of n2");
-    story.fault(ms(30), ("3", FaultKind::Loss, "strikes"), &[], "lose 5%");
-    story.fault(ms(40), ("1", FaultKind::Cut, "heals"), &[], "heal");
-    story.fault(ms(50), ("4", FaultKind::Pause, "idle"), &[], "nobody is there");
+    story.fault(ms(10), ("1", FaultKind::Cut, FaultPhase::Starts), &[], "cut n1 | rest");
+    story.fault(
+        ms(20),
+        ("2", FaultKind::BitRot, FaultPhase::Starts),
+        &[NodeId(1)],
+        "rot a record of n2",
+    );
+    story.fault(ms(30), ("3", FaultKind::Loss, FaultPhase::Starts), &[], "lose 5%");
+    story.fault(ms(40), ("1", FaultKind::Cut, FaultPhase::Heals), &[], "heal");
+    story.fault(ms(50), ("4", FaultKind::Pause, FaultPhase::Idle), &[], "nobody is there");
     let run = read(&page(&ABOUT, &outcome(&story.trace, None), &story.trace));
     let until: Vec<Option<u64>> =
         run["faults"].as_array().unwrap().iter().map(|fault| fault["until"].as_u64()).collect();

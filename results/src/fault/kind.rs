@@ -13,6 +13,12 @@ pub(super) struct Declaration {
     pub about: &'static str,
     /// Describes a fault of a run. `{key}` stands for an argument, and `{disks}` for "disk" or "disks".
     pub text: &'static str,
+    /// What happens when it starts and when it heals, for counterexamples. `{nodes}` stands for its targets, `{is|are}`
+    /// for a word that depends on their number, `{text}` for its `text`, and `{behaviour}` for what a lie sends.
+    pub starts: &'static str,
+    pub ends: &'static str,
+    pub applies_to: AppliesTo,
+    pub relation: Relation,
     pub disturbs: Disturbs,
     /// Whether it lasts until it heals. The others end as soon as they have occurred.
     pub lasts: bool,
@@ -23,6 +29,28 @@ pub(super) struct Declaration {
     pub example: &'static str,
     /// A fault without targets, and with the default of each argument.
     pub default: Fault,
+}
+
+/// What can take a fault.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum AppliesTo {
+    All,
+    /// Only unmodified programs.
+    Programs,
+    /// Only a single TCP connection of an unmodified program.
+    Connections,
+    /// Only a protocol that declares the timer with which it starts an election.
+    ElectionTimers,
+}
+
+/// How a kind of fault relates to a more general one.
+#[derive(Clone, Copy)]
+pub(super) enum Relation {
+    Own,
+    /// Scenario files write it as this kind, with a certain argument.
+    WrittenAs(FaultKind),
+    /// A program must tolerate it if the model of its algorithm tolerates this kind.
+    CountsAs(FaultKind),
 }
 
 /// What a fault disturbs.
@@ -48,6 +76,13 @@ pub enum Disturbs {
     Requests,
 }
 
+/// What happens when a fault starts and ends.
+#[doc(hidden)]
+pub struct Sentences {
+    pub starts: &'static str,
+    pub ends: &'static str,
+}
+
 /// How random faults use a kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Random {
@@ -62,24 +97,32 @@ pub enum Random {
 impl FaultKind {
     /// The kinds that need no help from a protocol or a program: all but `timeout` and those
     /// [for real servers](Self::is_for_servers).
-    pub const BASIC: [FaultKind; 27] =
-        *FaultKind::ALL.first_chunk().expect("they are declared first");
+    pub const BASIC: [FaultKind; 27] = {
+        let mut basic = [FaultKind::Crash; _];
+        let (mut index, mut count) = (0, 0);
+        while index < FaultKind::ALL.len() {
+            let kind = FaultKind::ALL[index];
+            if matches!(kind.declared().applies_to, AppliesTo::All) {
+                basic[count] = kind;
+                count += 1;
+            }
+            index += 1;
+        }
+        assert!(count == basic.len(), "correct the length of `BASIC`");
+        basic
+    };
 
     /// Whether this fault is for real servers. Models cannot take it.
     pub fn is_for_servers(self) -> bool {
-        self as usize >= FaultKind::BASIC.len() && self != FaultKind::Timeout
+        matches!(self.declared().applies_to, AppliesTo::Programs | AppliesTo::Connections)
     }
 
     /// The kind in [`BASIC`](Self::BASIC) of which this one is a form, or else itself.
     #[doc(hidden)]
-    pub fn general(self) -> FaultKind {
-        match self {
-            FaultKind::Kill | FaultKind::Stop => FaultKind::Crash,
-            FaultKind::Freeze => FaultKind::Pause,
-            FaultKind::IoError => FaultKind::FullDisk,
-            FaultKind::Reset => FaultKind::Cut,
-            FaultKind::HoldConnection => FaultKind::Delay,
-            own => own,
+    pub fn counts_as(self) -> FaultKind {
+        match self.declared().relation {
+            Relation::CountsAs(kind) => kind,
+            Relation::Own | Relation::WrittenAs(_) => self,
         }
     }
 
@@ -96,6 +139,12 @@ impl FaultKind {
     /// What the fault does, in one sentence.
     pub fn about(self) -> &'static str {
         self.declared().about
+    }
+
+    /// The patterns of the sentences with which it starts and ends; `reports` fills them in.
+    #[doc(hidden)]
+    pub fn sentences(self) -> Sentences {
+        Sentences { starts: self.declared().starts, ends: self.declared().ends }
     }
 
     /// What the fault disturbs.
@@ -116,7 +165,7 @@ impl FaultKind {
     /// Whether this fault affects one TCP connection.
     #[doc(hidden)]
     pub fn is_of_connection(self) -> bool {
-        matches!(self, FaultKind::Reset | FaultKind::HoldConnection)
+        self.declared().applies_to == AppliesTo::Connections
     }
 
     /// Whether the disk can lose synced data.
@@ -161,10 +210,9 @@ impl FaultKind {
 
     /// The kind under which scenario files write this fault. Some kinds are another fault with a certain argument.
     pub fn verb(self) -> FaultKind {
-        match self {
-            FaultKind::TornCrash | FaultKind::WipedCrash => FaultKind::Crash,
-            FaultKind::OneWayCut => FaultKind::Cut,
-            own => own,
+        match self.declared().relation {
+            Relation::WrittenAs(kind) => kind,
+            Relation::Own | Relation::CountsAs(_) => self,
         }
     }
 }

@@ -46,9 +46,9 @@ impl Judgement {
 impl Outcome {
     /// The judgement of the promises alone, for a run without a scenario.
     pub fn judgement(&self) -> Judgement {
-        let mut claims = self.open_claims.clone();
+        let mut claims = self.untested.clone();
         for finding in self.findings.iter().filter(|finding| finding.promised) {
-            let mut claim = Claim::open(Source::Promise, &finding.property, &finding.why);
+            let mut claim = Claim::open(Source::Promise, &finding.property, &finding.why());
             claim.state = match finding.verdict {
                 Verdict::Holds => State::Met,
                 Verdict::NotJudged => State::Open,

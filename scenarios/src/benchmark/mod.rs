@@ -52,7 +52,7 @@ pub(crate) fn has_measure(name: &str) -> bool {
 /// Adds the measures to the outcome of a run.
 pub(crate) fn add(case: &Case<'_>, habits: Habits, outcome: &mut Outcome) {
     let mut window = window::of(case, outcome);
-    let mut clients = Client::all(case, habits, &outcome.requests, &window);
+    let mut clients = Client::all(case, habits, &outcome.details.requests, &window);
     if window.is_empty() || clients.is_empty() {
         return;
     }
@@ -63,15 +63,15 @@ pub(crate) fn add(case: &Case<'_>, habits: Habits, outcome: &mut Outcome) {
     let mut measured = Outcome::default();
     for (client, waits) in clients.iter().zip(&waits_by_client) {
         let site = sites.as_ref().map(|sites| sites.site_of(client.id));
-        add_response_times(waits, site, outcome.requests.first_fault, &mut measured);
+        add_response_times(waits, site, outcome.details.requests.first_fault, &mut measured);
     }
-    measured.counts.insert("goodput".into(), goodput(&outcome.requests.calls, &window));
+    measured.counts.insert("goodput".into(), goodput(&outcome.details.requests.calls, &window));
     overload::add(case, &window, outcome);
 
     // Measure the availability. Include the start-up if it was slow, because clients had no service during it.
     if window::has_slow_start(outcome, &window) {
         window.start = Time::ZERO;
-        clients = Client::all(case, habits, &outcome.requests, &window);
+        clients = Client::all(case, habits, &outcome.details.requests, &window);
         waits_by_client = weighted_waits(&clients, sites.is_some());
     }
     add_shares(&waits_by_client.concat(), habits.patience, &mut measured);
@@ -86,7 +86,7 @@ pub(crate) fn add_client_outage(case: &Case<'_>, habits: Habits, outcome: &mut O
     if window::has_slow_start(outcome, &window) {
         window.start = Time::ZERO;
     }
-    let clients = Client::all(case, habits, &outcome.requests, &window);
+    let clients = Client::all(case, habits, &outcome.details.requests, &window);
     if window.is_empty() || clients.is_empty() {
         return;
     }
@@ -98,16 +98,16 @@ pub(crate) fn add_client_outage(case: &Case<'_>, habits: Habits, outcome: &mut O
 
 /// Moves the measures into the outcome, except those for which the protocol has its own measure of the same name.
 fn move_measures(mut measured: Outcome, outcome: &mut Outcome) {
-    for own in &outcome.own_measures {
+    for own in &outcome.details.own_measures {
         measured.counts.remove(own.measure.name);
         measured.samples.remove(own.measure.name);
-        measured.open_waits.remove(own.measure.name);
+        measured.details.open_waits.remove(own.measure.name);
     }
 
     outcome.counts.append(&mut measured.counts);
     outcome.samples.append(&mut measured.samples);
-    outcome.open_waits.append(&mut measured.open_waits);
-    outcome.outages.append(&mut measured.outages);
+    outcome.details.open_waits.append(&mut measured.details.open_waits);
+    outcome.details.outages.append(&mut measured.details.outages);
 }
 
 /// The waits of each client. One that waits for each answer sends more requests from a fast site, so those of the
@@ -170,7 +170,7 @@ fn add_response_times(
                 outcome.samples.entry(format!("{name}.before")).or_default().0.extend(&before);
             }
             if !open.is_empty() {
-                outcome.open_waits.entry(name.clone()).or_default().0.extend(&open);
+                outcome.details.open_waits.entry(name.clone()).or_default().0.extend(&open);
             }
             outcome.samples.entry(name).or_default().0.extend(&lengths);
         }

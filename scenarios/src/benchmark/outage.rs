@@ -22,7 +22,7 @@ struct Gap {
 
 /// Adds the longest time without service at any client, and an outage that names the clients or sites that had one.
 pub(super) fn add(clients: &[Client], sites: Option<&Sites>, run: &Outcome, outcome: &mut Outcome) {
-    let has_faults = run.fired.iter().any(|(kind, _)| kind.lasts());
+    let has_faults = run.faults.counts.iter().any(|(kind, _)| kind.lasts());
 
     // Find the longest gap of each client. It is an outage if it is longer than a stall, or never ends.
     let mut longest = Gap::default();
@@ -57,7 +57,7 @@ pub(super) fn add(clients: &[Client], sites: Option<&Sites>, run: &Outcome, outc
     outage.length = worst.length;
     outage.end = if worst.never_ended { End::Never } else { End::ByItself };
     outage.place = name_places(&outages, clients.len(), sites);
-    outcome.outages.push(outage);
+    outcome.details.outages.push(outage);
 }
 
 /// Names the clients or sites that fared clearly worse than the best client. `outages` has the longest gap first.

@@ -11,7 +11,7 @@ use std::ops::Range;
 const FEWEST: usize = 30;
 
 pub(super) fn add(case: &Case<'_>, window: &Range<Time>, outcome: &mut Outcome) {
-    let requests = &outcome.requests;
+    let requests = &outcome.details.requests;
     let healthy = window.start..window.end.min(requests.first_fault.unwrap_or(Time::NEVER));
 
     if case.scenario.clients.interval.is_some() && has_growing_queue(&requests.calls, healthy) {

@@ -9,13 +9,13 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 pub(super) fn of(case: &Case<'_>, outcome: &Outcome) -> Range<Time> {
-    let Requests { calls, first_fault, first_healing, .. } = &outcome.requests;
-    let end = case.plan.heal.min(Time::ZERO + outcome.lasted);
+    let Requests { calls, first_fault, first_healing, .. } = &outcome.details.requests;
+    let end = case.plan.heal.min(Time::ZERO + outcome.duration);
 
     // Each written operation counts. So does the whole wait for a cluster that never starts.
     let has_load =
         case.scenario.clients.random(case.scenario.operations.as_deref()).next().is_some();
-    let started = outcome.waits_ended.get("start-up").filter(|at| has_load && **at < end);
+    let started = outcome.details.waits_ended.get("start-up").filter(|at| has_load && **at < end);
     let Some(&started) = started else { return Time::ZERO..end };
 
     let warm = end_of_warm_up(calls, started..end).min(first_fault.unwrap_or(Time::NEVER));

@@ -115,7 +115,7 @@ impl Corpus {
 
     /// Records the states that a run reached. Returns its input if it reached one first.
     pub(super) fn take(&mut self, input: Input, outcome: &Outcome) -> Option<CorpusEntry> {
-        let reached = outcome.reached.as_ref()?;
+        let reached = outcome.coverage.as_ref()?;
         let mut is_first = false;
         for state in &reached.states {
             let met = &mut self.met[usize::from(*state)];

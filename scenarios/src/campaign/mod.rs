@@ -371,7 +371,7 @@ impl<'a> Hunt<'a> {
         }
         outcome.seed = number;
 
-        if outcome.has_unfit_test {
+        if outcome.program.has_unfit_test {
             self.last.fetch_min(number, Ordering::Relaxed);
         }
         self.watch.seen(&Run { target: self.place, number, case: &case, outcome: &outcome });

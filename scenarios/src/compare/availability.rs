@@ -24,7 +24,7 @@ pub(super) fn outages(
     latency: Span,
 ) -> Vec<Outage> {
     let usual = usual_wait(case, outcome, latency);
-    let mut all = outcome.outages.clone();
+    let mut all = outcome.details.outages.clone();
     all.retain_mut(|outage| {
         // Keep the outages of a benchmark, which has applied its own limit.
         if outage.measure == "client-outage" {
@@ -92,13 +92,17 @@ fn usual_wait(case: &Case<'_>, outcome: &Outcome, latency: Span) -> Span {
     if outcome.counts.get("ok") == Some(&0) {
         return Span::ZERO;
     }
-    stall_limit(fastest(&outcome.requests.calls), latency, case.scenario.network.longest_delay())
+    stall_limit(
+        fastest(&outcome.details.requests.calls),
+        latency,
+        case.scenario.network.longest_delay(),
+    )
 }
 
 /// Whether a client was served as usual during this wait, and by the request that ended it. The cluster then worked,
 /// and the wait is only the time in which that client sent no such request.
 fn spares_a_client(outage: &Outage, outcome: &Outcome, usual: Span) -> bool {
-    let calls = &outcome.requests.calls;
+    let calls = &outcome.details.requests.calls;
     let end = outage.since + outage.length;
     let Some(last) = calls.iter().find(|call| call.ended == end && call.fate == Fate::Succeeded)
     else {

@@ -150,7 +150,7 @@ fn first_violation<'a>(
             finding.verdict == Verdict::Broken && counts(finding, &runner.scenario.expect)
         };
         if let Some(finding) = findings.find(is_violated) {
-            let mut claim = Claim::open(Source::Runs, &finding.property, &finding.why);
+            let mut claim = Claim::open(Source::Runs, &finding.property, &finding.why());
             claim.state = State::Failed;
             claim.seed = Some(outcome.seed);
             return Some(claim.advising(replay));
@@ -274,7 +274,7 @@ fn run_with_fault(
             probe.run_case(&probe.case(*seed), Extras::confirmed(), &monitor).if_complete()
         })
         .map(|output| output.outcome)
-        .filter(|outcome| outcome.fired.of(kind) > 0)
+        .filter(|outcome| outcome.faults.counts.of(kind) > 0)
         .collect()
 }
 
@@ -292,7 +292,7 @@ fn add_run(result: &mut Survival, property: &str, outcome: &Outcome, replay: &st
     let Some(finding) = outcome.finding(property) else { return };
 
     // The fault lasts three quarters of the run, and this is half of that.
-    let half = outcome.rhythm.heal.0 / 8 * 3;
+    let half = outcome.details.time_series.heal.0 / 8 * 3;
     let has_two_leaders =
         ONE_LEADER.contains(&property) && outcome.counts.get("leaders-overlap") > Some(&half);
 
@@ -305,7 +305,7 @@ fn add_run(result: &mut Survival, property: &str, outcome: &Outcome, replay: &st
     } else if finding.verdict == Verdict::Holds {
         result.is_promised &= finding.promised;
         result.blocked_runs +=
-            u64::from(outcome.outages.first().is_some_and(|outage| outage.length.0 > half));
+            u64::from(outcome.details.outages.first().is_some_and(|outage| outage.length.0 > half));
     } else {
         return;
     }

@@ -204,7 +204,8 @@ impl Seed {
         if self.state == State::Unsafe || self.is_stuck {
             return;
         }
-        let excused = outcome.excuses.iter().find(|(_, excuse)| *excuse == Excuse::TooFewNodes);
+        let excused =
+            outcome.excuses().into_iter().find(|(_, excuse)| *excuse == Excuse::TooFewNodes);
         if let Some(finding) =
             outcome.findings.iter().find(|found| found.verdict == Verdict::Unknown)
         {
@@ -291,7 +292,8 @@ impl Rules {
         let broken = earliest(&safety, Verdict::Broken);
         let stuck = earliest(&liveness, Verdict::Broken);
         let unserved = time_without_service(outcome);
-        let standstill = unserved.and_then(|longest| standstill(&outcome.rhythm, longest));
+        let standstill =
+            unserved.and_then(|longest| standstill(&outcome.details.time_series, longest));
         let state = if broken.is_some() {
             State::Unsafe
         } else if earliest(&safety, Verdict::Unknown).is_some() {
@@ -320,9 +322,9 @@ impl Rules {
             promises: (are_promised(&safety), are_promised(&liveness)),
             is_stuck: stuck.is_some(),
             unserved,
-            struck: outcome.fired.iter().map(|(_, times)| times).sum(),
+            struck: outcome.faults.counts.iter().map(|(_, times)| times).sum(),
             shown,
-            not_judged: not_judged.map(|finding| (finding.property.clone(), finding.why.clone())),
+            not_judged: not_judged.map(|finding| (finding.property.clone(), finding.why())),
         }
     }
 }

@@ -79,7 +79,7 @@ impl RunRecord {
     ) -> RunRecord {
         // Prefer the totals within `duration`, because each contender ends its runs at another time after it.
         let mut measured = of_one(outcome, wanted);
-        for (name, value) in &outcome.within_duration {
+        for (name, value) in &outcome.details.within_duration {
             measured.insert((*name).to_owned(), *value);
         }
 
@@ -87,7 +87,7 @@ impl RunRecord {
         let mut lower_bounds = Vec::new();
         for (name, value) in measured.iter().filter(|(name, _)| benchmark::has_measure(name)) {
             let measure = name.split('.').next().unwrap_or(name);
-            let open = outcome.open_waits.get(measure);
+            let open = outcome.details.open_waits.get(measure);
             if open.is_some_and(|Samples(waits)| waits.contains(value)) {
                 lower_bounds.push(name.clone());
             }
@@ -101,9 +101,9 @@ impl RunRecord {
             outages: availability::outages(runner, case, outcome, latency),
             measured,
             lower_bounds,
-            routes: outcome.requests.routes,
-            rhythm: outcome.rhythm.clone(),
-            predictions: outcome.predictions.clone(),
+            routes: outcome.details.requests.routes,
+            rhythm: outcome.details.time_series.clone(),
+            predictions: outcome.details.predictions.clone(),
         }
     }
 }
@@ -381,7 +381,7 @@ fn of_one(outcome: &Outcome, wanted: &[(String, Statistic)]) -> Measured {
     }
 
     // Drop the costs of requests if an operation got no answer, because it would seem cheap.
-    let mut operations = outcome.small.iter().flat_map(|run| &run.operations);
+    let mut operations = outcome.details.small.iter().flat_map(|run| &run.operations);
     if operations.any(|operation| operation.at.is_some() && operation.answer.is_none()) {
         let costs = ["request-messages.", "request-syncs."];
         all.retain(|name, _| !costs.iter().any(|cost| name.starts_with(cost)));

@@ -214,7 +214,7 @@ impl Judge<'_> {
             }
         }
 
-        let ran_out = outcome.settle > Span::ZERO && !misses_goal;
+        let ran_out = outcome.recovery_time > Span::ZERO && !misses_goal;
         Examined { findings: outcome.findings, acting, ran_out }
     }
 }

@@ -34,7 +34,7 @@ pub(super) fn conclude(
         result.fails_beyond.clear();
     } else if let Some(finding) = outcome.findings.iter().find(is_undecided) {
         let is_unsteady = finding.property == DETERMINISTIC;
-        result.stopped = Some(if is_unsteady { UNSTEADY.into() } else { finding.why.clone() });
+        result.stopped = Some(if is_unsteady { UNSTEADY.into() } else { finding.why() });
     }
     sort_properties(result, judge, &mut outcome);
 
@@ -97,7 +97,7 @@ fn as_outcome(result: &Exploration, found: &Found) -> Outcome {
 
     // Count every kind of fault as occurred: a bug that needs a fault in a run may need only a certain order here.
     for kind in FaultKind::BASIC {
-        outcome.fired.count(kind, Time::ZERO);
+        outcome.faults.counts.count(kind, Time::ZERO);
     }
     outcome
 }
@@ -107,7 +107,7 @@ fn withdraw_holds(outcome: &mut Outcome) {
     for finding in &mut outcome.findings {
         if finding.verdict == Verdict::Holds {
             finding.verdict = Verdict::NotJudged;
-            finding.why = ENDED_EARLY.into();
+            finding.reason = ENDED_EARLY.into();
         }
     }
 }
@@ -157,7 +157,7 @@ const ENDED_EARLY: &str = "the search ended early";
 fn sort_properties(result: &mut Exploration, judge: &Judge<'_>, outcome: &mut Outcome) {
     for name in judge.properties.wanted.iter().cloned() {
         let is_goal = judge.properties.goals.contains(&&*name);
-        match outcome.finding(&name).map(|finding| (finding.verdict, finding.why.clone())) {
+        match outcome.finding(&name).map(|finding| (finding.verdict, finding.why())) {
             Some((Verdict::NotJudged, why)) => result.unchecked.push((name, why)),
             Some((Verdict::Holds, _)) if is_goal => result.goals.push(name),
             Some(_) if is_goal => {}
@@ -171,17 +171,10 @@ fn sort_properties(result: &mut Exploration, judge: &Judge<'_>, outcome: &mut Ou
                 let why =
                     "liveness needs the search for dead ends (`explore.dead-ends`)".to_owned();
                 result.unchecked.push((name.clone(), why.clone()));
-                let verdict = Verdict::NotJudged;
                 let promised = judge.properties.promised.contains(&&*name);
-                outcome.findings.push(Finding {
-                    property: name,
-                    verdict,
-                    promised,
-                    why,
-                    at: None,
-                    step: None,
-                    beyond: Vec::new(),
-                });
+                outcome
+                    .findings
+                    .push(Finding { promised, ..Finding::new(name, Verdict::NotJudged, why) });
             }
 
             None => result

@@ -40,14 +40,19 @@ pub(crate) fn test_excuses(
         );
         outcome.notes.add(&note, None);
 
-        outcome.excuses.retain(|(excused, _)| *excused != property);
-        match outcome.findings.iter_mut().find(|own| own.property == property) {
-            Some(own) if own.verdict == Verdict::Broken => {
-                (own.promised, own.beyond) = (true, Vec::new())
-            }
-            // The steps of the control are not those of this run.
-            Some(own) => *own = Finding { step: None, ..finding },
-            None => outcome.findings.push(Finding { step: None, ..finding }),
+        // The steps of the control are not those of this run.
+        let violation = Finding { step: None, evidence: None, ..finding };
+        let Some(own) = outcome.finding_mut(&property) else {
+            outcome.findings.push(violation);
+            outcome.has_unasked_leader = false;
+            continue;
+        };
+        own.excuses.clear();
+        if own.verdict == Verdict::Broken {
+            own.promised = true;
+            own.uncovered_faults.clear();
+        } else {
+            own.overrule(violation);
         }
     }
 }
@@ -63,7 +68,7 @@ pub(crate) fn refutations<'a>(
     let expect = &runner.scenario.expect;
     let has_failed =
         |finding: &Finding| finding.verdict == Verdict::Broken && counts(finding, expect);
-    if outcome.excuses.is_empty()
+    if outcome.excuses().is_empty()
         || outcome.findings.iter().any(has_failed)
         || case.mode.order().is_some()
     {
@@ -72,13 +77,13 @@ pub(crate) fn refutations<'a>(
 
     let mut found: Vec<Refutation<'a>> = Vec::new();
     let mut tried = Vec::new();
-    for (property, excuse) in &outcome.excuses {
-        if expect.breaks.contains(property) {
+    for (property, excuse) in outcome.excuses() {
+        if expect.breaks.iter().any(|name| name == property) {
             continue;
         }
 
         let mut all = controls(runner, case, outcome, property);
-        if *excuse == Excuse::NoRequests {
+        if excuse == Excuse::NoRequests {
             // The first control of this excuse is the same run with requests.
             let with_requests = &all[0];
             if !monitor.is_cancelled(Time::ZERO) && !is_same(with_requests, case) {
@@ -95,10 +100,10 @@ pub(crate) fn refutations<'a>(
 
             // Keep the control if it breaks the promise, unless a stop has cut it short.
             let result = outcome_of(runner, &control, &mut tried, monitor);
-            if let Some(finding) = refuting_finding(result, property, *excuse)
+            if let Some(finding) = refuting_finding(result, property, excuse)
                 && !monitor.is_cancelled(Time::ZERO)
             {
-                found.push(Refutation { case: control, finding: finding.clone(), excuse: *excuse });
+                found.push(Refutation { case: control, finding: finding.clone(), excuse });
             }
         }
     }
@@ -113,8 +118,8 @@ fn further_controls<'a>(
     property: &str,
 ) -> Vec<Case<'a>> {
     let is_further =
-        |(excused, excuse): &(String, Excuse)| excused == property && *excuse != Excuse::NoRequests;
-    if outcome.excuses.iter().any(is_further) {
+        |(excused, excuse): &(&str, Excuse)| *excused == property && *excuse != Excuse::NoRequests;
+    if outcome.excuses().iter().any(is_further) {
         controls(runner, with_requests, outcome, property)
     } else {
         Vec::new()
@@ -170,8 +175,7 @@ struct Excuses<'a> {
 
 impl Excuses<'_> {
     fn has(&self, excuse: Excuse) -> bool {
-        let mut all = self.outcome.excuses.iter();
-        all.any(|(property, given)| property == self.property && *given == excuse)
+        self.outcome.excuses().contains(&(self.property, excuse))
     }
 
     /// Whether a fault adds to more drift or more Byzantine nodes than the protocol tolerates.

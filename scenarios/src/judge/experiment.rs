@@ -38,14 +38,14 @@ pub(super) fn set_aside(
         };
 
         // The control of one planted bug lacks nothing but this bug, so it can judge any symptom.
-        let is_described = describes(entry, outcome, &first, log);
+        let is_described = describes(entry, &first, log);
         if !is_described && planted.len() != 1 {
             continue;
         }
 
         if planted.is_empty() && entry.avoid.is_empty() {
             // Without a control, another test command is more likely to fail for a reason of its own.
-            failures.retain(|it| *it == first || outcome.reason(it).command.is_none());
+            failures.retain(|it| *it == first || it.reason.command.is_none());
             return accept(name, failures, outcome);
         }
 
@@ -80,8 +80,8 @@ fn failures(runner: &Runner<'_>, outcome: &Outcome) -> Vec<Finding> {
 }
 
 /// Whether all keys of an entry match a violation.
-fn describes(entry: &Accepted, outcome: &Outcome, finding: &Finding, log: &Log<'_>) -> bool {
-    failures_of(outcome, finding).iter().all(|(at, reason)| {
+fn describes(entry: &Accepted, finding: &Finding, log: &Log<'_>) -> bool {
+    failures_of(finding).iter().all(|(at, reason)| {
         entry.describes(&finding.property, reason)
             && entry.is_logged(log, *at)
             && entry.command.as_deref().map(str::trim) == reason.command.as_deref()
@@ -102,6 +102,9 @@ fn failure_of_control(
 }
 
 fn accept(name: &str, findings: Vec<Finding>, outcome: &mut Outcome) {
-    outcome.known_failures.extend(findings.into_iter().map(|finding| (name.to_owned(), finding)));
+    for violation in findings {
+        let finding = outcome.finding_mut(&violation.property).expect("it is a copy of one");
+        finding.known.accepted.push((name.to_owned(), violation));
+    }
     withdraw_evidence(outcome);
 }

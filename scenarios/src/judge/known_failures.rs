@@ -57,8 +57,8 @@ fn without_circumstances(mut reason: Reason) -> Reason {
 }
 
 /// The failures behind a finding, each with its time. A stage of tests has one for each command that failed.
-pub(super) fn failures_of(outcome: &Outcome, finding: &Finding) -> Vec<(Option<Time>, Reason)> {
-    let mut first = outcome.reason(finding);
+pub(super) fn failures_of(finding: &Finding) -> Vec<(Option<Time>, Reason)> {
+    let mut first = finding.reason.clone();
     let later = std::mem::take(&mut first.later);
 
     let mut all = vec![(finding.at, first)];
@@ -69,7 +69,7 @@ pub(super) fn failures_of(outcome: &Outcome, finding: &Finding) -> Vec<(Option<T
 /// Whether a violation of this run can turn out to be known. It starts no run.
 pub(crate) fn may_have(runner: &Runner<'_>, outcome: &Outcome) -> bool {
     let is_described = |finding: &Finding, entry: &Accepted| {
-        let failures = failures_of(outcome, finding);
+        let failures = failures_of(finding);
         entry.has_experiment()
             || failures.iter().any(|(_, reason)| entry.describes(&finding.property, reason))
     };
@@ -115,16 +115,16 @@ pub(super) fn set_aside_except(
 
 /// Applies the entries that have no experiment. Each accepts only the violations that it describes.
 fn set_aside_by_description(runner: &Runner<'_>, outcome: &mut Outcome, log: &Log<'_>) {
-    let mut known = Vec::new();
-    for (place, finding) in outcome.findings.clone().into_iter().enumerate() {
-        if finding.verdict != Verdict::Broken || !counts(&finding, &runner.scenario.expect) {
+    let mut has_accepted = false;
+    for finding in &mut outcome.findings {
+        if finding.verdict != Verdict::Broken || !counts(finding, &runner.scenario.expect) {
             continue;
         }
 
         // Find the entries that match its failures, and the first failure that none of them matches.
         let mut names = BTreeSet::new();
         let mut first_new = None;
-        for (at, reason) in failures_of(outcome, &finding) {
+        for (at, reason) in failures_of(finding) {
             let mut is_known = false;
             let mut without_command = None;
             for (name, entry) in runner.known_failures() {
@@ -154,18 +154,24 @@ fn set_aside_by_description(runner: &Runner<'_>, outcome: &mut Outcome, log: &Lo
 
         // Accept the violation only if nothing in it is new. Otherwise let it describe the new failure.
         match first_new {
-            None => known.extend(names.into_iter().map(|name| (name, finding.clone()))),
+            None => {
+                let violation = finding.clone();
+                finding
+                    .known
+                    .accepted
+                    .extend(names.into_iter().map(|name| (name, violation.clone())));
+                has_accepted = true;
+            }
             Some(_) if names.is_empty() => {}
             Some((at, reason)) => {
-                outcome.known_beside_new.extend(names);
-                outcome.findings[place].at = at;
-                outcome.set_reason(place, reason);
+                finding.known.beside_new.extend(names);
+                finding.at = at;
+                finding.reason = reason;
             }
         }
     }
 
-    if !known.is_empty() {
-        outcome.known_failures.append(&mut known);
+    if has_accepted {
         withdraw_evidence(outcome);
     }
 }
@@ -189,24 +195,19 @@ fn has_line(trace: &Trace, part: &str, at: Option<Time>) -> bool {
 
 /// Marks the known violations, and all properties that have held, as not judged.
 pub(super) fn withdraw_evidence(outcome: &mut Outcome) {
-    let Outcome { findings, known_failures, .. } = outcome;
-
     // After the exit of a server, the scenario cannot go on as written.
-    if known_failures.iter().any(|(_, known)| known.property == "no-panic") {
-        findings
+    if outcome.known_failures().any(|(_, known)| known.property == "no-panic") {
+        outcome
+            .findings
             .retain(|finding| finding.property != "started" || finding.verdict != Verdict::Unknown);
     }
 
-    for finding in findings {
-        let is_known = known_failures.iter().any(|(_, known)| known.property == finding.property);
-        if is_known || finding.verdict == Verdict::Holds {
-            finding.verdict = Verdict::NotJudged;
-            finding.why = "the run had a known failure".to_owned();
-            finding.at = None;
-            finding.step = None;
+    for finding in &mut outcome.findings {
+        finding.evidence = None;
+        if !finding.known.accepted.is_empty() || finding.verdict == Verdict::Holds {
+            finding.withdraw("the run had a known failure");
         }
     }
 
-    outcome.open_claims.clear();
-    outcome.evidence.clear();
+    outcome.untested.clear();
 }

@@ -64,20 +64,21 @@ pub(crate) fn unended(outcome: &Outcome, measure: &str) -> Option<Unended> {
     }
 
     // For a request, up to twice the longest wait that has ended is still usual.
-    let mut sampled = outcome.open_waits.get(measure).map_or(Vec::new(), |open| open.0.clone());
+    let mut sampled =
+        outcome.details.open_waits.get(measure).map_or(Vec::new(), |open| open.0.clone());
     let mut usual = 0;
     if !sampled.is_empty() && OF_REQUESTS.contains(&measure) {
         let all = outcome.samples.get(measure).into_iter().flat_map(|all| &all.0);
         usual = all.filter(|wait| !sampled.contains(wait)).max().map_or(0, |longest| 2 * longest);
     }
-    let after_faults = outcome.lasted.0.saturating_sub(outcome.rhythm.heal.0);
+    let after_faults = outcome.duration.0.saturating_sub(outcome.details.time_series.heal.0);
 
     // A benchmark has already left out the requests that are only young.
     if !crate::benchmark::has_measure(measure) {
-        sampled.retain(|wait| *wait >= after_faults.max(usual).min(outcome.settle.0 / 2));
+        sampled.retain(|wait| *wait >= after_faults.max(usual).min(outcome.recovery_time.0 / 2));
     }
 
-    let abandoned = outcome.abandoned.iter().find(|(name, _)| *name == measure);
+    let abandoned = outcome.details.abandoned.iter().find(|(name, _)| *name == measure);
     let abandoned = abandoned.map_or(&[][..], |(_, waits)| waits);
     (!abandoned.is_empty() || !sampled.is_empty()).then(|| Unended::of(&sampled, abandoned))
 }
@@ -158,7 +159,7 @@ pub(crate) fn named<'a>(expect: &'a Expect, name: &str) -> Option<&'a Wanted> {
 
 /// Whether the value of a run is above the limit. Otherwise, a run that does less may miss the limit too.
 pub(crate) fn is_exceeded(outcome: &Outcome, wanted: &Wanted) -> bool {
-    let unit = unit(&wanted.measure, &outcome.own_measures);
+    let unit = unit(&wanted.measure, &outcome.details.own_measures);
     Reading::of_run(outcome, wanted).is_some_and(|reading| {
         wanted.bound.is_too_large(quantity(unit, wanted.statistic, reading.value))
     })
@@ -166,7 +167,7 @@ pub(crate) fn is_exceeded(outcome: &Outcome, wanted: &Wanted) -> bool {
 
 /// The result of a limit in one run. The words give each way to miss it its own fingerprint.
 pub(crate) fn finding(outcome: &Outcome, wanted: &Wanted) -> Finding {
-    let unit = unit(&wanted.measure, &outcome.own_measures);
+    let unit = unit(&wanted.measure, &outcome.details.own_measures);
     let reading = Reading::of_run(outcome, wanted);
     let (verdict, why) = match (meets(wanted, unit, reading), reading) {
         (Some(true), _) => (Verdict::Holds, String::new()),
@@ -181,13 +182,13 @@ pub(crate) fn finding(outcome: &Outcome, wanted: &Wanted) -> Finding {
     };
 
     let property = wanted.to_string();
-    Finding { property, verdict, promised: true, why, at: None, step: None, beyond: Vec::new() }
+    Finding::new(property, verdict, why)
 }
 
 /// The limits that fail because of this run alone.
 pub(crate) fn missed(outcome: &Outcome, expect: &Expect) -> Vec<Finding> {
     let is_lost = |wanted: &&Wanted| {
-        let unit = unit(&wanted.measure, &outcome.own_measures);
+        let unit = unit(&wanted.measure, &outcome.details.own_measures);
         !is_estimated(wanted, unit)
             && !expect.each.contains(wanted)
             && Reading::of_run(outcome, wanted)
@@ -213,7 +214,7 @@ pub(crate) fn is_judged(outcome: &Outcome, wanted: &Wanted) -> bool {
     }
 
     let is_lost = |reading: Reading| {
-        stays_missed(wanted, unit(&wanted.measure, &outcome.own_measures), reading.value)
+        stays_missed(wanted, unit(&wanted.measure, &outcome.details.own_measures), reading.value)
     };
-    outcome.known_failures.is_empty() || Reading::of_run(outcome, wanted).is_some_and(is_lost)
+    !outcome.has_known_failure() || Reading::of_run(outcome, wanted).is_some_and(is_lost)
 }

@@ -121,7 +121,7 @@ fn ask(tested: &Runner<'_>, path: &str, question: &Question) -> Result<Witness, 
     };
     let outcome = runner.run_case(&case, Extras::default(), &()).outcome;
     let violation = outcome.finding(property).filter(|finding| finding.verdict == Verdict::Broken);
-    if violation.is_some_and(|finding| is_same(property, &finding.why)) {
+    if violation.is_some_and(|finding| is_same(property, &finding.why())) {
         return Ok(Witness::Fails);
     }
 

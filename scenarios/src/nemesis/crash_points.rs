@@ -99,10 +99,10 @@ pub(crate) fn name(faults: &mut Vec<PlannedFault>, outcome: &Outcome) {
     faults.retain_mut(|fault| {
         let Some(on) = fault.on.as_mut().filter(|on| is_chosen(&on.event)) else { return true };
         let Some((_, at, node, name)) =
-            outcome.crash_points.iter().find(|point| point.0 == fault.id)
+            outcome.faults.crash_points.iter().find(|point| point.0 == fault.id)
         else {
             // Without any of them, machines would not stop at their points, which changes the run.
-            return outcome.crash_points.is_empty();
+            return outcome.faults.crash_points.is_empty();
         };
 
         on.event = format!("{CRASH_POINT} {name}");

@@ -288,7 +288,7 @@ pub(crate) fn is_asked_for(kind: FaultKind, nemesis: &Nemesis, promised: &[Fault
     }
 
     // A server that cannot survive a crash must not get its other forms by default.
-    let is_form_of_excepted = nemesis.except.contains(&kind.general());
+    let is_form_of_excepted = nemesis.except.contains(&kind.counts_as());
     match &nemesis.kinds {
         FaultKinds::These(these) => these.contains(&kind),
         FaultKinds::Promised => promised.contains(&kind) && !is_form_of_excepted,

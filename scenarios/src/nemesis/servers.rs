@@ -26,7 +26,7 @@ impl Setup<'_> {
     }
 
     pub(super) fn kinds_without_restart(&self) -> Vec<FaultKind> {
-        self.allowed.iter().copied().filter(|kind| !kind.general().is_crash()).collect()
+        self.allowed.iter().copied().filter(|kind| !kind.counts_as().is_crash()).collect()
     }
 }
 

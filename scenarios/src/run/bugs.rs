@@ -78,7 +78,7 @@ impl Runner<'_> {
 
         // Compare the outcomes first, because that needs no further run. The other run may have more findings, because
         // some properties are not checked while a bug is planted.
-        let has_same_length = outcome.steps == other.steps && outcome.lasted == other.lasted;
+        let has_same_length = outcome.steps == other.steps && outcome.duration == other.duration;
         let has_same_verdicts = outcome.findings.iter().all(|finding| {
             other.finding(&finding.property).is_some_and(|same| same.verdict == finding.verdict)
         });

@@ -60,7 +60,7 @@ impl Runner<'_> {
     #[doc(hidden)]
     pub fn complete(&self, case: &Case<'_>, output: &mut RunOutput, monitor: &dyn Monitor) {
         // Hide the virtual time of the controls, because it is no progress of this run.
-        let end = Time::ZERO + output.outcome.lasted;
+        let end = Time::ZERO + output.outcome.duration;
         self.test_excuses_and_known_failures(case, output, &|_| monitor.is_cancelled(end));
 
         let RunOutput { outcome, trace, .. } = output;
@@ -105,7 +105,7 @@ impl Runner<'_> {
         if has_faults && clients.count > 1 {
             benchmark::add_client_outage(case, habits(), outcome);
         }
-        outcome.requests.calls = Vec::new();
+        outcome.details.requests.calls = Vec::new();
     }
 }
 
@@ -131,20 +131,22 @@ impl Monitor for FirstRun<'_> {
 
 /// Keeps of a stopped run only the violations that no later event could undo.
 fn cut_short(outcome: &mut Outcome) {
-    let Outcome { findings, rules, is_real_time, .. } = outcome;
-    findings.retain(|finding| {
-        let is_final =
-            finding.step.is_some() || rules.iter().any(|(name, _)| *name == finding.property);
+    let is_real_time = outcome.program.is_real_time;
+    outcome.findings.retain(|finding| {
+        let is_final = finding.step.is_some() || finding.rule.is_some();
         // A signal may also have ended the programs.
         finding.verdict == Verdict::Broken
             && is_final
             && finding.property != "no-panic"
-            && !*is_real_time
+            && !is_real_time
     });
 
     outcome.is_cut_short = true;
-    outcome.open_claims.clear();
-    outcome.excuses.clear();
+    outcome.untested.clear();
+    outcome.has_unasked_leader = false;
+    for finding in &mut outcome.findings {
+        finding.excuses.clear();
+    }
     outcome
         .notes
         .add("a run was stopped early, after its violation; a replay runs it to the end", None);

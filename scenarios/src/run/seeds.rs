@@ -61,7 +61,7 @@ impl Runner<'_> {
         let outcome = self.run_case(&case, Extras::confirmed(), with_progress).outcome;
 
         let mut first = Collector::default();
-        let has_unfit_test = outcome.has_unfit_test;
+        let has_unfit_test = outcome.program.has_unfit_test;
         if self.is_result(&outcome) {
             on_outcome(&case, &outcome);
             let expect = self.expect(outcome.nodes);

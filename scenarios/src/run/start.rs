@@ -90,6 +90,6 @@ impl Runner<'_> {
         let mut case = self.sample_case(0);
         case.mode = RunMode::UntilStarted;
         let outcome = self.entry.run(&case.job(Extras::default()), monitor).outcome;
-        Span(outcome.started_at.unwrap_or_default().0.next_multiple_of(Span::millis(100).0))
+        Span(outcome.program.started_at.unwrap_or_default().0.next_multiple_of(Span::millis(100).0))
     }
 }

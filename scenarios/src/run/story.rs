@@ -44,7 +44,7 @@ pub(super) fn add_details(
         return;
     }
     for finding in &outcome.findings {
-        let mut earlier_faults = outcome.fired.by(finding.at.unwrap_or(Time::NEVER));
+        let mut earlier_faults = outcome.faults.counts.by(finding.at.unwrap_or(Time::NEVER));
         if finding.verdict == Verdict::Broken && earlier_faults.next().is_none() {
             details.needs_no_fault.push(finding.property.clone());
         }

@@ -129,7 +129,7 @@ impl Runner<'_> {
         }
 
         for line in &case.scenario.faults {
-            let idle = outcome.no_effect.iter().filter(|idle| idle.id.fault == line.id);
+            let idle = outcome.faults.no_effect.iter().filter(|idle| idle.id.fault == line.id);
             let planned = case.plan.strikes.iter().filter(|planned| planned.id.fault == line.id);
 
             if self.external().is_none()
@@ -137,13 +137,13 @@ impl Runner<'_> {
             {
                 let claim =
                     Claim::open(Source::Fault, &name_of(line), "only a restart shows its effect");
-                outcome.open_claims.push(claim.advising("add a `crash` of the node after it"));
+                outcome.untested.push(claim.advising("add a `crash` of the node after it"));
                 continue;
             }
 
             // A run that ends early does not list the faults that it has never reached.
-            let has_occurred = outcome.fired.of(line.what.kind()) > 0;
-            let may_have_acted = has_occurred || !outcome.known_failures.is_empty();
+            let has_occurred = outcome.faults.counts.of(line.what.kind()) > 0;
+            let may_have_acted = has_occurred || outcome.has_known_failure();
             if may_have_acted && idle.clone().count() < planned.count() {
                 continue;
             }
@@ -153,9 +153,7 @@ impl Runner<'_> {
                 Some(_) => "change its event (`on`), or remove it",
                 None => "change its time or its targets, or remove it",
             };
-            outcome
-                .open_claims
-                .push(Claim::open(Source::Fault, &name_of(line), why).advising(advice));
+            outcome.untested.push(Claim::open(Source::Fault, &name_of(line), why).advising(advice));
         }
     }
 }

@@ -41,7 +41,7 @@ impl Breaks {
         Some(Breaks {
             property: property.to_owned(),
             promised: finding.promised,
-            fingerprint: fingerprint(property, &finding.why),
+            fingerprint: fingerprint(property, &finding.why()),
         })
     }
 }
@@ -124,7 +124,7 @@ pub(super) fn write_and_read(scenario: &Scenario, catalogue: &Catalogue) -> Resu
 }
 
 fn sign_ids(outcome: &Outcome) -> Vec<u32> {
-    outcome.signs.iter().flatten().map(|sign| sign.id).collect()
+    outcome.program.signs.iter().flatten().map(|sign| sign.id).collect()
 }
 
 impl Rig {
@@ -342,7 +342,7 @@ impl<'a> Bench<'a> {
     fn moment(&self, outcome: &Outcome) -> Option<Span> {
         let heal = Time(self.best.duration.0);
         let finding = outcome.finding(&self.rig.wanted.property)?;
-        Some(finding.at.filter(|at| *at < heal + outcome.settle)?.since(heal))
+        Some(finding.at.filter(|at| *at < heal + outcome.recovery_time)?.since(heal))
     }
 
     /// Keeps a candidate if it has the violation and a scenario file can contain it.

@@ -35,7 +35,7 @@ fn tie(scenario: &mut Scenario, hit: &Hit) {
 
 impl Bench<'_> {
     fn hit_requests(&self) -> Vec<Hit> {
-        self.outcome.hits.iter().filter(|hit| hit.request.is_some()).cloned().collect()
+        self.outcome.faults.hits.iter().filter(|hit| hit.request.is_some()).cloned().collect()
     }
 
     pub(super) fn tie_all_to_requests(&mut self) -> bool {

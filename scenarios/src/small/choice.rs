@@ -22,11 +22,11 @@ struct Candidate {
 
 impl Candidates {
     pub(crate) fn add(&mut self, outcome: &Outcome, expect: &Expect) {
-        let Some(run) = outcome.small.clone() else { return };
+        let Some(run) = outcome.details.small.clone() else { return };
         let holds = |name: &&String| {
             outcome.finding(name).is_none_or(|finding| finding.verdict != Verdict::Broken)
         };
-        let missing = (expect.breaks.iter().filter(holds).count(), outcome.no_effect.len());
+        let missing = (expect.breaks.iter().filter(holds).count(), outcome.faults.no_effect.len());
         self.merge(Candidates([(run.seed, Candidate { run, missing })].into()));
     }
 
@@ -51,7 +51,7 @@ impl Candidates {
 
         // The texts of states take time, so only this run gets them.
         let shown = runner.run(run.seed, Extras::traced(TraceDetail::States));
-        run.states = shown.outcome.small.map(|again| again.states).unwrap_or_default();
+        run.states = shown.outcome.details.small.map(|again| again.states).unwrap_or_default();
 
         let is_given = runner.entry().contract(runner.options()).given_nodes.is_some();
         run.endings =

@@ -2,7 +2,6 @@
 
 use super::split_id;
 use sim_core::NodeId;
-use sim_core::fault::FaultKind;
 use sim_core::trace::{Trace, TraceCause, TraceEffect};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -141,7 +140,7 @@ impl<'a> Links<'a> {
         let mut liars: Vec<NodeId> = Vec::new();
         for (step, sent) in trace.steps.iter().zip(&self.sent) {
             if let TraceCause::Fault { kind, hit, .. } = &step.cause
-                && FaultKind::named(kind).is_some_and(FaultKind::makes_liars)
+                && kind.makes_liars()
             {
                 liars.extend(hit);
             }

@@ -61,7 +61,7 @@ fn is_about_elections(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -
     let has_campaigns = outcome.counts.get("campaigns") > Some(&0);
     let only_elects = scenario.clients.random(scenario.operations.as_deref()).next().is_none()
         || runner.load() == Some("who-leads");
-    let is_set_up = outcome.fired.of(FaultKind::Timeout) > 0
+    let is_set_up = outcome.faults.counts.of(FaultKind::Timeout) > 0
         || runner.entry().contract(&case.options).given_nodes.is_some();
     has_few_faults && has_campaigns && (only_elects || is_set_up)
 }
@@ -93,7 +93,7 @@ pub(crate) fn add(case: &Case<'_>, outcome: &mut Outcome, trace: &mut Trace) {
     let (mut run, sequence) = totals::of(walk);
     (run.seed, run.states) = (outcome.seed, states::of(trace, outcome));
     add_measures(&run, outcome);
-    (outcome.small, trace.details.sequence) = (Some(run), Some(sequence));
+    (outcome.details.small, trace.details.sequence) = (Some(run), Some(sequence));
 }
 
 fn add_measures(run: &SmallRun, outcome: &mut Outcome) {
@@ -108,7 +108,9 @@ fn add_measures(run: &SmallRun, outcome: &mut Outcome) {
         ("election-delays", later().map(|row| row.delays).collect()),
     ];
     for (name, values) in all {
-        if !values.is_empty() && outcome.own_measures.iter().all(|own| own.measure.name != name) {
+        if !values.is_empty()
+            && outcome.details.own_measures.iter().all(|own| own.measure.name != name)
+        {
             outcome.samples.insert(name.to_owned(), Samples(values));
         }
     }

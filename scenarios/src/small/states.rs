@@ -1,6 +1,6 @@
 //! The states of the nodes at the end of a run, and just before its last fault ends.
 
-use sim_core::fault::FaultKind;
+use sim_core::fault::FaultPhase;
 use sim_core::outcome::Outcome;
 use sim_core::small::States;
 use sim_core::trace::{Topic, Trace, TraceCause, TraceStep};
@@ -10,8 +10,10 @@ pub(super) fn of(trace: &Trace, outcome: &Outcome) -> Vec<States> {
     if !trace.is_showing() {
         return Vec::new();
     }
-    let last = after(trace, trace.steps.len(), outcome.nodes, Time::ZERO + outcome.lasted);
-    let heals = |step: &&TraceStep| matches!(step.cause, TraceCause::Fault { phase: "heals", .. });
+    let last = after(trace, trace.steps.len(), outcome.nodes, Time::ZERO + outcome.duration);
+    let heals = |step: &&TraceStep| {
+        matches!(step.cause, TraceCause::Fault { phase: FaultPhase::Heals, .. })
+    };
     let before = trace.steps.iter().rfind(heals).map(|healing| {
         let until = trace.steps.partition_point(|step| step.at < healing.at);
         after(trace, until, outcome.nodes, healing.at)
@@ -27,8 +29,8 @@ fn after(trace: &Trace, steps: usize, nodes: u32, at: Time) -> States {
 
     let mut is_down = vec![false; nodes as usize];
     for step in &trace.steps[..steps] {
-        if let TraceCause::Fault { kind, phase: "strikes", hit, .. } = &step.cause
-            && FaultKind::named(kind).is_some_and(FaultKind::is_crash)
+        if let TraceCause::Fault { kind, phase: FaultPhase::Starts, hit, .. } = &step.cause
+            && kind.is_crash()
         {
             hit.iter().filter(|node| node.0 < nodes).for_each(|node| is_down[node.index()] = true);
         }

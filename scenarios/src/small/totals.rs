@@ -3,6 +3,7 @@
 use super::links::Message;
 use super::split_id;
 use super::walk::Walk;
+use sim_core::fault::FaultPhase;
 use sim_core::small::{Cause, Cost, SmallRun};
 use sim_core::trace::{Arrow, Sequence, Trace, TraceCause, TraceEffect};
 use sim_core::{Fact, Time};
@@ -146,7 +147,7 @@ fn shows_cause(run: &SmallRun, cause: &Cause, first_fault: Time) -> bool {
 }
 
 fn is_fault(cause: &TraceCause) -> bool {
-    matches!(cause, TraceCause::Fault { phase, .. } if *phase != "idle")
+    matches!(cause, TraceCause::Fault { phase, .. } if *phase != FaultPhase::Idle)
 }
 
 /// Returns the steps that a diagram shows even without an arrow: faults, restarts, and steps with news.

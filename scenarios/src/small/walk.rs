@@ -7,7 +7,7 @@ use super::elections::Elections;
 use super::links::{ANSWER, Links, Message};
 use super::operations::Operations;
 use super::{add_once, split_id};
-use sim_core::fault::FaultKind;
+use sim_core::fault::FaultPhase;
 use sim_core::small::Cause;
 use sim_core::trace::{Trace, TraceCause, TraceEffect};
 use sim_core::{Fact, NodeId, Purpose, ScriptedOperation};
@@ -175,7 +175,7 @@ impl<'a> Walk<'a> {
             // A crash ends the timers of its nodes.
             TraceCause::Fault { kind, hit, phase, .. } => {
                 self.last_fault = Some(place);
-                if *phase == "strikes" && FaultKind::named(kind).is_some_and(FaultKind::is_crash) {
+                if *phase == FaultPhase::Starts && kind.is_crash() {
                     self.elections.see_crash(hit);
                     self.timers.retain(|(node, _), _| !hit.contains(node));
                 }

@@ -22,9 +22,9 @@ impl Signs {
     }
 
     pub(crate) fn add(&mut self, outcome: &Outcome) {
-        let Some(signs) = &outcome.signs else { return };
+        let Some(signs) = &outcome.program.signs else { return };
         match outcome.verdict() {
-            Verdict::Holds if outcome.known_failures.is_empty() => {
+            Verdict::Holds if !outcome.has_known_failure() => {
                 drop(self.passed.insert(outcome.seed, signs.iter().map(|sign| sign.id).collect()))
             }
             Verdict::Broken => drop(self.failed.insert(outcome.seed, signs.clone())),

@@ -177,7 +177,7 @@ fn untested_in(runner: &Runner<'_>, seed: u64) -> Vec<String> {
     let mut warnings = Warnings::default();
     warnings.add(&outcome.warnings);
 
-    let mut untested = Vec::from_iter(outcome.open_claims.into_iter().map(|claim| claim.name));
+    let mut untested = Vec::from_iter(outcome.untested.into_iter().map(|claim| claim.name));
     untested.extend(warnings.sum_up(runner, 1).iter().map(name_of));
     let possible = runner.allowed(&case);
     untested.extend(

@@ -9,15 +9,15 @@ use sim_core::summary::{FiredSummary, Hunt};
 impl Collector {
     /// Counts the faults that have occurred in a run, and the states that it has reached.
     pub(super) fn add_coverage(&mut self, outcome: &Outcome) {
-        for id in &outcome.idle {
-            *self.idle.entry(id.clone()).or_default() += 1;
+        for fault in &outcome.faults.no_effect {
+            *self.idle.entry(fault.id.to_string()).or_default() += 1;
         }
-        for (kind, times) in outcome.fired.iter() {
+        for (kind, times) in outcome.faults.counts.iter() {
             let fired = self.fired.entry(kind).or_default();
             *fired = (fired.0 + times, fired.1 + 1);
         }
 
-        let Some(reached) = &outcome.reached else { return };
+        let Some(reached) = &outcome.coverage else { return };
         for state in &reached.states {
             let first = self.states.entry(*state).or_insert(outcome.seed);
             *first = outcome.seed.min(*first);

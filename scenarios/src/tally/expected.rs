@@ -48,7 +48,7 @@ impl Collector {
 
         self.each.resize(expect.each.len(), ExpectationTally::default());
         for (tally, wanted) in self.each.iter_mut().zip(&expect.each) {
-            let unit = unit(&wanted.measure, &outcome.own_measures);
+            let unit = unit(&wanted.measure, &outcome.details.own_measures);
             let reading = Reading::of_run(outcome, wanted);
             let met = limits::meets(wanted, unit, reading)
                 .filter(|_| !outcome.is_cut_short && limits::is_judged(outcome, wanted));

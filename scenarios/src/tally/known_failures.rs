@@ -24,10 +24,12 @@ impl Occurrences {
     }
 
     pub(crate) fn add(&mut self, outcome: &Outcome) {
-        self.runs += u64::from(!outcome.known_failures.is_empty());
+        self.runs += u64::from(outcome.has_known_failure());
 
-        let accepted = outcome.known_failures.iter().map(|(name, _)| name);
-        for name in BTreeSet::from_iter(accepted.chain(&outcome.known_beside_new)) {
+        let accepted = outcome.known_failures().map(|(name, _)| name);
+        for name in BTreeSet::from_iter(
+            accepted.chain(outcome.findings.iter().flat_map(|it| &it.known.beside_new)),
+        ) {
             self.count(name.clone(), 1, outcome.seed);
         }
     }

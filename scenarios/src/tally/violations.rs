@@ -49,16 +49,7 @@ pub(super) fn trim(violations: &mut Vec<SeedViolation>) {
 
 /// A violation for the summary, without the command that replays it.
 pub fn breach(outcome: &Outcome, finding: &Finding) -> SeedViolation {
-    SeedViolation {
-        seed: outcome.seed,
-        property: finding.property.clone(),
-        why: finding.why.clone(),
-        at: finding.at,
-        step: finding.step,
-        promised: finding.promised,
-        beyond: finding.beyond.clone(),
-        digest: outcome.digest,
-        fingerprint: fingerprint(&finding.property, &finding.why),
-        replay: String::new(),
-    }
+    let mut violation = SeedViolation::of(outcome, finding);
+    violation.fingerprint = fingerprint(&violation.property, &violation.why);
+    violation
 }

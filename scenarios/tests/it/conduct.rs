@@ -19,7 +19,7 @@ fn violation(protocol: &str, bug: &str, property: &str, is_required: bool) -> Op
         outcome
             .finding(property)
             .filter(|it| it.verdict == Verdict::Broken)
-            .map(|it| it.why.clone())
+            .map(|it| it.why().clone())
     })
 }
 
@@ -123,7 +123,10 @@ fn a_storm_of_retries_is_a_flood() {
     let text = "protocol = 'raft'\nnodes = 3\ncosts.message = '1ms'";
     let outcome = &outcomes(&format!("{text}\nclients = {{ count = 20, rate = 1000 }}"), 1)[0];
     let finding = outcome.finding("no-panic").unwrap();
-    assert!(finding.verdict == Verdict::Unknown && finding.why.contains("retries"), "{finding:?}");
+    assert!(
+        finding.verdict == Verdict::Unknown && finding.why().contains("retries"),
+        "{finding:?}"
+    );
     assert!(outcome.steps < 1_000_000);
 }
 
@@ -143,9 +146,9 @@ fn a_flood_is_undecided_and_names_its_cause() {
     let finding = outcome.finding("no-panic").unwrap();
     assert!(finding.promised && finding.verdict == Verdict::Unknown);
     assert!(
-        finding.why.ends_with("`answer` is too short for a round trip of 60ms"),
+        finding.why().ends_with("`answer` is too short for a round trip of 60ms"),
         "{}",
-        finding.why
+        finding.why()
     );
     assert!(outcome.steps < 1_000_000);
 }

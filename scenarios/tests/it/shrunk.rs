@@ -97,7 +97,7 @@ fn shrinks_after_fuzz(protocol: &str, bug: &str, seed: u64, property: &str) -> S
 
     let original = Breaks::of(&runner.run(seed, Extras::default()).outcome, property);
     assert_eq!(breaks(&shrunk.scenario, property), original);
-    assert!(shrunk.outcome.no_effect.is_empty(), "{}", text(&shrunk.scenario));
+    assert!(shrunk.outcome.faults.no_effect.is_empty(), "{}", text(&shrunk.scenario));
     shrunk
 }
 

@@ -11,13 +11,8 @@ use sim_core::summary::Summary;
 /// A run that violates agreement, which is not promised here, and another property.
 fn outcome(seed: u64, property: &str, why: &str) -> Outcome {
     let finding = |property: &str, promised, why: &str| Finding {
-        property: property.into(),
-        verdict: Verdict::Broken,
         promised,
-        why: why.into(),
-        at: None,
-        step: None,
-        beyond: Vec::new(),
+        ..Finding::new(property, Verdict::Broken, why)
     };
     let findings = vec![
         finding("agreement", false, &format!("slot {seed} has two values")),

@@ -115,11 +115,12 @@ fn written_runs_are_the_same(every: usize) {
 
 /// Everything that is measured, judged and counted in a run.
 fn came_to(outcome: &Outcome) -> impl PartialEq + std::fmt::Debug {
-    let Outcome { findings, fired, counts, mut samples, lasted, operations, .. } = outcome.clone();
+    let Outcome { findings, faults, counts, mut samples, duration, operations, .. } =
+        outcome.clone();
 
     // A swarm does not measure this.
     samples.remove("client-outage");
-    (findings, fired, counts, samples, lasted, operations)
+    (findings, faults.counts, counts, samples, duration, operations)
 }
 
 /// With lists of its requests and its disturbed messages, a run is the same without drawing either.
@@ -141,12 +142,16 @@ fn plays_back(mut told: Scenario, ran: &RunOutput, name: &str) {
         it.counts["operations"] - it.counts["ok"] - it.counts["failed"] - it.counts["unknown"]
     };
     // A run waits for its last written operation, but not for a random one.
-    if again.lasted > first.lasted && open(again) < open(first) {
-        assert_eq!((&again.findings, &again.fired), (&first.findings, &first.fired), "{name}");
+    if again.duration > first.duration && open(again) < open(first) {
+        assert_eq!(
+            (&again.findings, &again.faults.counts),
+            (&first.findings, &first.faults.counts),
+            "{name}"
+        );
 
         // The waits that never ended are the last samples.
         let samples = &first.samples["latency"].0;
-        let never_ended = first.open_waits.get("latency").map_or(0, |waits| waits.0.len());
+        let never_ended = first.details.open_waits.get("latency").map_or(0, |waits| waits.0.len());
         let ended = &samples[..samples.len() - never_ended];
         assert!(again.samples["latency"].0.starts_with(ended), "{name}");
     } else {

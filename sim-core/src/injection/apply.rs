@@ -16,6 +16,21 @@ use crate::random::Rng;
 use crate::seal::Spoiled;
 use crate::settings::Transport;
 
+/// The work that a fault has stopped, and that continues when it has healed.
+enum Stopped {
+    Nothing,
+    /// Crashed nodes restart.
+    Processes,
+    /// Paused nodes continue.
+    Steps,
+    /// The disk syncs what it has refused. With `restart`, a running sync starts again, at normal speed.
+    Syncs {
+        restart: bool,
+    },
+    /// The network sends what it has held.
+    Messages,
+}
+
 impl dyn Cluster + '_ {
     /// The time of a planned fault has come.
     pub(crate) fn start_or_wait(&mut self, index: u32) {
@@ -78,7 +93,7 @@ impl dyn Cluster + '_ {
         }
         self.env().faults.started += 1;
         let number = self.env().faults.started;
-        let words = self.inject((id, number), &fault, &hit, &targets, &mut rng);
+        let words = self.inject(id, number, &fault, &hit, &targets, &mut rng);
 
         // Keep a lasting fault active until it heals. Note the life (the count of starts and crashes) of each target,
         // to see then whether it has crashed or restarted.
@@ -102,7 +117,8 @@ impl dyn Cluster + '_ {
     /// Applies a fault to its targets and reports it. Returns its description.
     pub(crate) fn inject(
         &mut self,
-        (id, number): (FaultId, u64),
+        id: FaultId,
+        number: u64,
         fault: &Fault,
         hit: &Hit,
         targets: &[NodeId],
@@ -146,7 +162,7 @@ impl dyn Cluster + '_ {
             self.observe_partition(&Partition { at, id, sides: hit, is_one_way: sides.one_way });
         }
         let words = words(fault, hit);
-        self.report(id, kind, FaultPhase::Strikes, targets, &words);
+        self.report(id, kind, FaultPhase::Starts, targets, &words);
         if crashes && self.env().network.transport == Transport::Stream {
             self.break_streams(targets);
         }
@@ -259,18 +275,19 @@ impl dyn Cluster + '_ {
         let same_life = active.hit.iter().filter(|(node, life)| self.view().life(*node) == *life);
         let same_life: Vec<NodeId> = same_life.map(|(node, _)| *node).collect();
 
-        self.undo_fault(&fault, number, &targets, &same_life);
+        let stopped = self.undo_fault(&fault, number, &targets, &same_life);
         let words = format!("healed: {}", active.words);
         self.report(id, fault.kind(), FaultPhase::Heals, &targets, &words);
 
         // After observers have seen the fault heal, continue the work that it had stopped.
-        match fault {
-            Fault::Crash { .. } | Fault::Kill { .. } => {
+        match stopped {
+            Stopped::Nothing => {}
+            Stopped::Processes => {
                 for node in same_life {
                     self.restart(node);
                 }
             }
-            Fault::Pause { .. } => {
+            Stopped::Steps => {
                 for node in same_life {
                     // Another fault may still pause the node.
                     if *self.pauses(node) == 0 {
@@ -278,44 +295,47 @@ impl dyn Cluster + '_ {
                     }
                 }
             }
-            // Sync what a full disk has refused. On a slow disk, restart the running sync at normal speed.
-            Fault::FullDisk { .. } | Fault::SlowDisk { .. } => {
-                let restart = matches!(fault, Fault::SlowDisk { .. });
+            Stopped::Syncs { restart } => {
                 for node in &targets {
                     self.sync(*node, restart);
                 }
             }
-            Fault::Cut { .. } | Fault::Hold { .. } => self.send_stalled(),
-            _ => {}
+            Stopped::Messages => self.send_stalled(),
         }
     }
 
     /// Reverts what `apply_fault` changed. `same_life` has the targets that have not crashed or restarted since.
-    fn undo_fault(&mut self, fault: &Fault, number: u64, targets: &[NodeId], same_life: &[NodeId]) {
+    fn undo_fault(
+        &mut self,
+        fault: &Fault,
+        number: u64,
+        targets: &[NodeId],
+        same_life: &[NodeId],
+    ) -> Stopped {
         match fault {
+            // Faults that have stopped some work.
+            Fault::Crash { .. } | Fault::Kill { .. } => return Stopped::Processes,
             Fault::Pause { .. } => {
                 for node in same_life {
                     *self.pauses(*node) = self.pauses(*node).saturating_sub(1);
                 }
+                return Stopped::Steps;
+            }
+            Fault::Cut { .. } | Fault::Hold { .. } => {
+                self.env().network.remove_fault(number);
+                return Stopped::Messages;
+            }
+            Fault::FullDisk { .. } => {
+                self.each(targets, |machine| machine.disk.full -= 1);
+                return Stopped::Syncs { restart: false };
+            }
+            Fault::SlowDisk { .. } => {
+                self.restore_speed(targets);
+                return Stopped::Syncs { restart: true };
             }
 
-            // Return to normal speed.
-            Fault::SlowNode { .. } | Fault::SlowDisk { .. } => {
-                self.each(targets, |machine| {
-                    *machine.slow = 1;
-                    machine.disk.slow = 1;
-                });
-
-                // Apply the remaining faults again, because they may still slow these nodes down.
-                for Active { index, hit, .. } in self.env().faults.active.clone() {
-                    let remaining = self.env().faults.get(index).fault.clone();
-                    let nodes: Vec<NodeId> = hit.iter().map(|(node, _)| *node).collect();
-                    self.slow_down(&remaining, &nodes);
-                }
-            }
-
-            // Several faults can affect a disk or a clock at once, so take back only the share of this one.
-            Fault::FullDisk { .. } => self.each(targets, |machine| machine.disk.full -= 1),
+            // Several faults can affect a machine or a clock at once, so take back only the share of this one.
+            Fault::SlowNode { .. } => self.restore_speed(targets),
             Fault::LyingSync { .. } => self.each(targets, |machine| machine.disk.lying -= 1),
             Fault::IoError { .. } => self.each(targets, |machine| {
                 machine.system.io_errors.retain(|(of_fault, _)| *of_fault != number)
@@ -323,18 +343,14 @@ impl dyn Cluster + '_ {
             Fault::ClockDrift { ppm, .. } => self.change_rates(targets, -i64::from(*ppm)),
 
             // The network knows its faults by their numbers.
-            Fault::Cut { .. }
-            | Fault::Hold { .. }
-            | Fault::Loss { .. }
+            Fault::Loss { .. }
             | Fault::Delay { .. }
             | Fault::Duplicate { .. }
             | Fault::Reorder { .. }
             | Fault::Corrupt { .. } => self.env().network.remove_fault(number),
 
-            // These faults leave nothing to revert here. `heal` restarts crashed nodes afterwards.
-            Fault::Crash { .. }
-            | Fault::Kill { .. }
-            | Fault::Stop { .. }
+            // These faults leave nothing to revert here.
+            Fault::Stop { .. }
             | Fault::Freeze { .. }
             | Fault::Reset { .. }
             | Fault::HoldConnection { .. }
@@ -351,6 +367,20 @@ impl dyn Cluster + '_ {
             Fault::BigMac { .. } => {
                 targets.iter().for_each(|client| self.spoil(*client, Spoiled::default()))
             }
+        }
+        Stopped::Nothing
+    }
+
+    /// Returns these nodes to normal speed, as far as the remaining faults allow.
+    fn restore_speed(&mut self, targets: &[NodeId]) {
+        self.each(targets, |machine| {
+            *machine.slow = 1;
+            machine.disk.slow = 1;
+        });
+        for Active { index, hit, .. } in self.env().faults.active.clone() {
+            let remaining = self.env().faults.get(index).fault.clone();
+            let nodes: Vec<NodeId> = hit.iter().map(|(node, _)| *node).collect();
+            self.slow_down(&remaining, &nodes);
         }
     }
 
@@ -406,16 +436,13 @@ impl dyn Cluster + '_ {
         }
     }
 
-    /// If several faults slow down the same node, the worst counts.
+    /// Applies a fault if it slows down nodes or disks. If several do that to the same node, the worst counts.
     fn slow_down(&mut self, fault: &Fault, targets: &[NodeId]) {
-        match *fault {
-            Fault::SlowNode { factor, .. } => {
-                self.each(targets, |machine| *machine.slow = factor.max(*machine.slow))
-            }
-            Fault::SlowDisk { factor, .. } => {
-                self.each(targets, |machine| machine.disk.slow = factor.max(machine.disk.slow))
-            }
-            _ => {}
+        if let Fault::SlowNode { factor, .. } = *fault {
+            self.each(targets, |machine| *machine.slow = factor.max(*machine.slow));
+        }
+        if let Fault::SlowDisk { factor, .. } = *fault {
+            self.each(targets, |machine| machine.disk.slow = factor.max(machine.disk.slow));
         }
     }
 

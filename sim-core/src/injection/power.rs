@@ -24,7 +24,7 @@ impl dyn Cluster + '_ {
         let id = FaultId { fault: 0, nth: number as u32 };
         let fault = Fault::Crash { nodes: vec![Target::Node(node)], disk: DiskLoss::Synced };
         let mut rng = Rng::named(env.faults.key, number);
-        let words = self.inject((id, number), &fault, &vec![vec![node]], &[node], &mut rng);
+        let words = self.inject(id, number, &fault, &vec![vec![node]], &[node], &mut rng);
 
         // Add the crash to the plan, so that it heals like any other fault.
         let hit = vec![(node, self.view().nodes.life(node))];

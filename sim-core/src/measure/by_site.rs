@@ -30,7 +30,7 @@ impl BySite {
 
     pub(crate) fn fault(&mut self, step: &FaultStep<'_>) {
         match step.phase {
-            FaultPhase::Strikes if step.kind.lasts() => _ = self.active.insert(step.id),
+            FaultPhase::Starts if step.kind.lasts() => _ = self.active.insert(step.id),
             FaultPhase::Heals if self.active.remove(&step.id) => self.last_healed = Some(step.at),
             _ => {}
         }

@@ -116,6 +116,6 @@ impl CatchUp {
             outcome.add_open_wait("catch-up", lag.read(end));
         }
         let away = self.returned.values().filter(|lag| lag.since.is_none());
-        outcome.abandoned.push(("catch-up", away.map(|lag| lag.spent.0).collect()));
+        outcome.details.abandoned.push(("catch-up", away.map(|lag| lag.spent.0).collect()));
     }
 }

@@ -70,7 +70,7 @@ impl ClientSide {
         self.by_site.iter_mut().for_each(|by_site| by_site.fault(step));
         if step.phase == FaultPhase::Heals || step.kind == FaultKind::Restart {
             self.requests.first_healing.get_or_insert(step.at);
-        } else if step.phase == FaultPhase::Strikes && step.kind.lasts() && step.at > Time::ZERO {
+        } else if step.phase == FaultPhase::Starts && step.kind.lasts() && step.at > Time::ZERO {
             self.requests.first_fault.get_or_insert(step.at);
         }
 
@@ -80,7 +80,7 @@ impl ClientSide {
         let stops = step.kind == FaultKind::Pause || step.kind.is_crash();
         for client in step.hit.iter().filter(|node| node.is_client() && stops) {
             match (step.phase, self.paused.iter().position(|paused| paused == client)) {
-                (FaultPhase::Strikes, _) => self.paused.push(*client),
+                (FaultPhase::Starts, _) => self.paused.push(*client),
                 (FaultPhase::Heals, Some(place)) => _ = self.paused.swap_remove(place),
                 _ => {}
             }
@@ -209,7 +209,9 @@ impl ClientSide {
         for (name, kind) in
             [("latency", None), ("read-latency", Some(true)), ("write-latency", Some(false))]
         {
-            if kind.is_some() && outcome.own_measures.iter().any(|own| own.measure.name == name) {
+            if kind.is_some()
+                && outcome.details.own_measures.iter().any(|own| own.measure.name == name)
+            {
                 continue;
             }
             let mut answered = Vec::new();
@@ -224,7 +226,7 @@ impl ClientSide {
             });
             open.sort_unstable();
             outcome.samples.insert(name.to_owned(), Samples(answered));
-            outcome.abandoned.push((name, abandoned));
+            outcome.details.abandoned.push((name, abandoned));
             outcome.add_overdue_waits(name, &open);
         }
     }

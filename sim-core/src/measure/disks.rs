@@ -15,7 +15,7 @@ pub(super) struct UnusedDisks {
 impl UnusedDisks {
     pub(crate) fn fault(&mut self, step: &FaultStep<'_>) {
         match (step.phase, step.kind) {
-            (FaultPhase::Strikes, kind @ (FullDisk | LyingSync | SlowDisk)) => {
+            (FaultPhase::Starts, kind @ (FullDisk | LyingSync | SlowDisk)) => {
                 let why = "its nodes did not use their disks".to_owned();
                 self.active.push((NoEffect { id: step.id, kind, why }, step.hit.to_vec()));
             }
@@ -47,8 +47,7 @@ impl UnusedDisks {
     pub(crate) fn finish(self, outcome: &mut Outcome) {
         for fault in self.healed.into_iter().chain(self.active.into_iter().map(|(fault, _)| fault))
         {
-            outcome.idle.push(fault.id.to_string());
-            outcome.no_effect.push(fault);
+            outcome.faults.no_effect.push(fault);
         }
     }
 }

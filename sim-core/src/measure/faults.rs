@@ -88,7 +88,7 @@ impl Faults {
         self.note_hindrance(step);
         let changes = match step.phase {
             FaultPhase::Idle => return None,
-            FaultPhase::Strikes => self.start(step),
+            FaultPhase::Starts => self.start(step),
             FaultPhase::Heals => self.heal(step)?,
         };
         self.last_change = Some(step.at);
@@ -124,7 +124,7 @@ impl Faults {
         let hinders = step.kind.lasts() && step.kind.disturbs() != Disturbs::Clock && hits_nodes;
         let place = || self.hindrances.iter().rposition(|(id, ..)| *id == step.id);
         match (step.phase, (step.phase == FaultPhase::Heals).then(place).flatten()) {
-            (FaultPhase::Strikes, _) if hinders => self.hindrances.push((step.id, step.at, None)),
+            (FaultPhase::Starts, _) if hinders => self.hindrances.push((step.id, step.at, None)),
             (_, Some(place)) if step.kind.is_crash() => _ = self.hindrances.remove(place),
             (_, Some(place)) => self.hindrances[place].2 = Some(step.at),
             _ => {}
@@ -166,7 +166,7 @@ impl Faults {
 
     fn heal(&mut self, step: &FaultStep<'_>) -> Option<Changes> {
         let mut changes = Changes::default();
-        if !step.kind.is_crash() && step.kind.general() != FaultKind::Pause {
+        if !step.kind.is_crash() && step.kind.counts_as() != FaultKind::Pause {
             let place = self.cuts.iter().position(|cut| cut.id == step.id);
             changes.healed_cut = place.map(|place| self.cuts.remove(place));
             return Some(changes);

@@ -55,7 +55,7 @@ impl Locks {
             if let Some(holder) = holders.iter().find(|holder| changes.stopped.contains(holder)) {
                 self.stopped.entry(*lock).or_insert((*holder, step.at));
             }
-            if step.phase == FaultPhase::Strikes && step.kind.is_crash() {
+            if step.phase == FaultPhase::Starts && step.kind.is_crash() {
                 holders.retain(|holder| !step.hit.contains(holder));
             }
         }

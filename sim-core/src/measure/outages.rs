@@ -295,7 +295,7 @@ pub(super) fn add_wait(name: &str, wait: Option<(Span, Option<Time>)>, outcome: 
     match wait {
         Some((lasted, Some(ended))) => {
             samples.push(lasted.0);
-            outcome.waits_ended.insert(name.to_owned(), ended);
+            outcome.details.waits_ended.insert(name.to_owned(), ended);
         }
         Some((lasted, None)) => outcome.add_open_wait(name, lasted),
         None => {}

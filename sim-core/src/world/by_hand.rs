@@ -154,7 +154,13 @@ impl<P: Process> World<P> {
     ) {
         let number = BY_HAND + self.env.steps;
         let mut rng = Rng::named(number, 0);
-        let id = (FaultId::default(), number);
-        Observed(self, observer).cluster().inject(id, fault, &hit, &hit.concat(), &mut rng);
+        Observed(self, observer).cluster().inject(
+            FaultId::default(),
+            number,
+            fault,
+            &hit,
+            &hit.concat(),
+            &mut rng,
+        );
     }
 }

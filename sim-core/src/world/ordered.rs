@@ -311,7 +311,7 @@ impl<P: Process> World<P> {
         Observed(self, observer).cluster().report(
             FaultId::default(),
             kind,
-            FaultPhase::Strikes,
+            FaultPhase::Starts,
             &[node],
             words,
         );

@@ -153,7 +153,7 @@ impl Observer<Puppet> for Notes {
     }
     fn fault(&mut self, _: &Nodes<Puppet>, step: &FaultStep<'_>) {
         let what = match step.phase {
-            FaultPhase::Strikes => format!("* {}", step.words),
+            FaultPhase::Starts => format!("* {}", step.words),
             FaultPhase::Heals => "* over".to_owned(),
             FaultPhase::Idle => "* idle".to_owned(),
         };

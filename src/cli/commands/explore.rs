@@ -198,7 +198,7 @@ fn stories(
             Shows::Reached => reports::story::reached(&witness.name, trace, layout),
             _ => {
                 let about = about_property(runner, &witness.name);
-                reports::story::story(&violation, about, trace, layout)
+                reports::story::story(&violation.with_facts_of(outcome), about, trace, layout)
             }
         };
         story = format!("{}\n{story}", story_in(layout(app)));

@@ -219,10 +219,7 @@ fn show(
 
     // A run that passes may show a fix. Its nearby runs are then part of the verdict.
     let mut fix = None;
-    if judgement.verdict == Verdict::Holds
-        && inspection.is_none()
-        && outcome.known_failures.is_empty()
-    {
+    if judgement.verdict == Verdict::Holds && inspection.is_none() && !outcome.has_known_failure() {
         fix = check_fix(app, args, (runner, case), (&summary, outcome.steps), file)?;
     }
     if let Some(claim) = fix.as_ref().and_then(Known::claim) {

@@ -472,7 +472,7 @@ fn first_verdict(outcome: &Outcome, failures: &[Finding]) -> String {
     match (failures.iter().find(|finding| finding.verdict == Verdict::Broken), failures.first()) {
         (Some(finding), _) => format!("Seed {seed} violates {}", finding.property),
         (None, Some(finding)) => format!("Seed {seed} leaves {} undecided", finding.property),
-        (None, None) if !outcome.known_failures.is_empty() => {
+        (None, None) if outcome.has_known_failure() => {
             format!("Seed {seed} has a known failure")
         }
         (None, None) => format!("Seed {seed} shows no violation"),

@@ -392,7 +392,7 @@ fn story_of(
     let finding =
         ran.outcome.finding(&breaks.property).ok_or("the scenario does not check the property")?;
     if !scenario.expect.each.is_empty() {
-        return Ok(format!("expectation not met: {}\n  {}\n", finding.property, finding.why));
+        return Ok(format!("expectation not met: {}\n  {}\n", finding.property, finding.why()));
     }
 
     // Lead with the same violation as the replay of the file.

@@ -207,7 +207,7 @@ impl Inspection {
 
     /// Checks the times of `--at`, and sets the end of the request to the time of the main finding, or else of the run.
     fn choose_times(&mut self, outcome: &Outcome, property: Option<&str>) -> Result<(), String> {
-        let end = Time::ZERO + outcome.lasted;
+        let end = Time::ZERO + outcome.duration;
         // Reports round their times.
         if let Some(late) = self.request.at.iter().find(|at| **at > end + Span(end.0 / 200)) {
             return Err(format!(
@@ -250,9 +250,8 @@ pub(crate) fn hints(One { runner, outcome, trace, reproduce, .. }: &One<'_>) -> 
     let Some(violation) = what_broke(outcome, trace, "").filter(|_| has_machines) else {
         return String::new();
     };
-    let names = Vec::from_iter((0..outcome.nodes).map(|node| NodeId(node).to_string()));
-    let mut words = sim_core::stored_text::words(&violation.why);
-    let node = words.find(|word| names.iter().any(|name| name == word)).unwrap_or(&names[0]);
+    let mut nodes = violation.involved.nodes.iter().copied();
+    let node = nodes.find(|node| node.0 < outcome.nodes).unwrap_or(NodeId(0));
     format!(
         "\nLook inside:  {reproduce} --dump DIR\n  \
          Or add:  --on {node} --exec 'ls -l'\n  \

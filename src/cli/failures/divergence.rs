@@ -145,7 +145,7 @@ fn changes(
 ) -> Option<String> {
     let mut all = Vec::new();
     for (name, then) in failure.files().filter(|_| failure.is_as_written()) {
-        let how = match outcome.files.iter().find(|file| file.0 == name) {
+        let how = match outcome.program.files.iter().find(|file| file.0 == name) {
             Some((_, now)) if now != then => "has changed",
             // A mount with an absolute path has another name in each folder.
             None if !name.starts_with("../") && !Path::new(name).exists() => "is missing",

@@ -87,8 +87,7 @@ impl Reduced {
 fn comment((name, seed): (&str, u64), shrunk: &Shrunk, notes: &[String]) -> Vec<String> {
     let property = &shrunk.breaks.property;
     let own = shrunk.scenario.own_seeds().start;
-    let why =
-        shrunk.outcome.finding(property).map(|finding| finding.why.as_str()).unwrap_or_default();
+    let why = shrunk.outcome.finding(property).map(|finding| finding.why()).unwrap_or_default();
     let mut lines = wrap(&format!("{property}: {why}"));
     lines.push(String::new());
     let runs = match own == seed {

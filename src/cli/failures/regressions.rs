@@ -302,18 +302,18 @@ fn of_failure(stored: &FailureFile, runner: &Runner<'_>, outcome: &Outcome, kind
     let untested = recorded.as_ref().filter(|finding| finding.verdict == Verdict::NotJudged);
 
     let (fate, why) = if let Some(finding) = unresolved {
-        let is_same = verdict.fingerprint == fingerprint(&finding.property, &finding.why);
+        let is_same = verdict.fingerprint == fingerprint(&finding.property, &finding.why());
         match finding.verdict {
-            Verdict::Unknown => (Fate::Unknown, finding.why.clone()),
-            _ if is_same => (Fate::Broken, finding.why.clone()),
-            _ => (Fate::Broken, format!("fails in another way: {}", finding.why)),
+            Verdict::Unknown => (Fate::Unknown, finding.why()),
+            _ if is_same => (Fate::Broken, finding.why()),
+            _ => (Fate::Broken, format!("fails in another way: {}", finding.why())),
         }
-    } else if let Some((name, _)) = outcome.known_failures.first() {
+    } else if let Some((name, _)) = outcome.known_failures().next() {
         (Fate::Expected, ended_in(name))
     } else if let Some(why) = failure.lacking(runner) {
         (Fate::Unknown, why)
     } else if let Some(finding) = untested.filter(|_| kind == Kind::Regression) {
-        (Fate::NotJudged, format!("its run no longer tests this: {}", finding.why))
+        (Fate::NotJudged, format!("its run no longer tests this: {}", finding.why()))
     } else if let Replayed::Departs(place) = failure.compare(outcome) {
         let (after, by) = (place.after, place.by);
         let why = divergence::why(failure, runner, outcome);

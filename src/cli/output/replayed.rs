@@ -52,9 +52,7 @@ impl Replayed<'_> {
         let has_other =
             runner.failures(outcome).iter().any(|finding| finding.verdict == Verdict::Broken);
         match story::lead(outcome, trace) {
-            _ if !outcome.known_failures.is_empty() && !has_other => {
-                head + &self.known_failure(layout)
-            }
+            _ if outcome.has_known_failure() && !has_other => head + &self.known_failure(layout),
             Some(lead) => head + &self.failure(lead, layout),
             None => head + &self.without_violation(layout),
         }
@@ -71,7 +69,7 @@ impl Replayed<'_> {
         }
         text.extend(self.missed.iter().map(|line| format!("{line}\n")));
 
-        let findings = outcome.known_failures.iter().map(|(_, finding)| finding);
+        let findings = outcome.known_failures().map(|(_, finding)| finding);
         if let Some(first) = findings.min_by_key(|finding| (finding.at.is_none(), finding.at)) {
             let about = about_property(runner, &first.property);
             let violation = tally::breach(outcome, first);
@@ -139,7 +137,7 @@ impl Replayed<'_> {
         text += &self.open();
 
         text += &reports::small::whole(outcome, trace, layout);
-        if undecided.is_empty() && outcome.small.is_none() {
+        if undecided.is_empty() && outcome.details.small.is_none() {
             // A missed limit has no story, so its page is the next step.
             let replay = if self.missed.is_empty() { "" } else { self.run.reproduce };
             text += &format!("\n{}", reports::typical::text(outcome, trace, (1, replay), layout));
@@ -178,7 +176,8 @@ impl Replayed<'_> {
 
     fn open(&self) -> String {
         let mut text = String::new();
-        for Finding { property, why, .. } in self.with(Verdict::NotJudged) {
+        for finding in self.with(Verdict::NotJudged) {
+            let (property, why) = (&finding.property, &finding.why());
             if self.run.judgement.with(State::Open).any(|claim| claim.name == *property) {
                 text += &format!("{property} was not judged: {why}\n");
             }
@@ -188,7 +187,7 @@ impl Replayed<'_> {
 
     fn undecided(&self) -> String {
         let line =
-            |finding: &Finding| format!("{} is undecided: {}\n", finding.property, finding.why);
+            |finding: &Finding| format!("{} is undecided: {}\n", finding.property, finding.why());
         self.with(Verdict::Unknown).map(line).collect()
     }
 

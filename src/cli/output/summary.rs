@@ -298,13 +298,13 @@ fn stories(
             continue;
         }
         let smallest = auto_shrink::of(reduced, violation).filter(|_| has_file);
-        let trace = if (is_shown || Some(violation) == first) && smallest.is_none() {
+        let traced = if (is_shown || Some(violation) == first) && smallest.is_none() {
             story::trace(store.runner, &find.failure)
         } else {
             story::quick_trace(store.runner, &find.failure)
         };
         if has_file {
-            store.write_story(violation, &trace);
+            store.write_story(violation, &traced);
         }
 
         if is_shown {
@@ -315,7 +315,13 @@ fn stories(
                     smallest.leading_story(store.runner, summary, is_verbose, layout)
                 }
                 Some(smallest) => smallest.story(is_verbose, layout),
-                None => reports::story::text(violation, about, &trace, is_verbose, layout),
+                None => reports::story::text(
+                    &violation.with_facts_of(&traced.outcome),
+                    about,
+                    &traced.trace,
+                    is_verbose,
+                    layout,
+                ),
             };
             if let Some(smallest) = smallest.filter(|_| is_verbose) {
                 story += &smallest.origin(layout);
@@ -330,7 +336,7 @@ fn stories(
         && !app.is_stopped()
         && let Some(find) = store.find_of(violation)
     {
-        store.write_log(violation, &story::trace(store.runner, &find.failure));
+        store.write_log(violation, &story::trace(store.runner, &find.failure).trace);
     }
     stories
 }

@@ -125,7 +125,7 @@ fn stays_broken(before: &Summary, changed: &Value) -> Result<(), String> {
         for one in failed.iter().filter(|_| outcome.verdict() < Verdict::Unknown) {
             let is_excused =
                 outcome.finding(&one.property).is_some_and(|it| it.verdict == Verdict::Broken)
-                    || outcome.excuses.iter().any(|(property, _)| *property == one.property);
+                    || outcome.excuses().iter().any(|(property, _)| *property == one.property);
             demand(
                 !is_excused,
                 &format!("the last fault hides {} in seed {seed}", one.property),

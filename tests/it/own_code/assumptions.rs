@@ -265,7 +265,7 @@ fn a_comparison_has_a_workload_that_all_serve_and_crashes_a_node_without_a_leade
     let compared = read(text.as_bytes(), "own", &all).unwrap_or_else(|why| panic!("{why}"));
     assert_eq!(compared.clients.load.as_deref(), Some("register"));
     let runner = Runner::new(all, "own", &compared, &compared.subjects[1], &[]).unwrap();
-    assert_eq!(runner.run(0, Extras::default()).outcome.no_effect, []);
+    assert_eq!(runner.run(0, Extras::default()).outcome.faults.no_effect, []);
 
     assert!(panic_of(|| fuzz::<Register<true>>().load("kv").check()).contains("no workload `kv`"));
 }

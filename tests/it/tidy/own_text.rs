@@ -16,7 +16,7 @@ fn searches_of_own_text(code: &str) -> Vec<String> {
 
 #[test]
 fn only_one_module_reads_our_own_text() {
-    assert_eq!(searches_of_own_text("finding.why.split_once(X)"), ["why.split"]);
+    assert_eq!(searches_of_own_text("finding.why().split_once(X)"), ["why.split"]);
     let mut found = Vec::new();
     // In `inspect`, a title is the command line of a process.
     let may_search = |name: &str| {

@@ -11,21 +11,11 @@ pub(crate) fn around(run: &dyn Fn() -> RunOutput) -> RunOutput {
     let Some(why) = native::host_limit::take() else { return output };
 
     let outcome = &mut output.outcome;
-    outcome.has_met_host_limit = true;
+    outcome.program.has_met_host_limit = true;
     outcome.findings.retain(|finding| finding.property != STARTED);
     for finding in &mut outcome.findings {
-        finding.verdict = Verdict::NotJudged;
-        finding.why = "the run met a limit of the host".into();
-        (finding.at, finding.step) = (None, None);
+        finding.withdraw("the run met a limit of the host");
     }
-    outcome.findings.push(Finding {
-        property: STARTED.into(),
-        verdict: Verdict::Unknown,
-        promised: true,
-        why,
-        at: None,
-        step: None,
-        beyond: Vec::new(),
-    });
+    outcome.findings.push(Finding::new(STARTED, Verdict::Unknown, why));
     output
 }

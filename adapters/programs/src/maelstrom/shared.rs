@@ -50,12 +50,12 @@ pub(crate) fn around(job: &Job<'_>, simulate: impl FnOnce() -> RunOutput) -> Run
     if let Some(trace) = &mut output.trace {
         journal.complete(trace);
     }
-    outcome.files = crate::launch::opened::take();
-    outcome.is_real_time = stage.is_real_time();
+    outcome.program.files = crate::launch::opened::take();
+    outcome.program.is_real_time = stage.is_real_time();
     if let Some(note) = stage.fallback() {
         outcome.notes.add(&note, None);
     }
-    if stage.has_real_files() && outcome.fired.of(FaultKind::Crash) > 0 {
+    if stage.has_real_files() && outcome.faults.counts.of(FaultKind::Crash) > 0 {
         note_real_files(job, outcome);
     }
 
@@ -85,7 +85,7 @@ fn note_real_files(job: &Job<'_>, outcome: &mut Outcome) {
     if !options.real_time && options.engine != Engine::LockStep {
         let why = crate::launch::program::why_not_native()
             .unwrap_or("no engine can simulate this program's disk");
-        outcome.open_claims.push(Claim::open(Source::Runs, "a crash loses unsynced writes", why));
+        outcome.untested.push(Claim::open(Source::Runs, "a crash loses unsynced writes", why));
     }
 }
 

@@ -245,11 +245,11 @@ impl ClientCheck<Requests> for Check {
 
     fn fault(&mut self, step: &FaultStep<'_>) {
         run::with(|run| {
-            self.has_faults |= step.phase == FaultPhase::Strikes;
+            self.has_faults |= step.phase == FaultPhase::Starts;
             self.is_recovering |= step.phase != FaultPhase::Idle && run.cluster().must_recover();
             self.hardness.fault(step);
             self.holders.fault(step);
-            if step.phase == FaultPhase::Strikes && step.kind.is_crash() {
+            if step.phase == FaultPhase::Starts && step.kind.is_crash() {
                 for client in step.hit.iter().filter(|hit| hit.is_client()) {
                     run.clients.down.insert(*client);
                     run.clients.left.remove(client);

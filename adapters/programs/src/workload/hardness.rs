@@ -43,7 +43,7 @@ impl Hardness {
     pub(crate) fn fault(&mut self, step: &FaultStep<'_>) {
         let was_calm = self.active.is_empty();
         match step.phase {
-            FaultPhase::Strikes if step.kind.lasts() => self.active.push(step.id),
+            FaultPhase::Starts if step.kind.lasts() => self.active.push(step.id),
             FaultPhase::Heals => self.active.retain(|id| *id != step.id),
             _ => {}
         }

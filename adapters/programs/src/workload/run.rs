@@ -12,6 +12,7 @@ use checkers::properties::{ALL_END, LEADER_AGAIN};
 use common::{Job, RunOutput};
 use sim_core::fault::{Disturbs, Fault, Lasts};
 use sim_core::judge::{Claim, Source};
+use sim_core::outcome::Finding;
 use sim_core::outcome::{Notes, Outcome, Verdict};
 use sim_core::reason::Reason;
 use sim_core::trace::{Recorded, Trace};
@@ -121,7 +122,7 @@ pub(crate) fn around(
         trace.details.recorded = recorded;
     }
     output.outcome.notes = std::mem::take(&mut run.notes);
-    output.outcome.open_claims.extend(run.unread_lines.claim(&run.facts));
+    output.outcome.untested.extend(run.unread_lines.claim(&run.facts));
     run.store_answers.report(&mut output.outcome);
     cluster.see_end(run);
     output
@@ -252,11 +253,7 @@ fn doubt_missing_writes(outcome: &mut Outcome, run: &Run) {
              whether writes are lost",
             run.seed
         );
-        outcome.open_claims.push(Claim::open(
-            Source::Evidence,
-            "acknowledged writes survive",
-            &why,
-        ));
+        outcome.untested.push(Claim::open(Source::Evidence, "acknowledged writes survive", &why));
     }
 
     // A write that no read has shown may be lost, whatever other runs show.
@@ -267,7 +264,7 @@ fn doubt_missing_writes(outcome: &mut Outcome, run: &Run) {
              raise `settle`",
             run.seed
         );
-        outcome.open_claims.push(Claim::open(Source::Runs, "the final reads end", &why));
+        outcome.untested.push(Claim::open(Source::Runs, "the final reads end", &why));
     }
 }
 
@@ -288,7 +285,7 @@ fn judge_forgotten_votes(RunOutput { outcome, trace, .. }: &mut RunOutput, run: 
             "in seed {}, {missed}. Store each vote; after a restart, print it or its outcome again",
             run.seed
         );
-        outcome.open_claims.push(Claim::open(Source::Runs, "votes survive a restart", &why));
+        outcome.untested.push(Claim::open(Source::Runs, "votes survive a restart", &why));
     }
 
     // If all nodes may know each outcome, drop the waits in doubt that only lack their last line.
@@ -300,14 +297,14 @@ fn judge_forgotten_votes(RunOutput { outcome, trace, .. }: &mut RunOutput, run: 
     }
 
     // Record such a wait as abandoned. It can have any length, so it is no sample, and no limit is known to hold.
-    if transactions.has_unstated_commit() && !outcome.open_waits.contains_key("in-doubt") {
-        outcome.abandoned.push(("in-doubt", vec![0]));
+    if transactions.has_unstated_commit() && !outcome.details.open_waits.contains_key("in-doubt") {
+        outcome.details.abandoned.push(("in-doubt", vec![0]));
     }
 }
 
 /// Removes the waits in doubt that have not ended from the samples and from the trace.
 fn drop_open_waits(outcome: &mut Outcome, trace: &mut Option<Trace>) {
-    let Some(open) = outcome.open_waits.remove("in-doubt") else { return };
+    let Some(open) = outcome.details.open_waits.remove("in-doubt") else { return };
     let Some(samples) = outcome.samples.get_mut("in-doubt") else { return };
     samples.0.retain(|wait| !open.0.contains(wait));
     if let Some(trace) = trace {
@@ -327,7 +324,8 @@ fn explain(outcome: &mut Outcome, run: &Run) {
 
     // Add the details of a crash, or the last error of a client, to the violations that they explain.
     let as_remark = |error: &String| format!("Last error: {error}");
-    outcome.add_to_violations(&|property, reason| {
+    for Finding { property, reason, .. } in outcome.violations_mut() {
+        let property = property.as_str();
         let is_refused = property == super::NODES_RECOVER.name && !run.recovery.refusing.is_empty();
         if property == "no-panic" {
             reason.append(run.crash.clone().unwrap_or_default());
@@ -336,5 +334,5 @@ fn explain(outcome: &mut Outcome, run: &Run) {
         } else if is_refused || ["live-again", FINAL_READS].contains(&property) {
             reason.remarks.extend(run.clients.last_error.as_ref().map(as_remark));
         }
-    });
+    }
 }

@@ -72,18 +72,17 @@ impl StoreAnswers {
 
             if needs_answers && let Some(claim) = &mut claim {
                 (claim.source, claim.name) = (Source::Runs, READABLE.into());
-                finding.verdict = Verdict::NotJudged;
-                finding.why = "the responses of the store could not be interpreted".into();
-                (finding.at, finding.step) = (None, None);
+                finding.withdraw("the responses of the store could not be interpreted");
             } else if let ("linearizable", Some(doubt)) = (property, &self.ambiguous) {
                 finding.verdict = Verdict::Unknown;
-                finding.why = format!(
+                finding.reason = format!(
                     "{doubt}. If no error was read as a result, this is a bug: {}",
-                    finding.why
-                );
+                    finding.why()
+                )
+                .into();
             }
         }
-        outcome.open_claims.extend(claim);
+        outcome.untested.extend(claim);
     }
 
     fn open_claim(&self) -> Option<Claim> {

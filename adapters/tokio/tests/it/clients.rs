@@ -140,7 +140,7 @@ fn sized_no_kind_of_fault_stops_the_simulator() {
     for seed in 0..support::sized(6, 40) {
         let outcome = run::<Library>(lines, seed).0.outcome;
         let finding = outcome.finding("no-panic").unwrap();
-        assert_eq!((finding.verdict, &*finding.why), (Verdict::Holds, ""), "seed {seed}");
+        assert_eq!((finding.verdict, &*finding.why()), (Verdict::Holds, ""), "seed {seed}");
         assert!(outcome.finding("deterministic").is_none(), "seed {seed}");
     }
 }

@@ -65,7 +65,7 @@ impl App for Exchange {
 
 fn finding(property: &str, changes: usize) -> Option<(Verdict, String)> {
     let outcome = run::<Exchange>(&format!("nodes = 2\napp.main = {changes}"), 0).0.outcome;
-    outcome.finding(property).filter(|one| one.promised).map(|one| (one.verdict, one.why.clone()))
+    outcome.finding(property).filter(|one| one.promised).map(|one| (one.verdict, one.why().clone()))
 }
 
 #[test]

@@ -45,7 +45,7 @@ impl Run {
 
     pub fn failures(&self) -> Vec<String> {
         let broken = self.0.outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken);
-        broken.map(|one| format!("{}: {}", one.property, one.why)).collect()
+        broken.map(|one| format!("{}: {}", one.property, one.why())).collect()
     }
 }
 

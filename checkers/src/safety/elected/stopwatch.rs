@@ -59,10 +59,10 @@ impl Stopwatch {
         match step.phase {
             FaultPhase::Idle => return,
             FaultPhase::Heals => self.lasting.retain(|(id, ..)| *id != step.id),
-            FaultPhase::Strikes if step.kind.lasts() && keeps_apart(step.kind) => {
+            FaultPhase::Starts if step.kind.lasts() && keeps_apart(step.kind) => {
                 self.lasting.push((step.id, step.kind, step.at));
             }
-            FaultPhase::Strikes => {}
+            FaultPhase::Starts => {}
         }
 
         self.disturbed = step.at;

@@ -58,7 +58,7 @@ impl Holders {
     /// Looks at a fault that starts or heals.
     pub fn fault(&mut self, step: &FaultStep<'_>) {
         self.outages.see(step);
-        for &hit in step.hit.iter().filter(|_| step.phase == FaultPhase::Strikes) {
+        for &hit in step.hit.iter().filter(|_| step.phase == FaultPhase::Starts) {
             if step.kind == FaultKind::Pause {
                 self.has_server_paused |= self.trusts_servers && !hit.is_client();
             } else if step.kind.is_crash() {
@@ -285,7 +285,7 @@ mod tests {
         for (paused, excuses) in [(C1, true), (NodeId(0), false), (NodeId::client(2), false)] {
             let mut holders = Holders::default();
             enter(&mut holders, C1, 1);
-            pause(&mut holders, paused, FaultPhase::Strikes);
+            pause(&mut holders, paused, FaultPhase::Starts);
             enter(&mut holders, C2, 2);
             assert_eq!(holders.excuses("mutual-exclusion", FaultKind::Pause), excuses);
             pause(&mut holders, paused, FaultPhase::Heals);
@@ -300,7 +300,7 @@ mod tests {
         for checks_late_grants in [false, true] {
             let mut holders = Holders { checks_late_grants, ..Holders::default() };
             enter(&mut holders, C1, 1);
-            pause(&mut holders, C2, FaultPhase::Strikes);
+            pause(&mut holders, C2, FaultPhase::Starts);
             pause(&mut holders, C2, FaultPhase::Heals);
             holders.enter(C2, 2, None);
             assert_eq!(holders.has_unexcused_overlap(), checks_late_grants);

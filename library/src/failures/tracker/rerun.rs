@@ -88,9 +88,9 @@ impl Rerun {
             if let Some(first) = earliest(&failures) {
                 Seen::Fails(Failure::of(runner, case, text, &outcome, first).into())
             } else if let Some(open) = failures.iter().find(|it| it.verdict == Verdict::Unknown) {
-                Seen::Undecided(open.why.clone())
-            } else if let Some((name, _)) = outcome.known_failures.first() {
-                let properties = outcome.known_failures.iter().map(|(_, it)| it.property.clone());
+                Seen::Undecided(open.why().clone())
+            } else if let Some((name, _)) = outcome.known_failures().next() {
+                let properties = outcome.known_failures().map(|(_, it)| it.property.clone());
                 Seen::Accepted(format!("it is the known failure {name}"), properties.collect())
             } else if let Some(why) = self.stored.failure.lacking(runner) {
                 Seen::Undecided(why)

@@ -243,7 +243,7 @@ impl ProtocolInfo {
 
         let is_taken = kind == FaultKind::IoError && self.adapter.takes_io_errors();
         if kind.is_for_servers() && !is_taken && !self.adapter.runs_servers() {
-            return Some(match kind.general() {
+            return Some(match kind.counts_as() {
                 FaultKind::Crash => {
                     "it is only for unmodified programs; the nearest fault is `crash` with disk = \"kept\""
                 }

@@ -23,8 +23,8 @@ pub(super) fn confirmed(
     // Skip the second run if it cannot be compared. Brief runs are the attempts of shrinking, which are not reported.
     let is_comparable = job.extras.digest != DigestDetail::Off
         && job.mode != RunMode::Brief
-        && !output.outcome.is_real_time
-        && !output.outcome.has_met_host_limit
+        && !output.outcome.program.is_real_time
+        && !output.outcome.program.has_met_host_limit
         && !monitor.was_cancelled();
     if job.extras.confirm == Confirm::Nothing || !is_comparable {
         return output;
@@ -52,7 +52,7 @@ pub(super) fn confirmed(
     }
 
     // If the host has ended the second run, nothing has confirmed the first one.
-    if second.outcome.has_met_host_limit {
+    if second.outcome.program.has_met_host_limit {
         output.outcome = second.outcome;
         return output;
     }
@@ -95,12 +95,13 @@ pub fn repeat(
 
     // No replay could show the other violations of this run.
     let mut finding = not_deterministic(outcome, &second, &third, CAUSES);
-    for other in outcome.findings.iter_mut().filter(|other| other.verdict == Verdict::Broken) {
+    for other in outcome.violations_mut() {
         other.verdict = Verdict::NotJudged;
-        other.why = "it failed in a run that cannot be repeated".to_owned();
+        other.reason = "it failed in a run that cannot be repeated".into();
     }
     if third.outcome.digest == second.outcome.digest && second.outcome.digest == outcome.digest {
-        finding.why = format!("two runs of this seed differ, but most are equal. {CAUSES}");
+        finding.reason =
+            format!("two runs of this seed differ, but most are equal. {CAUSES}").into();
     }
     outcome.findings.insert(0, finding);
     false
@@ -120,15 +121,8 @@ fn not_deterministic(
     causes: &str,
 ) -> Finding {
     let (place, at, step) = difference(first, second, third);
-    Finding {
-        property: DETERMINISTIC.to_owned(),
-        verdict: Verdict::Broken,
-        promised: true,
-        why: format!("two runs of this seed differ, first {place}. {causes}"),
-        at,
-        step: Some(step),
-        beyond: Vec::new(),
-    }
+    let why = format!("two runs of this seed differ, first {place}. {causes}");
+    Finding { at, step: Some(step), ..Finding::new(DETERMINISTIC, Verdict::Broken, why) }
 }
 
 /// Where the runs first differ: in words, and its time and step. Only the later two have a digest for each step.

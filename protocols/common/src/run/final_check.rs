@@ -9,6 +9,7 @@ use sim_core::fault::{Disturbs, FaultKind};
 use sim_core::judge::Excuse;
 use sim_core::measure::Measures;
 use sim_core::outcome::{Finding, Outcome, Verdict};
+use sim_core::reason::Reason;
 use sim_core::trace::TraceBlame;
 use sim_core::{Chance, Property, Time};
 
@@ -43,10 +44,8 @@ pub(super) fn add(
     if !job.has_clients() {
         let is_promised =
             rules.promises.iter().any(|promise| promise.property == LEADER_AGAIN.name);
-        let needs_questions = is_promised && !has_leader && !rules.info.is_foreign && !was_stopped;
-        if needs_questions {
-            outcome.excuses.push((LEADER_AGAIN.name.to_owned(), Excuse::NoRequests));
-        }
+        outcome.has_unasked_leader =
+            is_promised && !has_leader && !rules.info.is_foreign && !was_stopped;
         return None;
     }
 
@@ -89,8 +88,7 @@ fn ask_questions(sim: &mut dyn Simulation, exam: &mut Exam, properties: &[Proper
 /// Checks the history again with the answers to the final reads, because only these may show that a write was lost.
 fn check_answers(sim: &dyn Simulation, job: &Job<'_>, exam: &mut Exam, outcome: &mut Outcome) {
     let has_successes = outcome.counts.get("ok").is_some_and(|count| *count > 0);
-    let mut findings = outcome.findings.iter_mut();
-    let Some(finding) = findings.find(|it| it.property == LINEARIZABLE.name) else { return };
+    let Some(finding) = outcome.finding_mut(LINEARIZABLE.name) else { return };
     if finding.verdict >= Verdict::Unknown {
         return;
     }
@@ -103,7 +101,7 @@ fn check_answers(sim: &dyn Simulation, job: &Job<'_>, exam: &mut Exam, outcome: 
     } else if judged.verdict == Verdict::Holds && has_successes {
         // If the clients have only written, these reads are the evidence.
         finding.verdict = Verdict::Holds;
-        finding.why.clear();
+        finding.reason = Reason::default();
     }
 }
 
@@ -128,29 +126,32 @@ fn merge(
             let violated_at = is_violated.then_some(end);
             findings.add(property, verdict, why, violated_at, None);
         }
-        let Some(new) = findings.list.pop() else { continue };
+        let Some(mut new) = findings.list.pop() else { continue };
 
         // Blame an operation only if the run has no other failure to explain.
         if let Some(id) = suspect
             && outcome.verdict() != Verdict::Broken
         {
-            let sentence = new.why.clone();
-            blame = Some(TraceBlame { key: 0, operations: vec![id], at: end, sentence });
+            blame = Some(TraceBlame { key: 0, operations: vec![id], at: end, sentence: new.why() });
+            for other in &mut outcome.findings {
+                other.reason.involved.is_of_history = false;
+            }
+            new.reason.involved.is_of_history = true;
         }
 
         // Add the finding. Replace that of an invariant with the same name only by a new violation, because the
         // invariant knows the exact step.
-        match outcome.findings.iter_mut().find(|old| old.property == property) {
-            Some(old) if is_violated && old.verdict != Verdict::Broken => *old = new,
-            Some(_) => {}
-            None => {
-                outcome.findings.push(new);
-                outcome.evidence.extend(evidence.map(|evidence| (property.to_owned(), evidence)));
-            }
+        let Some(old) = outcome.finding_mut(property) else {
+            outcome.findings.push(Finding { evidence, ..new });
+            continue;
+        };
+        for excuse in &new.excuses {
+            old.excuse(*excuse);
+        }
+        if is_violated && old.verdict != Verdict::Broken {
+            old.overrule(new);
         }
     }
-
-    outcome.excuses.append(&mut findings.excuses);
     blame
 }
 
@@ -176,7 +177,7 @@ fn retry_without_load(
 
     // Let one client try alone, for one recovery time. A panic counts as a failure.
     exam.obstacle = None;
-    exam.time = outcome.settle;
+    exam.time = outcome.recovery_time;
     let end = exam.now;
     let mut succeeds = false;
     panics::catch(&mut || succeeds = sim.succeeds_alone(&mut exam, starved.kind == "read"));
@@ -186,9 +187,9 @@ fn retry_without_load(
 
     // Withdraw the violation, and leave a note instead.
     finding.verdict = Verdict::Holds;
-    finding.why = String::new();
+    finding.reason = Reason::default();
     finding.at = None;
-    outcome.excuses.retain(|(property, _)| property != LIVE_AGAIN.name);
+    finding.excuses.clear();
     let note = format!(
         "in a run, no {} succeeded under load after `duration`, but one did once the load had stopped. The likely \
          cause is contention, such as lock conflicts",
@@ -199,9 +200,9 @@ fn retry_without_load(
     // Count the recovery in the measures too, as they were before it was denied.
     let mut served = Outcome::default();
     starved.measures.finish(end, &mut served);
-    outcome.open_waits.remove("recovery");
+    outcome.details.open_waits.remove("recovery");
     outcome.samples.extend(served.samples.remove_entry("recovery"));
-    outcome.waits_ended.extend(served.waits_ended.remove_entry("recovery"));
+    outcome.details.waits_ended.extend(served.details.waits_ended.remove_entry("recovery"));
 }
 
 /// Describes the end of the run for the final check: which questions it may ask, and how long it must wait.
@@ -217,7 +218,8 @@ fn prepare_exam(sim: &dyn Simulation, job: &Job<'_>, was_stopped: bool, outcome:
     exam.healed = job.plan.heal;
     exam.now = env.now();
     exam.clients = job.settings.clients;
-    exam.time = outcome.settle.max(sim.contract().recovery_time(&job.settings)) * RECOVERY_TIMES;
+    exam.time =
+        outcome.recovery_time.max(sim.contract().recovery_time(&job.settings)) * RECOVERY_TIMES;
 
     // Look for an obstacle: a reason why the cluster need not answer at all.
     exam.obstacle = if was_stopped {

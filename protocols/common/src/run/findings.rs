@@ -10,6 +10,7 @@ use sim_core::Time;
 use sim_core::fault::FaultKind;
 use sim_core::judge::{Claim, Excuse};
 use sim_core::outcome::{Evidence, Finding, Verdict};
+use sim_core::reason::Reason;
 
 /// The verdicts of a run.
 pub(super) struct Findings<'a> {
@@ -17,9 +18,8 @@ pub(super) struct Findings<'a> {
     pub rules: &'a RunRules,
     pub sim: &'a dyn Simulation,
     pub list: Vec<Finding>,
-    pub evidence: Vec<(String, Evidence)>,
-    pub reasons: Vec<(String, sim_core::reason::Reason)>,
-    pub excuses: Vec<(String, Excuse)>,
+    /// The excuses for the finding that is added next.
+    excuses: Vec<Excuse>,
     pub open_claims: Vec<Claim>,
 }
 
@@ -36,25 +36,15 @@ struct Exceeded {
 
 impl<'a> Findings<'a> {
     pub(crate) fn new(job: &'a Job<'a>, rules: &'a RunRules, sim: &'a dyn Simulation) -> Self {
-        Findings {
-            job,
-            rules,
-            sim,
-            list: Vec::new(),
-            evidence: Vec::new(),
-            excuses: Vec::new(),
-            reasons: Vec::new(),
-            open_claims: Vec::new(),
-        }
+        Findings { job, rules, sim, list: Vec::new(), excuses: Vec::new(), open_claims: Vec::new() }
     }
 
-    /// Records why a promise does not count. A control run will test this.
+    /// Records why the promise of the next finding does not count. A control run will test this.
     pub(crate) fn excuse(&mut self, property: &str, excuse: Excuse) {
         let is_promise = property == "no-panic"
             || self.rules.promises.iter().any(|promise| promise.property == property);
-        let new = (property.to_owned(), excuse);
-        if is_promise && !self.excuses.contains(&new) {
-            self.excuses.push(new);
+        if is_promise && !self.excuses.contains(&excuse) {
+            self.excuses.push(excuse);
         }
     }
 
@@ -63,44 +53,52 @@ impl<'a> Findings<'a> {
         &mut self,
         property: &str,
         mut verdict: Verdict,
-        mut why: String,
+        reason: impl Into<Reason>,
         at: Option<Time>,
         step: Option<u64>,
     ) {
+        let mut reason = reason.into();
+
         // List a property that does not apply to this run only if it is violated.
         if verdict != Verdict::Broken && !self.sim.applies(property) {
-            return;
+            return self.excuses.clear();
         }
 
         // Withdraw a pass if the adapter doubts that a violation would have been seen.
         if verdict == Verdict::Holds
             && let Some(doubt) = self.rules.info.adapter.doubts(property)
         {
-            (verdict, why) = (Verdict::NotJudged, doubt);
+            (verdict, reason) = (Verdict::NotJudged, doubt.into());
         }
 
         // Do the same if the property's own check has a doubt. The property is then suspect: it may have failed.
-        let has_excuse = self.excuses.iter().any(|(excused, _)| excused == property);
-        let mut is_suspect = verdict == Verdict::Broken || has_excuse;
+        let mut is_suspect = verdict == Verdict::Broken || !self.excuses.is_empty();
         if let Some(doubt) = self.sim.doubt(property)
             && verdict == Verdict::Holds
         {
-            (verdict, why) = (Verdict::NotJudged, doubt.to_owned());
+            (verdict, reason) = (Verdict::NotJudged, doubt.into());
             is_suspect = true;
         }
 
         // Withdraw a pass without evidence: the run must contain events that test the property.
-        if let Some(evidence) = self.evidence_of(property) {
-            if evidence.count == 0 && verdict == Verdict::Holds {
-                (verdict, why) = (Verdict::NotJudged, format!("there were no {}", evidence.of));
-            }
-            self.evidence.push((property.to_owned(), evidence));
+        let evidence = self.evidence_of(property);
+        if let Some(Evidence { count: 0, of }) = &evidence
+            && verdict == Verdict::Holds
+        {
+            (verdict, reason) = (Verdict::NotJudged, format!("there were no {of}").into());
         }
 
-        let (promised, beyond) =
+        let (promised, uncovered_faults) =
             self.apply_promise(property, at.unwrap_or(Time::NEVER), is_suspect);
-        let property = property.to_owned();
-        self.list.push(Finding { property, verdict, promised, why, at, step, beyond });
+        self.list.push(Finding {
+            at,
+            step,
+            promised,
+            uncovered_faults,
+            excuses: std::mem::take(&mut self.excuses),
+            evidence,
+            ..Finding::new(property, verdict, reason)
+        });
     }
 
     /// Returns whether a property is promised under the faults until `by`, and the faults that its promise does not
@@ -274,7 +272,9 @@ impl<'a> Findings<'a> {
             }
             verdict => (verdict, std::mem::take(&mut judged.why)),
         };
-        self.add(property, verdict, why, judged.at, None);
+        let mut reason = Reason::from(why);
+        reason.involved.is_of_history = judged.blame.is_some();
+        self.add(property, verdict, reason, judged.at, None);
     }
 
     /// Violations of properties that their invariant does not list, and promises that no check knows. Without this, a

@@ -93,8 +93,8 @@ impl Findings<'_> {
         if let Some(finding) = held {
             finding.verdict = Verdict::Unknown;
             finding.promised = true;
-            finding.why = why.join("; ");
-            finding.beyond.clear();
+            finding.reason = why.join("; ").into();
+            finding.uncovered_faults.clear();
         }
     }
 }

@@ -118,7 +118,7 @@ impl Findings<'_> {
 
         if !self.sim.live(false).can_make_progress {
             for finding in &mut self.list[first..] {
-                (finding.promised, finding.beyond) = (false, vec![FaultKind::Crash]);
+                (finding.promised, finding.uncovered_faults) = (false, vec![FaultKind::Crash]);
             }
         }
     }

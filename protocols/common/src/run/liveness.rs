@@ -8,6 +8,7 @@ use super::{ALL_END, CHANGE_OVER, Job, causes, highlights};
 use sim_core::fault::{Disturbs, Fault, FaultKind, Lasts, PlannedFault};
 use sim_core::judge::{Claim, Excuse, Source};
 use sim_core::outcome::{Outcome, Verdict};
+use sim_core::reason::Reason;
 use sim_core::words::join;
 use sim_core::{Chance, NodeId, Span, Time};
 
@@ -126,6 +127,8 @@ enum Recovery {
     Late(String),
     /// It was not judged, for this reason.
     Open(String),
+    /// It was not judged, because a node needs a further request to catch up.
+    AwaitsRequests,
 }
 
 impl Recovery {
@@ -154,6 +157,11 @@ impl Findings<'_> {
             let due =
                 if is_of_clients && self.only_clients_stay_paused(due) { &Due::All } else { due };
 
+            // In some protocols, a node notices that it is behind only at the next request.
+            if matches!(found, Recovery::AwaitsRequests) {
+                self.excuse(property, Excuse::NoRequests);
+            }
+
             // A late recovery that is not judged needs an excuse.
             let is_late = matches!(found, Recovery::Late(_)) && !ended.panicked;
             let (verdict, why) = self.verdict(property, found, due, &ended, settle);
@@ -162,9 +170,9 @@ impl Findings<'_> {
             }
 
             if verdict == Verdict::Broken {
-                let why = self.with_causes(property, why);
+                let why = self.with_causes(why);
                 self.add(property, verdict, why, Some(self.job.plan.heal + settle), None);
-                self.allow_for_heavy_loss(property);
+                self.allow_for_heavy_loss();
             } else {
                 self.add(property, verdict, why, None, None);
             }
@@ -181,7 +189,7 @@ impl Findings<'_> {
                 && finding.verdict < Verdict::Unknown
             {
                 finding.verdict = Verdict::NotJudged;
-                finding.why.clone_from(why);
+                finding.reason = why.as_str().into();
                 let claim = Claim::open(Source::Evidence, property, why);
                 self.open_claims.push(claim.advising("let the faults heal, or raise `settle`"));
             }
@@ -197,12 +205,10 @@ impl Findings<'_> {
             checks.push(("live-again", served));
         }
 
-        // In some protocols, a node notices that it is behind only at the next request.
         let mut catch_up = caught_up(sim, due, ended.recovered);
         let is_idle = sim.observers().measures.wanting(sim.environment().now()) * 2 < settle;
         if matches!(catch_up, Recovery::Late(_)) && is_idle && sim.awaits_requests() {
-            catch_up = Recovery::Open("a node needs a further request to catch up".to_owned());
-            self.excuse("catch-up", Excuse::NoRequests);
+            catch_up = Recovery::AwaitsRequests;
         }
 
         // Programs claim no slots, so their adapter has a deadline of this name.
@@ -267,6 +273,9 @@ impl Findings<'_> {
             }
             (Recovery::Held, _) => (Verdict::Holds, String::new()),
             (Recovery::Open(why), _) => (Verdict::NotJudged, why),
+            (Recovery::AwaitsRequests, _) => {
+                (Verdict::NotJudged, "a node needs a further request to catch up".to_owned())
+            }
 
             // A cluster is not late if it need not recover, or if the run was stopped.
             (Recovery::Late(_), Due::None(why)) => (Verdict::NotJudged, why.clone()),
@@ -299,7 +308,7 @@ impl Findings<'_> {
     }
 
     /// Adds the likely causes to the reason of a violation: an overload, or something too slow for the timeouts.
-    fn with_causes(&mut self, property: &str, mut why: String) -> String {
+    fn with_causes(&self, mut why: String) -> Reason {
         if let Some(overload) = highlights::overload(self.sim)
             && overload.at > self.job.plan.heal
         {
@@ -307,32 +316,26 @@ impl Findings<'_> {
         }
 
         // The timeouts of real servers are unknown.
-        if self.rules.info.adapter.runs_servers() {
-            return why;
+        let mut reason = Reason::from(why);
+        if !self.rules.info.adapter.runs_servers() {
+            reason.likely_causes = causes::of_standstill(self.sim, self.job);
         }
-        let causes = causes::of_standstill(self.sim, self.job);
-        if !causes.is_empty() {
-            let mut reason = sim_core::reason::Reason::from(why);
-            reason.likely_causes = causes;
-            why = reason.to_string();
-            self.reasons.push((property.to_owned(), reason));
-        }
-        why
+        reason
     }
 
     /// Marks the last finding, which is a failure, as not promised if the network always loses too many messages.
-    fn allow_for_heavy_loss(&mut self, property: &str) {
+    fn allow_for_heavy_loss(&mut self) {
         let network = &self.job.settings.network;
         if u64::from(network.loss.0) + u64::from(network.corrupt.0) >= HEAVY_LOSS
             && let Some(finding) = self.list.last_mut().filter(|finding| finding.promised)
         {
             finding.promised = false;
-            finding.beyond.push(if network.loss.0 > 0 {
+            finding.uncovered_faults.push(if network.loss.0 > 0 {
                 FaultKind::Loss
             } else {
                 FaultKind::Corrupt
             });
-            self.excuse(property, Excuse::LossyNetwork);
+            finding.excuse(Excuse::LossyNetwork);
         }
     }
 

@@ -6,39 +6,40 @@ use super::{causes, highlights, liveness, warnings};
 use crate::{Job, RandomEvents, RunOutput, TraceDetail};
 use checkers::model::HistoryVerdict;
 use sim_core::fault::{DiskLoss, Fault};
-use sim_core::outcome::Outcome;
+use sim_core::outcome::{FaultLog, MetricDetails, Outcome};
 use sim_core::reach::Reach;
 use sim_core::trace::{Trace, TraceBlame};
 use sim_core::{Settings, Span, Time};
 
 /// The outcome of a run with these verdicts. It has no measures yet.
 pub(super) fn outcome(findings: Findings<'_>, judged: &HistoryVerdict) -> Outcome {
-    let Findings { job, rules, sim, list, evidence, excuses, reasons, open_claims } = findings;
+    let Findings { job, rules, sim, list, open_claims, .. } = findings;
     let env = sim.environment();
-    let no_effect = env.without_effect();
     Outcome {
         seed: job.seed,
         nodes: job.settings.nodes,
         clients: job.settings.clients,
         steps: env.steps(),
-        lasted: env.now() - Time::ZERO,
+        duration: env.now() - Time::ZERO,
 
         // These are the verdicts, and what they rest on.
         findings: list,
-        evidence,
-        excuses,
-        reasons,
-        open_claims,
+        untested: open_claims,
         operations: judged.operations,
-        keys: judged.keys,
 
         // These show which settings and faults had an effect.
         warnings: warnings::with_common(sim.warnings(), job, env, rules),
-        fired: env.fired().clone(),
-        idle: no_effect.iter().map(|fault| fault.id.to_string()).collect(),
-        no_effect,
+        faults: FaultLog {
+            counts: env.fired().clone(),
+            no_effect: env.without_effect(),
+            ..FaultLog::default()
+        },
 
-        own_measures: rules.info.measures.clone(),
+        details: MetricDetails {
+            keys: judged.keys,
+            own_measures: rules.info.measures.clone(),
+            ..MetricDetails::default()
+        },
         ..Outcome::default()
     }
 }
@@ -67,12 +68,12 @@ pub(super) fn collect(
     // Complete the measures, and take the records from the observers.
     let observers = sim.finish(&mut outcome);
     let (mut trace, recording, reach) = observers.records.take().unwrap_or_default();
-    outcome.requests.routes = sim.routes();
-    outcome.requests.overloaded = highlights::long_backlog(sim).map(|backlog| backlog.node);
+    outcome.details.requests.routes = sim.routes();
+    outcome.details.requests.overloaded = highlights::long_backlog(sim).map(|backlog| backlog.node);
     if has_log {
         add_open_failover(&mut outcome);
     }
-    outcome.reached = reach.as_ref().map(Reach::reached);
+    outcome.coverage = reach.as_ref().map(Reach::reached);
 
     if let Some(trace) = &mut trace {
         trace.highlights = highlights.unwrap_or_default();
@@ -90,9 +91,10 @@ fn has_log(outcome: &Outcome, rules: &RunRules) -> bool {
 
 /// While there is no leader, the wait for its first commit goes on too, even if nothing was ever decided.
 fn add_open_failover(outcome: &mut Outcome) {
-    let vacant = outcome.open_waits.get("election-time").and_then(|waits| waits.0.first().copied());
+    let vacant =
+        outcome.details.open_waits.get("election-time").and_then(|waits| waits.0.first().copied());
     if let Some(waited) = vacant
-        && !outcome.open_waits.contains_key("failover")
+        && !outcome.details.open_waits.contains_key("failover")
     {
         outcome.add_open_wait("failover", Span(waited));
     }

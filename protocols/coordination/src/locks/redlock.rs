@@ -184,7 +184,7 @@ mod tests {
             next_event: 0,
             id: sim_core::fault::FaultId { fault: 1, nth: 1 },
             kind: FaultKind::ClockJump,
-            phase: sim_core::observe::FaultPhase::Strikes,
+            phase: sim_core::observe::FaultPhase::Starts,
             hit: &[node],
             words: "",
         };

@@ -10,10 +10,10 @@ pub(crate) struct Faults(Vec<(FaultId, FaultKind, Vec<NodeId>)>);
 impl Faults {
     pub(crate) fn see(&mut self, step: &FaultStep<'_>) {
         match step.phase {
-            FaultPhase::Strikes if step.kind.lasts() => {
+            FaultPhase::Starts if step.kind.lasts() => {
                 self.0.push((step.id, step.kind, step.hit.to_vec()))
             }
-            FaultPhase::Strikes if step.kind == FaultKind::Restart => {
+            FaultPhase::Starts if step.kind == FaultKind::Restart => {
                 let crashes = self.0.iter_mut().filter(|(_, kind, _)| kind.is_crash());
                 crashes.for_each(|(.., hit)| {
                     hit.retain(|node| !node.is_client() || !step.hit.contains(node))

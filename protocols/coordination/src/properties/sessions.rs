@@ -271,7 +271,7 @@ impl Sessions {
 
         self.faults.see(step);
         for &client in
-            step.hit.iter().filter(|node| node.is_client() && step.phase == FaultPhase::Strikes)
+            step.hit.iter().filter(|node| node.is_client() && step.phase == FaultPhase::Starts)
         {
             if step.kind == FaultKind::ClockDrift {
                 self.clients.entry(client).or_default().drifts = true;

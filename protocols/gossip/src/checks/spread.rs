@@ -131,7 +131,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
     /// Adds the measures of delay, residue and traffic.
     fn add_measures(&self, all: &Nodes<R>, end: Time, outcome: &mut Outcome) {
         // Later updates may still be on their way when the run ends.
-        let due: Vec<_> = self.made_by(outcome.rhythm.heal).collect();
+        let due: Vec<_> = self.made_by(outcome.details.time_series.heal).collect();
         let Some(rules) = self.rules else { return };
         if due.is_empty() {
             return;

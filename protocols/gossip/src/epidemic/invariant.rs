@@ -85,9 +85,9 @@ impl Invariant<Gossip<News>> for Hearsay {
     }
 
     fn add_measures(&self, nodes: &Nodes<News>, _: Time, outcome: &mut Outcome) {
-        let is_calm = outcome.fired.by(Time::NEVER).next().is_none();
+        let is_calm = outcome.faults.counts.by(Time::NEVER).next().is_none();
         if let Some(node) = nodes.process(0).filter(|_| is_calm) {
-            outcome.predictions = theory::predictions(&node.rules, outcome.nodes);
+            outcome.details.predictions = theory::predictions(&node.rules, outcome.nodes);
         }
     }
 }

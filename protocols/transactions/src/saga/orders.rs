@@ -37,7 +37,7 @@ impl Invariant<Saga<Orders>> for Hosts {
     }
 
     fn fault(&mut self, _: &Nodes<Saga<Orders>>, step: &FaultStep<'_>) {
-        let (Some(layout), FaultPhase::Strikes) = (self.layout, step.phase) else { return };
+        let (Some(layout), FaultPhase::Starts) = (self.layout, step.phase) else { return };
         for node in step.hit {
             let own = (0..).zip(NAMES).filter(|(service, _)| layout.host(*service) == *node);
             let names: Vec<String> = own.map(|(_, name)| name.to_owned()).collect();

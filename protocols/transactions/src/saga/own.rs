@@ -296,7 +296,7 @@ impl Invariant<Saga<Effects>> for Advice {
         let up_to_pivot = &plan.listed[..super::steps::point_of_no_return(&plan.steps) as usize];
         let has_completed = outcome.counts.get("committed") > Some(&0);
         if let Some(why) = never_in_time(config, up_to_pivot, has_completed) {
-            outcome.open_claims.push(Claim::open(Source::Evidence, "sagas can complete", &why));
+            outcome.untested.push(Claim::open(Source::Evidence, "sagas can complete", &why));
             return;
         }
 
@@ -310,7 +310,7 @@ fn claim_untested(config: &Config, plan: &Outline, outcome: &mut Outcome) {
     let holds = outcome.verdict() == sim_core::outcome::Verdict::Holds;
     let has_undone = outcome.counts.get("aborted") != Some(&0);
     let mut open = |source, name, why, advice| {
-        outcome.open_claims.push(Claim::open(source, name, why).advising(advice));
+        outcome.untested.push(Claim::open(source, name, why).advising(advice));
     };
 
     // A weak compensation is tested only if a later step is refused, or if a saga is undone for another reason.

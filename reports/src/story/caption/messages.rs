@@ -7,6 +7,7 @@ use crate::steps::sentences::{in_brackets, names};
 use crate::story::arrows::{self, Fate, Level, is_received_by_row};
 use crate::story::causal_past::{Part, Row, repeated_write};
 use crate::words::brief;
+use results::fault::FaultPhase;
 use results::fault::{FaultKind, Trouble};
 use results::trace::{TraceCause, TraceEffect, TraceStep};
 use results::{NodeId, Span};
@@ -269,9 +270,9 @@ fn falsifies_replies(steps: &[TraceStep], node: NodeId) -> bool {
     let mut active = Vec::new();
     for step in steps {
         let TraceCause::Fault { id, kind, phase, hit, .. } = &step.cause else { continue };
-        if *phase == "heals" {
+        if *phase == FaultPhase::Heals {
             active.retain(|other| *other != id);
-        } else if *kind == FaultKind::FalseReply.name() && hit.contains(&node) {
+        } else if *kind == FaultKind::FalseReply && hit.contains(&node) {
             active.push(id);
         }
     }

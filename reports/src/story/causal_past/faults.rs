@@ -3,6 +3,7 @@
 use super::{Past, Weight};
 use crate::steps::acts::Delivery;
 use results::Time;
+use results::fault::FaultPhase;
 use results::trace::TraceCause;
 
 /// How many crashes, cuts and similar faults are more important than messages.
@@ -27,12 +28,10 @@ impl Past<'_> {
         for (place, step) in self.trace.steps[..=self.end].iter().enumerate() {
             match &step.cause {
                 // The end of a crash is left out, because the restart shows it.
-                TraceCause::Fault { kind, phase: "heals", .. }
-                    if !crate::steps::node_states::is_crash(kind) =>
-                {
+                TraceCause::Fault { kind, phase: FaultPhase::Heals, .. } if !kind.is_crash() => {
                     all.push(place)
                 }
-                TraceCause::Fault { phase: "strikes", .. } => {
+                TraceCause::Fault { phase: FaultPhase::Starts, .. } => {
                     injected += 1;
                     all.push(place);
                 }
@@ -84,10 +83,12 @@ impl Past<'_> {
 
     /// If the step at this place is a crash, weighs the last change of each node that it hits.
     fn weigh_changes_before_crash(&mut self, place: usize) {
-        let TraceCause::Fault { kind, phase: "strikes", hit, .. } = &self.step(place).cause else {
+        let TraceCause::Fault { kind, phase: FaultPhase::Starts, hit, .. } =
+            &self.step(place).cause
+        else {
             return;
         };
-        if !crate::steps::node_states::is_crash(kind) {
+        if !kind.is_crash() {
             return;
         }
         for node in hit {
@@ -160,17 +161,17 @@ impl Past<'_> {
             match &step.cause {
                 TraceCause::Fault { kind, phase, hit, .. } => {
                     // Skip a fault at other nodes. One that names no node hits the whole cluster.
-                    let everywhere = hit.is_empty() && *phase != "idle";
+                    let everywhere = hit.is_empty() && *phase != FaultPhase::Idle;
                     if !everywhere && !hit.iter().any(|node| self.about.contains(node)) {
                         continue;
                     }
-                    if *phase != "strikes" {
+                    if *phase != FaultPhase::Starts {
                         self.weigh(place, Weight::Besides);
                         continue;
                     }
 
                     // The last major faults weigh most. Beyond its limit, a fault is only background.
-                    if crate::steps::fault_sentences::is_major(kind) && major < MAX_MAJOR {
+                    if crate::steps::fault_sentences::is_major(*kind) && major < MAX_MAJOR {
                         major += 1;
                         self.weigh(place, Weight::Loss);
                     }
@@ -195,15 +196,15 @@ impl Past<'_> {
 
     /// Where the major fault at this place heals. The diagram itself shows the end of a crash.
     pub(super) fn end_of_fault(&self, place: usize) -> Option<usize> {
-        let TraceCause::Fault { id, kind, phase: "strikes", .. } = &self.step(place).cause else {
+        let TraceCause::Fault { id, kind, phase: FaultPhase::Starts, .. } = &self.step(place).cause
+        else {
             return None;
         };
         let heals = |later: &usize| match &self.step(*later).cause {
-            TraceCause::Fault { id: other, phase: "heals", .. } => other == id,
+            TraceCause::Fault { id: other, phase: FaultPhase::Heals, .. } => other == id,
             _ => false,
         };
-        let is_shown = crate::steps::fault_sentences::is_major(kind)
-            && !crate::steps::node_states::is_crash(kind);
+        let is_shown = crate::steps::fault_sentences::is_major(*kind) && !kind.is_crash();
         (place..=self.end).find(heals).filter(|_| is_shown)
     }
 }

@@ -1,7 +1,6 @@
 //! The steps of an exact order of events. It is a shortest one, so each of them matters.
 
 use super::{Part, RelevantSteps, Row};
-use crate::steps::node_states::is_crash;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, NodeId, Time};
 
@@ -93,5 +92,5 @@ fn row(place: usize, step: &TraceStep, label: String) -> Row {
 
 fn restarts_at_once(before: &TraceStep, step: &TraceStep) -> bool {
     matches!((&before.cause, &step.cause), (TraceCause::Fault { kind, hit, .. }, TraceCause::Boot)
-        if is_crash(kind) && hit.first() == step.node.as_ref())
+        if kind.is_crash() && hit.first() == step.node.as_ref())
 }

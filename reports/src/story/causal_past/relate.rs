@@ -1,9 +1,8 @@
 //! Relations between steps and between facts.
 
-use results::stored_text;
+use results::Fact;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
-use results::{Fact, Time};
 
 /// The facts of a step.
 pub(crate) fn facts(step: &TraceStep) -> impl Iterator<Item = &Fact> {
@@ -11,21 +10,6 @@ pub(crate) fn facts(step: &TraceStep) -> impl Iterator<Item = &Fact> {
         TraceEffect::Claim { fact } => Some(fact),
         _ => None,
     })
-}
-
-/// The transaction that a fact decides something about.
-pub(super) fn transaction_of(fact: &Fact) -> Option<u64> {
-    match *fact {
-        Fact::Begins { transaction }
-        | Fact::Ends { transaction }
-        | Fact::Votes { transaction, .. }
-        | Fact::Concludes { transaction, .. }
-        | Fact::Does { transaction, .. }
-        | Fact::Undoes { transaction, .. }
-        | Fact::Declines { transaction, .. }
-        | Fact::DeadLetters { transaction, .. } => Some(transaction),
-        _ => None,
-    }
 }
 
 /// Whether a text starts with the name of this request: `c1#5 put x 1`.
@@ -77,48 +61,9 @@ pub(super) fn contradict(fact: &Fact, other: &Fact, by_two: bool) -> bool {
     }
 }
 
-/// Returns the requests that a violation names, as `c1#5` or as `c1's put x 2`. The latter means those that the checker
-/// blames, or else the last such request before the violation.
-pub(crate) fn involved(trace: &Trace, violation: &SeedViolation) -> Vec<String> {
-    let mut found = stored_text::requests(&violation.why);
-    let until = violation.at.unwrap_or(Time::NEVER);
-
-    // The checker's blame counts only if it is about this violation.
-    let blame = trace.blame.iter().filter(|blame| blame.sentence == violation.why);
-    let blamed: Vec<String> =
-        blame.flat_map(|blame| &blame.operations).map(ToString::to_string).collect();
-    let is_blamed = |request: &str| blamed.iter().any(|known| known == request);
-
-    // Find the requests that the violation names by their text. A later request replaces an earlier one, unless that
-    // one is blamed.
-    let mut named: Vec<(String, &str)> = Vec::new();
-    for step in trace.steps.iter().take_while(|step| step.at <= until) {
-        for effect in &step.effects {
-            let (TraceEffect::Invoke { text }, Some(client)) = (effect, step.node) else {
-                continue;
-            };
-            let Some((request, op)) = text.split_once(' ') else { continue };
-            let phrase = format!("{client}'s {op}");
-            if !stored_text::mentions(&violation.why, &phrase) {
-                continue;
-            }
-
-            match named.iter_mut().find(|(known, _)| *known == phrase) {
-                Some((_, last)) if !is_blamed(last) => *last = request,
-                // The earlier request is blamed. Add this one only if it is blamed too.
-                Some(_) if !is_blamed(request) => {}
-                _ => named.push((phrase, request)),
-            }
-        }
-    }
-
-    // Add them to those that it names by their id.
-    for (_, request) in named {
-        if !found.iter().any(|known| known == request) {
-            found.push(request.to_owned());
-        }
-    }
-    found
+/// The names of the requests that a violation is about, as the texts of a trace have them.
+pub(crate) fn involved(violation: &SeedViolation) -> Vec<String> {
+    violation.involved.requests.iter().map(ToString::to_string).collect()
 }
 
 /// The requests that shrinking has kept. Later ones only probe the recovery.

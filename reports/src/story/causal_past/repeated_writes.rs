@@ -4,14 +4,14 @@
 use super::{Past, Row, Weight, facts};
 use results::sorted::VecMap;
 use results::trace::{Trace, TraceCause};
-use results::{CompactSort, Fact, RequestId, stored_text};
+use results::{CompactSort, Fact, RequestId};
 
 /// How many repeated writes a counterexample shows.
 const MAX_WRITES: usize = 2;
 
 impl Past<'_> {
     /// Weighs the first and the last arrival of each repeated write that may explain a violation about requests.
-    pub(super) fn weigh_repeated_writes(&mut self, why: &str, requests: &[String]) {
+    pub(super) fn weigh_repeated_writes(&mut self, numbers: &[String], requests: &[String]) {
         // If nodes report their executions, `exactly-once` names a write that is executed twice.
         let details = &self.trace.details;
         let reports_executions = || {
@@ -30,12 +30,14 @@ impl Past<'_> {
         }
 
         // A long run repeats many writes, so there the violation must name the write or its value.
-        let numbers = stored_text::numbers(why);
         let mut repeated = Vec::new();
         for (id, indexes) in arrivals {
             let &[first, .., last] = indexes.as_slice() else { continue };
             let TraceCause::Request { text, .. } = &self.step(first).cause else { continue };
-            let has_value = text.rsplit(' ').next().is_some_and(|value| numbers.contains(&value));
+            let has_value = text
+                .rsplit(' ')
+                .next()
+                .is_some_and(|value| numbers.iter().any(|number| number == value));
             if details.is_reduced || has_value || requests.contains(&id.to_string()) {
                 repeated.push([last, first]);
             }

@@ -1,11 +1,10 @@
 //! The steps in which a mistake is likely: votes, the steps of a transaction, and the last acts of a node.
 
-use super::relate::transaction_of;
 use super::{Past, Weight, facts};
 use crate::collect_btree::tree;
-use results::fact::Number;
+use results::fault::FaultPhase;
+use results::involved::Involved;
 use results::sorted::VecSet;
-use results::stored_text;
 use results::trace::{TraceCause, TraceEffect, TraceStep};
 use results::{Fact, NodeId};
 
@@ -167,8 +166,8 @@ impl Past<'_> {
 
     pub(super) fn weigh_next_crash(&mut self, node: NodeId, after: usize) {
         let crashes = |place: &usize| {
-            matches!(&self.step(*place).cause, TraceCause::Fault { kind, phase: "strikes", hit, .. }
-                if crate::steps::node_states::is_crash(kind) && hit.contains(&node))
+            matches!(&self.step(*place).cause, TraceCause::Fault { kind, phase: FaultPhase::Starts, hit, .. }
+                if kind.is_crash() && hit.contains(&node))
         };
         if let Some(crash) = (after..=self.end).find(crashes) {
             self.weigh(crash, Weight::Loss);
@@ -176,7 +175,7 @@ impl Past<'_> {
     }
 
     /// Weighs what nodes did with the transactions that the violation names, or else with that of its step.
-    pub(super) fn weigh_transactions(&mut self, why: &str) {
+    pub(super) fn weigh_transactions(&mut self, involved: &Involved) {
         // List the facts about transactions. Skip restarts, in which a node claims its old work again.
         let mut claims = Vec::new();
         for (place, step) in self.trace.steps[..=self.end].iter().enumerate() {
@@ -186,13 +185,9 @@ impl Past<'_> {
         }
 
         // Take all transactions of a reduced run if they are few. Otherwise take those that the violation names.
-        let mut wanted: VecSet<_> =
-            tree(claims.iter().filter_map(|(_, fact)| transaction_of(fact)));
+        let mut wanted: VecSet<_> = tree(claims.iter().filter_map(|(_, fact)| fact.transaction()));
         if !self.trace.details.is_reduced || wanted.len() > MAX_KEPT {
-            let words = Vec::from_iter(stored_text::words(why));
-            // Ignore small numbers, which could mean anything in the text.
-            wanted.retain(|number| *number >> 32 > 0);
-            wanted.retain(|number| words.contains(&Number(*number).to_string().as_str()));
+            wanted.retain(|number| involved.transactions.contains(number));
         }
 
         // Add those that it names by the number that their node has given them.
@@ -204,7 +199,7 @@ impl Past<'_> {
             else {
                 continue;
             };
-            if stored_text::quotes(why, &format!("transaction {local} of {node} ")) {
+            if involved.local_transactions.contains(&(node, *local)) {
                 wanted.insert(*transaction);
                 self.weigh_next_crash(node, place);
             }
@@ -213,11 +208,11 @@ impl Past<'_> {
         // Fall back on the first transaction of the violating step.
         if wanted.is_empty() {
             let mut last_claims = claims.iter().filter(|(place, _)| *place == self.end);
-            wanted.extend(last_claims.find_map(|(_, fact)| transaction_of(fact)));
+            wanted.extend(last_claims.find_map(|(_, fact)| fact.transaction()));
         }
 
         // Weigh each step of these transactions once.
-        claims.retain(|(_, fact)| transaction_of(fact).is_some_and(|id| wanted.contains(&id)));
+        claims.retain(|(_, fact)| fact.transaction().is_some_and(|id| wanted.contains(&id)));
         claims.dedup_by_key(|(place, _)| *place);
         for (place, _) in claims {
             self.weigh(place, Weight::Subject);

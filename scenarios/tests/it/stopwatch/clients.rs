@@ -243,7 +243,7 @@ pub fn recovery(log: &Log, outcome: &Outcome) -> Times {
     let is_late = |it: &Operation<'_>| it.ended.is_none_or(|(end, _)| log.at(end) > log.heal);
     let may_be_unserved = clients.operations.values().any(|it| is_lost(it) && is_late(it));
     let is_dead = outcome.finding("live-again").is_some_and(|it| it.verdict == Verdict::Broken);
-    if is_dead || may_be_unserved && outcome.open_waits.contains_key("recovery") {
+    if is_dead || may_be_unserved && outcome.details.open_waits.contains_key("recovery") {
         return Times { ended: vec![], open: vec![log.end - from] };
     }
     // The answer to an older operation counts only if no request fails before a new operation succeeds.

@@ -2,6 +2,7 @@
 
 use common::DynProtocol;
 use sim_core::fault::FaultKind;
+use sim_core::fault::FaultPhase;
 use sim_core::outcome::Outcome;
 use sim_core::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use sim_core::{Fact, NodeId, Time};
@@ -101,7 +102,7 @@ impl Log {
         let mut log = Log {
             events: Vec::new(),
             faults: Vec::new(),
-            end: outcome.lasted.0,
+            end: outcome.duration.0,
             heal: heal.0,
             nodes: (0..outcome.nodes).map(NodeId).collect(),
             clients: (0..outcome.clients).map(NodeId::client).collect(),
@@ -113,12 +114,12 @@ impl Log {
         let (mut ids, mut refused) = (BTreeMap::new(), BTreeSet::new());
         for step in &trace.steps {
             if let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause {
-                let kind = FaultKind::named(kind).expect("a kind");
-                if *phase == "strikes" {
+                let kind = FaultKind::named(kind.name()).expect("a kind");
+                if *phase == FaultPhase::Starts {
                     log.liars.extend(hit.iter().filter(|_| entry.info().makes_liars(kind)));
                     ids.insert(id, log.faults.len());
                     log.start_fault(kind, hit, text, step.at);
-                } else if *phase == "heals" {
+                } else if *phase == FaultPhase::Heals {
                     log.end_fault(ids[id], step.at);
                 }
             }

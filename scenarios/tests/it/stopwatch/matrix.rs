@@ -56,7 +56,7 @@ fn sized_a_seed_is_blocked_if_outages_take_most_of_the_time_of_its_faults() {
                 let run = runner.run_case(&case, Extras::traced(TraceDetail::Steps), &());
                 let log =
                     Log::of(&run.trace.unwrap(), &run.outcome, case.plan.heal, runner.entry());
-                let (least, most) = shares(&log, run.outcome.rhythm.bin.0);
+                let (least, most) = shares(&log, run.outcome.details.time_series.bin.0);
                 let is_right = match cell.state {
                     State::Live => least <= 0.5,
                     State::Blocked => most > 0.5,

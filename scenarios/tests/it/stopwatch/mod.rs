@@ -31,7 +31,7 @@ impl Times {
     }
 
     fn of(outcome: &Outcome, measure: &str) -> Times {
-        let [mut ended, open] = [&outcome.samples, &outcome.open_waits]
+        let [mut ended, open] = [&outcome.samples, &outcome.details.open_waits]
             .map(|all| all.get(measure).map_or(Vec::new(), |samples| samples.0.clone()));
         ended.truncate(ended.len() - open.len());
         Times { ended, open }.sorted()
@@ -43,11 +43,11 @@ fn expected(log: &Log, outcome: &Outcome) -> [(&'static str, Times); 8] {
     let (unavailable, start_up) = clients::outages(log);
     let (mut election_time, mut failover) = leaders::replacements(log);
     // The log does not say which messages belong to elections, so only the length of this wait is checked.
-    if leaders::reigns(log).is_empty() && outcome.open_waits.contains_key("election-time") {
+    if leaders::reigns(log).is_empty() && outcome.details.open_waits.contains_key("election-time") {
         election_time.open.push(log.end);
     }
     if failover.open.is_empty()
-        && outcome.open_waits.contains_key("failover")
+        && outcome.details.open_waits.contains_key("failover")
         && log.decided(log.events.len()) == 0
     {
         failover.open.clone_from(&election_time.open);

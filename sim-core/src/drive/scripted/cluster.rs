@@ -296,7 +296,7 @@ impl<P: Process> Observer<P> for Notes {
     }
     fn client(&mut self, _: &ClientStep<'_, P>) {}
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
-        if step.phase == FaultPhase::Strikes {
+        if step.phase == FaultPhase::Starts {
             self.line(format_args!("* {}", step.words));
         }
     }

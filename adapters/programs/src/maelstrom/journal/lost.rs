@@ -4,6 +4,7 @@ use super::{Blamed, Entry, Journal};
 use crate::maelstrom::address::Address;
 use crate::workload::operations::Op;
 use serde_json::Value;
+use sim_core::fault::FaultPhase;
 use sim_core::trace::{Highlight, Trace, TraceCause};
 use sim_core::{Ending, NodeId, Time};
 use std::collections::BTreeSet;
@@ -163,8 +164,8 @@ fn first_crash(received: &Entry, until: Time, trace: &Trace) -> Option<(Time, St
 /// The faults of such a kind that hit all these nodes, each with its time and its text.
 fn faults(such: &str, nodes: &[NodeId], trace: &Trace) -> impl Iterator<Item = (Time, String)> {
     trace.steps.iter().filter_map(move |step| match &step.cause {
-        TraceCause::Fault { id, kind, phase: "strikes", hit, text }
-            if kind.ends_with(such) && nodes.iter().all(|node| hit.contains(node)) =>
+        TraceCause::Fault { id, kind, phase: FaultPhase::Starts, hit, text }
+            if kind.name().ends_with(such) && nodes.iter().all(|node| hit.contains(node)) =>
         {
             Some((step.at, format!("fault {id} ({text})")))
         }

@@ -98,7 +98,7 @@ impl Connections {
     }
 
     pub(crate) fn see_fault(&mut self, step: &FaultStep<'_>, awaited: &dyn Fn(NodeId) -> Awaited) {
-        if step.phase != FaultPhase::Strikes {
+        if step.phase != FaultPhase::Starts {
             return;
         }
         if step.kind.is_crash() {
@@ -174,7 +174,7 @@ impl Connections {
     /// The engine has also counted the faults that have met no message.
     pub(crate) fn count_only_effects(&self, outcome: &mut Outcome) {
         for (_, kind) in &self.unfelt {
-            outcome.fired.take_back(*kind);
+            outcome.faults.counts.take_back(*kind);
             if let Some(count) = outcome.counts.get_mut("faults-struck") {
                 *count = count.saturating_sub(1);
             }

@@ -37,7 +37,7 @@ impl Coverage {
     }
 
     pub(crate) fn report(&mut self, healed: Time, outcome: &mut Outcome) {
-        self.see_faults(healed.min(Time::ZERO + outcome.lasted), false);
+        self.see_faults(healed.min(Time::ZERO + outcome.duration), false);
         let all = [
             ("fault-time", Some(self.fault_time.0)),
             ("drivers-passed", self.drivers_passed),

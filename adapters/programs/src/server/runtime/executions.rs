@@ -196,7 +196,7 @@ impl Executions<'_> {
         shared.finish_set_up(&output.outcome);
         let end = shared.rehearsal.end.take();
         shared.conclude(&mut output);
-        output.outcome.files = opened::take();
+        output.outcome.program.files = opened::take();
         (output, end)
     }
 

@@ -47,7 +47,7 @@ pub(crate) struct Upgrade {
 
 impl Operator {
     pub(crate) fn see(&mut self, step: &FaultStep<'_>, fault: &Fault) {
-        let strikes = step.phase == FaultPhase::Strikes;
+        let strikes = step.phase == FaultPhase::Starts;
         // A crash ends what was done to the old processes.
         let lasts = |id, node| {
             id != step.id && !(strikes && step.kind.is_crash() && step.hit.contains(&node))

@@ -45,7 +45,7 @@ impl Proofs {
         let mut is_shown = must;
         for finding in outcome.findings.iter().filter(|finding| finding.verdict >= Verdict::Unknown)
         {
-            let print = fingerprint(&finding.property, &finding.why);
+            let print = fingerprint(&finding.property, &finding.why());
             if known.get(&print).is_none_or(|lowest| outcome.seed < *lowest) {
                 known.insert(print, outcome.seed);
                 (must, is_shown) = (must || finding.verdict == Verdict::Broken, true);

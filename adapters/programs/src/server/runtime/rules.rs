@@ -296,31 +296,19 @@ impl Rules {
 
     /// Adds a finding for each rule.
     pub(crate) fn report(mut self, outcome: &mut Outcome, mut trace: Option<&mut Trace>) {
-        outcome.open_claims.append(&mut self.skipped);
+        outcome.untested.append(&mut self.skipped);
         for (property, State { rule, doubt, is_met, violation }) in self.by_name {
-            let (verdict, at, why) = match violation {
+            let finding = match violation {
                 Some((at, reason)) => {
                     if let Some(trace) = &mut trace {
                         trace.details.values.insert(property.clone(), reason.values.clone());
                     }
-                    let why = reason.to_string();
-                    outcome.reasons.push((property.clone(), reason));
-                    (Verdict::Broken, Some(at), why)
+                    Finding { at: Some(at), ..Finding::new(property, Verdict::Broken, reason) }
                 }
-                None if is_met => (Verdict::Holds, None, String::new()),
-                None => (Verdict::NotJudged, None, doubt),
+                None if is_met => Finding::new(property, Verdict::Holds, ""),
+                None => Finding::new(property, Verdict::NotJudged, doubt),
             };
-
-            outcome.rules.push((property.clone(), rule));
-            outcome.findings.push(Finding {
-                property,
-                verdict,
-                promised: true,
-                why,
-                at,
-                step: None,
-                beyond: Vec::new(),
-            });
+            outcome.findings.push(Finding { rule: Some(rule), ..finding });
         }
     }
 }

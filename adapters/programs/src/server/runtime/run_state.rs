@@ -510,7 +510,7 @@ impl RunState {
         }
         self.evidence.highlights.extend(self.crash_points.see_fault(step));
         self.connections.see_fault(step, &|node| self.crash_points.awaited(step.id, node));
-        if step.phase == FaultPhase::Strikes {
+        if step.phase == FaultPhase::Starts {
             self.see_strike(step);
         }
 

@@ -110,7 +110,7 @@ impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.lock.fault(step);
         for &client in
-            step.hit.iter().filter(|node| node.is_client() && step.phase == FaultPhase::Strikes)
+            step.hit.iter().filter(|node| node.is_client() && step.phase == FaultPhase::Starts)
         {
             if step.kind == FaultKind::ClockDrift {
                 self.drifting.insert(client);

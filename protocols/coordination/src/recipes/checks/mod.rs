@@ -278,7 +278,7 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.report.set_time(step.at);
         self.run.progress.sessions.fault(step);
-        if step.kind.is_crash() && step.phase == FaultPhase::Strikes {
+        if step.kind.is_crash() && step.phase == FaultPhase::Starts {
             for &client in step.hit.iter().filter(|node| node.is_client()) {
                 self.watches.remove(&client);
                 self.show(client, Observation::Crashed);

@@ -77,7 +77,7 @@ impl ClientCheck<ZooKeeperService> for SessionOrder {
         }
     }
     fn fault(&mut self, step: &sim_core::FaultStep<'_>) {
-        if step.kind.is_crash() && step.phase == sim_core::observe::FaultPhase::Strikes {
+        if step.kind.is_crash() && step.phase == sim_core::observe::FaultPhase::Starts {
             self.seen.retain(|client, _| !step.hit.contains(client));
         }
     }

@@ -183,7 +183,7 @@ impl Invariant<ChandyLamport> for Wire {
     fn add_measures(&self, _: &Nodes, end: Time, outcome: &mut Outcome) {
         outcome.distribution("snapshot-time", &self.durations);
         // The run does not wait for later snapshots. They count if they are already the slowest.
-        let heal = outcome.rhythm.heal;
+        let heal = outcome.details.time_series.heal;
         let longest = self.durations.iter().copied().max();
         for Open { started, .. } in self.open.values() {
             if *started <= heal || Some((end - *started).0) > longest {

@@ -122,7 +122,7 @@ impl Invariant<Agent> for Health {
     fn fault(&mut self, _: &Nodes<Agent>, step: &FaultStep<'_>) {
         self.outages.see(step);
         self.faults.retain(|(id, ..)| *id != step.id);
-        if step.phase == FaultPhase::Strikes && step.kind.lasts() {
+        if step.phase == FaultPhase::Starts && step.kind.lasts() {
             self.faults.push((step.id, step.at, step.hit.to_vec()));
         }
     }

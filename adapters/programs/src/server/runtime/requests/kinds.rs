@@ -204,7 +204,7 @@ impl Kinds {
     /// For each fault that occurs.
     pub(crate) fn see_fault(&mut self, fault: FaultKind, hit: &[NodeId], at: Time) {
         self.has_faults |= fault.takes_down() || fault.is_of_connection();
-        if fault.general().is_crash() {
+        if fault.counts_as().is_crash() {
             for node in hit {
                 self.ended.insert(*node, at);
             }

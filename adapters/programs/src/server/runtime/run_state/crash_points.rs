@@ -436,7 +436,7 @@ impl CrashPoints {
     /// Follows a step of a fault. If the fault has just occurred at a point, returns a highlight that names the point.
     pub(crate) fn see_fault(&mut self, step: &FaultStep<'_>) -> Option<Highlight> {
         // Make way for the next fault as soon as this one is over.
-        let has_occurred = step.phase == FaultPhase::Strikes;
+        let has_occurred = step.phase == FaultPhase::Starts;
         if !has_occurred || !step.kind.lasts() {
             self.aim.see_end(step.id, step.at);
         }
@@ -556,6 +556,6 @@ impl CrashPoints {
             outcome.notes.add(&hint, None);
         }
         self.kinds.report(self.aim.has_faults(), &mut outcome.notes);
-        outcome.crash_points = self.chosen;
+        outcome.faults.crash_points = self.chosen;
     }
 }

@@ -175,7 +175,7 @@ impl RunState {
         let violations =
             || outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
         let times = || violations().filter_map(|finding| finding.at);
-        let end = times().fold(Time::ZERO + outcome.lasted, Time::max);
+        let end = times().fold(Time::ZERO + outcome.duration, Time::max);
         let first_violation = times().fold(end, Time::min);
         let silences = evidence.connections.take_silences(end);
         let signs =
@@ -187,9 +187,9 @@ impl RunState {
                 if !circumstances.is_empty() {
                     trace.details.needs.push((finding.property.clone(), circumstances.clone()));
                 }
-                let values = outcome.reason(finding).values;
+                let values = &finding.reason.values;
                 let until = finding.at.unwrap_or(end);
-                for (at, text) in evidence.connections.requests_with(&values, until) {
+                for (at, text) in evidence.connections.requests_with(values, until) {
                     trace.details.requests.push((finding.property.clone(), at, text));
                 }
             }
@@ -203,7 +203,7 @@ impl RunState {
             trace.details.silences = silences;
         }
 
-        outcome.signs = Some(signs);
-        outcome.hits = std::mem::take(&mut evidence.hits);
+        outcome.program.signs = Some(signs);
+        outcome.faults.hits = std::mem::take(&mut evidence.hits);
     }
 }

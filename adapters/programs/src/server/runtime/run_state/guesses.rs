@@ -27,15 +27,14 @@ impl Guess<'_> {
             {
                 continue;
             }
-            if finding.promised && outcome.open_claims.iter().all(|claim| claim.name != self.name) {
+            if finding.promised && outcome.untested.iter().all(|claim| claim.name != self.name) {
                 let (seed, property) = (outcome.seed, &finding.property);
                 let why = format!("in seed {seed}, {property} seems violated, but {}", self.doubt);
-                outcome.open_claims.push(Claim::open(Source::Runs, self.name, &why));
+                outcome.untested.push(Claim::open(Source::Runs, self.name, &why));
             }
 
-            finding.verdict = Verdict::NotJudged;
-            finding.why = format!("its violation may come from a wrong guess about {}", self.name);
-            (finding.at, finding.step) = (None, None);
+            finding
+                .withdraw(format!("its violation may come from a wrong guess about {}", self.name));
         }
     }
 }
@@ -89,10 +88,10 @@ impl RunState {
         }
 
         // The outcome of one transaction can also hide that another one has none.
-        let is_open = outcome.open_claims.iter().any(|claim| claim.name == name);
+        let is_open = outcome.untested.iter().any(|claim| claim.name == name);
         if facts.terms.has_one_transaction && facts.terms.baseline.has_repeated_outcomes && !is_open
         {
-            outcome.open_claims.push(Claim::open(Source::Runs, name, SEVERAL));
+            outcome.untested.push(Claim::open(Source::Runs, name, SEVERAL));
         }
     }
 

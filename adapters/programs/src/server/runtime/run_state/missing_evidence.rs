@@ -30,7 +30,7 @@ fn open_in(seed: u64, name: &str, why: &str) -> Claim {
 /// Whether a run only lists the lines of its nodes. It has no result that a second run should confirm.
 pub(crate) fn is_first_look(outcome: &Outcome) -> bool {
     outcome.verdict() < Verdict::Unknown
-        && outcome.open_claims.iter().any(|claim| claim.name == THE_ALGORITHM)
+        && outcome.untested.iter().any(|claim| claim.name == THE_ALGORITHM)
 }
 
 impl RunState {
@@ -41,7 +41,8 @@ impl RunState {
 
         let has_failed = outcome.verdict() >= Verdict::Unknown;
         let has_facts = outcome.findings.iter().any(|finding| facts::decide(&finding.property));
-        let has_rules = outcome.rules.iter().any(|(name, _)| name != "drivers");
+        let has_rules =
+            outcome.findings.iter().any(|it| it.rule.is_some() && it.property != "drivers");
         let has_other_checks = has_rules || !self.settings.roles.clients.is_empty();
 
         // The set-up must be proved, and something must check the algorithm.
@@ -82,12 +83,12 @@ impl RunState {
                 if finding.property == "commit-needs-every-yes" && finding.verdict == Verdict::Holds
                 {
                     finding.verdict = Verdict::NotJudged;
-                    finding.why =
+                    finding.reason =
                         "the log lines do not show whether each participant has voted".into();
                 }
             }
         }
-        outcome.open_claims.append(&mut claims);
+        outcome.untested.append(&mut claims);
     }
 
     /// Lists the open claims about the set-up: that the nodes meet, each pattern matches, and work gets done.
@@ -232,7 +233,8 @@ impl RunState {
                 for finding in &mut outcome.findings {
                     if finding.property == CATCH_UP.name && finding.verdict == Verdict::Holds {
                         finding.verdict = Verdict::NotJudged;
-                        finding.why = format!("{node} misses decisions even without faults");
+                        finding.reason =
+                            format!("{node} misses decisions even without faults").into();
                     }
                 }
             }

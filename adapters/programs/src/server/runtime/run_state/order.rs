@@ -9,6 +9,7 @@ use super::guesses::Guess;
 use super::model::list_nodes;
 use crate::workload::facts::Baseline;
 use checkers::properties::{HIGHEST_LEADS, NO_LOWER_LEADER};
+use sim_core::outcome::Finding;
 use sim_core::outcome::Outcome;
 use sim_core::{CompactSort, NodeId};
 
@@ -177,11 +178,13 @@ impl RunState {
             Origin::Guess => false,
         };
         if is_certain {
-            return outcome.add_to_violations(&|property, reason| {
+            for Finding { property, reason, .. } in outcome.violations_mut() {
+                let property = property.as_str();
                 if properties.contains(&property) {
                     reason.remarks.push(order.describe());
                 }
-            });
+            }
+            return;
         }
 
         let doubt = &format!(

@@ -13,7 +13,7 @@ use sim_core::outcome::{Finding, Outcome, Verdict};
 
 /// Adds to `proved-patterns` all that other seeds have proved for this outcome.
 pub(crate) fn add_proofs(written: &mut Options, outcome: &Outcome) {
-    for (question, _) in outcome.rehearsals.iter().filter(|(_, answer)| *answer) {
+    for (question, _) in outcome.program.rehearsals.iter().filter(|(_, answer)| *answer) {
         for key in Question::patterns_in(question) {
             if !written.proved_patterns.iter().any(|known| known == key) {
                 written.proved_patterns.push(key.to_owned());

@@ -136,7 +136,7 @@ impl RunState {
 
     /// After a run, and before its verdict.
     pub(crate) fn finish_set_up(&mut self, outcome: &Outcome) {
-        let end = Time::ZERO + outcome.lasted;
+        let end = Time::ZERO + outcome.duration;
         let have_nodes_met = self.isolation(&self.run).is_none();
         if let Some(Break::Asks(_)) = self.rehearsal.end {
             return;

@@ -279,8 +279,7 @@ impl RunState {
 
         for finding in outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken)
         {
-            let is_of_history =
-                trace.blame.as_ref().is_some_and(|blame| blame.sentence == finding.why);
+            let is_of_history = finding.reason.involved.is_of_history;
             let subject = match is_of_history {
                 true => transcript.key_with_answers(secrets),
                 false => self.run.facts.subject(&finding.property),

@@ -52,9 +52,7 @@ pub(crate) struct Suspect {
 /// Ends a run that only lists the lines of its nodes. It has checked nothing, so its limit is no failure.
 fn cut_short(why: &str, outcome: &mut Outcome) {
     for finding in &mut outcome.findings {
-        finding.verdict = Verdict::NotJudged;
-        finding.why = "the run ended early, because a program never waits".into();
-        (finding.at, finding.step) = (None, None);
+        finding.withdraw("the run ended early, because a program never waits");
     }
     outcome.notes.add(why, None);
 }
@@ -63,8 +61,8 @@ impl RunState {
     /// Completes the outcome and the trace of a run that has ended.
     pub(crate) fn conclude(mut self, RunOutput { outcome, trace, .. }: &mut RunOutput) {
         outcome.nodes -= u32::from(self.settings.tester.is_some());
-        outcome.started_at = self.started_at;
-        outcome.has_unfit_test = self.evidence.has_unfit_test;
+        outcome.program.started_at = self.started_at;
+        outcome.program.has_unfit_test = self.evidence.has_unfit_test;
         self.evidence.coverage.report(self.settings.deadlines.healed, outcome);
 
         // Drop the properties of a load, which say nothing about an application without clients.
@@ -82,7 +80,7 @@ impl RunState {
         self.note_weak_readiness(outcome);
         self.report_requests(outcome);
         std::mem::take(&mut self.crash_points).report(outcome);
-        outcome.rehearsals = std::mem::take(&mut self.rehearsal.used);
+        outcome.program.rehearsals = std::mem::take(&mut self.rehearsal.used);
         self.report_faults_without_effect(outcome);
         self.drop_wait_after_finish(outcome);
         std::mem::take(&mut self.evidence.rules).report(outcome, trace.as_mut());
@@ -91,7 +89,9 @@ impl RunState {
         if let Some(trace) = trace {
             self.complete_trace(trace, outcome);
         }
-        outcome.add_to_violations(&|property, reason| self.add_details(property, reason));
+        for finding in outcome.violations_mut() {
+            self.add_details(&finding.property, &mut finding.reason);
+        }
         self.report_observations(outcome, trace.as_mut());
 
         // Take back each verdict for which this run is no evidence.
@@ -123,8 +123,7 @@ impl RunState {
                 FaultKind::Freeze => "no process ran a program or script with this file name",
                 _ => "the node sent nothing on the connection",
             };
-            outcome.idle.push(id.to_string());
-            outcome.no_effect.push(NoEffect { id, kind, why: why.into() });
+            outcome.faults.no_effect.push(NoEffect { id, kind, why: why.into() });
         }
         self.connections.count_only_effects(outcome);
     }
@@ -135,7 +134,7 @@ impl RunState {
         if !self.run.facts.leaders.has_finished_leader() {
             return;
         }
-        let Some(open) = outcome.open_waits.remove(MEASURE) else { return };
+        let Some(open) = outcome.details.open_waits.remove(MEASURE) else { return };
         if let Some(samples) = outcome.samples.get_mut(MEASURE) {
             samples.0.retain(|wait| !open.0.contains(wait));
         }
@@ -171,7 +170,7 @@ impl RunState {
         trace.highlights.retain(|highlight| highlight.kind != IN_DOUBT);
         let transactions = &self.run.facts.transactions;
         if let Some(((_, at, _), text)) = transactions.first_doubt().zip(transactions.in_doubt())
-            && at + LONG_DOUBT <= Time::ZERO + outcome.lasted
+            && at + LONG_DOUBT <= Time::ZERO + outcome.duration
         {
             let text = format!("{text} until the end of the run");
             self.evidence.highlights.push(Highlight { at, text, kind: IN_DOUBT });
@@ -190,8 +189,8 @@ impl RunState {
             for finding in
                 outcome.findings.iter_mut().filter(|finding| finding.property == "no-panic")
             {
-                (finding.promised, finding.beyond) = (false, vec![kind]);
-                outcome.excuses.push((finding.property.clone(), Excuse::UncoveredFault));
+                (finding.promised, finding.uncovered_faults) = (false, vec![kind]);
+                finding.excuse(Excuse::UncoveredFault);
             }
         }
     }
@@ -203,7 +202,7 @@ impl RunState {
                 finding.verdict == Verdict::Holds && finding.property != "no-panic"
             };
             for finding in outcome.findings.iter_mut().filter(is_vacuous) {
-                (finding.verdict, finding.why) = (
+                (finding.verdict, finding.reason) = (
                     Verdict::NotJudged,
                     "all faults had ended before the first operation succeeded".into(),
                 );
@@ -264,28 +263,17 @@ impl RunState {
             let is_consequence = if finding.property == "no-panic" {
                 self.evidence.given_up.is_some()
             } else {
-                !has_started && outcome.rules.iter().all(|(name, _)| *name != finding.property)
+                !has_started && finding.rule.is_none()
             };
             if finding.verdict != Verdict::Broken || is_consequence {
-                finding.verdict = Verdict::NotJudged;
-                finding.why = "the scenario did not run as written".into();
-                finding.at = None;
-                finding.step = None;
+                finding.withdraw("the scenario did not run as written");
             }
         }
 
         // The complaint itself becomes a finding.
         let mut reason = Reason::from(why);
         reason.threads = [self.threads_of(hung), self.threads_of_services(STARTED)].concat();
-        outcome.findings.push(Finding {
-            property: STARTED.into(),
-            verdict: Verdict::Unknown,
-            promised: true,
-            why: reason.to_string(),
-            at: None,
-            step: None,
-            beyond: Vec::new(),
-        });
+        outcome.findings.push(Finding::new(STARTED, Verdict::Unknown, reason));
     }
 
     /// The last thing that its machine has refused this node. Without any fault, it leaves a failure undecided.
@@ -307,14 +295,15 @@ impl RunState {
                      all faults had healed. Replay that seed; if the action is only slow, raise `settle`",
                     outcome.seed
                 );
-                outcome.open_claims.push(Claim::open(Source::Runs, "changes of members end", &why));
+                outcome.untested.push(Claim::open(Source::Runs, "changes of members end", &why));
             }
 
             for finding in
                 outcome.findings.iter_mut().filter(|finding| finding.verdict == Verdict::Holds)
             {
                 finding.verdict = Verdict::NotJudged;
-                finding.why = format!("the action {action} of {node} did not succeed in time");
+                finding.reason =
+                    format!("the action {action} of {node} did not succeed in time").into();
             }
         }
     }
@@ -332,7 +321,7 @@ impl RunState {
             past.has_ended() && past.is_member() && role.policy.after_failure == Then::StayDown
         });
 
-        finding.why = match (failing, down) {
+        let why = match (failing, down) {
             (Some((node, _)), _) => {
                 format!(
                     "{node} failed long after the faults; raise `settle` to see whether that is a crash loop"
@@ -341,9 +330,10 @@ impl RunState {
             (None, Some((node, _))) => format!("{node} exited, and stayed down"),
             (None, None) => return,
         };
+        finding.reason = why.as_str().into();
         finding.verdict = Verdict::NotJudged;
         if failing.is_some() || servers().all(|(_, (_, past))| past.has_ended()) {
-            outcome.open_claims.push(Claim::open(Source::Runs, NODES_RECOVER.name, &finding.why));
+            outcome.untested.push(Claim::open(Source::Runs, NODES_RECOVER.name, &why));
         }
     }
 
@@ -355,7 +345,7 @@ impl RunState {
         for finding in &mut outcome.findings {
             if finding.property == NODES_RECOVER.name && finding.verdict == Verdict::Broken {
                 finding.verdict = Verdict::Unknown;
-                finding.why += &format!("\n{refusal}");
+                finding.reason = format!("{}\n{refusal}", finding.reason).into();
             }
         }
     }
@@ -390,7 +380,7 @@ impl RunState {
         for finding in &mut outcome.findings {
             if finding.property == NODES_RECOVER.name && finding.verdict == Verdict::Holds {
                 finding.verdict = Verdict::NotJudged;
-                finding.why = format!("{node} {doubt}");
+                finding.reason = format!("{node} {doubt}").into();
                 let note = format!(
                     "{doubt}. Add a health check, or write ready = \"at-once\" for a worker"
                 );

@@ -57,7 +57,7 @@ impl Invariant<Node> for Power {
 
     fn fault(&mut self, _: &Nodes<Node>, step: &FaultStep<'_>) {
         if let Some(last) = &mut self.last {
-            let crashes = step.kind.is_crash() && step.phase == FaultPhase::Strikes;
+            let crashes = step.kind.is_crash() && step.phase == FaultPhase::Starts;
             last.was_down |= crashes && step.hit.contains(&last.holder);
         }
     }

@@ -242,7 +242,7 @@ impl ClientCheck<Catalog> for Clients {
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.outages.see(step);
         for client in
-            step.hit.iter().filter(|node| node.is_client() && step.phase == FaultPhase::Strikes)
+            step.hit.iter().filter(|node| node.is_client() && step.phase == FaultPhase::Starts)
         {
             if let Some(record) = self.records.get_mut(client.index()) {
                 record.has_crashed |= step.kind.is_crash();
