@@ -1,7 +1,7 @@
 //! `--strict`: the promises that the user did not name must be tested too, and so must the faults that they cover.
 
-use scenarios::explore::Exploration;
-use scenarios::run::Runner;
+use runner::explore::Exploration;
+use runner::run::Runner;
 use sim_core::fault::FaultKind;
 use sim_core::judge::{Claim, Source, State};
 use sim_core::summary::{Expectation, Summary};

@@ -19,14 +19,14 @@ pub use fuzz::{Fuzz, fuzz};
 #[doc(inline)]
 pub use protocols::{Catalogue, DynProtocol, Monitor, RunOutput, TraceDetail};
 #[doc(inline)]
-pub use scenarios::campaign::Search;
+pub use runner::campaign::Search;
 #[doc(inline)]
-pub use scenarios::failure::Failure;
+pub use runner::failure::Failure;
+#[doc(inline)]
+pub use runner::mutants::{Catch, Stage, hunt};
+#[doc(inline)]
+pub use runner::run::{Case, Extras, Runner};
+#[doc(inline)]
+pub use runner::shrink::{Shrunk, Task, shrink};
 #[doc(inline)]
 pub use scenarios::format::{Nemesis, Problems, Scenario, read, write};
-#[doc(inline)]
-pub use scenarios::mutants::{Catch, Stage, hunt};
-#[doc(inline)]
-pub use scenarios::run::{Case, Extras, Runner};
-#[doc(inline)]
-pub use scenarios::shrink::{Shrunk, Task, shrink};

@@ -1,7 +1,7 @@
 //! The algorithms and examples that the playground offers.
 
 use crate::offers::algorithm_of;
-use common::Catalogue;
+use harness::Catalogue;
 use scenarios::format;
 use scenarios::library::{LIBRARY, TOPICS, topic};
 use serde::Serialize;

@@ -3,7 +3,7 @@
 //! Each lesson is two files in `lessons/`: `NAME.toml`, which is a scenario like any other, and `NAME.lesson.toml`.
 
 use crate::captions::Waiting;
-use common::Catalogue;
+use harness::Catalogue;
 use serde::{Deserialize, Serialize};
 
 /// A lesson that ships.

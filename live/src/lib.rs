@@ -12,12 +12,12 @@ pub mod offers;
 
 use captions::Caption;
 use changes::Act;
-use common::{Catalogue, DynProtocol, Monitor};
+use harness::{Catalogue, DynProtocol, Monitor};
 use reports::page::About;
 use reports::page::live;
-use scenarios::explicit::as_it_ran;
+use runner::explicit::as_it_ran;
+use runner::run::{Case, Extras, Runner, TraceDetail};
 use scenarios::format::{self, Scenario};
-use scenarios::run::{Case, Extras, Runner, TraceDetail};
 use serde::{Deserialize, Serialize};
 use sim_core::judge::{Source, State};
 use sim_core::outcome::Outcome;

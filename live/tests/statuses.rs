@@ -1,6 +1,6 @@
 //! What the page gets to know of stores and clients, and what it keeps of a scenario.
 
-use scenarios::run::{Extras, Runner};
+use runner::run::{Extras, Runner};
 use serde_json::{Value, json};
 
 fn answer(asked: &Value) -> Value {

@@ -1,48 +1,18 @@
-//! Scenarios: files that describe them, the faults and settings that a seed draws, and the runs that check them.
+//! Scenarios: the files that describe them, and the faults and settings that a seed draws from them.
 //!
 //! | module | content |
 //! |---|---|
 //! | [`mod@format`] | reads and writes scenario files |
+//! | [`edit`] | makes a scenario smaller or simpler |
 //! | [`plan`] | the faults of one seed, with all their times |
 //! | [`nemesis`] | random faults |
-//! | [`run`] | runs a scenario over many seeds |
-//! | `judge` | which failures of a run count, its limits, and the control runs that test its excuses |
-//! | [`measured`] | the measures of one run as single numbers |
-//! | `benchmark` | speed and availability as a load generator measures them |
-//! | [`mod@compare`] | compares protocols or scenarios on the same seeds |
-//! | [`campaign`] | searches many seeds for failures, uniformly or guided, on one machine or several |
-//! | `explore` | tries every order of events of a small cluster |
-//! | [`mutants`] | planted bugs, and the checks that detect them |
-//! | [`explicit`] | the run of one seed as a scenario without random choices |
-//! | [`mod@shrink`] | reduces a failure to a small scenario |
-//! | `nearby` | tests a fix with runs that are similar to its failure |
 //! | [`library`] | the scenarios that ship with splitbrain |
-//! | [`failure`] | failure files, from which a run is replayed |
 
-mod benchmark;
-pub mod between;
-pub mod campaign;
-pub mod compare;
-pub mod explicit;
-#[doc(hidden)]
-pub mod explore;
-pub mod failure;
-pub mod fingerprint;
+pub mod edit;
 pub mod format;
-mod judge;
 pub mod library;
-pub mod measured;
-pub mod mutants;
 #[doc(hidden)]
 pub mod near;
-#[doc(hidden)]
-pub mod nearby;
 pub mod nemesis;
 pub mod plan;
-pub mod run;
-mod services;
-pub mod shrink;
-mod small;
-pub mod tally;
-
-pub use judge::{earliest, witness::read_witnesses_with};
+pub mod services;

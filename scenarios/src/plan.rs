@@ -6,7 +6,7 @@
 use crate::format::{Count, FaultLine, LineLasts, Scenario, Wait};
 use crate::nemesis::{self, ClusterInfo, Profile, Setup};
 use crate::services::Hosts;
-use common::{DynProtocol, Options};
+use harness::{DynProtocol, Options};
 use sim_core::fault::{FaultId, Lasts, Moment, Plan, PlannedFault};
 use sim_core::random::{Rng, Stream, key};
 use sim_core::{Span, Time};
@@ -37,7 +37,7 @@ pub fn draw(
 
 /// Returns the faults of one seed, with the name and the description of each pattern that its nemesis has drawn.
 /// `message_types` runs a program to learn the types of its messages.
-pub(crate) fn with_patterns(
+pub fn with_patterns(
     scenario: &Scenario,
     cluster: ClusterInfo<'_>,
     with_bugs: &Options,
@@ -91,7 +91,7 @@ fn heal_endless_crashes(faults: &mut [PlannedFault]) {
 }
 
 /// Whether this seed only lists the lines of terminals that nothing checks yet. It has no random faults.
-pub(crate) fn is_first_look(scenario: &Scenario, cluster: &ClusterInfo<'_>, seed: u64) -> bool {
+pub fn is_first_look(scenario: &Scenario, cluster: &ClusterInfo<'_>, seed: u64) -> bool {
     let has_swarm = scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm);
     // Its start is not measured, so all terminals must start within the duration.
     let has_time = scenario.duration >= Span::secs(3) * u64::from(cluster.nodes);
@@ -99,13 +99,13 @@ pub(crate) fn is_first_look(scenario: &Scenario, cluster: &ClusterInfo<'_>, seed
 }
 
 /// Until when the start of real servers lasts, if the faults of this seed are for periodic jobs.
-pub(crate) fn warm_up(scenario: &Scenario, cluster: ClusterInfo<'_>, seed: u64) -> Option<Span> {
+pub fn warm_up(scenario: &Scenario, cluster: ClusterInfo<'_>, seed: u64) -> Option<Span> {
     let setup = Setup::new(scenario.nemesis.as_ref()?, cluster, Some(scenario));
     Profile::of(&setup, seed).warm_up()
 }
 
 /// The id of the first random fault.
-pub(crate) fn first_random(scenario: &Scenario) -> u32 {
+pub fn first_random(scenario: &Scenario) -> u32 {
     scenario.faults.iter().map(|line| line.id + 1).max().unwrap_or(1)
 }
 

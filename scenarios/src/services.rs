@@ -4,7 +4,7 @@
 //! therefore keeps the name, in a [`Target::Site`], and the plan of each seed gets the node.
 
 use crate::format::Scenario;
-use common::{DynProtocol, Options};
+use harness::{DynProtocol, Options};
 use sim_core::NodeId;
 use sim_core::fault::{PlannedFault, Target, Targets};
 use sim_core::sites::Sites;
@@ -25,11 +25,11 @@ pub(crate) fn hosts(
 }
 
 /// Where the services of one run are.
-pub(crate) struct Hosts(Vec<(String, NodeId)>);
+pub struct Hosts(Vec<(String, NodeId)>);
 
 impl Hosts {
     /// `options` include the planted bugs, which can choose the style of a saga.
-    pub(crate) fn of(
+    pub fn of(
         scenario: &Scenario,
         entry: &dyn DynProtocol,
         options: &Options,
@@ -46,7 +46,7 @@ impl Hosts {
     }
 
     /// The nodes of `nemesis.spare`, with those of its services.
-    pub(crate) fn spared(&self, scenario: &Scenario) -> Vec<NodeId> {
+    pub fn spared(&self, scenario: &Scenario) -> Vec<NodeId> {
         let Some(nemesis) = &scenario.nemesis else { return Vec::new() };
         let mut spared = nemesis.spared.clone();
         spared.extend(nemesis.spared_services.iter().filter_map(|name| self.node_of(name)));

@@ -18,7 +18,7 @@ use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Arg, Args, Parser, Subcommand, ValueEnum};
 pub(crate) use explore::Explore;
 pub(crate) use replay::{Inside, Replay};
-use scenarios::campaign::Search;
+use runner::campaign::Search;
 pub(crate) use shared::*;
 use std::path::PathBuf;
 #[cfg(feature = "programs")]
@@ -354,7 +354,7 @@ pub(crate) struct Shrink {
     #[command(flatten)]
     pub output: Output,
     /// Maximum number of runs to spend on shrinking; confirming the result takes a few more
-    #[arg(long, value_name = "N", default_value_t = scenarios::shrink::BUDGET)]
+    #[arg(long, value_name = "N", default_value_t = runner::shrink::BUDGET)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=10_000_000))]
     pub runs: u64,
     #[command(flatten)]

@@ -4,9 +4,9 @@ mod oracles;
 mod verdicts;
 
 use crate::sandbox::Room;
-use scenarios::explore::explorer::{Reduction, Search, Watch};
-use scenarios::explore::{Setup, Stage};
-use scenarios::run::Runner;
+use runner::explore::explorer::{Reduction, Search, Watch};
+use runner::explore::{Setup, Stage};
+use runner::run::Runner;
 use serde::Serialize;
 use sim_core::drive::order::Order;
 use splitbrain::prelude::*;
@@ -108,7 +108,7 @@ fn a_failure_has_the_smallest_bounds_and_replays() {
     ] {
         let room = Room::new();
         let out = room.run(&format!("explore {words} --format json")).ended(1).out;
-        let result: scenarios::explore::Exploration = serde_json::from_str(&out).unwrap();
+        let result: runner::explore::Exploration = serde_json::from_str(&out).unwrap();
         assert_eq!(result.stages.last().unwrap().bounds.all(), bounds, "{words}");
         let story = room.run("replay last").ended(1).out;
         assert!(story.contains(&format!("{} failed", result.violation.unwrap().0)), "{story}");

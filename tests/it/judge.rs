@@ -23,8 +23,8 @@ mod regressions;
 mod untested;
 
 use rayon::prelude::*;
+use runner::run::Runner;
 use scenarios::format::{self, Scenario};
-use scenarios::run::Runner;
 use serde_json::Value;
 use sim_core::Rng;
 use sim_core::summary::Summary;

@@ -111,7 +111,7 @@ fn sized_each_cell_has_the_values_of_its_runs() {
                         .iter()
                         .find(|one| one.0 == row.measure)
                         .map(|one| one.1);
-                    let all = scenarios::measured::of_run(run);
+                    let all = runner::measured::of_run(run);
                     total.or(all.iter().find(|one| one.name() == row.measure).map(|one| one.value))
                 }));
                 values.sort_unstable();

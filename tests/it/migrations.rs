@@ -2,9 +2,9 @@
 
 use crate::released::released;
 use crate::sandbox::Room;
-use scenarios::campaign::share::Share;
-use scenarios::failure::Failure;
-use scenarios::fingerprint::fingerprint;
+use runner::campaign::share::Share;
+use runner::failure::Failure;
+use runner::fingerprint::fingerprint;
 use scenarios::format::{self, Problems, Scenario};
 use serde_json::{Value, json};
 use std::fs;
@@ -22,7 +22,7 @@ fn the_old_title_of_shrink_names_the_property_of_a_regression() {
     let old = stored("2059e44e/failures/raft-swarm-monotonicity-65edc3.toml");
     let scenario = read(&old).unwrap();
 
-    assert_eq!(scenarios::nearby::property_of(&scenario), Some("monotonicity"));
+    assert_eq!(runner::nearby::property_of(&scenario), Some("monotonicity"));
     assert!(scenario.title.starts_with("monotonicity fails: reduced from"), "{}", scenario.title);
 }
 

@@ -54,7 +54,7 @@ fn declared_measures_are_expected_and_compared() {
         let runner =
             || Runner::new(all, "own", &scenario, &scenario.subjects[0], &[]).expect("known");
         let both = ["a", "b"].map(|name| (name.to_owned(), runner()));
-        let compared = scenarios::compare::compare(&both, 0..6, &AtomicBool::new(false), &|_| ());
+        let compared = runner::compare::compare(&both, 0..6, &AtomicBool::new(false), &|_| ());
         assert_eq!(compared.contenders[0].summary.verdict(), verdict);
         let first =
             r#"{"measure":"nap.max","unit":"time","about":"time without work","shown":true"#;

@@ -93,7 +93,7 @@ fn run_with(more: &str, operations: u32, budget: u64) -> (Outcome, String) {
     let mut job = case.job(Default::default());
     job.limits.checker_states = budget;
     let outcome = runner.entry().run(&job, &()).outcome;
-    let mut collector = scenarios::tally::Collector::default();
+    let mut collector = runner::tally::Collector::default();
     collector.add(outcome.clone(), &scenario.expect);
     (outcome, reports::text::run(&collector.sum_up(&runner, 7), &[], false, reports::Colour::Never))
 }

@@ -9,7 +9,7 @@ use crate::sandbox::{Room, missing};
 use results::json::check::Checked;
 use results::json::compared::Compared;
 use results::json::{Output, Run};
-use scenarios::failure::Failure;
+use runner::failure::Failure;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs;
@@ -76,7 +76,7 @@ fn no_failure_looks_edited() {
     for file in files {
         let text = fs::read_to_string(&file).expect("a file");
         let Ok(stored) = serde_json::from_str::<Value>(&text) else { continue };
-        if stored["schema"] != scenarios::failure::SCHEMA {
+        if stored["schema"] != runner::failure::SCHEMA {
             continue;
         }
         let failure = Failure::read(text.as_bytes()).expect("a failure");

@@ -1,8 +1,8 @@
 //! Raft and Paxos, started from a state that the scenario gives.
 
 use crate::sandbox::Room;
+use runner::run::{Extras, Runner};
 use scenarios::format::read;
-use scenarios::run::{Extras, Runner};
 use sim_core::outcome::Verdict;
 
 fn given(protocol: &str, states: &[&str], rest: &str) -> String {

@@ -1,7 +1,7 @@
 //! The promises that need no code of the user.
 
 use checkers::Model;
-use common::Promise;
+use harness::Promise;
 use sim_core::fault::FaultKind;
 
 /// A correct history, recovery, and the `properties` of the invariants.

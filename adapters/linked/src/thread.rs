@@ -5,7 +5,7 @@
 #![allow(clippy::disallowed_methods)] // the environment configures what surrounds a run
 
 use crate::inside::{has_shims, print};
-use common::{DigestDetail, Extras, Job, Monitor, RunLimits, RunOutput, Simulate, TraceDetail};
+use harness::{DigestDetail, Extras, Job, Monitor, RunLimits, RunOutput, Simulate, TraceDetail};
 use sim_core::{NodeId, Rng, Time};
 use std::any::TypeId;
 use std::cell::Cell;

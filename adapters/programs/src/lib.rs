@@ -47,17 +47,17 @@ const STARTED: &str = "started";
 
 /// The protocol that runs a program.
 #[inline]
-pub fn catalogue() -> common::Catalogue {
-    common::family! { "program" => maelstrom::Node }
+pub fn catalogue() -> harness::Catalogue {
+    harness::family! { "program" => maelstrom::Node }
 }
 
 /// The protocol that runs real servers.
 #[inline]
-pub fn servers() -> common::Catalogue {
-    common::family! { "server" => server::Server }
+pub fn servers() -> harness::Catalogue {
+    harness::family! { "server" => server::Server }
 }
 
 /// If these are options of `server`: whether the command line allows their programs.
-pub fn allows_servers(options: &common::Options) -> Option<bool> {
+pub fn allows_servers(options: &harness::Options) -> Option<bool> {
     options.downcast().map(server::is_allowed)
 }

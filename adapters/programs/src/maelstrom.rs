@@ -26,7 +26,7 @@ use crate::launch::options::Options;
 use crate::launch::{host_limit, loops, program, secrets};
 use crate::workload;
 use crate::workload::{Debt, READS_AT_THE_END, facts::Stated, run, with_workloads};
-use common::{Adapter, Configured, Description, Job, Monitor, Protocol, RunOutput, Simulate};
+use harness::{Adapter, Configured, Description, Job, Monitor, Protocol, RunOutput, Simulate};
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Outcome, Verdict};
 
@@ -68,7 +68,7 @@ impl Protocol for Node {
             // The run goes on until the clients have ended their requests and their final reads.
             .deadlines(&[READS_AT_THE_END], |_, nodes, _| list_unfinished(nodes))
             .can_make_progress(are_enough_up)
-            .roles(&common::protocol::election_roles())
+            .roles(&harness::protocol::election_roles())
             .validate(|options| complaint(&options))
             .program(|| program::load(options.config).map(|program| program.external()))
             .adapter(&MaelstromAdapter)
@@ -127,7 +127,7 @@ impl Adapter for MaelstromAdapter {
     }
 
     /// Only some programs state who leads.
-    fn has_roles(&self, _: &common::Options) -> bool {
+    fn has_roles(&self, _: &harness::Options) -> bool {
         false
     }
 }

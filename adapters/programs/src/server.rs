@@ -26,7 +26,7 @@ pub use spec::terminals::{scenario_for_algorithm, scenario_for_terminals};
 use crate::launch::dump::Dump;
 use crate::workload::{self, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, facts, run};
 use adapter::ServerAdapter;
-use common::{Configured, Description, DynProtocol, Protocol};
+use harness::{Configured, Description, DynProtocol, Protocol};
 use runtime::{coverage, rehearsal, repetition::Proofs};
 use sim_core::fault::{Disturbs, FaultKind};
 use sim_core::sorted::VecMap;
@@ -82,7 +82,7 @@ impl Protocol for Server {
         facts::promised_by_servers(workload::with_workloads::<Self>(&kinds), &kinds)
             // The promises of progress and of recovery have a deadline after the faults.
             .deadlines(&facts::OF_PROGRESS, |_, nodes, _| Server::lack_of_progress(nodes))
-            .roles(&common::protocol::election_roles())
+            .roles(&harness::protocol::election_roles())
             .promise(&kinds, &[WRITES_AGAIN, NODES_RECOVER])
             .only_when(|_| run::with(|run| run.recovery.writes > 0), &[WRITES_AGAIN])
             .deadlines(&[NODES_RECOVER, WRITES_AGAIN, READS_AT_THE_END], |_, nodes, _| {
@@ -90,7 +90,7 @@ impl Protocol for Server {
             })
             // Without an algorithm, we assume a majority of those that clients ask.
             .can_make_progress(Server::are_enough)
-            .measures([common::lock_measures(), coverage::measures()].concat())
+            .measures([harness::lock_measures(), coverage::measures()].concat())
             .validate(|options| options.check().err())
             .program(|| installed::load(options.config).map(|installed| installed.external()))
             .adapter(&ServerAdapter)

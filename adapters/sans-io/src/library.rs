@@ -2,8 +2,8 @@
 
 use crate::{Io, SansIo};
 use checkers::Model;
-use common::Description;
-use common::promise::CRASH_RECOVERY;
+use harness::Description;
+use harness::promise::CRASH_RECOVERY;
 use sim_core::fault::FaultKind;
 use sim_core::{Config, NodeId, Request, Safety, Span};
 use std::fmt::Debug;

@@ -2,7 +2,7 @@
 
 use crate::{Library, SansIo};
 use checkers::properties::{AGREEMENT, CATCH_UP};
-use common::{Adapter, Configured, Description, Job, Monitor, Protocol, RunOutput, Simulate};
+use harness::{Adapter, Configured, Description, Job, Monitor, Protocol, RunOutput, Simulate};
 use sim_core::fault::FaultKind;
 use sim_core::{NodeId, Safety};
 use std::any::TypeId;

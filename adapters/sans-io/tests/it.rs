@@ -3,9 +3,9 @@
 #![allow(clippy::disallowed_methods, clippy::disallowed_types)] // ordinary code uses them
 
 use checkers::model::parley::NoService;
-use common::{Description, RunOutput, catalogue};
+use harness::{Description, RunOutput, catalogue};
+use runner::run::{Extras, Runner, TraceDetail};
 use sans_io::{Io, Library, SansIo};
-use scenarios::run::{Extras, Runner, TraceDetail};
 use sim_core::outcome::Verdict;
 use sim_core::trace::{TraceCause, TraceEffect};
 use sim_core::{NoOptions, NodeId, Property, Span};

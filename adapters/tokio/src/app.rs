@@ -2,7 +2,7 @@
 
 use crate::{Client, Message, Node, Tokio, served};
 use checkers::Model;
-use common::{BugAbout, Description, Promise};
+use harness::{BugAbout, Description, Promise};
 use sim_core::fault::FaultKind;
 use sim_core::files::DiskRules;
 use sim_core::{Config, NodeId, Safety, Span};
@@ -15,7 +15,7 @@ use std::task::{Context, Poll};
 /// A result with any error, so that `?` works on everything.
 pub type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
-/// [`CRASH_RECOVERY`](common::promise::CRASH_RECOVERY) without a full disk, on which many services stop on purpose.
+/// [`CRASH_RECOVERY`](harness::promise::CRASH_RECOVERY) without a full disk, on which many services stop on purpose.
 pub const DEFAULT_FAULTS: &[FaultKind] = &[
     FaultKind::Crash,
     FaultKind::TornCrash,

@@ -3,7 +3,7 @@
 use crate::kernel::{self, Kernel, Output};
 use crate::runtime::Runtime;
 use crate::{blocking, run};
-use common::run::{place_of_panic, text_of_panic};
+use harness::run::{place_of_panic, text_of_panic};
 use shims::{Escape, Virtual};
 use sim_core::{NodeId, Rng, Span, Time};
 use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind};

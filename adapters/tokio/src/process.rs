@@ -7,7 +7,7 @@ use crate::machine::Machine;
 use crate::node::Asked;
 use crate::{App, Client, Node, Result, log, run, runtime, served};
 use checkers::properties::{CATCH_UP, SINGLE_LEADER};
-use common::{Adapter, Configured, Description, Job, Monitor, Protocol, RunOutput, Simulate};
+use harness::{Adapter, Configured, Description, Job, Monitor, Protocol, RunOutput, Simulate};
 use serde::Serialize;
 use sim_core::fault::FaultKind;
 use sim_core::foreign::{Foreign, Hooks, Shared};
@@ -266,7 +266,7 @@ impl<A: App> Protocol for Tokio<A> {
         let usual = Description::<Self>::new()
             .only_if(promises_catch_up, &[CATCH_UP])
             .promises(promises)
-            .roles(&if elects { common::protocol::election_roles() } else { Vec::new() })
+            .roles(&if elects { harness::protocol::election_roles() } else { Vec::new() })
             .nodes(A::NODES)
             .members(members)
             .can_make_progress(can_make_progress)

@@ -3,7 +3,7 @@
 use crate::finishes::Finishes;
 use crate::log;
 use crate::served::Served;
-use common::{Job, Monitor, RunOutput, Simulate};
+use harness::{Job, Monitor, RunOutput, Simulate};
 use sim_core::{NodeId, RequestId, Rng, Span};
 use std::any::{Any, TypeId};
 use std::cell::RefCell;

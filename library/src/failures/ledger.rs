@@ -7,8 +7,8 @@
 
 use super::file::write_whole;
 use crate::storage;
-use scenarios::campaign::{ENDLESS, Portion};
-use scenarios::run::Runner;
+use runner::campaign::{ENDLESS, Portion};
+use runner::run::Runner;
 use serde::{Deserialize, Serialize};
 use sim_core::bug::BugId;
 use std::collections::BTreeMap;

@@ -23,9 +23,9 @@ pub use store::FailureStore;
 use crate::storage;
 use file::{replay_command, write_whole};
 use names::SetUp;
-use scenarios::failure::{Failure, LARGEST};
+use runner::failure::{Failure, LARGEST};
+use runner::run::Runner;
 use scenarios::format::{self, other_name};
-use scenarios::run::Runner;
 use sim_core::summary::{Expectation, SeedViolation, Summary};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -58,7 +58,7 @@ impl Find {
 
 /// Lets the runs of this process read the witnesses of known failures.
 pub fn provide_witnesses() {
-    scenarios::read_witnesses_with(|path| {
+    runner::read_witnesses_with(|path| {
         let (mut file, _) = storage::open(path.as_ref()).map_err(|e| e.to_string())?;
         let mut bytes = Vec::new();
         file.by_ref()

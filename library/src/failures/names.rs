@@ -5,7 +5,7 @@
 
 use super::file::write_whole;
 use crate::storage;
-use scenarios::failure::{Failure, LARGEST};
+use runner::failure::{Failure, LARGEST};
 use sim_core::drive::replay::text_hash;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};

@@ -7,8 +7,8 @@ use super::places::Places;
 use crate::failures::{breach_of, story, write_alone};
 use protocols::Protocol;
 use reports::Colour;
-use scenarios::explore::{Setup, Stage};
-use scenarios::run::Runner;
+use runner::explore::{Setup, Stage};
+use runner::run::Runner;
 use sim_core::Span;
 use sim_core::outcome::Verdict;
 use sim_core::settings::Transport;
@@ -191,12 +191,8 @@ where
                 None
             }
         };
-        let (result, failure) = scenarios::explore::explore(
-            &runner,
-            Setup::new(&runner, keys, None)?,
-            &text,
-            &mut stops,
-        );
+        let (result, failure) =
+            runner::explore::explore(&runner, Setup::new(&runner, keys, None)?, &text, &mut stops);
 
         let report = |story: &str| reports::explored::text(&result, story, Colour::Never);
         let Some(mut failure) = failure else {

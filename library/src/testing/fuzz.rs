@@ -27,7 +27,7 @@ use super::places::Places;
 use super::report::Reporter;
 use protocols::catalogue::Erased;
 use protocols::{Catalogue, DynProtocol, Options, Protocol};
-use scenarios::campaign::Search;
+use runner::campaign::Search;
 use scenarios::format::{self, Count, LineLasts, Nemesis, Scenario, Subject, other_name};
 use scenarios::nemesis::{ClusterInfo, default_duration};
 use scenarios::plan;

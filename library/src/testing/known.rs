@@ -10,10 +10,10 @@ use crate::failures::{
 };
 use crate::storage;
 use protocols::run::DETERMINISTIC;
-use scenarios::failure::{Failure, Replayed};
+use runner::failure::{Failure, Replayed};
+use runner::nearby;
+use runner::run::{Case, Extras, Runner};
 use scenarios::format::{self, other_name};
-use scenarios::nearby;
-use scenarios::run::{Case, Extras, Runner};
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
 use std::io::Write as _;

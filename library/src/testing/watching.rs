@@ -4,7 +4,7 @@
 
 use super::known::note;
 use crate::failures::FailureStore;
-use scenarios::campaign::{Run, Watch};
+use runner::campaign::{Run, Watch};
 use sim_core::judge::{Source, State};
 use sim_core::outcome::Verdict;
 use sim_core::summary::{PropertyTally, Summary};

@@ -5,7 +5,7 @@ pub mod generals;
 #[cfg(feature = "pbft")]
 pub mod pbft;
 
-use common::{Catalogue, family};
+use harness::{Catalogue, family};
 
 /// The protocols of this crate.
 #[inline]

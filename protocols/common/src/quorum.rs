@@ -8,6 +8,12 @@ pub const fn majority(n: usize) -> usize {
     n / 2 + 1
 }
 
+/// Number of voters that count as a majority. With the bug `quorum-half`, half of an even number is enough.
+#[inline]
+pub fn majority_or_half(voters: usize, is_planted: bool) -> usize {
+    if is_planted { voters.div_ceil(2) } else { majority(voters) }
+}
+
 /// The highest number that at least `quorum` of the `values` have reached; 0 if there are fewer than `quorum`
 /// values.
 #[inline]

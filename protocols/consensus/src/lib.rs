@@ -25,7 +25,7 @@ pub mod zab;
 #[cfg(any(feature = "raft", feature = "paxos"))]
 mod given;
 
-use common::{Catalogue, family};
+use harness::{Catalogue, family};
 
 /// The protocols of this crate.
 #[inline]

@@ -1,10 +1,10 @@
 //! What each protocol of this crate accepts beside the options of its log and of its workload.
 
 use crate::locks::{redis, redlock};
-use common::{Extension, KeyGroup, Keys, Product};
 use consensus::raft::etcd::{Connections, Lessor, Locking};
 use consensus::zab::zookeeper::{SessionTracker, WITH_SESSIONS};
 use consensus::{raft, zab};
+use harness::{Extension, KeyGroup, Keys, Product};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::policy::{Application, ClientPolicy, OnLost};

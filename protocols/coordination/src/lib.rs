@@ -26,10 +26,10 @@ mod session;
 mod wrong_runs;
 pub mod zookeeper;
 
-use common::{Catalogue, family};
 use consensus::raft::Raft;
 use consensus::zab::Zab;
 use etcd::{EtcdService, store::Store};
+use harness::{Catalogue, family};
 use recipes::Recipes;
 use zookeeper::{ZooKeeperService, tree::Tree};
 

@@ -5,7 +5,7 @@ pub mod bully;
 mod properties;
 pub mod ring;
 
-use common::{Catalogue, family};
+use harness::{Catalogue, family};
 
 /// The protocols of this crate.
 #[inline]

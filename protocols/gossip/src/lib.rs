@@ -21,7 +21,7 @@ mod protocol;
 mod tests;
 mod text;
 
-use common::{Catalogue, family};
+use harness::{Catalogue, family};
 use node::Gossip;
 
 /// The protocols of this crate.

@@ -2,7 +2,7 @@
 
 use crate::node::Rules;
 use checkers::properties::CATCH_UP;
-use common::{Description, Protocol};
+use harness::{Description, Protocol};
 use sim_core::{ScriptedOperation, SettingWarning};
 
 /// The part of a description that does not depend on the data.

@@ -4,7 +4,7 @@ use crate::database::{Bug, Entries, GossipOptions};
 use crate::node::{Exchange, Gossip};
 use crate::properties::{CALLS_MADE, DURABILITY, TRUE_REPLIES};
 use checkers::kit::Tampered;
-use common::Protocol;
+use harness::Protocol;
 use sim_core::drive::timed;
 use sim_core::{
     Answer, Effect, NodeId, Process, Request, RequestId, Service, Settings, Span, Time, World,

@@ -17,8 +17,8 @@ mod store;
 #[cfg(test)]
 mod tests;
 
-use common::{Catalogue, family};
 use consensus::raft::Raft;
+use harness::{Catalogue, family};
 
 /// The protocols of this crate.
 #[inline]

@@ -4,8 +4,8 @@ use crate::clocks::{Clocks, properties::*};
 use crate::dynamo::{Dynamo, Record, properties::*};
 use crate::snapshots::{ChandyLamport, properties::*};
 use checkers::kit::Tampered;
-use common::Protocol;
-use common::described;
+use harness::Protocol;
+use harness::described;
 use sim_core::{Effect, Process};
 
 /// Tests all invariants of a protocol.

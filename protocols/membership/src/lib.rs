@@ -6,7 +6,7 @@ mod measures;
 mod properties;
 pub mod swim;
 
-use common::{Catalogue, family};
+use harness::{Catalogue, family};
 
 /// The protocols of this crate.
 #[inline]

@@ -5,7 +5,7 @@ pub mod two_phase_commit;
 
 use checkers::model::bank::Bank;
 use checkers::model::orders::Orders;
-use common::{Catalogue, family};
+use harness::{Catalogue, family};
 
 /// The protocols of this crate.
 #[inline]

@@ -74,7 +74,7 @@ impl Bound {
     }
 
     /// Whether this value and all larger ones are outside the bound.
-    pub(crate) fn is_too_large(&self, measured: Quantity) -> bool {
+    pub fn is_too_large(&self, measured: Quantity) -> bool {
         let limit = match *self {
             Bound::Is(Op::Equal | Op::Less | Op::AtMost, to) | Bound::Within(_, to) => to.amount(),
             Bound::ClosedForm { gives: Some(value), .. } => value as f64,
@@ -84,7 +84,7 @@ impl Bound {
     }
 
     /// Whether this value and all smaller ones are outside the bound.
-    pub(crate) fn is_too_small(&self, measured: Quantity) -> bool {
+    pub fn is_too_small(&self, measured: Quantity) -> bool {
         let limit = match *self {
             Bound::Is(Op::Equal | Op::Greater | Op::AtLeast, from) | Bound::Within(from, _) => {
                 from.amount()

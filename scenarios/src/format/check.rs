@@ -5,7 +5,7 @@ use super::limits::{self, grouped, steps};
 use super::problem::{Diagnostics, Draft, clip};
 use super::scenario::{Clients, Count, FaultKinds, Nemesis};
 use super::value::event_suggestion;
-use common::DynProtocol;
+use harness::DynProtocol;
 use sim_core::Span;
 use sim_core::fault::{FaultKind, Random, Target};
 use sim_core::settings::{Costs, Delay, NetworkSettings};
@@ -212,7 +212,7 @@ fn check_named_kinds(
     // Some kinds have arguments that only the user can give. A command can be drawn from the listed actions.
     let has_actions = subjects
         .iter()
-        .all(|(entry, options)| !common::Services::of(*entry, options).actions.is_empty());
+        .all(|(entry, options)| !harness::Services::of(*entry, options).actions.is_empty());
     let needs_settings = |kind: &&FaultKind| match kind {
         FaultKind::Restart => false,
         FaultKind::Command => !has_actions,

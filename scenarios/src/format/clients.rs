@@ -4,7 +4,7 @@ use super::limits::{self, grouped};
 use super::problem::{Diagnostics, Draft, clip};
 use super::scenario::Clients;
 use super::value::{TOP, Value, nothing, parse, section, suggestion, unknown};
-use common::{DynProtocol, LoadOptions};
+use harness::{DynProtocol, LoadOptions};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use sim_core::{ScriptedOperation, Span, SpanRange};
@@ -221,7 +221,7 @@ fn load_options(
 
 impl Clients {
     /// The clients that draw their operations, in a scenario with these written ones.
-    pub(crate) fn random(&self, listed: Option<&[ScriptedOperation]>) -> impl Iterator<Item = u32> {
+    pub fn random(&self, listed: Option<&[ScriptedOperation]>) -> impl Iterator<Item = u32> {
         let are_random = self.others_random || listed.is_none();
         let with_own: BTreeSet<u32> =
             listed.unwrap_or_default().iter().map(|operation| operation.client).collect();

@@ -3,7 +3,7 @@
 use super::problem::{Diagnostics, Draft};
 use super::target::known;
 use super::value::{Value, read as value};
-use common::DynProtocol;
+use harness::DynProtocol;
 use sim_core::settings::Delay;
 use toml::Spanned;
 use toml::de::DeValue;

@@ -17,7 +17,7 @@ use super::variants::Variants;
 use super::written::Around;
 use super::{migration, sites, slips};
 use crate::near::ABBREVIATED;
-use common::{Catalogue, DynProtocol, Options, Services};
+use harness::{Catalogue, DynProtocol, Options, Services};
 use sim_core::measure::with_own;
 use sim_core::settings::NetworkSettings;
 use toml::Spanned;
@@ -341,7 +341,7 @@ impl System {
         &self,
         file: &mut File<'_>,
         found: &mut Diagnostics,
-    ) -> (Clients, Vec<Option<common::LoadOptions>>) {
+    ) -> (Clients, Vec<Option<harness::LoadOptions>>) {
         let services = &self.services;
         let by_default =
             services.has_client || !services.is_application() && !services.has_terminals;
@@ -453,8 +453,8 @@ fn runs_servers(entry: &dyn DynProtocol) -> bool {
 }
 
 /// The protocols with their options and the options of their loads.
-fn subjects(chosen: Vec<Chosen>, loads: Vec<Option<common::LoadOptions>>) -> Vec<Subject> {
-    let subject = |((entry, options), load): (Chosen, Option<common::LoadOptions>)| Subject {
+fn subjects(chosen: Vec<Chosen>, loads: Vec<Option<harness::LoadOptions>>) -> Vec<Subject> {
+    let subject = |((entry, options), load): (Chosen, Option<harness::LoadOptions>)| Subject {
         protocol: entry.name().to_string(),
         options,
         load,

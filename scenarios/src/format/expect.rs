@@ -4,7 +4,7 @@ use super::bound::Bound;
 use super::comparison::{Comparison, Contenders};
 use super::problem::{Diagnostics, Draft, clip};
 use super::value::{Value, read, suggestion, unknown};
-use common::Catalogue;
+use harness::Catalogue;
 use sim_core::measure::{Measure, Unit};
 use std::borrow::Cow;
 use std::fmt;

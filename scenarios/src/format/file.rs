@@ -12,8 +12,8 @@ use super::value::{
     TOP, Value, nothing, parse, plain, read as value, section, suggestion, unknown,
 };
 use crate::nemesis::crash_points::CrashPoints;
-use common::catalogue::LIKE;
-use common::{Catalogue, DynProtocol, Options, Services};
+use harness::catalogue::LIKE;
+use harness::{Catalogue, DynProtocol, Options, Services};
 use sim_core::fault::Target;
 use sim_core::settings::NetworkSettings;
 use sim_core::sites::Sites;

@@ -12,15 +12,15 @@ const LONGEST: usize = 40;
 #[derive(Clone, Default)]
 pub struct Keys {
     /// With the value as the file has it, if it is short.
-    pub(crate) set: BTreeMap<String, Option<String>>,
+    pub set: BTreeMap<String, Option<String>>,
     /// Those that `[swarm]` draws.
-    pub(crate) drawn: BTreeSet<String>,
+    pub drawn: BTreeSet<String>,
     /// Those of `[sweep]`.
-    pub(crate) axes: super::variants::Axes,
+    pub axes: super::variants::Axes,
     /// In a variant: all variants of its file.
-    pub(crate) siblings: Arc<[super::Scenario]>,
+    pub siblings: Arc<[super::Scenario]>,
     /// What was assumed when the table of round trips was read.
-    pub(crate) assumptions: Vec<String>,
+    pub assumptions: Vec<String>,
 }
 
 impl fmt::Debug for Keys {
@@ -36,7 +36,7 @@ impl Keys {
         self.drawn.contains(key)
     }
 
-    pub(super) fn of(table: &DeTable<'_>, text: &str) -> Keys {
+    pub(crate) fn of(table: &DeTable<'_>, text: &str) -> Keys {
         let mut keys = Keys::default();
         for (section, value) in table {
             match (section.get_ref().as_ref(), value.get_ref()) {

@@ -3,7 +3,7 @@
 use super::expect::Known;
 use super::problem::{Diagnostics, Draft};
 use super::value::{Value, read};
-use common::catalogue::Section;
+use harness::catalogue::Section;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -14,7 +14,7 @@ use toml::de::DeValue;
 pub(crate) type KnownFailures = BTreeMap<String, Accepted>;
 
 /// Options, by the name of their protocol.
-pub(crate) type Avoid = BTreeMap<String, Section>;
+pub type Avoid = BTreeMap<String, Section>;
 
 /// A failure that you have accepted, so that it does not fail the build. A failure must match every key of the entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -79,7 +79,7 @@ pub(super) fn section(
 
 impl Accepted {
     /// Whether further runs decide what it accepts.
-    pub(crate) fn has_experiment(&self) -> bool {
+    pub fn has_experiment(&self) -> bool {
         self.witness.is_some() || !self.avoid.is_empty()
     }
 
@@ -99,7 +99,7 @@ impl Accepted {
             self.fingerprint.is_some() || self.message.is_some() || self.command.is_some();
         if is_blank(&self.reason) {
             Some(("reason", "the reason is empty", "say why you accept this failure"))
-        } else if self.property == common::run::DETERMINISTIC {
+        } else if self.property == harness::run::DETERMINISTIC {
             Some((
                 "property",
                 "nondeterminism cannot be a known failure, because it makes every other check unreliable",

@@ -2,7 +2,7 @@
 
 use super::problem::{Diagnostics, Draft, clip};
 use super::value::{Value, read as value, suggestion};
-use common::DynProtocol;
+use harness::DynProtocol;
 
 /// Reads the key, and returns for each protocol the value that names its product.
 pub(super) fn read<'t>(

@@ -8,7 +8,7 @@ use super::problem::{Diagnostics, Draft, clip};
 use super::target::{NameScope, Nodes};
 use super::value::{Value, event_suggestion, parse, section};
 use super::verb::Verb;
-use common::DynProtocol;
+use harness::DynProtocol;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
 use sim_core::fault::FaultKind;

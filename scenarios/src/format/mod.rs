@@ -16,7 +16,7 @@
 //!
 //! [`write()`] turns a scenario into a file again.
 //!
-//! The [`Catalogue`](common::Catalogue) has the names that a scenario may use, so the reader does not depend on any
+//! The [`Catalogue`](harness::Catalogue) has the names that a scenario may use, so the reader does not depend on any
 //! protocol. The result is plain data with ranges; [`plan`](crate::plan) draws the values for a seed.
 
 pub mod limits;
@@ -34,7 +34,7 @@ mod fault;
 mod file;
 mod guesses;
 mod keys;
-pub(crate) mod known_failures;
+pub mod known_failures;
 mod lay;
 mod like;
 mod line;
@@ -76,10 +76,10 @@ pub use problem::{Mark, Problem, Problems};
 pub use regression::Regression;
 pub use scenario::{Clients, Count, FaultKinds, Nemesis, Scenario, Subject};
 pub use schema::schema;
-pub(crate) use section::with_section;
+pub use section::with_section;
 pub use setting::Setting;
 pub use swarm::{Choices, Draw, Swarm};
-pub(crate) use target::numbered;
+pub use target::numbered;
 pub use value::usual_names;
 pub use variants::Variant;
 pub use with_faults::with_faults;

@@ -4,7 +4,7 @@
 //! failures and the shrunk scenarios of the other, so these files also have the whole path of the type.
 
 use super::migration::is_title_of_shrink;
-use common::{Catalogue, DynProtocol};
+use harness::{Catalogue, DynProtocol};
 use sim_core::stored_text;
 use toml_edit::{DocumentMut, Item, TableLike, Value};
 

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 /// with perturbed timing, and these reruns must pass too.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default, rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Regression {
     /// The property that failed.
     pub property: Option<String>,

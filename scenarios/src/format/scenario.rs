@@ -3,7 +3,7 @@
 use super::known_failures::KnownFailures;
 use super::{Expect, Explore, FaultLine, Regression, Swarm, Variant};
 use crate::nemesis::CrashPoints;
-use common::Options;
+use harness::Options;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
 use sim_core::fault::{Disturbance, FaultKind};
@@ -118,15 +118,15 @@ impl Scenario {
     }
 
     /// The value of `nemesis.crash-points`.
-    pub(crate) fn crash_points(&self) -> Option<CrashPoints> {
+    pub fn crash_points(&self) -> Option<CrashPoints> {
         self.nemesis.as_ref()?.crash_points
     }
 
     /// Lets this thread print the names of nodes as a protocol has them with these options.
-    pub(crate) fn name_nodes(&self, entry: &dyn common::DynProtocol, options: &Options) {
+    pub fn name_nodes(&self, entry: &dyn harness::DynProtocol, options: &Options) {
         sim_core::id::name_nodes_from(entry.info().adapter.first_node());
         if entry.info().is_foreign {
-            common::Services::of(entry, options).label_nodes(crate::plan::nodes(
+            harness::Services::of(entry, options).label_nodes(crate::plan::nodes(
                 &self.nodes,
                 entry,
                 options,
@@ -189,7 +189,7 @@ pub struct Subject {
     /// Its section, in its own type.
     pub options: Options,
     /// The options of the load, in the load's own type; none if there are no clients.
-    pub load: Option<common::LoadOptions>,
+    pub load: Option<harness::LoadOptions>,
 }
 
 /// The number of nodes.

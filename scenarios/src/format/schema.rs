@@ -9,7 +9,7 @@ use super::variants::ALSO;
 use super::verb::is_bare;
 use super::written::{MessageLine, OperationLine};
 use super::{Bound, Count, Leap, Nemesis, limits};
-use common::Catalogue;
+use harness::Catalogue;
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value, json};

@@ -1,12 +1,12 @@
 //! Options that were changed as keys and values, in the form in which a protocol reads its section.
 
-use common::catalogue::Section;
+use harness::catalogue::Section;
 use serde_json::{Number, Value};
 use toml::Spanned;
 use toml::de::{DeArray, DeValue};
 
 /// Calls `read` with these keys and values, as if a file had them in a section.
-pub(crate) fn with_section<T>(keys: &Section, read: impl FnOnce(Spanned<DeValue<'_>>) -> T) -> T {
+pub fn with_section<T>(keys: &Section, read: impl FnOnce(Spanned<DeValue<'_>>) -> T) -> T {
     // `toml` has no constructor for a number; it only borrows the digits.
     let mut digits = Vec::new();
     keys.values().for_each(|value| collect_digits(value, &mut digits));

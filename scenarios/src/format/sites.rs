@@ -6,7 +6,7 @@ use super::problem::{Diagnostics, Draft, clip};
 use super::target::numbered;
 use super::value::{Value, read as value};
 use crate::near::did_you_mean;
-use common::Services;
+use harness::Services;
 use sim_core::settings::NetworkSettings;
 use sim_core::sites::Sites;
 use sim_core::{NodeId, Span, SpanRange};

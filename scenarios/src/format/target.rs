@@ -3,7 +3,7 @@
 use super::file::Chosen;
 use super::problem::{Diagnostics, Draft, clip};
 use super::value::{plain, suggestion};
-use common::{DynProtocol, Services};
+use harness::{DynProtocol, Services};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
 use sim_core::NodeId;
@@ -526,7 +526,7 @@ pub(super) fn range_help(what: &str, letter: char, count: u32) -> String {
 }
 
 /// The number in `n12`; `Some(None)` if it is too large for any node.
-pub(crate) fn numbered(word: &str, letter: char) -> Option<Option<u32>> {
+pub fn numbered(word: &str, letter: char) -> Option<Option<u32>> {
     let digits = word.strip_prefix(letter)?;
     let number = !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
     // More than any scenario has, and small enough for an address.

@@ -1,7 +1,7 @@
 //! A scenario of real servers with one variant for each class of faults, for the survival matrix.
 
 use super::Scenario;
-use common::{Catalogue, Services};
+use harness::{Catalogue, Services};
 use toml::{Table, Value};
 
 /// Real programs are slow, and each class has its own seeds.

@@ -1,7 +1,7 @@
 //! A scenario for another protocol. Of real servers, only the nodes and the faults carry over.
 
 use super::{Count, Scenario};
-use common::DynProtocol;
+use harness::DynProtocol;
 use toml::{Table, Value};
 
 /// The keys that mean the same for real servers and for a model.

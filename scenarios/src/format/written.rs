@@ -11,7 +11,7 @@ use super::problem::{Diagnostics, Draft, clip};
 use super::scenario::Clients;
 use super::target::{numbered, range_help};
 use super::value::{Value, parse, section};
-use common::DynProtocol;
+use harness::DynProtocol;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use sim_core::fault::{Disturbance, Trouble};

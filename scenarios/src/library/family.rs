@@ -2,7 +2,7 @@
 
 use super::named;
 use crate::format;
-use common::{Catalogue, DynProtocol};
+use harness::{Catalogue, DynProtocol};
 use std::collections::BTreeSet;
 use toml::{Table, Value};
 

@@ -1,7 +1,7 @@
 //! The forms of a protocol: `multi-paxos` is a form of `paxos`, and `raft-election` one of `raft`.
 
 use super::have_same_service;
-use common::{Catalogue, DynProtocol};
+use harness::{Catalogue, DynProtocol};
 
 /// These protocols with one service, in their order: each of them itself, or else the form of it that offers this
 /// service. As few as possible are replaced. None if they have no service in common.

@@ -10,7 +10,7 @@ use sim_core::outcome::Outcome;
 use sim_core::{Rng, Span, Time};
 
 /// Torn crashes have the most results, so they get half of the tries.
-pub(crate) const KINDS: [FaultKind; 4] =
+pub const KINDS: [FaultKind; 4] =
     [FaultKind::TornCrash, FaultKind::TornCrash, FaultKind::Crash, FaultKind::Kill];
 /// The most of these crashes in a run.
 const MOST: u64 = 1_000;
@@ -94,7 +94,7 @@ impl Draft<'_> {
 }
 
 /// Lets each of them name the point that it has got in a run, so that it keeps this point when others are removed.
-pub(crate) fn name(faults: &mut Vec<PlannedFault>, outcome: &Outcome) {
+pub fn name(faults: &mut Vec<PlannedFault>, outcome: &Outcome) {
     let is_chosen = |event: &str| event == CRASH_POINT || requests::read(event).is_some();
     faults.retain_mut(|fault| {
         let Some(on) = fault.on.as_mut().filter(|on| is_chosen(&on.event)) else { return true };

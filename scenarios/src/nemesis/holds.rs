@@ -5,7 +5,7 @@ use super::draft::{Draft, Setup};
 use super::{MOST, NAMED};
 use checkers::model::decisions::DecisionLoad;
 use checkers::model::kv::KvLoad;
-use common::Options;
+use harness::Options;
 use sim_core::fault::{Fault, FaultKind, Lasts, Links, Sides, Target};
 use sim_core::random::Rng;
 use sim_core::{NodeId, Span, Time};

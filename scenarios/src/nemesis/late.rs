@@ -15,7 +15,8 @@ use sim_core::foreign::requests::Pick;
 use sim_core::foreign::requests::Stage::*;
 use sim_core::{Rng, Span, Time};
 
-pub(crate) const MINUTE: Span = Span::secs(60);
+/// One minute.
+pub const MINUTE: Span = Span::secs(60);
 /// Before the full minute, drivers make data for the jobs, and the run learns the usual kinds of request.
 const LEAD: Span = Span::secs(5);
 /// Timers can expire a little early.

@@ -22,12 +22,12 @@ mod aimed;
 mod arguments;
 mod bursts;
 mod conditions;
-pub(crate) mod crash_points;
+pub mod crash_points;
 mod draft;
 mod facts;
 mod hard_cases;
 mod holds;
-pub(crate) mod late;
+pub mod late;
 mod liars;
 pub(crate) mod long;
 pub(crate) mod no_disk;
@@ -38,7 +38,7 @@ mod profile;
 mod requests;
 mod servers;
 mod sides;
-pub(crate) mod spare;
+pub mod spare;
 mod style;
 mod table;
 
@@ -48,10 +48,10 @@ use self::liars::Liars;
 pub use self::long::duration as default_duration;
 pub(crate) use self::profile::Profile;
 use self::style::NemesisStyle;
-pub(crate) use self::style::aim_at_doer;
+pub use self::style::aim_at_doer;
 use crate::format::{FaultKinds, Nemesis, Scenario, limits};
-use common::{DynProtocol, Options, Services};
 pub use crash_points::CrashPoints;
+use harness::{DynProtocol, Options, Services};
 use sim_core::fault::{
     Disturbs, Fault, FaultId, FaultKind, Lasts, PlannedFault, Random, Role, Target, Targets,
 };
@@ -282,7 +282,7 @@ pub fn allowed(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
 }
 
 /// Whether `kinds` and `except` ask for a kind of fault that can be drawn.
-pub(crate) fn is_asked_for(kind: FaultKind, nemesis: &Nemesis, promised: &[FaultKind]) -> bool {
+pub fn is_asked_for(kind: FaultKind, nemesis: &Nemesis, promised: &[FaultKind]) -> bool {
     if kind.random() == Random::Never || nemesis.except.contains(&kind) {
         return false;
     }

@@ -6,7 +6,7 @@ use sim_core::fault::{Moment, PlannedFault, Target};
 use sim_core::random::{Rng, Stream, key};
 
 /// Gives each fault other targets if it could hit a spared node, and removes it if none are left.
-pub(crate) fn apply(
+pub fn apply(
     faults: &mut Vec<PlannedFault>,
     spared: &[NodeId],
     cluster: &ClusterInfo<'_>,

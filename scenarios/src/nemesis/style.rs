@@ -17,7 +17,7 @@
 
 use super::ClusterInfo;
 use crate::format::Nemesis;
-use common::DynProtocol;
+use harness::DynProtocol;
 use sim_core::fault::{
     ArgumentValue, Fault, FaultId, FaultKind, Lasts, Links, Moment, PlannedFault, Random, Role,
     Sides, Target,
@@ -267,7 +267,7 @@ impl NemesisStyle {
 
 /// Changes a fault of one node to affect the node of the event that it waits for, and a fault of links to affect all
 /// links of that node. Byzantine nodes stay the same, and clock errors do not depend on events.
-pub(crate) fn aim_at_doer(fault: &mut Fault, words: &dyn DynProtocol) {
+pub fn aim_at_doer(fault: &mut Fault, words: &dyn DynProtocol) {
     let kind = fault.kind();
     if kind.is_lie() || words.info().makes_liars(kind) || kind == FaultKind::ClockDrift {
         return;

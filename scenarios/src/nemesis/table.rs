@@ -11,7 +11,7 @@ use super::draft::{Draft, Setup};
 use super::servers::TROUBLES;
 use super::{NAMED, aimed, bursts, facts, outages, requests};
 use Seeds::{AllButOneIn, OfAllTen, OfTen, OneIn};
-use common::Services;
+use harness::Services;
 use sim_core::Rng;
 use sim_core::fault::FaultKind::*;
 

@@ -2,9 +2,9 @@
 //! show.
 
 use rayon::prelude::*;
+use runner::run::{Extras, Runner};
 use scenarios::format::{Scenario, read};
 use scenarios::library::{LIBRARY, Shipped, named, topic};
-use scenarios::run::{Extras, Runner};
 use sim_core::Span;
 use sim_core::outcome::Verdict;
 use std::collections::BTreeSet;

@@ -4,8 +4,8 @@
 //! A table of the page is known by the head of its first column, and belongs to the section that the heading above it
 //! names: below `` ## `[network]` `` every row of a table with the head `Key` is a key of `[network]`.
 
+use runner::run::Runner;
 use scenarios::format::{Scenario, Statistic, read, schema, write};
-use scenarios::run::Runner;
 use serde_json::Value;
 use sim_core::measure::MEASURES;
 use sim_core::topology::TOPOLOGIES;

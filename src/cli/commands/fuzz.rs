@@ -17,9 +17,9 @@ use crate::failures::ledger::Ledger;
 use crate::failures::tracker::Tracker;
 use crate::failures::{FailureStore, Role};
 use crate::strict::possible_faults;
-use scenarios::campaign::share::{Hunted, Share};
-use scenarios::campaign::{ENDLESS, Portion, Run, Search, SearchResult, Target, Watch};
-use scenarios::run::Runner;
+use runner::campaign::share::{Hunted, Share};
+use runner::campaign::{ENDLESS, Portion, Run, Search, SearchResult, Target, Watch};
+use runner::run::Runner;
 use sim_core::Span;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -142,7 +142,7 @@ fn search(
     let division = search.division();
     on_cores(args.jobs.count, |jobs| {
         let results =
-            scenarios::campaign::run_divided(targets, search, division, watcher, &mut save_corpus);
+            runner::campaign::run_divided(targets, search, division, watcher, &mut save_corpus);
         (results, jobs)
     })
 }

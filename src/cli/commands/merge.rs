@@ -10,9 +10,9 @@ use crate::cli::runs::campaign;
 use crate::cli::select::scenario_files::{self, Source};
 use crate::failures::{FailureStore, Find, Role};
 use reports::known::Known;
-use scenarios::campaign::Search;
-use scenarios::campaign::share::{Hunted, LARGEST, Share};
-use scenarios::run::Runner;
+use runner::campaign::Search;
+use runner::campaign::share::{Hunted, LARGEST, Share};
+use runner::run::Runner;
 use std::path::{Path, PathBuf};
 
 /// Combines the parts and prints the result.

@@ -12,9 +12,9 @@ use rayon::prelude::*;
 use reports::junit::Case;
 use reports::mutants::{self, MutantRow, Race};
 use reports::words::counted;
-use scenarios::campaign::Search;
+use runner::campaign::Search;
+use runner::mutants::{Catch, Stage, chase, hunt, serves};
 use scenarios::library::LIBRARY;
-use scenarios::mutants::{Catch, Stage, chase, hunt, serves};
 use sim_core::judge::{self, Claim, State, judge};
 
 /// Plants the bugs. The command fails if one of them was not detected.

@@ -14,7 +14,7 @@ use crate::cli::select::variants::{self, Member};
 use crate::cli::select::{overrides, protocol_names, scenario_files};
 use live::lessons;
 use reports::page::live::Start;
-use scenarios::run::{Case, Runner};
+use runner::run::{Case, Runner};
 use std::sync::Mutex;
 
 /// Starts the server and opens the page.

@@ -22,8 +22,8 @@ use protocols::RunOutput;
 use reports::junit;
 use reports::known::{Kind, Known};
 use reports::{Colour, json, steps, story};
-use scenarios::failure::Failure;
-use scenarios::run::{Case, Runner};
+use runner::failure::Failure;
+use runner::run::{Case, Runner};
 use sim_core::judge::{Claim, Judgement, Source, State, judge};
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
@@ -377,7 +377,7 @@ fn show_step(
 
     let (outcome, nodes) = at_step(runner, case, step, single_run::layout(app))
         .map_err(|why| format!("--step {step}: {why}"))?;
-    if file.is_some_and(|file| file.failure.digest != scenarios::failure::hex(outcome.digest)) {
+    if file.is_some_and(|file| file.failure.digest != runner::failure::hex(outcome.digest)) {
         app.warn("this run differs from the recorded one; run `replay` without --step to see why");
     }
 

@@ -7,7 +7,7 @@ use crate::cli::args::{Schema, Schemas};
 pub(crate) fn run(app: &App, args: &Schema) -> Exit {
     let schema = match args.what {
         Schemas::Scenario => Some(scenarios::format::schema(&app.catalogue)),
-        Schemas::Failure => Some(scenarios::failure::schema()),
+        Schemas::Failure => Some(runner::failure::schema()),
         Schemas::Run => reports::json::schema("run"),
         Schemas::Outcome => reports::json::schema("outcome"),
         Schemas::Known => reports::json::schema("known"),
@@ -18,7 +18,7 @@ pub(crate) fn run(app: &App, args: &Schema) -> Exit {
         Schemas::Mutants => reports::json::schema("mutants"),
         Schemas::Trace => reports::json::schema("trace"),
         Schemas::History => serde_json::from_str(histories::read::SCHEMA).ok(),
-        Schemas::Explore => Some(schemars::schema_for!(scenarios::explore::Exploration).to_value()),
+        Schemas::Explore => Some(schemars::schema_for!(runner::explore::Exploration).to_value()),
         Schemas::Check => reports::json::schema("check"),
     };
 

@@ -2,7 +2,7 @@
 
 use crate::cli::files::write_whole;
 
-use scenarios::run::Runner;
+use runner::run::Runner;
 
 use sim_core::trace::{Trace, TraceEffect};
 use sim_core::{NodeId, Time};

@@ -4,8 +4,8 @@ use crate::cli::app::{App, Exit};
 use crate::cli::args::Inside;
 use crate::cli::output::single_run::One;
 use protocols::RunOutput;
-use scenarios::failure::Failure;
-use scenarios::run::{Case, Extras, Runner};
+use runner::failure::Failure;
+use runner::run::{Case, Extras, Runner};
 use std::path::PathBuf;
 
 pub fn show_stacks() {}

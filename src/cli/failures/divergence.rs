@@ -2,8 +2,8 @@
 
 use crate::cli::app::App;
 use protocols::run::DETERMINISTIC;
-use scenarios::failure::{Failure, Replayed};
-use scenarios::run::{Case, Extras, Runner};
+use runner::failure::{Failure, Replayed};
+use runner::run::{Case, Extras, Runner};
 use sim_core::outcome::{Outcome, Verdict};
 use std::path::Path;
 

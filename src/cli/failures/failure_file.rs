@@ -9,10 +9,10 @@ use crate::cli::output::invocation;
 use crate::cli::select::scenario_files::{self, Source};
 use crate::cli::select::{overrides, protocol_names};
 use crate::storage;
-use scenarios::failure::{Failure, LARGEST};
+use runner::failure::{Failure, LARGEST};
+use runner::run::{Case, Runner};
 use scenarios::format::{Scenario, other_name};
 use scenarios::near;
-use scenarios::run::{Case, Runner};
 use sim_core::Time;
 use sim_core::outcome::{Finding, Outcome};
 use std::path::{Path, PathBuf};
@@ -88,7 +88,7 @@ pub(crate) fn earliest_violation(runner: &Runner<'_>, outcome: &Outcome) -> Opti
     if findings.is_empty() {
         findings.extend(outcome.findings.iter().filter(|finding| finding.promised).cloned());
     }
-    scenarios::earliest(&findings).cloned()
+    runner::earliest(&findings).cloned()
 }
 
 /// A failure file that was read, with its scenario.

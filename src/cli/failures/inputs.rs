@@ -2,10 +2,10 @@
 //! cache: if a file is missing or invalid, the search finds such inputs again.
 
 use crate::cli::files::write_whole;
-use scenarios::campaign::corpus::CorpusEntry;
-use scenarios::failure::hex;
+use runner::campaign::corpus::CorpusEntry;
+use runner::failure::hex;
+use runner::run::Runner;
 use scenarios::format::limits;
-use scenarios::run::Runner;
 use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::hash_of;
 use std::collections::BTreeSet;

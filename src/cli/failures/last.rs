@@ -9,7 +9,7 @@ use crate::cli::files::{self, write_whole};
 use crate::cli::output::invocation;
 use crate::failures::{LAST, write_alone};
 use crate::storage;
-use scenarios::failure::Failure;
+use runner::failure::Failure;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering::Relaxed;
 

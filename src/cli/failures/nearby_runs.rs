@@ -1,4 +1,4 @@
-//! Tries the [nearby runs](scenarios::nearby) of a known failure whose own run has passed.
+//! Tries the [nearby runs](runner::nearby) of a known failure whose own run has passed.
 
 use crate::cli::app::{App, on_cores};
 use crate::cli::output::invocation;
@@ -6,9 +6,9 @@ use crate::cli::output::progress::Counter;
 use crate::failures::file::replay_command;
 use crate::failures::write_alone;
 use reports::known::{Fate, Known};
+use runner::nearby::Search;
+use runner::run::Runner;
 use scenarios::format::Scenario;
-use scenarios::nearby::Search;
-use scenarios::run::Runner;
 use sim_core::stored_text::OWN_RUN;
 use sim_core::summary::Summary;
 use std::path::Path;

@@ -5,9 +5,9 @@ use crate::cli::error::Error;
 use crate::cli::output::origin;
 use crate::failures::story;
 use protocols::RunOutput;
+use runner::run::{Extras, Runner, TraceDetail};
+use runner::shrink::{Breaks, End, Shrunk, Without};
 use scenarios::format::{self, Scenario};
-use scenarios::run::{Extras, Runner, TraceDetail};
-use scenarios::shrink::{Breaks, End, Shrunk, Without};
 use sim_core::fault::FaultId;
 
 /// The width of the comments in the scenario, which does not depend on the terminal.

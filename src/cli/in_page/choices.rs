@@ -6,9 +6,9 @@ use crate::cli::select::scenario_files::{self, Source};
 use live::editor::ALGORITHMS;
 use live::offers::{OFFERS, algorithm_of};
 use protocols::{Catalogue, DynProtocol};
+use runner::nearby::property_of;
+use runner::run::Runner;
 use scenarios::library::{LIBRARY, fitting_forms};
-use scenarios::nearby::property_of;
-use scenarios::run::Runner;
 use serde::Serialize;
 
 /// The seeds for a scenario that has only one, and the most for a shipped one. A page should answer within seconds.

@@ -1,8 +1,8 @@
 //! `run --dry-run`: the planned faults of one seed, in the words of a scenario file.
 
 use crate::cli::app::{App, Exit};
-use scenarios::explicit::explicit;
-use scenarios::run::{Case, Runner};
+use runner::explicit::explicit;
+use runner::run::{Case, Runner};
 use sim_core::NodeId;
 
 /// Prints what a seed has drawn: the number of nodes, the settings of `[swarm]`, and each fault with its time.

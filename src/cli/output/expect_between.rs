@@ -4,7 +4,7 @@ use crate::cli::app::{App, Exit};
 use crate::cli::output::single_run::layout;
 use crate::cli::select::scenario_files::Source;
 use reports::{json, text};
-use scenarios::between::{self, Side};
+use runner::between::{self, Side};
 use scenarios::format::Variant;
 use sim_core::judge::{Judgement, State};
 use sim_core::summary::{Expectation, Summary};

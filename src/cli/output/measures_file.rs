@@ -2,7 +2,7 @@
 
 use crate::cli::files::{is_standard, write_whole};
 use reports::measures;
-use scenarios::measured::of_run;
+use runner::measured::of_run;
 use sim_core::measured::{Measured, MeasuredRuns};
 use sim_core::outcome::Outcome;
 use sim_core::summary::Summary;

@@ -2,7 +2,7 @@
 
 use live::editor::ALGORITHMS;
 use reports::words::{count, counted};
-use scenarios::run::{Case, Runner};
+use runner::run::{Case, Runner};
 use sim_core::summary::Summary;
 use sim_core::trace::Trace;
 

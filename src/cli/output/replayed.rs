@@ -6,7 +6,7 @@ use crate::cli::output::{invocation, origin};
 use crate::failures::story::about_property;
 use reports::words::fill;
 use reports::{Layout, story};
-use scenarios::tally;
+use runner::tally;
 use sim_core::judge::{Source, State};
 use sim_core::outcome::{Finding, Verdict};
 use std::path::Path;
@@ -37,7 +37,7 @@ impl Replayed<'_> {
             runner.name,
             origin::algorithm(runner),
             reports::words::count(outcome.steps),
-            scenarios::failure::hex(outcome.digest)
+            runner::failure::hex(outcome.digest)
         );
         if is_shrunk {
             let size = origin::size(runner, self.run.case, trace, self.is_verbose);

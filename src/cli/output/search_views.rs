@@ -12,7 +12,7 @@ use crate::cli::output::terminal;
 use crate::cli::runs::campaign::Reported;
 use crate::failures::FailureStore;
 use reports::bugs::{self, Row};
-use scenarios::run::Runner;
+use runner::run::Runner;
 use sim_core::summary::Summary;
 use std::path::Path;
 

@@ -11,7 +11,7 @@ use crate::failures::story::is_huge;
 use reports::export::{self, Shown};
 use reports::page::Context;
 use reports::{Layout, story};
-use scenarios::run::{Case, Extras, Runner, TraceDetail};
+use runner::run::{Case, Extras, Runner, TraceDetail};
 use sim_core::summary::Summary;
 use sim_core::trace::Trace;
 use std::ops::Range;

@@ -11,7 +11,7 @@ use crate::failures::FailureStore;
 use crate::failures::file::replay_command;
 use crate::failures::story::{self, about_property, is_huge};
 use reports::{json, text, typical};
-use scenarios::run::{Extras, TraceDetail};
+use runner::run::{Extras, TraceDetail};
 use sim_core::bug::Status;
 use sim_core::outcome::Verdict;
 use sim_core::summary::{SeedViolation, Summary};

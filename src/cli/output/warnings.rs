@@ -1,7 +1,7 @@
 //! The warnings that come before the runs, in `run`, `replay` and `fuzz`.
 
 use crate::cli::app::App;
-use scenarios::run::{Case, Extras, Runner};
+use runner::run::{Case, Extras, Runner};
 use sim_core::settings::Delay;
 
 /// A storm of retries can take minutes, so the note in its report would come too late.

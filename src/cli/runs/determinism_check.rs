@@ -1,8 +1,8 @@
 //! `--twice`: a seed whose two runs differ is a failure, like any other.
 
 use protocols::run::DETERMINISTIC;
-use scenarios::fingerprint::fingerprint;
-use scenarios::run::Runner;
+use runner::fingerprint::fingerprint;
+use runner::run::Runner;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::{PropertyTally, SeedViolation, Summary};
 use std::collections::BTreeMap;

@@ -3,7 +3,7 @@
 
 use crate::cli::args::{Cli, Command, Kind};
 use protocols::Catalogue;
-use scenarios::failure::Failure;
+use runner::failure::Failure;
 use scenarios::format::Scenario;
 
 /// The protocols of a command. These two need a path, so a command that takes all protocols does not get them.

@@ -4,8 +4,8 @@ use crate::cli::app::App;
 use crate::cli::args::Subjects;
 use crate::cli::select::protocol_names;
 use crate::cli::select::scenario_files::Source;
+use runner::run::Runner;
 use scenarios::format::{Scenario, Subject};
-use scenarios::run::Runner;
 use sim_core::words::{either, join};
 
 /// One protocol in one variant of a scenario.

@@ -1,9 +1,9 @@
 //! The search against simpler ones: random orders, a search without reductions, and a protocol with known dead ends.
 
-use scenarios::explore::explorer::{Reduction, Search};
-use scenarios::explore::{Exploration, Setup};
+use runner::explore::explorer::{Reduction, Search};
+use runner::explore::{Exploration, Setup};
+use runner::run::{Case, Extras, Runner};
 use scenarios::format::Explore;
-use scenarios::run::{Case, Extras, Runner};
 use serde::Serialize;
 use sim_core::Rng;
 use sim_core::outcome::Verdict;
@@ -73,7 +73,7 @@ fn whole(runner: &Runner<'_>, keys: &Explore, without: &[Reduction]) -> Explorat
     keys.breaks = Some(runner.entry().info().properties.iter().map(ToString::to_string).collect());
     let mut setup = Setup::new(runner, &keys, None).unwrap();
     setup.model.without = without.to_vec();
-    let result = scenarios::explore::explore(runner, setup, "", &mut |_| None).0;
+    let result = runner::explore::explore(runner, setup, "", &mut |_| None).0;
     assert_eq!(result.stopped, None);
     result
 }

@@ -2,8 +2,8 @@
 
 use super::{run_all, runners};
 use crate::sandbox::Room;
+use runner::run::Runner;
 use scenarios::format;
-use scenarios::run::Runner;
 use sim_core::judge::Excuse;
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
@@ -289,8 +289,8 @@ fn a_title_changes_no_verdict() {
 
 #[test]
 fn a_search_that_is_stopped_after_a_violation_keeps_it() {
-    use scenarios::campaign::{self, Portion, Run, Search, Target, Watch};
-    use scenarios::failure::{Failure, Replayed};
+    use runner::campaign::{self, Portion, Run, Search, Target, Watch};
+    use runner::failure::{Failure, Replayed};
     use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
     struct StopsSoon<'a>(AtomicU32, &'a Runner<'a>);

@@ -3,11 +3,11 @@
 use super::generate::{self, Code, Faults, is_election, with_fault, word};
 use super::{demand, for_all, json, oracles, read, run, run_all, runners};
 use reports::{Colour, junit, text};
-use scenarios::between::{self, Side};
-use scenarios::campaign::{self, Portion, Run, Search, Target, Watch};
-use scenarios::run::{Extras, TraceDetail};
-use scenarios::shrink::{Task, shrink};
-use scenarios::tally::Collector;
+use runner::between::{self, Side};
+use runner::campaign::{self, Portion, Run, Search, Target, Watch};
+use runner::run::{Extras, TraceDetail};
+use runner::shrink::{Task, shrink};
+use runner::tally::Collector;
 use serde_json::{Value, json};
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;

@@ -340,7 +340,7 @@ fn long_a_command_reads_the_files_of_a_test() {
     assert!(failure.is_as_written());
     let runner = runner(&scenario, "");
     let outcome = runner.run_case(&failure.case(&runner), Extras::default(), &()).outcome;
-    assert_eq!(failure.compare(&outcome), scenarios::failure::Replayed::Same);
+    assert_eq!(failure.compare(&outcome), runner::failure::Replayed::Same);
 
     // A slip in a scenario that a person has written stays an error.
     assert_eq!(

@@ -6,9 +6,9 @@
 
 use checkers::model::decisions::DecisionOp;
 use protocols::paxos::{Config, Paxos};
-use scenarios::explore::explorer::{Search, Watch};
-use scenarios::explore::{Setup, Stage, explore};
-use scenarios::run::Runner;
+use runner::explore::explorer::{Search, Watch};
+use runner::explore::{Setup, Stage, explore};
+use runner::run::Runner;
 use sim_core::context::Target;
 use sim_core::drive::handlers::{alone, hash_of};
 use sim_core::drive::order::Order;

@@ -1,7 +1,7 @@
 //! Keeps a limit of the host from becoming a verdict on the program.
 
 use crate::STARTED;
-use common::RunOutput;
+use harness::RunOutput;
 use sim_core::outcome::{Finding, Verdict};
 
 /// Calls `run`. If the host has killed or refused one of its processes, the run is undecided, whatever it has found.

@@ -71,6 +71,6 @@ pub enum Engine {
 }
 
 /// The options of a scenario's protocol, if that is `program`.
-pub fn own_options(options: &common::Options) -> Option<&Options> {
+pub fn own_options(options: &harness::Options) -> Option<&Options> {
     options.downcast()
 }

@@ -22,7 +22,7 @@ use crate::launch::guest::{Interpreter, Language, Tapes};
 use crate::launch::options::{Engine, Options};
 use crate::session::{SESSION, lock};
 use ::native::Project;
-use common::External;
+use harness::External;
 use kind::Kind;
 use sim_core::fault::{Disturbs, FaultKind};
 use sim_core::sorted::VecMap;
@@ -106,9 +106,9 @@ pub(crate) fn why_not_native() -> Option<&'static str> {
 /// The options with which a stored failure runs in the way in which it was recorded, unless that needs real files which
 /// the user has not allowed. `versions` are those in its file.
 pub fn as_recorded(
-    options: &common::Options,
+    options: &harness::Options,
     versions: &BTreeMap<String, String>,
-) -> common::Options {
+) -> harness::Options {
     let mut base = options.get::<Options>().clone();
     match Kind::of(Path::new(&base.bin)) {
         _ if versions.contains_key(surroundings::PROCESSOR) || base.real_time => {}
@@ -118,7 +118,7 @@ pub fn as_recorded(
         Ok(Kind::Executable | Kind::Cargo) => (base.real_time, base.engine) = (true, Engine::Auto),
         _ => {}
     }
-    common::Options::new(base)
+    harness::Options::new(base)
 }
 
 /// Chooses the engine for a program, or none for real time. The second result says why it is not the native one.

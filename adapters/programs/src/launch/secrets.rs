@@ -1,7 +1,7 @@
 //! The secrets of a session. A run and its checks see their values, and its results have only their names.
 
 use crate::session::SESSION;
-use common::RunOutput;
+use harness::RunOutput;
 use std::sync::PoisonError;
 
 /// Adds secrets, each as its name and its value.

@@ -7,7 +7,7 @@ use crate::launch::options::Engine;
 use crate::launch::options::Options;
 use crate::launch::stage::Stage;
 use crate::workload::{Cluster, Requests, run};
-use common::{Job, RunOutput, TraceDetail};
+use harness::{Job, RunOutput, TraceDetail};
 use sim_core::drive::replay::text_hash;
 use sim_core::fault::FaultKind;
 use sim_core::history::Operation;

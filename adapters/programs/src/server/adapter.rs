@@ -5,7 +5,7 @@ use super::spec::groups;
 use super::spec::options::{self, AlgorithmModel};
 use crate::launch::{host_limit, secrets};
 use crate::workload;
-use common::{
+use harness::{
     Adapter, DigestDetail, DynProtocol, Job, Monitor, Options, RunMode, RunOutput, Services,
     Simulate,
 };

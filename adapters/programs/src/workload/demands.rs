@@ -2,7 +2,7 @@
 
 use super::{EACH_KIND, FINAL_READS, run};
 use checkers::properties::{ALL_END, LIVE_AGAIN, SINGLE_LEADER};
-use common::{Description, Promise, Protocol, Setup};
+use harness::{Description, Promise, Protocol, Setup};
 use sim_core::fault::FaultKind;
 use sim_core::{NodeId, Property};
 
@@ -58,7 +58,7 @@ pub(crate) fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Descriptio
         .only_when(|setup| !ends_with_reads(setup), &[LIVE_AGAIN])
         .nodes(1..=MOST_NODES)
         .recovery_time(|_| run::RECOVERY)
-        .measures(common::lock_measures());
+        .measures(harness::lock_measures());
     super::facts::promised(description, kinds)
 }
 

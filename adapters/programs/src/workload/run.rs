@@ -9,7 +9,7 @@ use super::recovery::{Recovery, Scope};
 use super::store_answers::StoreAnswers;
 use super::survival::{Fate, Survival};
 use checkers::properties::{ALL_END, LEADER_AGAIN};
-use common::{Job, RunOutput};
+use harness::{Job, RunOutput};
 use sim_core::fault::{Disturbs, Fault, Lasts};
 use sim_core::judge::{Claim, Source};
 use sim_core::outcome::Finding;
@@ -164,7 +164,7 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
         recovery: Recovery::new(scope(job, workload, cluster), workload, accounts, last_try),
         bank: Bank::new(balance),
         reads_mostly,
-        recorded: (job.extras.trace == common::TraceDetail::States).then(BTreeMap::new),
+        recorded: (job.extras.trace == harness::TraceDetail::States).then(BTreeMap::new),
         seed: job.seed,
         workload,
         topology,

@@ -3,7 +3,7 @@
 use crate::runs::{in_new_process, run, sleep};
 use crate::{Options, Probe};
 use checkers::model::parley::NoService;
-use common::Description;
+use harness::Description;
 use sim_core::Property;
 use sim_core::outcome::Verdict::{self, Broken, Holds, NotJudged};
 use tokio_adapter::net::UdpSocket;

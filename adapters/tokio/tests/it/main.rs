@@ -57,8 +57,8 @@ mod runs;
 mod traps;
 
 use checkers::model::kv::Kv;
-use common::Catalogue;
-use common::catalogue::Erased;
+use harness::Catalogue;
+use harness::catalogue::Erased;
 use scenarios::format::Scenario;
 use sim_core::{Client, Service};
 use std::pin::Pin;
@@ -108,7 +108,7 @@ impl App for Shared {
 
 /// Reads a scenario with these lines. By default, it has five seconds of faults and no clients.
 fn read<A: Probe>(lines: &str) -> Result<(Catalogue, Scenario), String> {
-    let entry: &dyn common::DynProtocol = Box::leak(Box::new(Erased::<Tokio<A::App>>::new("app")));
+    let entry: &dyn harness::DynProtocol = Box::leak(Box::new(Erased::<Tokio<A::App>>::new("app")));
     let catalogue = Catalogue(Box::leak(Box::new([entry])));
     let clients = if lines.contains("clients") { "" } else { "clients.count = 0" };
     let duration = if lines.contains("duration") { "" } else { "duration = '5s'" };

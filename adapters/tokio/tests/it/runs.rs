@@ -1,8 +1,8 @@
 //! Runs apps, and reads their results.
 
 use crate::Probe;
-use common::RunOutput;
-use scenarios::run::{Extras, Runner, TraceDetail};
+use harness::RunOutput;
+use runner::run::{Extras, Runner, TraceDetail};
 use sim_core::outcome::Verdict;
 use sim_core::trace::TraceEffect;
 use std::process::{Command, Output};

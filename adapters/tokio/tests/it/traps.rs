@@ -2,8 +2,8 @@
 
 use crate::Probe;
 use crate::runs::{in_new_process, run, sleep};
-use scenarios::failure::Failure;
-use scenarios::run::Runner;
+use runner::failure::Failure;
+use runner::run::Runner;
 
 #[track_caller]
 fn ends_with<A: Probe>(parts: &[&str]) {

@@ -28,11 +28,11 @@ mod simulated {
     pub mod udp;
 }
 
-use common::Catalogue;
-use common::catalogue::Erased;
 use differences::DIFFERENCES;
+use harness::Catalogue;
+use harness::catalogue::Erased;
 use record::{Results, record};
-use scenarios::run::{Extras, Runner};
+use runner::run::{Extras, Runner};
 use std::path::Path;
 use std::sync::Mutex;
 use tokio_adapter::{App, Node, Tokio};
@@ -60,7 +60,7 @@ impl App for Sequences {
 }
 
 fn simulate(seed: u64) -> Results {
-    let entry: &dyn common::DynProtocol =
+    let entry: &dyn harness::DynProtocol =
         Box::leak(Box::new(Erased::<Tokio<Sequences>>::new("app")));
     let catalogue = Catalogue(Box::leak(Box::new([entry])));
     let text = "title = 't'\nprotocol = 'app'\nnodes = 1\nduration = '300s'\nclients.count = 0";

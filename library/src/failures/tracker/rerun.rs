@@ -3,11 +3,11 @@
 use super::Stored;
 use crate::failures::ledger::plain_name;
 use reports::words::{counted, join};
-use scenarios::earliest;
-use scenarios::failure::Failure;
+use runner::earliest;
+use runner::failure::Failure;
+use runner::nearby::{Found, Search};
+use runner::run::{Case, Extras, Runner};
 use scenarios::format::{self, Scenario};
-use scenarios::nearby::{Found, Search};
-use scenarios::run::{Case, Extras, Runner};
 use sim_core::outcome::Verdict;
 use std::collections::BTreeSet;
 

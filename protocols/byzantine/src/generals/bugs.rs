@@ -1,7 +1,7 @@
 //! Planted bugs of the Byzantine generals, which test the checkers.
 
 use super::protocol::{IC1, IC2, PRESCRIBED_CHOICE};
-use common::planted_bugs;
+use harness::planted_bugs;
 
 planted_bugs! {
     OmOneRoundShort "om-one-round-short" [IC1 IC2] [Equivocate]

@@ -4,7 +4,7 @@ use super::General;
 use super::config::{Algorithm, Config};
 use super::invariants::Invariants;
 use checkers::properties;
-use common::{Configured, Description, Protocol};
+use harness::{Configured, Description, Protocol};
 use sim_core::fault::{FaultKind, Target};
 use sim_core::{NodeId, Property, Span};
 
@@ -96,8 +96,8 @@ fn validate(config: Configured<'_, General>) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use common::described;
-    use common::promise::table;
+    use harness::described;
+    use harness::promise::table;
 
     #[test]
     fn the_table_lists_the_promises_of_the_code() {

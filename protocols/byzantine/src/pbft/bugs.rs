@@ -7,7 +7,7 @@ use super::config::Config;
 use super::message::{Batch, Digest, Seq, View, Vote};
 use super::promises::*;
 use super::{Pbft, execution};
-use common::planted_bugs;
+use harness::planted_bugs;
 use sim_core::{Authentication, Context, Service};
 
 planted_bugs! {
@@ -240,4 +240,4 @@ impl<S: Service> Pbft<S> {
     }
 }
 
-common::test_unmasking!(Config::default());
+harness::test_unmasking!(Config::default());

@@ -97,8 +97,8 @@ mod tests {
     use super::*;
     use crate::pbft::Pbft;
     use checkers::model::kv::Kv;
-    use common::described;
-    use common::promise::table;
+    use harness::described;
+    use harness::promise::table;
 
     #[test]
     fn the_table_lists_the_promises_of_the_code() {

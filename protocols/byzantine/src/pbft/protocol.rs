@@ -6,8 +6,8 @@ use super::config::Config;
 use super::promises::*;
 use super::quorums::Quorums;
 use checkers::Model;
-use common::promise::CRASH_RECOVERY;
-use common::{ClosedForm, Configured, Description, Protocol};
+use harness::promise::CRASH_RECOVERY;
+use harness::{ClosedForm, Configured, Description, Protocol};
 use sim_core::Matching;
 use sim_core::fault::{Role, Target};
 

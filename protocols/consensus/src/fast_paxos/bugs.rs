@@ -3,8 +3,8 @@
 use super::round::Round;
 use crate::single_decree::promises::*;
 use crate::single_decree::rules::Number;
-use common::planted_bugs;
 use common::quorum::majority;
+use harness::planted_bugs;
 
 planted_bugs! {
     FastQuorumMajority "fast-quorum-majority" [LEARNER_CONSISTENCY AGREEMENT] []

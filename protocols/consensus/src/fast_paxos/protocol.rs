@@ -5,7 +5,7 @@ use super::message::{Message, Vote};
 use super::round::Round;
 use crate::single_decree::rules::{Decides, Rules, Saying};
 use crate::single_decree::{Key, promises};
-use common::{Configured, Description, Protocol};
+use harness::{Configured, Description, Protocol};
 
 impl Decides for FastPaxos {
     type Number = Round;

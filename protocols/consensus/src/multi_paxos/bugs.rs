@@ -7,8 +7,8 @@ use super::log::{Slot, Value, Vote};
 use super::promises::*;
 use super::{MultiPaxos, Role};
 use common::ballot::Ballot;
-use common::planted::majority_or_half;
-use common::planted_bugs;
+use common::quorum::majority_or_half;
+use harness::planted_bugs;
 use serde::Serialize;
 use sim_core::{NodeId, NodeSet, Service, Span, VecMap};
 
@@ -223,4 +223,4 @@ impl<S: Service> MultiPaxos<S> {
     }
 }
 
-common::test_unmasking!(Config { snapshot_after: 0, ..Config::default() });
+harness::test_unmasking!(Config { snapshot_after: 0, ..Config::default() });

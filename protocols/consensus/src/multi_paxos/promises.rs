@@ -66,8 +66,8 @@ mod tests {
     use crate::multi_paxos::MultiPaxos;
     use crate::multi_paxos::config::Reads;
     use checkers::model::kv::Kv;
-    use common::described;
-    use common::promise::table;
+    use harness::described;
+    use harness::promise::table;
 
     #[test]
     fn the_table_says_what_the_code_promises() {

@@ -6,8 +6,8 @@ use super::config::Reads;
 use super::promises::*;
 use crate::longest_trip;
 use checkers::Model;
-use common::promise::CRASH_RECOVERY;
-use common::{ClosedForm, Configured, Description, Protocol};
+use harness::promise::CRASH_RECOVERY;
+use harness::{ClosedForm, Configured, Description, Protocol};
 use sim_core::{NodeSet, Nodes};
 
 const CLOSED_FORMS: &[ClosedForm] = &[ClosedForm {

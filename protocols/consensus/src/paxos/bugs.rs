@@ -7,7 +7,7 @@ use super::learner::Tally;
 use crate::single_decree::node::Acceptor;
 use crate::single_decree::promises::*;
 use common::ballot::Ballot;
-use common::planted_bugs;
+use harness::planted_bugs;
 use sim_core::NodeId;
 
 planted_bugs! {

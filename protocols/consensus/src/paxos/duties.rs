@@ -5,7 +5,7 @@ use super::message::{Message, Record, Timer, Vote};
 use super::{Key, Paxos};
 use crate::single_decree::node::{Phase, Proposal};
 use common::ballot::Ballot;
-use common::conduct::{self, Due, must};
+use harness::conduct::{self, Due, must};
 use sim_core::{Cause, NodeId};
 
 type Turn<'a> = conduct::Turn<'a, Paxos>;

@@ -8,7 +8,7 @@ use crate::single_decree::duel::Duel;
 use crate::single_decree::node::{Node, Phase};
 use crate::single_decree::synod::{Deviations, Synod};
 use common::ballot::Ballot;
-use common::planted::majority_or_half;
+use common::quorum::majority_or_half;
 use sim_core::{Context, NodeId, narrate};
 use std::sync::Arc;
 

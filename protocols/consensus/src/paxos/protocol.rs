@@ -3,7 +3,7 @@
 use super::Paxos;
 use super::config::BackOff;
 use crate::single_decree::promises;
-use common::{Configured, Description, Protocol};
+use harness::{Configured, Description, Protocol};
 use sim_core::SettingWarning;
 
 impl Protocol for Paxos {

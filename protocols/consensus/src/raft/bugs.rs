@@ -9,7 +9,7 @@ use super::members::Membership;
 use super::promises::*;
 use super::session::Sessions;
 use super::{Raft, Role};
-use common::planted_bugs;
+use harness::planted_bugs;
 use sim_core::{Context, Data, NodeSet, Service, Span, Time};
 
 planted_bugs! {
@@ -396,4 +396,4 @@ impl<S: Service> Raft<S> {
     }
 }
 
-common::test_unmasking!(Config { snapshot_after: 0, ..Config::default() });
+harness::test_unmasking!(Config { snapshot_after: 0, ..Config::default() });

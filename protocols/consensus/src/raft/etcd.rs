@@ -3,7 +3,7 @@
 //! **Sources.** etcd 3.4: `lease/lessor.go`, `etcdserver/server.go` and `clientv3/lease.go`.
 
 use super::Config;
-use common::Keys;
+use harness::Keys;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::policy::{Deadline, Renewals, SessionRules, Watches};

@@ -79,8 +79,8 @@ mod tests {
     use crate::raft::Raft;
     use crate::raft::config::Reads;
     use checkers::model::kv::Kv;
-    use common::described;
-    use common::promise::table;
+    use harness::described;
+    use harness::promise::table;
 
     #[test]
     fn the_table_says_what_the_code_promises() {

@@ -9,9 +9,9 @@ use super::snapshot::Snapshot;
 use super::start;
 use crate::longest_trip;
 use checkers::Model;
-use common::planted::unknown_bug;
-use common::promise::CRASH_RECOVERY;
-use common::{ClosedForm, Configured, Description, Protocol, Setup};
+use harness::planted::unknown_bug;
+use harness::promise::CRASH_RECOVERY;
+use harness::{ClosedForm, Configured, Description, Protocol, Setup};
 use sim_core::{NodeId, NodeSet, Nodes};
 
 const CLOSED_FORMS: &[ClosedForm] = &[

@@ -5,7 +5,7 @@ use super::message::Record;
 use super::promises::{ELECTION_SAFETY, LEADER_COMPLETENESS, LOG_MATCHING, MONOTONICITY};
 use super::{Config, Raft};
 use crate::given::{HIGHEST, in_order, refusal};
-use common::{Extension, KeyGroup, Keys};
+use harness::{Extension, KeyGroup, Keys};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::history::History;

@@ -1,7 +1,7 @@
 //! Planted bugs of read-one-write-all, which test the checkers.
 
 use super::protocol::{EXACTLY_ONCE, LINEARIZABLE};
-use common::planted_bugs;
+use harness::planted_bugs;
 
 planted_bugs! {
     CommitBeforeAll "commit-before-all" [LINEARIZABLE] [Cut]

@@ -3,8 +3,8 @@
 use super::ReadOneWriteAll;
 use checkers::safety::{Agreement, ExactlyOnce};
 use checkers::{Model, properties};
-use common::promise::CRASH_RECOVERY;
-use common::{Configured, Description, Protocol};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Configured, Description, Protocol};
 use sim_core::fault::{Role, Target};
 use sim_core::{NodeId, Property, Span};
 

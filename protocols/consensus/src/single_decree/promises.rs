@@ -4,8 +4,8 @@
 
 use super::pace::Pace;
 use checkers::properties;
-use common::promise::CRASH_RECOVERY;
-use common::{Description, Protocol};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Description, Protocol};
 use sim_core::Property;
 use sim_core::fault::{Role, Target};
 
@@ -63,9 +63,9 @@ pub(crate) fn describe<'a, P: Protocol>(pace: Pace, duels_end: bool) -> Descript
 mod tests {
     use super::*;
     use crate::paxos::Paxos;
-    use common::promise::table;
+    use harness::promise::table;
 
-    fn promises(duels_end: bool) -> Vec<common::Promise> {
+    fn promises(duels_end: bool) -> Vec<harness::Promise> {
         describe::<Paxos>(Pace::default(), duels_end).promised().to_vec()
     }
 

@@ -14,9 +14,9 @@
 use crate::properties::LIVE_AGAIN;
 use checkers::Model;
 use checkers::properties::CATCH_UP;
-use common::promise::CRASH_RECOVERY;
 use common::session::{Known, Sessions};
-use common::{Configured, Description, Protocol};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Configured, Description, Protocol};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::stable_hash;
@@ -146,7 +146,7 @@ impl<S: Model> Protocol for Unreplicated<S> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use common::described;
+    use harness::described;
     use sim_core::fault::FaultKind;
 
     #[test]

@@ -6,7 +6,7 @@
 use super::config::{Config, Reads};
 use super::log::{Epoch, Zxid};
 use super::promises::*;
-use common::planted_bugs;
+use harness::planted_bugs;
 use sim_core::NodeSet;
 
 planted_bugs! {
@@ -104,4 +104,4 @@ impl Bugs {
     }
 }
 
-common::test_unmasking!(Config { snapshot_after: 0, ..Config::default() });
+harness::test_unmasking!(Config { snapshot_after: 0, ..Config::default() });

@@ -60,8 +60,8 @@ mod tests {
     use crate::zab::Zab;
     use crate::zab::config::Reads;
     use checkers::model::kv::Kv;
-    use common::described;
-    use common::promise::table;
+    use harness::described;
+    use harness::promise::table;
 
     #[test]
     fn the_table_says_what_the_code_promises() {

@@ -6,9 +6,9 @@ use super::config::Reads;
 use super::promises::*;
 use crate::longest_trip;
 use checkers::Model;
-use common::planted::unknown_bug;
-use common::promise::CRASH_RECOVERY;
-use common::{ClosedForm, Configured, Description, Protocol, Setup};
+use harness::planted::unknown_bug;
+use harness::promise::CRASH_RECOVERY;
+use harness::{ClosedForm, Configured, Description, Protocol, Setup};
 use sim_core::{NodeSet, Nodes, SettingWarning};
 
 const CLOSED_FORMS: &[ClosedForm] = &[

@@ -3,7 +3,7 @@
 //! **Sources.** ZooKeeper 3.8: `SessionTrackerImpl`, `LearnerSessionTracker`, `ClientCnxn` and `StaticHostProvider`.
 
 use super::Config;
-use common::{Extension, Keys, Product};
+use harness::{Extension, Keys, Product};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::policy::{ClientPolicy, Deadline, Reconnect, Renewals, SessionRules, Watches};

@@ -2,7 +2,7 @@
 
 use crate::properties::{COMPATIBLE_LOCKS, LIVE_AGAIN, NEEDED_VICTIMS, NO_DEADLOCK, SERIALIZABLE};
 
-common::planted_bugs! {
+harness::planted_bugs! {
     ValidatesWritesOnly "validates-writes-only" [SERIALIZABLE] []
         "An optimistic transaction validates only the rows that it writes, and not those that it only reads.",
         "write skew: breaks the rule that all reads are validated";

@@ -11,8 +11,8 @@ use super::rows::{ReadValues, Rows, Statement};
 use super::workload::Transactions;
 use crate::properties::*;
 use checkers::client::Paced;
-use common::promise::CRASH_RECOVERY;
-use common::{Configured, Description, Protocol, Setup};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Configured, Description, Protocol, Setup};
 use sim_core::{Chance, Service, SettingWarning, Span};
 
 impl Protocol for Database {

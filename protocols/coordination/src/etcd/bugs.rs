@@ -2,7 +2,7 @@
 
 use crate::declared::{FENCED, GAPLESS_WATCHES, LINEARIZABLE, MUTUAL_EXCLUSION};
 
-common::planted_bugs! {
+harness::planted_bugs! {
     ExpireIgnoresRenewal "expire-ignores-renewal" [LINEARIZABLE MUTUAL_EXCLUSION] []
         "The store expires a lease although it was renewed after the leader had proposed the expiry.",
         "etcd #12528 and #15247, fixed in pull request 16822";

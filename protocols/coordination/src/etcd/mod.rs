@@ -197,7 +197,7 @@ impl Model for EtcdService {
     }
 
     fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
-        [common::lock_measures(), crate::measures::waits()].concat()
+        [harness::lock_measures(), crate::measures::waits()].concat()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::properties::MUTUAL_EXCLUSION;
 
-common::planted_bugs! {
+harness::planted_bugs! {
     HalfIsEnough "half-is-enough" [MUTUAL_EXCLUSION] []
         "A client takes the lock with N/2 instances instead of N/2 + 1.",
         "breaks a rule in the Redis documentation, \"Distributed Locks\", step 3";

@@ -128,6 +128,6 @@ impl<K: Kind> Model for Lock<K> {
     }
 
     fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
-        [common::lock_measures(), crate::measures::waits()].concat()
+        [harness::lock_measures(), crate::measures::waits()].concat()
     }
 }

@@ -1,8 +1,8 @@
 //! The promises that Redis and Redlock share.
 
 use crate::properties::*;
-use common::promise::CRASH_RECOVERY;
-use common::{Description, Protocol};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Description, Protocol};
 use sim_core::Property;
 use sim_core::fault::FaultKind;
 

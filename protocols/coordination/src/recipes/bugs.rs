@@ -3,7 +3,7 @@
 use crate::properties::*;
 use checkers::model::BugAbout;
 
-common::planted_bugs! {
+harness::planted_bugs! {
     CreateRetriedBlindly "create-retried-blindly" [NO_ORPHANS] []
         "A client whose `create` got no response joins the queue again under a new name.",
         "CURATOR-45 and CURATOR-79";

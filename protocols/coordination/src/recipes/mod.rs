@@ -140,7 +140,7 @@ impl<C: Coordinator> Model for Recipes<C> {
     }
 
     fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
-        [common::lock_measures(), crate::measures::recipes()].concat()
+        [harness::lock_measures(), crate::measures::recipes()].concat()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::declared::*;
 
-common::planted_bugs! {
+harness::planted_bugs! {
     ExpiresActiveSession "expires-active-session" [LINEARIZABLE] []
         "A session expires although it sent a request after the leader had proposed the expiry.",
         "breaks the rule that the session's last request counts";

@@ -170,7 +170,7 @@ impl Model for ZooKeeperService {
     }
 
     fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
-        [common::lock_measures(), crate::measures::zookeeper(), crate::measures::waits()].concat()
+        [harness::lock_measures(), crate::measures::zookeeper(), crate::measures::waits()].concat()
     }
 }
 

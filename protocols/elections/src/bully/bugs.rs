@@ -1,7 +1,7 @@
 //! Planted bugs of Bully, which test the checkers.
 
 use super::protocol::*;
-use common::planted_bugs;
+use harness::planted_bugs;
 
 planted_bugs! {
     BullyNoWaitTimer "bully-no-wait-timer" [BOUNDED_WAIT LEADERS_AGREE] [Crash]

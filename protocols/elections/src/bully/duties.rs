@@ -1,7 +1,7 @@
 //! What a node must do when a message or a timer arrives. A node must ask the others before a timeout may decide.
 
 use super::{Ask, Bully, Message, Standing, Timer, Variant};
-use common::conduct::{self, Due, must};
+use harness::conduct::{self, Due, must};
 use sim_core::{Cause, NodeId, NodeSet, Span, Time};
 
 type Turn<'a> = conduct::Turn<'a, Bully>;

@@ -4,9 +4,9 @@ use super::Bully;
 use super::config::Variant;
 use super::invariants::Invariants;
 use checkers::properties;
-use common::conduct::OneLeader;
-use common::promise::SYNCHRONOUS;
-use common::{ClosedForm, Configured, Description, Protocol};
+use harness::conduct::OneLeader;
+use harness::promise::SYNCHRONOUS;
+use harness::{ClosedForm, Configured, Description, Protocol};
 use sim_core::fault::FaultKind;
 use sim_core::{Property, Span};
 
@@ -126,8 +126,8 @@ fn validate(config: Configured<'_, Bully>) -> Option<String> {
 mod tests {
     use super::*;
     use crate::bully::Config;
-    use common::described;
-    use common::promise::{Promise, table};
+    use harness::described;
+    use harness::promise::{Promise, table};
 
     #[test]
     fn the_table_lists_the_promises_of_both_variants() {

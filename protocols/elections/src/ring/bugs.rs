@@ -1,7 +1,7 @@
 //! Planted bugs of ring elections, which test the checkers.
 
 use super::protocol::*;
-use common::planted_bugs;
+use harness::planted_bugs;
 
 planted_bugs! {
     RingInitiatorDeadLoop "ring-initiator-dead-loop" [BOUNDED_HOPS] [Crash]

@@ -2,7 +2,7 @@
 //! has waited for the full time.
 
 use super::{Message, Ring, Says, Standing, Timer, Token};
-use common::conduct::{self, Due, must};
+use harness::conduct::{self, Due, must};
 use sim_core::{Cause, NodeId, Span, Time, VecMap};
 use std::collections::VecDeque;
 

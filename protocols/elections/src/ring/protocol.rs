@@ -3,9 +3,9 @@
 use super::Ring;
 use super::config::Algorithm;
 use super::invariants::Invariants;
-use common::conduct::OneLeader;
-use common::promise::SYNCHRONOUS;
-use common::{ClosedForm, Configured, Description, Protocol, Setup};
+use harness::conduct::OneLeader;
+use harness::promise::SYNCHRONOUS;
+use harness::{ClosedForm, Configured, Description, Protocol, Setup};
 use sim_core::fault::FaultKind;
 use sim_core::{CompactSort, Property, SettingWarning, Span};
 
@@ -117,8 +117,8 @@ fn validate(config: Configured<'_, Ring>) -> Option<String> {
 mod tests {
     use super::*;
     use crate::ring::Config;
-    use common::described;
-    use common::promise::table;
+    use harness::described;
+    use harness::promise::table;
 
     #[test]
     fn the_table_lists_the_promises_of_the_code() {

@@ -2,7 +2,7 @@
 
 use crate::properties::{DURABILITY, NO_LOST_UPDATE, STRONG_CONVERGENCE};
 
-common::planted_bugs! {
+harness::planted_bugs! {
     CounterSharesSum "counter-shares-sum" [NO_LOST_UPDATE] []
         "All nodes add to one shared sum, so merging two replicas by their maximum loses increments.",
         "a merge that converges, but to a wrong value";

@@ -27,8 +27,8 @@ use crate::node::{Gossip, options};
 use crate::properties::*;
 use crate::protocol::gossips;
 use checkers::kit::DamagedDisks;
-use common::promise::CRASH_RECOVERY;
-use common::{Configured, Description, Protocol};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Configured, Description, Protocol};
 use invariants::{NoLostUpdate, StrongConvergence};
 
 options! {

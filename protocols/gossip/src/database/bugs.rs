@@ -2,7 +2,7 @@
 
 use crate::properties::*;
 
-common::planted_bugs! {
+harness::planted_bugs! {
     SamePeer "same-peer" [CONVERGENCE] []
         "A node reseeds its random generator for each call, so it always calls the same peer.",
         "violates the random choice of peers in Demers et al., PODC 1987";

@@ -20,8 +20,8 @@ use crate::node::{Gossip, options};
 use crate::properties::*;
 use crate::protocol::gossips;
 use checkers::kit::DamagedDisks;
-use common::promise::CRASH_RECOVERY;
-use common::{Configured, Description, Protocol, Setup};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Configured, Description, Protocol, Setup};
 use sim_core::{SettingWarning, Span};
 
 options! {

@@ -2,7 +2,7 @@
 
 use super::properties::{CLOCK_CONDITION, VECTOR_ORDER, VERSION_ORDER};
 
-common::planted_bugs! {
+harness::planted_bugs! {
     LamportTickBeforeMax "lamport-tick-before-max" [CLOCK_CONDITION] []
         "A receiver increments its Lamport clock before it takes the maximum, instead of afterwards.",
         "violates the clock condition of Lamport, 1978";

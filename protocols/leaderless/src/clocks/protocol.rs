@@ -7,8 +7,8 @@ use super::properties::{CLOCK_CONDITION, EVENTS_COUNTED, LIVE_AGAIN, VECTOR_ORDE
 use super::{Clocks, MOST_NODES};
 use checkers::kit::DamagedDisks;
 use checkers::properties::CATCH_UP;
-use common::promise::CRASH_RECOVERY;
-use common::{Configured, Description, Protocol, Setup};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Configured, Description, Protocol, Setup};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -4,7 +4,7 @@ use super::config::{Config, Conflicts, ReadRepair, RingChange, Tombstones};
 use super::properties::*;
 use sim_core::Span;
 
-common::planted_bugs! {
+harness::planted_bugs! {
     BlindPutOverwrites "blind-put-overwrites" [NO_LOST_WRITE] []
         "A put without a context replaces all versions at its coordinator.",
         "violates section 4.4 of DeCandia et al., Dynamo, SOSP 2007";

@@ -1,6 +1,6 @@
 //! The products that `like` can name. Both follow their documents; docs/systems/dynamo.md lists the sources.
 
-use common::{Extension, Product};
+use harness::{Extension, Product};
 
 pub(crate) const EXTENSION: Extension<super::Config> =
     Extension { products: &[CASSANDRA, RIAK], ..Extension::NONE };

@@ -13,8 +13,8 @@ use super::{Dynamo, MOST_NODES};
 use crate::store::{Action, can_read};
 use checkers::kit::DamagedDisks;
 use checkers::properties::{CATCH_UP, LIVE_AGAIN};
-use common::promise::CRASH_RECOVERY;
-use common::{ClosedForm, Configured, Description, Protocol, Setup};
+use harness::promise::CRASH_RECOVERY;
+use harness::{ClosedForm, Configured, Description, Protocol, Setup};
 use sim_core::{Nodes, SettingWarning, Settings, Span};
 
 const MESSAGES: ClosedForm = ClosedForm {

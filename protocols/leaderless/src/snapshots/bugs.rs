@@ -2,7 +2,7 @@
 
 use super::properties::*;
 
-common::planted_bugs! {
+harness::planted_bugs! {
     RecordAfterMarker "record-after-marker" [CHANNEL_STATES] []
         "The application takes a step after the markers are sent, but before its state is recorded.",
         "violates the marker-sending rule of Chandy and Lamport, TOCS 1985";

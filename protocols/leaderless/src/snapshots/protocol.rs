@@ -5,8 +5,8 @@ use super::config::Application;
 use super::invariants::{Channels, ConsistentCut, Money, NoPhantom, Wire};
 use super::properties::*;
 use checkers::properties::{CATCH_UP, LIVE_AGAIN};
-use common::promise::CRASH_RECOVERY;
-use common::{ClosedForm, Configured, Description, Protocol, Setup};
+use harness::promise::CRASH_RECOVERY;
+use harness::{ClosedForm, Configured, Description, Protocol, Setup};
 use sim_core::fault::FaultKind;
 use sim_core::{SettingWarning, Span};
 

@@ -2,7 +2,7 @@
 
 use crate::properties::*;
 
-common::planted_bugs! {
+harness::planted_bugs! {
     TimeoutKeepsStatus "timeout-keeps-status" [TRUTHFUL_CHECKS] [Cut]
         "A health check that gets no response keeps its previous result.",
         "breaks the rule that a silent check becomes critical";

@@ -13,9 +13,9 @@ use super::{Agent, Config};
 use crate::properties::*;
 use crate::swim::invariants::{Detection, Updates};
 use crate::swim::{self, LIST_PROMISES};
-use common::promise::CRASH_RECOVERY;
-use common::{Configured, Description, Protocol, Setup};
 use consensus::raft::{self, Raft};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Configured, Description, Protocol, Setup};
 use sim_core::fault::FaultKind;
 use sim_core::{NodeSet, Nodes, Property, Settings, Span, SpanRange};
 
@@ -74,7 +74,7 @@ impl Protocol for Agent {
         let load = &config.load;
         let timers = config.check_interval.min(config.anti_entropy);
         let measures =
-            [common::lock_measures(), crate::measures::swim(), crate::measures::consul()];
+            [harness::lock_measures(), crate::measures::swim(), crate::measures::consul()];
         let election_timeout =
             config.tuning.raft_timeout().unwrap_or(config.raft().election_timeout.from);
 

@@ -2,7 +2,7 @@
 
 use super::Config;
 use crate::swim::{self, Mechanisms};
-use common::{Extension, KeyGroup, Keys, Product};
+use harness::{Extension, KeyGroup, Keys, Product};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::Span;

@@ -2,7 +2,7 @@
 
 use super::Agent;
 use super::clients::load::{Edits, Watch};
-use common::Setup;
+use harness::Setup;
 use sim_core::{Chance, SettingWarning};
 
 /// All warnings for this setup.

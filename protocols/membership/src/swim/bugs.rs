@@ -2,7 +2,7 @@
 
 use crate::properties::*;
 
-common::planted_bugs! {
+harness::planted_bugs! {
     NoIndirectProbe "no-indirect-probe" [INDIRECT_PROBES] [Loss]
         "A member suspects a silent target without asking other members to probe it.",
         "DAOS-11274";

@@ -1,7 +1,7 @@
 //! The options that make nodes join and leave the group.
 
 use super::Config;
-use common::Keys;
+use harness::Keys;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{NodeId, SettingWarning, Span, SpanRange, VecSet};

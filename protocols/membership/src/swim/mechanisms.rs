@@ -2,7 +2,7 @@
 
 use super::Config;
 use super::config::CONFIRMATIONS;
-use common::Keys;
+use harness::Keys;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{SettingWarning, Span};

@@ -1,7 +1,7 @@
 //! The products that `like` can name.
 
 use super::{Churn, Config, Mechanisms};
-use common::{Extension, KeyGroup, Product};
+use harness::{Extension, KeyGroup, Product};
 
 /// From `config.go` (`DefaultLANConfig`), `state.go`, `net.go` and `util.go` of memberlist 0.5.
 const MEMBERLIST: &str = r#"

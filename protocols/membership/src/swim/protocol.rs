@@ -5,8 +5,8 @@ use super::config::Targets;
 use super::invariants::{Conduct, Detection, Probes, Roster, Updates};
 use super::{Config, Swim};
 use crate::properties::*;
-use common::promise::CRASH_RECOVERY;
-use common::{ClosedForm, Configured, Description, Protocol, Setup};
+use harness::promise::CRASH_RECOVERY;
+use harness::{ClosedForm, Configured, Description, Protocol, Setup};
 use sim_core::fault::FaultKind;
 use sim_core::{Property, SettingWarning, Settings, Span};
 

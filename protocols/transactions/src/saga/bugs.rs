@@ -2,7 +2,7 @@
 
 use super::config::{Config, Locks, Style};
 use super::promises::*;
-use common::planted_bugs;
+use harness::planted_bugs;
 use sim_core::{Chance, Span};
 
 planted_bugs! {

@@ -2,7 +2,7 @@
 
 use super::Config;
 use super::steps::{Kind, Step, Steps};
-use common::{Extension, KeyGroup, Keys};
+use harness::{Extension, KeyGroup, Keys};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Chance, Span, SpanRange};

@@ -8,8 +8,8 @@ use super::layout::Layout;
 use super::promises::*;
 use super::{Saga, Sagas};
 use checkers::properties::CATCH_UP;
-use common::promise::CRASH_RECOVERY;
-use common::{Configured, Description, Protocol};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Configured, Description, Protocol};
 use sim_core::fault::{Role, Target};
 use sim_core::{Settings, Span};
 
@@ -113,8 +113,8 @@ fn recovery_time(config: &Config, design: &Design, settings: &Settings) -> Span 
 mod tests {
     use super::*;
     use checkers::model::orders::Orders;
-    use common::described;
-    use common::promise::table;
+    use harness::described;
+    use harness::promise::table;
 
     #[test]
     fn the_table_lists_the_promises_of_the_code() {

@@ -2,7 +2,7 @@
 
 use super::config::{Config, Variant};
 use super::promises::*;
-use common::planted_bugs;
+use harness::planted_bugs;
 
 planted_bugs! {
     VoteBeforeForce "vote-before-force" [WRITE_AHEAD OUTCOMES_AGREE] [Crash]

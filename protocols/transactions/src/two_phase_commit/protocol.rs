@@ -7,8 +7,8 @@ use super::invariants::{Invariants, durable, duties::Duties};
 use super::promises::*;
 use checkers::model::bank::BankOp;
 use checkers::properties::CATCH_UP;
-use common::promise::CRASH_RECOVERY;
-use common::{Configured, Description, Protocol};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Configured, Description, Protocol};
 use sim_core::fault::{Role, Target};
 use sim_core::{Settings, Span};
 
@@ -92,8 +92,8 @@ fn recovery_time(config: &Config, settings: &Settings) -> Span {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use common::described;
-    use common::promise::table;
+    use harness::described;
+    use harness::promise::table;
 
     #[test]
     fn the_table_lists_the_promises_of_the_code() {

@@ -1,6 +1,6 @@
 //! Blocks of keys and values with aligned `=`, and values as TOML.
 
-use common::catalogue::Section;
+use harness::catalogue::Section;
 use serde_json::Value;
 use std::fmt::Write as _;
 use toml_writer::{ToTomlValue as _, TomlStringBuilder};

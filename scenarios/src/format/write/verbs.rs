@@ -3,7 +3,7 @@
 use super::super::fault::{Leap, Wait, What};
 use super::super::target::SHAPES;
 use super::parts::quoted;
-use common::DynProtocol;
+use harness::DynProtocol;
 use sim_core::fault::{ArgumentValue, DiskLoss, Fault, Links, Sides, Target, Targets, Verb};
 use sim_core::{Chance, Span};
 

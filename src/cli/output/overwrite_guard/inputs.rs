@@ -3,7 +3,7 @@
 use crate::cli::args::{Cli, Command};
 use crate::cli::failures::failure_file::failure_file;
 use crate::cli::{commands, files};
-use scenarios::failure::{Failure, LARGEST};
+use runner::failure::{Failure, LARGEST};
 use scenarios::format::text_of;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

@@ -9,7 +9,7 @@ use crate::launch::{capture, dump, loops, opened, tape};
 use crate::server::spec::options::Options;
 use crate::server::spec::patterns;
 use crate::session::{SESSION, lock, worker};
-use common::{DigestDetail, Job, Monitor, Recorded, RunMode, RunOutput, Simulate, TraceDetail};
+use harness::{DigestDetail, Job, Monitor, Recorded, RunMode, RunOutput, Simulate, TraceDetail};
 use sim_core::drive::replay::hash_of;
 use sim_core::fault::{FaultKind, Lasts};
 use sim_core::{Span, Time};

@@ -5,7 +5,7 @@
 
 use crate::server::spec::steps::{Selection, Steps};
 use crate::workload::facts::Baseline;
-use common::{DigestDetail, Job, OtherSeed, RunMode, TraceDetail};
+use harness::{DigestDetail, Job, OtherSeed, RunMode, TraceDetail};
 use sim_core::fault::Plan;
 use sim_core::{Chance, NodeId, Span, Time};
 

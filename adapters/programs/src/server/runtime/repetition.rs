@@ -2,7 +2,7 @@
 
 use crate::server::spec::options::Options;
 use crate::session::{SESSION, lock, worker};
-use common::fingerprint::fingerprint;
+use harness::fingerprint::fingerprint;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::sorted::VecMap;
 use std::cell::Cell;

@@ -4,8 +4,8 @@ mod lenient;
 
 use crate::json::printable;
 use crate::server::spec::installed::{REPAIRED, STOP_FAULTS};
-use common::DynProtocol;
-use common::catalogue::Erased;
+use harness::DynProtocol;
+use harness::catalogue::Erased;
 use native::LONGEST_RULE;
 use serde::Deserialize;
 use serde_json::Value;

@@ -5,7 +5,7 @@ use crate::launch::tape::{self, Purpose};
 use crate::server::spec::groups;
 use crate::server::spec::options::Options;
 use crate::server::spec::roles::Roles;
-use common::{DigestDetail, Job};
+use harness::{DigestDetail, Job};
 use sim_core::drive::replay::stable_hash;
 use sim_core::sorted::VecSet;
 use sim_core::{NodeId, Span, Time};

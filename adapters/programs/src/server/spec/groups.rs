@@ -5,7 +5,7 @@ use super::networks::{self, Networks};
 use super::options::{FirstStart, Group, Options};
 use crate::workload::MOST_NODES;
 use crate::workload::facts::Algorithm;
-use common::Services;
+use harness::Services;
 use sim_core::CompactSort;
 use sim_core::NodeId;
 

@@ -11,7 +11,7 @@ use crate::launch::program::{self, Launch, permission, surroundings};
 use crate::launch::secrets;
 use crate::session::{SESSION, lock};
 use crate::workload::MOST_NODES;
-use common::External;
+use harness::External;
 use native::{Command, Exec, HOME, Host, Machine, PROVIDED, Project};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;

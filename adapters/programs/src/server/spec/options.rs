@@ -256,7 +256,7 @@ pub(crate) enum Commands {
 /// The built-in protocol that `algorithm` names, once a catalogue has resolved the name. It follows from that key, so it
 /// takes no part in comparisons.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct AlgorithmModel(pub Option<&'static dyn common::DynProtocol>);
+pub(crate) struct AlgorithmModel(pub Option<&'static dyn harness::DynProtocol>);
 
 impl PartialEq for AlgorithmModel {
     fn eq(&self, _: &Self) -> bool {
@@ -509,7 +509,7 @@ impl Options {
         let digit = self.choices_of_seed.unwrap_or(seed) % 10;
         match self.first_start {
             Some(FirstStart::Safe) => true,
-            Some(FirstStart::MostlySafe) => !common::Services::FIRST_START_SEEDS.contains(&digit),
+            Some(FirstStart::MostlySafe) => !harness::Services::FIRST_START_SEEDS.contains(&digit),
             Some(FirstStart::Exposed) | None => false,
         }
     }

@@ -10,7 +10,7 @@ use checkers::properties::{
     AGREEMENT, ALL_END, CATCH_UP, EXACTLY_ONCE, HIGHEST_LEADS, LEADER_AGAIN, NO_LOWER_LEADER,
     ONE_LEADER, OUTCOME_STANDS, OUTCOMES_AGREE, SINGLE_LEADER,
 };
-use common::{Description, Protocol};
+use harness::{Description, Protocol};
 use sim_core::fault::{Disturbs, FaultKind};
 use sim_core::observe::{FaultPhase, FaultStep};
 use sim_core::{Evidence, Invariant, NodeId, Nodes, Process, Property, Span, Step, Violation};

@@ -5,8 +5,8 @@ mod views;
 use super::super::Pbft;
 use super::super::message::{Digest, Message, PrePrepare, Record, Seq, Status, Timer, View, Vote};
 use super::super::normal::Votes;
-use common::conduct::{self, Due, must};
 use common::session::Known;
+use harness::conduct::{self, Due, must};
 use sim_core::{Cause, NodeId, Service};
 
 type Turn<'a, S> = conduct::Turn<'a, Pbft<S>>;

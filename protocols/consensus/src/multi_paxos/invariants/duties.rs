@@ -6,7 +6,7 @@ use super::super::message::{Message, Timer};
 use super::super::proposer::BATCHES_IN_FLIGHT;
 use super::super::{MultiPaxos, Role};
 use common::ballot::Ballot;
-use common::conduct::{self, Due, must};
+use harness::conduct::{self, Due, must};
 use sim_core::{Cause, NodeId, NodeSet, Service, Time, VecMap};
 
 type Turn<'a, S> = conduct::Turn<'a, MultiPaxos<S>>;

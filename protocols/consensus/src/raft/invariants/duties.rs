@@ -6,7 +6,7 @@ use super::super::config::Reads;
 use super::super::log::{Index, Term};
 use super::super::message::{AppendEntries, AppendResult, Candidacy, Message, Record, Timer};
 use super::super::{Raft, Role};
-use common::conduct::{self, Due, must};
+use harness::conduct::{self, Due, must};
 use leading::Leading;
 use sim_core::{Cause, NodeId, NodeSet, Service, Time};
 

@@ -2,7 +2,7 @@
 
 use crate::properties::{FENCED, MUTUAL_EXCLUSION, POWERED_OFF_FIRST, WRITES_AGAIN};
 
-common::planted_bugs! {
+harness::planted_bugs! {
     ExpiryFromAck "expiry-from-ack" [MUTUAL_EXCLUSION] [Cut]
         "The leader measures its lease from the grantor's response, instead of from its own request.",
         "breaks a rule in Ongaro's thesis, figure 6.3";

@@ -7,8 +7,8 @@ use super::checks::power::Power;
 use super::checks::terms::Terms;
 use super::{Config, Fencing, GRANTOR, Node, SWITCH};
 use crate::properties::*;
-use common::promise::CRASH_RECOVERY;
-use common::{Configured, Description, Protocol, Setup};
+use harness::promise::CRASH_RECOVERY;
+use harness::{Configured, Description, Protocol, Setup};
 use sim_core::fault::{FaultKind, Role, Target};
 use sim_core::{Chance, Nodes, Property, SettingWarning, Settings, Span};
 
@@ -70,7 +70,7 @@ impl Protocol for Node {
             .shortest_timer(config.shortest())
             .validate(|options| options.config.complaint())
             .warnings(warnings)
-            .measures(common::lock_measures())
+            .measures(harness::lock_measures())
             .bugs::<Bug>(|config| &mut config.bugs)
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::properties::{MIN_REPLICAS, ONE_PRIMARY, SENTINEL_RULES, WAIT_RULES};
 
-common::planted_bugs! {
+harness::planted_bugs! {
     DownTooEarly "down-too-early" [SENTINEL_RULES] [Crash]
         "A sentinel considers the primary down after only half of `down-after`.",
         "breaks a rule in the Redis documentation, \"High availability with Redis Sentinel\": SDOWN";

@@ -7,7 +7,7 @@ use crate::dynamo::Dynamo;
 use crate::dynamo::config::Conflicts;
 use crate::dynamo::properties::{NO_LOST_WRITE, TRUE_SIBLINGS};
 use crate::store::{Action, Key, Reply, VersionId};
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
     ClientEffect, ClientStep, Ending, Evidence, Invariant, NodeId, NodeSet, Nodes, RequestId, Step,

@@ -12,7 +12,7 @@ use crate::dynamo::replica::Record;
 use crate::dynamo::version::Siblings;
 use crate::store::{Action, Key};
 use checkers::kit::Highlights;
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Cause, Evidence, Highlight, Machine, NodeId, NodeSet, Time, VecMap, Violation};
 use std::cell::Cell;

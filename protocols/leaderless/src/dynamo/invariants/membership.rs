@@ -7,7 +7,7 @@ use super::{Nodes, Step};
 use crate::dynamo::Dynamo;
 use crate::dynamo::properties::{RING_CHANGES_END, WRITES_ON_QUORUM};
 use crate::store::{Key, VersionId};
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Evidence, Highlight, NodeId, NodeSet, Span, Time, VecMap, Violation};
 use std::cell::Cell;

@@ -5,7 +5,7 @@ use crate::dynamo::Dynamo;
 use crate::dynamo::config::Conflicts;
 use crate::dynamo::properties::{FRESH_READS, MONOTONIC_READS, READ_YOUR_WRITES};
 use crate::store::{Key, Reply, VersionId};
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
     ClientEffect, ClientStep, Ending, Evidence, Invariant, NodeId, Nodes, Property, RequestId,

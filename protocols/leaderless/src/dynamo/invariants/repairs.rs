@@ -7,7 +7,7 @@ use crate::dynamo::Dynamo;
 use crate::dynamo::properties::{HINTS_DELIVERED, REPLICAS_CONVERGE};
 use crate::dynamo::version::{Siblings, Version};
 use crate::store::{Key, VersionId};
-use common::Measured;
+use harness::Measured;
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::Outcome;
 use sim_core::{

@@ -9,7 +9,7 @@ use crate::dynamo::version::Version;
 use crate::dynamo::{Dynamo, Timer};
 use crate::store::{Key, VersionId};
 use checkers::kit::Highlights;
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Cause, Evidence, Highlight, NodeId, NodeSet, RequestId, Time, VecMap, Violation};
 use std::collections::BTreeMap;

@@ -6,7 +6,7 @@ use crate::snapshots::ChandyLamport;
 use crate::snapshots::application::{Note, OPENING_BALANCE};
 use crate::snapshots::message::Snapshot;
 use crate::snapshots::properties::SNAPSHOT_TOTAL;
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Invariant, Time, Violation};
 

@@ -4,7 +4,7 @@ use super::{Nodes, Step};
 use crate::checks::appended;
 use crate::snapshots::ChandyLamport;
 use crate::snapshots::properties::NO_PHANTOM_DEADLOCK;
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Invariant, NodeSet, Time, Violation};
 

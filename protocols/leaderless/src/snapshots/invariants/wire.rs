@@ -7,7 +7,7 @@ use crate::snapshots::message::{Packet, Payload, Snapshot, SnapshotId};
 use crate::snapshots::properties::*;
 use crate::snapshots::{ChandyLamport, Timer};
 use checkers::kit::Highlights;
-use common::Measured;
+use harness::Measured;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Outcome;
 use sim_core::{Cause, Evidence, Highlight, Invariant, NodeId, NodeSet, Time, VecMap, Violation};

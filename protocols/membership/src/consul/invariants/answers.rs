@@ -7,7 +7,7 @@ use crate::consul::api::{Call, Op, Reply};
 use crate::consul::layout::Dc;
 use crate::consul::specification::permission;
 use crate::properties::{ACCESS_RULES, HEALTHY_LOOKUPS, SEPARATE_CATALOGS};
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
     ClientEffect, ClientStep, Ending, Evidence, Invariant, NodeId, Nodes, RequestId, Step, Time,

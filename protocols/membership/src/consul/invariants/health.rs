@@ -8,7 +8,7 @@ use crate::consul::api::{Asker, Direct, Op, Reply};
 use crate::consul::config::Check;
 use crate::properties::TRUTHFUL_CHECKS;
 use checkers::kit::Outages;
-use common::Measured;
+use harness::Measured;
 use sim_core::fault::FaultId;
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::Outcome;

@@ -6,7 +6,7 @@ use crate::consul::api::{Call, Index, Key, Op, Reply, Write};
 use crate::consul::clients::load::Edits;
 use crate::consul::layout::Dc;
 use crate::properties::{BLOCKING_QUERIES, NO_LOST_UPDATE, SEPARATE_SERVICES};
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
     Cause, ClientEffect, ClientStep, Ending, Evidence, Invariant, NodeId, Nodes, RequestId, Span,

@@ -9,7 +9,7 @@ use crate::consul::config::SessionChecks;
 use crate::consul::layout::Dc;
 use crate::consul::specification::may_exist;
 use crate::properties::{GROWING_SEQUENCER, LOCK_DELAY, SESSION_HEALTH, SESSION_TTL};
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
     ClientEffect, ClientStep, Ending, Evidence, Highlight, Invariant, NodeId, Nodes, RequestId,

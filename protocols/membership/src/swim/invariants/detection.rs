@@ -5,7 +5,7 @@ use crate::checking::{Story, evidence_of};
 use crate::properties::{CRASHES_DETECTED, MEMBERS_REJOIN};
 use crate::swim::joining::Phase;
 use crate::swim::message::Status;
-use common::Measured;
+use harness::Measured;
 use sim_core::fault::Disturbs;
 use sim_core::outcome::Outcome;
 use sim_core::{

@@ -6,7 +6,7 @@ use crate::properties::{BOUNDED_PROBE_GAP, INDIRECT_PROBES, JUSTIFIED_SUSPICION}
 use crate::swim::Swim;
 use crate::swim::joining::Phase;
 use crate::swim::message::{Body, Probe, Segment, Timer};
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
     Cause, Effect, Evidence, Invariant, NodeId, Nodes, Step, Time, VecMap, VecSet, Violation,

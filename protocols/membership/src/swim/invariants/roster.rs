@@ -6,7 +6,7 @@ use crate::properties::{JOINS_SPREAD, LEAVES_SPREAD, TRUTHFUL_LEAVES};
 use crate::swim::joining::Phase;
 use crate::swim::message::{Belief, Status};
 use crate::swim::{Churn, Swim};
-use common::Measured;
+use harness::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
     Evidence, FaultStep, Highlight, Invariant, NodeId, Nodes, Step, Time, VecMap, VecSet, Violation,

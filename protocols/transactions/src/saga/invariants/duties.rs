@@ -3,7 +3,7 @@
 use crate::saga::orchestrator::{Orchestrator, Stage};
 use crate::saga::steps::point_of_no_return;
 use crate::saga::{Message, Order, Record, Row, Saga, SagaId, Sagas, Timer, Verdict};
-use common::conduct::{self, Due, must};
+use harness::conduct::{self, Due, must};
 use sim_core::{Cause, NodeId, Time, VecMap, VecSet};
 
 type Turn<'a, S> = conduct::Turn<'a, Saga<S>>;

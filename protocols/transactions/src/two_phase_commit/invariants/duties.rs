@@ -4,7 +4,7 @@ use super::super::coordinator::{self, Coordinator, Open, Phase};
 use super::super::locks::{Mode, wants};
 use super::super::participant::{Branch, Over, Participant, Stage};
 use super::super::{COORDINATOR, Message, Record, Timer, TwoPhaseCommit, Tx, Variant, Vote};
-use common::conduct::{self, Due, must};
+use harness::conduct::{self, Due, must};
 use sim_core::{Cause, NodeId, Time, VecMap};
 
 type Turn<'a> = conduct::Turn<'a, TwoPhaseCommit>;

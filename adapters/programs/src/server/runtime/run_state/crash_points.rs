@@ -4,7 +4,7 @@
 use crate::server::runtime::connection_faults::Awaited;
 use crate::server::runtime::life_cycle::State;
 use crate::server::runtime::requests::{Aim, End, Kinds, Request, Traffic, Work};
-use common::Job;
+use harness::Job;
 use native::{Call, Side};
 use sim_core::cause::Hit;
 use sim_core::drive::replay::{stable_hash, text_hash};

@@ -4,7 +4,7 @@ use super::RunState;
 use crate::server::spec::options::Options;
 use crate::server::spec::patterns::Statement;
 use crate::workload::facts::Algorithm;
-use common::Job;
+use harness::Job;
 use sim_core::outcome::Outcome;
 use sim_core::{NodeId, Settings};
 

@@ -11,7 +11,7 @@ use crate::server::spec::options::FirstStart;
 use crate::server::spec::roles::{Roles, in_key};
 use crate::server::spec::{compose, groups, patterns};
 use crate::workload::run;
-use common::{DigestDetail, Job};
+use harness::{DigestDetail, Job};
 use regex_lite::Regex;
 use sim_core::NodeId;
 use sim_core::fault::{Fault, FaultId, PlannedFault};
@@ -80,7 +80,7 @@ impl Settings {
         match self.group_of(node) {
             Some(group) => &self.group_names[group],
             None if node.is_client() => "client",
-            None if self.tester == Some(node) => common::Services::TESTER,
+            None if self.tester == Some(node) => harness::Services::TESTER,
             None => "node",
         }
     }

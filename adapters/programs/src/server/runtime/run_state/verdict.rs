@@ -9,7 +9,7 @@ use crate::server::spec::patterns::Statement;
 use crate::server::spec::policy::{Readiness, Then};
 use crate::server::spec::roles::Roles;
 use crate::workload::{NODES_RECOVER, facts};
-use common::RunOutput;
+use harness::RunOutput;
 use sim_core::fault::FaultKind;
 use sim_core::judge::{Claim, Excuse, Source};
 use sim_core::outcome::{Finding, NoEffect, Outcome, Verdict};

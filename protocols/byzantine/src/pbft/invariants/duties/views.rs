@@ -2,7 +2,7 @@
 
 use super::{Duties, Turn, primary, quorum, weak};
 use crate::pbft::message::{Entry, Message, NewView, Timer, ViewChange};
-use common::conduct::{Due, must};
+use harness::conduct::{Due, must};
 use sim_core::{Authentication, Cause, NodeId, NodeSet, Service, VecSet};
 
 /// Checks one step of a replica against the rules of view changes.

@@ -6,7 +6,7 @@ use crate::raft::config::{Learners, Reads};
 use crate::raft::log::Index;
 use crate::raft::message::{AppendResult, Message, Timer};
 use crate::raft::replication::OWN_SYNCS;
-use common::conduct::{Due, must};
+use harness::conduct::{Due, must};
 use sim_core::{Cause, NodeId, NodeSet, Service, Time};
 
 /// A leader before its step.

@@ -1,0 +1,413 @@
+//! Runs a scenario over many seeds, on all cores, and makes one summary.
+//!
+//! Each run is single-threaded, and the runs are independent. Their results are merged in a way that does not depend on
+//! the order in which they finish, so the summary is the same for any number of threads.
+
+mod aim;
+mod assumptions;
+mod avoid;
+pub(crate) mod bugs;
+mod case;
+pub(crate) mod foreign;
+mod other_seeds;
+mod own_protocol;
+mod pipeline;
+mod seeds;
+mod start;
+mod story;
+mod written;
+
+pub use case::Case;
+pub use harness::{Extras, TraceDetail};
+
+use crate::benchmark;
+use crate::campaign::corpus::Input;
+use harness::{Catalogue, DynProtocol, External, ForeignInputs, Monitor, Options, RunMode};
+use scenarios::format::known_failures::Accepted;
+use scenarios::format::{self, Bound, Choices, Expect, Scenario, Subject, Wanted};
+use scenarios::nemesis::{self, ClusterInfo};
+use scenarios::plan;
+use sim_core::fault::{FaultKind, Plan};
+use std::borrow::Cow;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// One protocol in one scenario.
+pub struct Runner<'a> {
+    /// The name of the scenario: `raft/minority-leader`, or its path. With a variant: `raft/reads@lease`.
+    pub name: String,
+    /// The scenario.
+    pub scenario: &'a Scenario,
+    /// The protocol and its options in this scenario.
+    pub subject: &'a Subject,
+    /// Bugs that were planted in addition to those of the scenario.
+    pub planted: Vec<String>,
+    entry: &'static dyn DynProtocol,
+    change: Change,
+    options: Options,
+    pub(crate) catalogue: Catalogue,
+    external: Option<External>,
+    idle_bugs: bugs::Idle,
+    message_types: std::sync::OnceLock<Vec<String>>,
+    /// How long real servers need to start.
+    start_time: std::sync::OnceLock<sim_core::Span>,
+    other_seeds: other_seeds::Cache,
+    own_protocol: own_protocol::Known,
+    /// Whether a report needs the measures of a benchmark.
+    is_benchmark: AtomicBool,
+    is_compared: AtomicBool,
+}
+
+/// Changes to the options of a protocol before it runs.
+enum Change {
+    /// Plant these bugs.
+    Plant(Vec<String>),
+    /// Change the settings that would hide this bug, but do not plant it.
+    Unmask(String),
+}
+
+impl Change {
+    fn apply(&self, entry: &dyn DynProtocol, options: &Options) -> Result<Options, String> {
+        let unknown = |bug: &str| format!("{} has no bug `{bug}`", entry.name());
+        match self {
+            Change::Plant(bugs) => bugs.iter().try_fold(options.clone(), |options, bug| {
+                entry.plant(&options, bug).ok_or_else(|| unknown(bug))
+            }),
+            Change::Unmask(bug) => entry.unmask(options, bug).ok_or_else(|| unknown(bug)),
+        }
+    }
+
+    /// The options without settings that would hide the bugs, and without the bugs.
+    fn without_bugs(&self, entry: &dyn DynProtocol, options: &Options) -> Options {
+        let bugs = match self {
+            Change::Plant(bugs) => bugs.as_slice(),
+            Change::Unmask(bug) => std::slice::from_ref(bug),
+        };
+        let unmask =
+            |options: Options, bug: &String| entry.unmask(&options, bug).unwrap_or(options);
+        bugs.iter().fold(options.clone(), unmask)
+    }
+}
+
+/// A seed whose two runs differ.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Unsteady {
+    /// The seed.
+    pub seed: u64,
+    /// The first step that differs; none if only the end differs.
+    pub step: Option<u64>,
+}
+
+impl<'a> Runner<'a> {
+    /// Prepares the protocol of a scenario, with bugs planted in addition to those of the scenario.
+    ///
+    /// # Errors
+    ///
+    /// If the protocol has no such bug, or the program that it runs cannot start.
+    pub fn new(
+        catalogue: Catalogue,
+        name: &str,
+        scenario: &'a Scenario,
+        subject: &'a Subject,
+        bugs: &[String],
+    ) -> Result<Self, String> {
+        let change = Change::Plant(bugs.to_vec());
+        Runner::changed(catalogue, name, scenario, subject, change)
+    }
+
+    /// Prepares the protocol with the settings that let a bug show, but without the bug.
+    ///
+    /// # Errors
+    ///
+    /// If the protocol has no such bug.
+    pub fn unmasked(
+        catalogue: Catalogue,
+        name: &str,
+        scenario: &'a Scenario,
+        subject: &'a Subject,
+        bug: &str,
+    ) -> Result<Self, String> {
+        Runner::changed(catalogue, name, scenario, subject, Change::Unmask(bug.to_owned()))
+    }
+
+    /// Prepares the protocol with changed options, and checks that it can run the scenario.
+    fn changed(
+        catalogue: Catalogue,
+        name: &str,
+        scenario: &'a Scenario,
+        subject: &'a Subject,
+        change: Change,
+    ) -> Result<Self, String> {
+        // Work out the options: those of the file, with the change, fitted to the faults of the scenario.
+        let entry = catalogue
+            .get(&subject.protocol)
+            .ok_or_else(|| format!("there is no protocol `{}`", subject.protocol))?;
+        let options = change.apply(entry, &subject.options)?;
+        let options = foreign::fitted(options, entry, scenario, &catalogue);
+
+        let planted = match &change {
+            Change::Plant(bugs) => bugs.clone(),
+            Change::Unmask(_) => Vec::new(),
+        };
+        let name = match &scenario.variant {
+            Some(variant) => format!("{name}@{}", variant.name),
+            None => name.to_owned(),
+        };
+        scenario.name_nodes(entry, &options);
+
+        // Refuse faults that the program or the protocol cannot take, before any seed runs.
+        let external = entry.contract(&options).external().transpose()?;
+        if let Some(external) = &external
+            && let Some(why) = foreign::refusal(scenario, entry, &options, external)
+        {
+            return Err(why);
+        }
+        if let Some(why) = entry.info().refuses(FaultKind::Duplicate)
+            && scenario.network.duplicate != sim_core::Chance::NEVER
+        {
+            return Err(format!("{} does not support `network.duplicate`: {why}", entry.name()));
+        }
+
+        avoid::check(scenario, (entry, &options), &catalogue)?;
+
+        let idle_bugs = bugs::Idle::of(entry.planted(&options));
+        Ok(Runner {
+            name,
+            scenario,
+            subject,
+            planted,
+            entry,
+            change,
+            options,
+            catalogue,
+            external,
+            idle_bugs,
+            message_types: Default::default(),
+            start_time: Default::default(),
+            other_seeds: Default::default(),
+            own_protocol: Default::default(),
+            is_benchmark: false.into(),
+            is_compared: false.into(),
+        })
+    }
+
+    /// A comparison says what each contender keeps. From now on, known failures count like all others.
+    pub(crate) fn join_comparison(&self) {
+        self.is_compared.store(true, Ordering::Relaxed);
+    }
+
+    /// The failures that it accepts, by name.
+    pub(crate) fn known_failures(&self) -> impl Iterator<Item = (&String, &Accepted)> {
+        let all = self.scenario.known_failures.iter();
+        all.filter(|_| !self.is_compared.load(Ordering::Relaxed))
+    }
+
+    /// The program that runs as the nodes, if it is not part of splitbrain.
+    pub fn external(&self) -> Option<&External> {
+        self.external.as_ref()
+    }
+
+    /// Whether it runs in real time. A seed then repeats only the faults.
+    pub fn is_real_time(&self) -> bool {
+        self.external().is_some_and(|external| external.is_real_time)
+    }
+
+    /// The versions of other software on which its runs depend, by name.
+    pub fn versions(&self) -> Vec<(String, String)> {
+        self.external().map_or_else(
+            || self.entry.info().adapter.versions(),
+            |external| external.versions.clone(),
+        )
+    }
+
+    /// Lets this thread print the names of nodes as the protocol has them. Drawing a case does this, too.
+    pub fn name_nodes(&self) {
+        self.scenario.name_nodes(self.entry, &self.options);
+    }
+
+    /// The protocol.
+    pub fn entry(&self) -> &'static dyn DynProtocol {
+        self.entry
+    }
+
+    /// The options of the protocol with the planted bugs, before a seed draws any.
+    pub fn options(&self) -> &Options {
+        &self.options
+    }
+
+    /// The number of operations that the scenario lists, if clients ask for nothing else.
+    pub fn listed(&self) -> Option<u64> {
+        let Scenario { operations, clients, .. } = self.scenario;
+        let listed = operations.as_ref().filter(|_| clients.count > 0 && !clients.others_random);
+        listed.map(|listed| listed.len() as u64)
+    }
+
+    /// The bugs that the scenario itself plants in the protocol, by id.
+    pub fn own_bugs(&self) -> Vec<String> {
+        self.entry.planted(&self.subject.options)
+    }
+
+    /// All planted bugs, by id.
+    pub fn bugs(&self) -> Vec<String> {
+        let own = self.own_bugs();
+        let added =
+            self.planted.iter().filter(|bug| !own.contains(bug)).cloned().collect::<Vec<_>>();
+        own.into_iter().chain(added).collect()
+    }
+
+    /// The load of its clients; none if there are no clients.
+    pub fn load(&self) -> Option<&str> {
+        let clients = &self.scenario.clients;
+        let own = self.entry.info().loads.first().copied().filter(|_| clients.count > 0);
+        clients.load.as_deref().or(own)
+    }
+
+    /// Draws the inputs of a seed.
+    ///
+    /// The faults are drawn for the options without the planted bugs, because a bug must not change which faults occur.
+    /// Settings that would hide the bugs are changed before. So the same faults occur in a run without the bugs but
+    /// with these settings.
+    pub fn case(&self, seed: u64) -> Case<'a> {
+        self.monitored_case(seed, &())
+    }
+
+    /// The monitor can cancel the run that measures the start of servers.
+    fn monitored_case(&self, seed: u64, monitor: &dyn Monitor) -> Case<'a> {
+        let mut case = self.sample_case(seed);
+        self.aim(&mut case);
+        self.replace_leader(&mut case);
+        self.avoid_fatal_crashes(&mut case);
+        let start = self.start_of(&case, monitor);
+        self.move_behind_start(&mut case, start);
+        self.add_other_seeds(&mut case, start);
+        case
+    }
+
+    /// The case of an input, for which nothing is drawn.
+    pub fn case_of(&self, input: &Input) -> Case<'a> {
+        let Input { seed, nodes, plan, choices } = input.clone();
+        let case = Case { nodes, plan, ..self.case_without_plan(seed, choices) };
+
+        // The plan already includes the start. To measure it only for the other seeds would cost each replay a run.
+        let mut case = self.with_warm_up(case);
+        self.add_other_seeds(&mut case, sim_core::Span::ZERO);
+        case
+    }
+
+    /// The scenario with the values that were chosen for the keys of `[swarm]`, and the choices that fit together.
+    fn apply_choices(&self, choices: Choices) -> (Cow<'a, Scenario>, Choices) {
+        self.name_nodes();
+        let swarm = &self.scenario.swarm;
+        let drawn = match choices.is_empty() {
+            true => None,
+            false => format::drawn(swarm, choices, &self.catalogue),
+        };
+        match drawn {
+            Some((scenario, choices)) => (Cow::Owned(scenario), choices),
+            None => (Cow::Borrowed(self.scenario), Choices::new()),
+        }
+    }
+
+    /// The case with these values for the keys of `[swarm]`. It has no nodes and no faults yet.
+    fn case_without_plan(&self, seed: u64, choices: Choices) -> Case<'a> {
+        let (scenario, choices) = self.apply_choices(choices);
+        let protocol = self.entry.name();
+        let subject = scenario.subjects.iter().find(|subject| subject.protocol == protocol);
+        let subject = subject.unwrap_or(self.subject);
+
+        let options = self.change.apply(self.entry, &subject.options);
+        let options = options.expect("`Runner::changed` has checked that these bugs exist");
+        let options = self.with_own_starts(options);
+        let options_without_bugs = self.change.without_bugs(self.entry, &subject.options);
+
+        // Random faults wait until servers have started, so the run must know which ones are random.
+        let runs_servers = self.entry.info().adapter.runs_servers();
+        let first_random_fault = runs_servers.then(|| plan::first_random(self.scenario));
+
+        Case {
+            seed,
+            choices,
+            options: foreign::fitted(options, self.entry, self.scenario, &self.catalogue),
+            options_without_bugs: self.entry.with_model(options_without_bugs, &self.catalogue),
+            load: subject.load.clone(),
+            nodes: 0,
+            plan: Plan::default(),
+            mode: RunMode::Full,
+            foreign: ForeignInputs { first_random_fault, ..ForeignInputs::default() },
+            scenario,
+        }
+    }
+
+    /// The expected results of a run with this number of nodes, which gives the formulas their values.
+    pub fn expect(&self, nodes: u32) -> Cow<'_, Expect> {
+        let expect = &self.scenario.expect;
+        let is_open = |wanted: &Wanted| matches!(wanted.bound, Bound::ClosedForm { .. });
+        if !expect.each.iter().chain(&expect.all).any(is_open) {
+            return Cow::Borrowed(expect);
+        }
+
+        let mut expect = expect.clone();
+        for wanted in expect.each.iter_mut().chain(&mut expect.all) {
+            let forms = self.entry.info().closed_forms;
+            if let Bound::ClosedForm { gives, .. } = &mut wanted.bound {
+                let form = forms.iter().find(|form| form.measure == wanted.measure);
+                *gives = form.map(|form| (form.of)(u64::from(nodes)));
+            }
+        }
+        Cow::Owned(expect)
+    }
+
+    /// The kinds of fault that are possible in a case: those of the file, and those that its nemesis may use.
+    pub fn allowed(&self, case: &Case<'_>) -> Vec<FaultKind> {
+        let scenario = case.scenario.as_ref();
+        let mut kinds: Vec<FaultKind> =
+            scenario.faults.iter().map(|line| line.what.kind()).collect();
+        if let Some(nemesis) = &scenario.nemesis {
+            let has_others = scenario.crash_points() != Some(nemesis::CrashPoints::All);
+            let allowed = nemesis::allowed(nemesis, &self.cluster(case)).into_iter();
+            kinds.extend(
+                allowed.filter(|kind| has_others || nemesis::crash_points::KINDS.contains(kind)),
+            );
+        }
+        kinds
+    }
+
+    /// The cluster that the nemesis of a case works on.
+    pub(crate) fn cluster<'b>(&'b self, case: &'b Case<'_>) -> ClusterInfo<'b> {
+        ClusterInfo::of(&case.scenario, self.entry, &case.options_without_bugs, case.nodes)
+    }
+
+    /// The events that a search can aim faults at.
+    pub fn moments(&self) -> Vec<String> {
+        let nemesis = self.scenario.nemesis.as_ref();
+        nemesis.map_or_else(Vec::new, |nemesis| nemesis::moments(nemesis, self.entry))
+    }
+}
+
+#[doc(hidden)]
+impl<'a> Runner<'a> {
+    /// Some measures are computed only on request. From now on, each run has this one.
+    pub fn measure(&self, name: &str) {
+        self.is_benchmark.fetch_or(benchmark::has_measure(name), Ordering::Relaxed);
+    }
+
+    /// All protocols.
+    pub fn catalogue(&self) -> Catalogue {
+        self.catalogue
+    }
+
+    /// The path of the Rust type of a user's protocol. Stored files have it, because a test and a command can have
+    /// different names for the protocol.
+    pub fn rust_type(&self) -> Option<String> {
+        let is_own = !self.entry.info().is_built_in && self.external.is_none();
+        is_own.then(|| self.entry.info().type_name.to_owned())
+    }
+
+    /// Like [`case`](Self::case), but without the changes to the faults for which a program must run first.
+    pub fn sample_case(&self, seed: u64) -> Case<'a> {
+        let mut case = self.case_without_plan(seed, self.scenario.swarm.draw(seed));
+        case.nodes = plan::nodes(&case.scenario.nodes, self.entry, &case.options, seed);
+        let cluster = self.cluster(&case);
+        case.plan = plan::with_patterns(&case.scenario, cluster, &case.options, seed, None).0;
+        self.with_warm_up(case)
+    }
+}

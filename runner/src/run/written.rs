@@ -1,0 +1,178 @@
+//! The faults that a scenario names: which of them cannot occur, and which had no effect in a run.
+
+use super::{Case, Runner};
+use scenarios::format::{Count, FaultKinds, FaultLine, What};
+use scenarios::nemesis::{self, ClusterInfo};
+use sim_core::fault::{FaultKind, Lasts, PlannedFault, Random};
+use sim_core::judge::{Claim, Source};
+use sim_core::outcome::Outcome;
+
+impl Runner<'_> {
+    /// Says which fault of the scenario can occur in no run, and what to write instead. A stored failure must replay as
+    /// it was, so only the commands that try new seeds refuse such a fault.
+    #[doc(hidden)]
+    pub fn impossible_fault(&self) -> Option<String> {
+        if self.regression().is_some() {
+            return None;
+        }
+
+        let protocol = self.entry.name();
+        for line in &self.scenario.faults {
+            let name = name_of(line);
+            if line.what.kind() == FaultKind::Forge
+                && self.entry.info().lacks_lies(FaultKind::Forge)
+            {
+                return Some(format!(
+                    "{name} cannot occur, because {protocol} declares no false messages \
+                     (`Byzantine::lies`); remove it, or write `silence` or `replay`"
+                ));
+            }
+            if let What::Fixed(fault) = &line.what
+                && let Some(why) = sim_core::never_acts(fault)
+            {
+                return Some(format!("{name} changes nothing, because {why}; change or remove it"));
+            }
+        }
+
+        // The values of `[swarm]` can make a kind possible in some seeds, so only the runs can show that none does.
+        let nemesis = self.scenario.nemesis.as_ref()?;
+        let FaultKinds::These(named) = &nemesis.kinds else { return None };
+        if !self.scenario.swarm.draws.is_empty() {
+            return None;
+        }
+        let possible = self.possible_kinds();
+
+        // Commands and restarts are drawn apart from the other kinds, and the reader has checked them.
+        let is_impossible = |kind: &&FaultKind| {
+            kind.random() != Random::Never
+                && !possible.contains(kind)
+                && !nemesis.except.contains(kind)
+        };
+        let kind = *named.iter().find(is_impossible)?;
+        let (why, advice) = self.why_impossible(kind);
+        Some(format!("`{kind}` in nemesis.kinds cannot occur, because {why}; {advice}"))
+    }
+
+    /// The Byzantine faults that a user's protocol promises to tolerate, but that the nemesis cannot inject.
+    pub(crate) fn impossible_lies(&self) -> Vec<Claim> {
+        let Some(nemesis) = &self.scenario.nemesis else { return Vec::new() };
+        let section = format!("{}.", self.entry.name());
+        let draws_options = self.scenario.keys.drawn.iter().any(|key| key.starts_with(&section));
+        if self.entry.info().is_built_in || self.entry.info().is_foreign || draws_options {
+            return Vec::new();
+        }
+
+        let promised = self.entry.contract(&self.options).tolerated_faults();
+        let possible = self.possible_kinds();
+        let mut claims = Vec::new();
+        for &kind in &promised {
+            let is_wanted = kind.makes_liars() && nemesis::is_asked_for(kind, nemesis, &promised);
+            if is_wanted && (!possible.contains(&kind) || self.entry.info().lacks_lies(kind)) {
+                let (why, advice) = self.why_impossible(kind);
+                let name = format!("the promised fault {kind}");
+                claims.push(Claim::open(Source::Fault, &name, &why).advising(&advice));
+            }
+        }
+        claims
+    }
+
+    /// The kinds of fault that the nemesis can draw in any size of the cluster.
+    fn possible_kinds(&self) -> Vec<FaultKind> {
+        let Some(nemesis) = &self.scenario.nemesis else { return Vec::new() };
+        let mut kinds = Vec::new();
+        for nodes in self.sizes() {
+            let cluster = ClusterInfo::of(self.scenario, self.entry, &self.options, nodes);
+            kinds.append(&mut nemesis::allowed(nemesis, &cluster));
+        }
+        kinds
+    }
+
+    fn sizes(&self) -> Vec<u32> {
+        match &self.scenario.nodes {
+            Count::Any(sizes) => sizes.clone(),
+            fixed => vec![scenarios::plan::nodes(fixed, self.entry, &self.options, 0)],
+        }
+    }
+
+    /// Why the nemesis cannot inject a kind of fault, and what to write.
+    fn why_impossible(&self, kind: FaultKind) -> (String, String) {
+        let entry = self.entry;
+        let protocol = entry.name();
+        let nodes = self.sizes().into_iter().max().unwrap_or_default();
+        let enough = entry.info().tolerating(1);
+        let lacks_liars = entry.info().makes_liars(kind)
+            && entry.contract(&self.options).max_byzantine(nodes) == 0;
+        let no_liars = format!("{protocol} tolerates no Byzantine node among {nodes}");
+
+        if !entry.contract(&self.options).tolerated_faults().contains(&kind)
+            && !entry.info().lacks_lies(kind)
+        {
+            let why = format!("{protocol} does not promise to tolerate it");
+            (why, "remove it, or write nemesis.beyond = true".into())
+        } else if lacks_liars && entry.contract(&self.options).max_byzantine(enough) > 0 {
+            (no_liars, format!("write nodes = {enough}"))
+        } else if lacks_liars && !entry.info().is_built_in {
+            (no_liars, "declare `byzantine_nodes` and `Byzantine::lies`".into())
+        } else if entry.info().lacks_lies(kind) {
+            let why = format!("{protocol} declares no false messages");
+            (why, "remove it, or declare `Byzantine::lies`".into())
+        } else {
+            ("this cluster has nothing that it can affect".into(), "remove it".into())
+        }
+    }
+
+    /// Adds an open claim for each fault of the scenario that has had no effect in this run.
+    pub(super) fn add_idle_faults(&self, case: &Case<'_>, outcome: &mut Outcome) {
+        // Nobody wrote the faults of a regression, and a fix can change which of them have an effect.
+        if self.regression().is_some() {
+            return;
+        }
+
+        for line in &case.scenario.faults {
+            let idle = outcome.faults.no_effect.iter().filter(|idle| idle.id.fault == line.id);
+            let planned = case.plan.strikes.iter().filter(|planned| planned.id.fault == line.id);
+
+            if self.external().is_none()
+                && planned.clone().next().is_some_and(|first| stays_hidden(first, case))
+            {
+                let claim =
+                    Claim::open(Source::Fault, &name_of(line), "only a restart shows its effect");
+                outcome.untested.push(claim.advising("add a `crash` of the node after it"));
+                continue;
+            }
+
+            // A run that ends early does not list the faults that it has never reached.
+            let has_occurred = outcome.faults.counts.of(line.what.kind()) > 0;
+            let may_have_acted = has_occurred || outcome.has_known_failure();
+            if may_have_acted && idle.clone().count() < planned.count() {
+                continue;
+            }
+
+            let why = idle.map(|idle| idle.why.as_str()).next().unwrap_or("it did not occur");
+            let advice = match line.on {
+                Some(_) => "change its event (`on`), or remove it",
+                None => "change its time or its targets, or remove it",
+            };
+            outcome.untested.push(Claim::open(Source::Fault, &name_of(line), why).advising(advice));
+        }
+    }
+}
+
+/// A Rust protocol reads its disk only when it restarts, so damage without a later restart harms nobody.
+fn stays_hidden(damage: &PlannedFault, case: &Case<'_>) -> bool {
+    let may_restart_later = |other: &PlannedFault| {
+        let kind = other.fault.kind();
+        let ends_later = match other.lasts {
+            Lasts::For(span) => other.on.is_some() || other.at + span >= damage.at,
+            Lasts::UntilHealed => kind.is_crash() || other.on.is_some() || other.at >= damage.at,
+            Lasts::Forever => false,
+        };
+        (kind.is_crash() || kind == FaultKind::Restart) && ends_later
+    };
+    matches!(damage.fault.kind(), FaultKind::BitRot | FaultKind::LyingSync)
+        && !case.plan.strikes.iter().any(may_restart_later)
+}
+
+fn name_of(line: &FaultLine) -> String {
+    format!("fault {} ({})", line.id, line.what.kind())
+}
