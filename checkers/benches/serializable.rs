@@ -46,12 +46,12 @@ fn generated(count: usize, old: u64, registers: bool) -> Vec<Transaction> {
     let mut store = BTreeMap::<String, Vec<i64>>::new();
     let mut history: Vec<Transaction> = Vec::with_capacity(count);
     let mut running = [None::<usize>; CLIENTS];
-    let (mut place, mut value) = (0, 0);
+    let (mut index, mut value) = (0, 0);
     while history.len() < count {
-        place += 1;
+        index += 1;
         let client = rng.index(CLIENTS);
         if let Some(done) = running[client].take() {
-            (history[done].ret, history[done].returned) = (place, Some(Time(place)));
+            (history[done].ret, history[done].returned) = (index, Some(Time(index)));
             continue;
         }
         let only_reads = rng.below(2) == 0;
@@ -85,9 +85,9 @@ fn generated(count: usize, old: u64, registers: bool) -> Vec<Transaction> {
             process: client as u32,
             micros,
             status: Status::Ok,
-            invoked: Time(place),
+            invoked: Time(index),
             returned: None,
-            call: place,
+            call: index,
             ret: u64::MAX,
         });
     }

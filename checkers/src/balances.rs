@@ -103,11 +103,11 @@ impl Books {
     fn search(&self, audit: &Audit, guessed: &[bool]) -> Search {
         let mut search =
             Search::new(self.acknowledged(audit.balances.len(), audit.called), &audit.balances);
-        for (place, one) in self.transfers.iter().enumerate() {
+        for (index, one) in self.transfers.iter().enumerate() {
             let is_open =
                 one.fate == Fate::Unknown || one.fate == Fate::Done && one.ended >= audit.called;
             if is_open && one.called <= audit.ended {
-                search.offer(place, one.money, guessed[place]);
+                search.offer(index, one.money, guessed[index]);
             }
         }
         search
@@ -132,7 +132,7 @@ impl Books {
             {
                 let mut search = self.search(audit, &guessed);
                 search.run(GUESS);
-                search.flipped.iter().for_each(|place| guessed[*place] ^= true);
+                search.flipped.iter().for_each(|index| guessed[*index] ^= true);
                 (last, work) =
                     (audit.called, work.saturating_sub(search.work + self.transfers.len() as u64));
             }

@@ -119,24 +119,24 @@ impl CatchUp {
 
     /// Records that a machine has decided a slot. A slot that is decided before all faults have healed joins the goal.
     pub fn reach(&mut self, machine: Machine, slot: u64, at: Time) {
-        let place = machine as usize;
+        let index = machine as usize;
         let is_due = at <= self.healed;
 
         match &mut self.decided {
             Decided::InOrder { goal, by } => {
-                if by.len() <= place {
-                    by.resize(place + 1, None);
+                if by.len() <= index {
+                    by.resize(index + 1, None);
                 }
-                by[place] = by[place].max(Some(slot));
+                by[index] = by[index].max(Some(slot));
                 if is_due {
                     *goal = (*goal).max(Some(slot));
                 }
             }
             Decided::Apart { goal, by } => {
-                if by.len() <= place {
-                    by.resize(place + 1, BTreeSet::new());
+                if by.len() <= index {
+                    by.resize(index + 1, BTreeSet::new());
                 }
-                by[place].insert(slot);
+                by[index].insert(slot);
                 if is_due {
                     goal.insert(slot);
                 }
@@ -146,12 +146,12 @@ impl CatchUp {
 
     /// After a restart, a machine has only what it claims again.
     fn reboot(&mut self, machine: Machine) {
-        let place = machine as usize;
+        let index = machine as usize;
         match &mut self.decided {
             Decided::InOrder { by, .. } => {
-                by.get_mut(place).into_iter().for_each(|slot| *slot = None)
+                by.get_mut(index).into_iter().for_each(|slot| *slot = None)
             }
-            Decided::Apart { by, .. } => by.get_mut(place).into_iter().for_each(BTreeSet::clear),
+            Decided::Apart { by, .. } => by.get_mut(index).into_iter().for_each(BTreeSet::clear),
         }
     }
 }

@@ -32,12 +32,12 @@ impl Memory {
         self.files.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The place of a file by age, and its content.
+    /// The index of a file by age, and its content.
     fn find(&self, path: &Path) -> Option<(usize, Arc<[u8]>)> {
         let path = plain(path);
         let files = self.files();
-        let place = files.iter().position(|(known, _)| *known == path)?;
-        Some((place, files[place].1.clone()))
+        let index = files.iter().position(|(known, _)| *known == path)?;
+        Some((index, files[index].1.clone()))
     }
 
     fn set(&self, path: &Path, content: Option<&[u8]>) {

@@ -60,10 +60,10 @@ pub(crate) fn of<'a>(
 ) -> Vec<Caption<'a>> {
     let mut next = Some(0);
     let mut caption = |Waiting { on, text }: &'a Waiting| {
-        let place = next.and_then(|from| find(on, from, scenario, trace, outcome));
-        next = place.map(|place| place + 1);
+        let index = next.and_then(|from| find(on, from, scenario, trace, outcome));
+        next = index.map(|index| index + 1);
         // The page shows times in microseconds, and what happened must be over.
-        let at = place.map(|place| trace.steps[place].at.0.div_ceil(1000) * 1000);
+        let at = index.map(|index| trace.steps[index].at.0.div_ceil(1000) * 1000);
         let message = on.event.as_deref().and_then(|event| Some(event.split_once(' ')?.1));
         Caption { at, text, message }
     };

@@ -251,11 +251,11 @@ struct Part {
 }
 
 impl Part {
-    /// The given numbers of steps around a place: four fifths before it, one fifth after it.
-    fn around(place: usize, all: usize, steps: usize, words: usize) -> Part {
+    /// The given numbers of steps around an index: four fifths before it, one fifth after it.
+    fn around(index: usize, all: usize, steps: usize, words: usize) -> Part {
         let some = |count: usize| {
             let count = count.min(all);
-            let from = place.saturating_sub(count * 4 / 5).min(all - count);
+            let from = index.saturating_sub(count * 4 / 5).min(all - count);
             from..from + count
         };
         let steps = some(steps);
@@ -378,7 +378,7 @@ impl<'a> Run<'a> {
         // The blame refers to operations by their place among those that are shown.
         let blame = trace.blame.as_ref().map(|blame| Blame {
             key: blame.key,
-            operations: columns.places_of(&trace.operations, &blame.operations),
+            operations: columns.indices_of(&trace.operations, &blame.operations),
             at: blame.at.0,
             sentence: &blame.sentence,
         });

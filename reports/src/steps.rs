@@ -41,11 +41,11 @@ pub fn list(trace: &Trace, from: Time, until: Time, with_states: bool, layout: L
     let mut lost = trace.lost.iter().filter(|lost| lost.at >= from && lost.at <= until).peekable();
 
     let mut out = String::new();
-    for (place, step) in (first..).zip(&trace.steps[first..after]) {
+    for (index, step) in (first..).zip(&trace.steps[first..after]) {
         while let Some(lost) = lost.next_if(|lost| lost.at < step.at) {
             out.push_str(&gone(lost, layout));
         }
-        out.push_str(&one_step(trace, place, with_states, layout));
+        out.push_str(&one_step(trace, index, with_states, layout));
     }
     for lost in lost {
         out.push_str(&gone(lost, layout));
@@ -58,24 +58,24 @@ pub fn list(trace: &Trace, from: Time, until: Time, with_states: bool, layout: L
     out
 }
 
-fn one_step(trace: &Trace, place: usize, with_state: bool, layout: Layout) -> String {
-    let step = &trace.steps[place];
+fn one_step(trace: &Trace, index: usize, with_state: bool, layout: Layout) -> String {
+    let step = &trace.steps[index];
     let who = step.node.as_ref().map_or("fault".to_owned(), NodeId::to_string);
     let style = if step.node.is_none() { BAD } else { NAME };
     let before = format!("{:>13} {:>7}  ", clock(step.at), step.number);
-    let mut text = describe(step, trace.details.timers_of(place));
+    let mut text = describe(step, trace.details.timers_of(index));
     if let Some(state) = step.state.as_ref().filter(|_| with_state) {
         let _ = write!(text, "\nstate: {}", plain(state));
     }
     line(&before, (&who, style), &text, layout)
 }
 
-/// Returns the states of the nodes before the step at this place of the trace, and then that step.
-pub fn states_before(trace: &Trace, place: usize, nodes: u32, layout: Layout) -> String {
+/// Returns the states of the nodes before the step at this index of the trace, and then that step.
+pub fn states_before(trace: &Trace, index: usize, nodes: u32, layout: Layout) -> String {
     // Replay the earlier steps to find the last state of each node.
     let mut lives = crate::steps::node_states::Lives::default();
     let mut states = vec![None; nodes as usize];
-    for step in &trace.steps[..place] {
+    for step in &trace.steps[..index] {
         lives.advance(step);
         if let Some(node) = step.node
             && let Some(state) = &step.state
@@ -86,7 +86,7 @@ pub fn states_before(trace: &Trace, place: usize, nodes: u32, layout: Layout) ->
     }
 
     // Describe each node. Only its first line shows its name.
-    let heading = format!("The nodes before step {}", trace.steps[place].number);
+    let heading = format!("The nodes before step {}", trace.steps[index].number);
     let mut out = layout.colour.paint(NAME, &heading) + "\n";
     for (node, state) in (0..).map(NodeId).zip(states) {
         let text = match state {
@@ -104,7 +104,7 @@ pub fn states_before(trace: &Trace, place: usize, nodes: u32, layout: Layout) ->
     format!(
         "{out}\n{}\n{}",
         layout.colour.paint(NAME, "This step"),
-        one_step(trace, place, true, layout)
+        one_step(trace, index, true, layout)
     )
 }
 
@@ -152,8 +152,8 @@ fn line(before: &str, (who, style): (&str, Style), text: &str, layout: Layout) -
     let colour = layout.colour;
     let who = format!("{who:<LABEL$}", LABEL = LEFT - width(before));
     let mut out = format!("{}{}", colour.paint(DIM, before), colour.paint(style, &who));
-    for (place, line) in lines.iter().enumerate() {
-        if place > 0 {
+    for (index, line) in lines.iter().enumerate() {
+        if index > 0 {
             out.push_str(&" ".repeat(LEFT));
         }
         out.push_str(line);

@@ -252,8 +252,8 @@ impl Report<'_> {
     /// A paragraph. Its further lines are indented.
     fn paragraph(&mut self, text: &str, style: anstyle::Style) {
         let Layout { colour, width } = self.layout;
-        for (place, line) in wrap(text, width - 4).iter().enumerate() {
-            let indent = if place == 0 { "" } else { "  " };
+        for (index, line) in wrap(text, width - 4).iter().enumerate() {
+            let indent = if index == 0 { "" } else { "  " };
             self.line(&format!("{indent}{}", colour.paint(style, line)));
         }
     }

@@ -136,8 +136,8 @@ fn with_events(
 pub(crate) fn line(at: Time, words: &str, layout: Layout) -> String {
     let time = format!("{:>LABEL$}  ", at.short(), LABEL = LEFT - 2);
     let mut out = String::new();
-    for (place, line) in wrap(words, layout.width - LEFT).iter().enumerate() {
-        let before = if place == 0 { layout.colour.paint(DIM, &time) } else { " ".repeat(LEFT) };
+    for (index, line) in wrap(words, layout.width - LEFT).iter().enumerate() {
+        let before = if index == 0 { layout.colour.paint(DIM, &time) } else { " ".repeat(LEFT) };
         out.push_str(format!("{before}{line}").trim_end());
         out.push('\n');
     }
@@ -186,7 +186,7 @@ fn pick(events: Vec<Event>, lines: usize) -> (Vec<Event>, usize) {
         .min_by_key(|event| (event.weight, event.at));
     let centre = cause.map(|event| event.at).unwrap_or_default();
     events.extend(around(subjects, centre, lines - events.len()));
-    events.compact_sort_by_key(|event| (event.at, event.place));
+    events.compact_sort_by_key(|event| (event.at, event.index));
     let left_out = all - events.len();
     (events, left_out)
 }
@@ -198,8 +198,8 @@ fn around(events: Vec<Event>, centre: Time, most: usize) -> Vec<Event> {
     let mut ranked = Vec::new();
     for events in kinds.into_values() {
         let next = events.partition_point(|event| event.at < centre);
-        let rank = |place: usize| if place < next { 3 * (next - place) - 2 } else { place - next };
-        ranked.extend(events.into_iter().enumerate().map(|(place, event)| (rank(place), event)));
+        let rank = |index: usize| if index < next { 3 * (next - index) - 2 } else { index - next };
+        ranked.extend(events.into_iter().enumerate().map(|(index, event)| (rank(index), event)));
     }
     ranked.compact_sort_by_key(|(rank, event)| (*rank, event.at));
     ranked.into_iter().take(most).map(|(_, event)| event).collect()

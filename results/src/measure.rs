@@ -68,8 +68,8 @@ pub fn with_own(own: &[OwnMeasure]) -> Vec<&'static Measure> {
     let mut all: Vec<&Measure> = MEASURES.iter().collect();
     for OwnMeasure { measure, .. } in own {
         match all.iter().position(|known| known.name == measure.name) {
-            Some(place) if place < common::LIST.len() => {}
-            Some(place) => all[place] = measure,
+            Some(index) if index < common::LIST.len() => {}
+            Some(index) => all[index] = measure,
             None => all.push(measure),
         }
     }

@@ -26,19 +26,19 @@ impl<T> CompactSort<T> for [T] {
 /// The swaps that sort a list of this length.
 fn swaps(len: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<(usize, usize)> {
     let mut swaps = Vec::new();
-    if (1..len).all(|place| compare(place - 1, place).is_le()) {
+    if (1..len).all(|index| compare(index - 1, index).is_le()) {
         return swaps;
     }
     let mut sources: Vec<usize> = (0..len).collect();
     sources.sort_by(|a, b| compare(*a, *b));
     for start in 0..len {
-        // Follows one cycle of the permutation, and marks its places as done.
-        let mut place = start;
-        while sources[place] != start {
-            swaps.push((place, sources[place]));
-            place = std::mem::replace(&mut sources[place], place);
+        // Follows one cycle of the permutation, and marks its indices as done.
+        let mut index = start;
+        while sources[index] != start {
+            swaps.push((index, sources[index]));
+            index = std::mem::replace(&mut sources[index], index);
         }
-        sources[place] = place;
+        sources[index] = index;
     }
     swaps
 }

@@ -83,8 +83,8 @@ impl<K: Ord, V> VecMap<K, V> {
         Some(&self.0[self.find(key).ok()?].1)
     }
     pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
-        let place = self.find(key).ok()?;
-        Some(&mut self.0[place].1)
+        let index = self.find(key).ok()?;
+        Some(&mut self.0[index].1)
     }
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
@@ -100,8 +100,8 @@ impl<K: Ord, V> VecMap<K, V> {
     }
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.find(&key) {
-            Ok(place) => return Some(mem::replace(&mut self.0[place].1, value)),
-            Err(place) => self.0.insert(place, (key, value)),
+            Ok(index) => return Some(mem::replace(&mut self.0[index].1, value)),
+            Err(index) => self.0.insert(index, (key, value)),
         }
         None
     }
@@ -137,9 +137,9 @@ impl<K: Ord, V> VecMap<K, V> {
         Iter(self.0[start..end].iter())
     }
 
-    /// The place where the key belongs, plus `skip` if it is there.
+    /// The index where the key belongs, plus `skip` if it is there.
     fn boundary(&self, key: &K, skip: usize) -> usize {
-        self.find(key).map_or_else(|place| place, |place| place + skip)
+        self.find(key).map_or_else(|index| index, |index| index + skip)
     }
 
     /// A binary search that tries the last entry first, because most keys are recent slots or requests.
@@ -168,11 +168,11 @@ pub struct Entry<'a, K, V>(&'a mut VecMap<K, V>, K);
 impl<'a, K: Ord, V> Entry<'a, K, V> {
     pub fn or_insert_with(self, new: impl FnOnce() -> V) -> &'a mut V {
         let Entry(map, key) = self;
-        let found @ (Ok(place) | Err(place)) = map.find(&key);
+        let found @ (Ok(index) | Err(index)) = map.find(&key);
         if found.is_err() {
-            map.0.insert(place, (key, new()));
+            map.0.insert(index, (key, new()));
         }
-        &mut map.0[place].1
+        &mut map.0[index].1
     }
     pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
         self.0.get_mut(&self.1).map(change);

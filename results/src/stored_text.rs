@@ -312,7 +312,7 @@ fn without_circumstances(property: &str, why: &str) -> String {
 /// The reason with a number in place of each value in backticks.
 fn without_values(reason: &str) -> String {
     let parts = reason.split('`').enumerate();
-    parts.map(|(place, part)| if place % 2 == 1 { "0" } else { part }).collect()
+    parts.map(|(index, part)| if index % 2 == 1 { "0" } else { part }).collect()
 }
 
 /// A word without its number: `n3` is any node, `6.3s` any time, and `nil` or a hash any value.

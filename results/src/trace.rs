@@ -279,7 +279,7 @@ impl Trace {
     /// Records the status of a node or client, if it has changed. `clock` is the time of its clock at the time `at`.
     pub fn add_status(&mut self, node: NodeId, at: Time, clock: Time, status: Status) {
         let status = status.in_true_time(clock, at);
-        if self.latest.get(&node).is_none_or(|place| self.statuses[*place].status != status) {
+        if self.latest.get(&node).is_none_or(|index| self.statuses[*index].status != status) {
             self.latest.insert(node, self.statuses.len());
             self.statuses.push(StatusChange { at, node, status });
         }
@@ -299,17 +299,17 @@ impl Trace {
         self.steps.partition_point(|step| step.next_event <= event).checked_sub(1)
     }
 
-    /// The place of the step that sent what the step at this place has received.
+    /// The index of the step that sent what the step at this index has received.
     #[doc(hidden)]
-    pub fn sender(&self, place: usize) -> Option<usize> {
-        let step = &self.steps[place];
+    pub fn sender(&self, index: usize) -> Option<usize> {
+        let step = &self.steps[index];
         let (TraceCause::Message { from, .. }
         | TraceCause::Answer { from, .. }
         | TraceCause::Request { client: from, .. }) = step.cause
         else {
             return None;
         };
-        let maker = self.maker(step.event).filter(|maker| *maker < place)?;
+        let maker = self.maker(step.event).filter(|maker| *maker < index)?;
         // An earlier message of the same step can have caused a fault, which is a step of its own.
         let mut at_once =
             (0..=maker).rev().take_while(|other| self.steps[*other].at == self.steps[maker].at);

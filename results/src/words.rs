@@ -6,8 +6,8 @@ use std::fmt::{Debug, Write};
 pub fn count(n: u64) -> String {
     let digits = n.to_string();
     let mut text = String::with_capacity(digits.len() * 4 / 3);
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             text.push(',');
         }
         text.push(digit);
@@ -37,7 +37,7 @@ fn joined_by(things: &[String], word: &str) -> String {
 const NEWEST: u64 = 5;
 
 /// The newest entries of a long list, after the number of the others: `[95 more, 96, 97, 98, 99, 100]`. `from` returns
-/// the entries from a place on, counted from 0. States of nodes show their logs like this, because writing out a whole
+/// the entries from an index on, counted from 0. States of nodes show their logs like this, because writing out a whole
 /// log after every step would take far longer than the run.
 pub fn newest<T: Debug, I: Iterator<Item = T>>(length: u64, from: impl FnOnce(u64) -> I) -> String {
     let left_out = length.saturating_sub(NEWEST);
@@ -45,8 +45,8 @@ pub fn newest<T: Debug, I: Iterator<Item = T>>(length: u64, from: impl FnOnce(u6
     if left_out > 0 {
         let _ = write!(text, "{left_out} more, ");
     }
-    for (place, entry) in from(left_out).enumerate() {
-        let _ = write!(text, "{}{entry:?}", if place > 0 { ", " } else { "" });
+    for (index, entry) in from(left_out).enumerate() {
+        let _ = write!(text, "{}{entry:?}", if index > 0 { ", " } else { "" });
     }
     text.push(']');
     text

@@ -162,7 +162,7 @@ fn summed_up(name: &str, rows: &[&Row]) -> String {
     let both = |of: &dyn Fn(&Row) -> f64, digits: usize| {
         let mut all: Vec<f64> = rows.iter().map(|row| of(row)).collect();
         all.sort_by(f64::total_cmp);
-        let at = |place: usize| all.get(place).copied().unwrap_or(0.0);
+        let at = |index: usize| all.get(index).copied().unwrap_or(0.0);
         let (median, most) = (at(all.len() / 2), at(all.len().saturating_sub(1)));
         format!("{median:.digits$}, {most:.digits$}")
     };

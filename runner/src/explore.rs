@@ -143,8 +143,8 @@ fn witnesses<'f>(
     let listed = &judge.runner.entry().info().properties;
     broken.sort_by_key(|(finding, order, _)| {
         let is_missed_goal = order.continuation().is_some();
-        let place = listed.iter().position(|name| *name == finding.property);
-        (is_missed_goal, order.turns.len(), finding.step.unwrap_or(u64::MAX), place)
+        let index = listed.iter().position(|name| *name == finding.property);
+        (is_missed_goal, order.turns.len(), finding.step.unwrap_or(u64::MAX), index)
     });
 
     let mut all = Vec::new();
@@ -162,8 +162,8 @@ fn witnesses<'f>(
     }
 
     // Add the facts that were reached. The sort is stable, so each kind of witness keeps its order.
-    for (place, (order, bounds)) in &found.reached {
-        all.push((new_witness(Shows::Reached, &reach[*place], order, bounds), order));
+    for (index, (order, bounds)) in &found.reached {
+        all.push((new_witness(Shows::Reached, &reach[*index], order, bounds), order));
     }
     all.sort_by_key(|(witness, _)| witness.shows);
     all

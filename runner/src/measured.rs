@@ -17,7 +17,7 @@ pub fn of_run(outcome: &Outcome) -> Vec<Measured> {
         sorted.sort_unstable();
         measured.push(number(COUNT, sorted.len() as u64));
         let known = STATISTICS.iter().filter_map(|(statistic, share)| {
-            Some(number(*statistic, *sorted.get(place(sorted.len(), *share))?))
+            Some(number(*statistic, *sorted.get(index(sorted.len(), *share))?))
         });
         measured.extend(known);
     }
@@ -25,7 +25,7 @@ pub fn of_run(outcome: &Outcome) -> Vec<Measured> {
 }
 
 /// The index of the smallest of `count` sorted values that at least this share of them does not exceed.
-fn place(count: usize, thousandths: u64) -> usize {
+fn index(count: usize, thousandths: u64) -> usize {
     let rank = (count as u128 * u128::from(thousandths)).div_ceil(1_000);
     usize::try_from(rank).unwrap_or(count).saturating_sub(1)
 }

@@ -593,13 +593,13 @@ impl Bench<'_> {
             return (results, false);
         }
 
-        for place in 0..self.best.faults.len().min(MOST_EXPLAINED) {
+        for index in 0..self.best.faults.len().min(MOST_EXPLAINED) {
             if self.is_stopped() || self.work.is_some() && self.is_spent() {
                 break;
             }
 
             let mut without = self.best.clone();
-            let line = without.faults.remove(place);
+            let line = without.faults.remove(index);
             self.runs += 1;
             let Some(ran) = self.rig.run(&without, Extras::default()) else { continue };
             if self.rig.is_wanted(&ran.outcome) && self.is_writable(&without) {

@@ -23,8 +23,8 @@ pub(crate) struct Longest([Option<Holdup>; 2]);
 
 impl Longest {
     pub(crate) fn note(&mut self, wait: Holdup, heal: Option<Time>) {
-        let places = 1 + usize::from(heal.is_none_or(|heal| wait.at >= heal));
-        for longest in &mut self.0[..places] {
+        let indices = 1 + usize::from(heal.is_none_or(|heal| wait.at >= heal));
+        for longest in &mut self.0[..indices] {
             if longest.is_none_or(|longest| longest.takes < wait.takes) {
                 *longest = Some(wait);
             }

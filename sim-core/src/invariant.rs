@@ -113,7 +113,7 @@ impl<P: Process> Safety<P> for () {
 }
 
 macro_rules! check_together {
-    ($($name:ident $place:tt),+) => {
+    ($($name:ident $index:tt),+) => {
         impl<P: Process, $($name: Invariant<P>),+> Safety<P> for ($($name,)+) {
             fn properties() -> Vec<&'static str> {
                 [$($name::PROPERTIES),+].concat()
@@ -126,41 +126,41 @@ macro_rules! check_together {
                 report: &mut impl FnMut(Violation),
             ) {
                 $(if $name::CONCERNS.is_none_or(|kinds| step.kinds.any_of(kinds))
-                    && let Err(violation) = self.$place.check(nodes, step)
+                    && let Err(violation) = self.$index.check(nodes, step)
                 {
                     report(violation);
-                    while let Some(violation) = self.$place.next_violation() {
+                    while let Some(violation) = self.$index.next_violation() {
                         report(violation);
                     }
                 })+
             }
             fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
-                $(self.$place.fault(nodes, step);)+
+                $(self.$index.fault(nodes, step);)+
             }
             #[inline]
             fn check_client(&mut self, step: &ClientStep<'_, P>, report: &mut impl FnMut(Violation)) {
-                $(if let Err(violation) = self.$place.check_client(step) {
+                $(if let Err(violation) = self.$index.check_client(step) {
                     report(violation);
                 })+
             }
             fn add_measures(&self, nodes: &Nodes<P>, end: Time, outcome: &mut Outcome) {
-                $(self.$place.add_measures(nodes, end, outcome);)+
+                $(self.$index.add_measures(nodes, end, outcome);)+
             }
             fn evidence(&self, property: &str) -> Option<Evidence> {
-                $(if let Some(evidence) = self.$place.evidence(property) {
+                $(if let Some(evidence) = self.$index.evidence(property) {
                     return Some(evidence);
                 })+
                 None
             }
             fn doubt(&self, property: &str) -> Option<&'static str> {
-                None$(.or(self.$place.doubt(property)))+
+                None$(.or(self.$index.doubt(property)))+
             }
             fn excuses(&self, property: &str, kind: FaultKind) -> bool {
-                $(self.$place.excuses(property, kind))&&+
+                $(self.$index.excuses(property, kind))&&+
             }
             fn highlights(&self) -> Vec<Highlight> {
                 let mut all = Vec::new();
-                $(all.append(&mut self.$place.highlights());)+
+                $(all.append(&mut self.$index.highlights());)+
                 all
             }
         }

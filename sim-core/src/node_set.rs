@@ -109,8 +109,8 @@ impl fmt::Display for NodeSet {
         if self.is_empty() {
             return f.write_str("no node");
         }
-        for (place, node) in self.iter().enumerate() {
-            write!(f, "{}{node}", if place > 0 { " " } else { "" })?;
+        for (index, node) in self.iter().enumerate() {
+            write!(f, "{}{node}", if index > 0 { " " } else { "" })?;
         }
         Ok(())
     }

@@ -62,8 +62,8 @@ impl Rng {
     }
 
     /// The generator that continues from the position that [`position`](Rng::position) returned.
-    pub fn at(place: u64) -> Rng {
-        Rng(place)
+    pub fn at(index: u64) -> Rng {
+        Rng(index)
     }
 
     /// The position of this generator. All further draws depend only on it.

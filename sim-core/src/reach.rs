@@ -110,8 +110,8 @@ impl Reach {
             self.look_when_due(nodes);
         }
         if let Some(transaction) = transaction(fact) {
-            let place = transaction as usize % CHAINS;
-            let before = std::mem::replace(&mut self.chains[place], event + 1);
+            let index = transaction as usize % CHAINS;
+            let before = std::mem::replace(&mut self.chains[index], event + 1);
             let says = match fact {
                 Fact::Votes { yes, .. } => u64::from(*yes),
                 Fact::Concludes { commits, .. } => u64::from(*commits),

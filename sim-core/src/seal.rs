@@ -72,25 +72,25 @@ impl Seal {
     }
 }
 
-fn changed_places(length: usize, draw: u64) -> Vec<usize> {
-    let mut places = Vec::from_iter(0..length);
+fn changed_indices(length: usize, draw: u64) -> Vec<usize> {
+    let mut indices = Vec::from_iter(0..length);
     let mut rng = crate::random::Rng::named(draw, 0);
     let first = rng.index(length);
     let second = rng.index(length);
     match rng.below(9) {
         _ if length == 0 => {}
-        0 => places.insert(second, first),
-        1 => places[second] = first,
-        2 => places = vec![first; length + rng.index(4)],
-        3 => _ = places.remove(first),
-        4 => places.truncate(first),
-        5 => places.swap(first, second),
-        6 => places.reverse(),
+        0 => indices.insert(second, first),
+        1 => indices[second] = first,
+        2 => indices = vec![first; length + rng.index(4)],
+        3 => _ = indices.remove(first),
+        4 => indices.truncate(first),
+        5 => indices.swap(first, second),
+        6 => indices.reverse(),
         // Several lies at the same time must not multiply the length without end.
-        _ if length > 64 => places.push(first),
-        _ => places = places.repeat(2 + rng.index(4)),
+        _ if length > 64 => indices.push(first),
+        _ => indices = indices.repeat(2 + rng.index(4)),
     }
-    places
+    indices
 }
 
 /// What a Byzantine node can use to create messages: its own identity, its random numbers and its own signature.
@@ -117,7 +117,7 @@ impl Liar<'_> {
     /// A list with some elements repeated, dropped or moved. The same `draw` gives the same change, so that several
     /// receivers can get the same false message.
     pub fn change_list<T: Clone>(list: &[T], draw: u64) -> Vec<T> {
-        changed_places(list.len(), draw).into_iter().map(|place| list[place].clone()).collect()
+        changed_indices(list.len(), draw).into_iter().map(|index| list[index].clone()).collect()
     }
     /// Its own signature on any value.
     pub fn seal(&self, content: &impl Hash) -> Seal {

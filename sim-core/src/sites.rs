@@ -22,15 +22,15 @@ impl Sites {
         network.sites.clone().or_else(shipped)
     }
 
-    /// The place of a node's or a client's site in `names`.
+    /// The index of a node's or a client's site in `names`.
     #[inline]
-    pub fn place_of(&self, machine: NodeId) -> usize {
+    pub fn index_of(&self, machine: NodeId) -> usize {
         let placed = if machine.is_client() { &self.clients } else { &self.nodes };
         placed.get(machine.index()).copied().unwrap_or_else(|| machine.index() % self.names.len())
     }
 
     pub fn site_of(&self, machine: NodeId) -> &str {
-        &self.names[self.place_of(machine)]
+        &self.names[self.index_of(machine)]
     }
 
     /// The nodes and then the clients at a site, out of this many.

@@ -30,7 +30,7 @@ pub fn start(page: Page, files: Vec<(PathBuf, Vec<u8>)>) {
 pub fn command(catalogue: Catalogue, words: &[String]) -> u8 {
     // A build without the feature `programs` would only say that it does not know these words.
     let is_for_programs =
-        |(place, word): &(usize, &String)| *word == "--allow" || *word == "test" && *place == 1;
+        |(index, word): &(usize, &String)| *word == "--allow" || *word == "test" && *index == 1;
     if let Some((_, word)) = words.iter().enumerate().find(is_for_programs) {
         terminal::note(&format!("error: {}", commands::needs_program(&format!("`{word}`"))));
         return Exit::Misused.code();

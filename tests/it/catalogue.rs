@@ -13,7 +13,7 @@ const MEANING: Column = ("Meaning", "summary");
 
 /// A text for a table. Markdown must not take its signs for markup, except in code.
 fn escaped(text: &str) -> String {
-    let escape = |(place, part): (usize, &str)| match place % 2 {
+    let escape = |(index, part): (usize, &str)| match index % 2 {
         0 => ["\\", "<", "*", "_", "[", "|"]
             .iter()
             .fold(part.to_owned(), |part, sign| part.replace(sign, &format!("\\{sign}"))),

@@ -284,12 +284,12 @@ fn long_the_matrix_tells_what_survives_what() {
     validator(&room, "matrix").accepts(&matrix);
     reads::<Output>(&said.out);
     let state = |protocol: &str, class: &str| {
-        let place = |list: &Value, key: &str, name: &str| {
+        let index = |list: &Value, key: &str, name: &str| {
             let list = list.as_array().expect("a list");
             list.iter().position(|one| one[key] == name).unwrap_or_else(|| panic!("{name}"))
         };
-        let row = place(&matrix["rows"], "protocol", protocol);
-        let column = place(&matrix["faults"], "name", class);
+        let row = index(&matrix["rows"], "protocol", protocol);
+        let column = index(&matrix["faults"], "name", class);
         matrix["rows"][row]["cells"][column].clone()
     };
     for (protocol, class, wanted, safe) in [

@@ -105,8 +105,8 @@ fn a_factor_is_that_of_the_medians() {
         let one =
             all("differences").find(|one| one["measure"] == ranking["measure"]).expect("medians");
         let [from, to] = ["from", "to"].map(|end| {
-            let place = ranking["apart"][end].as_u64().expect("a place");
-            one["medians"][place as usize].as_f64().expect("a median")
+            let index = ranking["apart"][end].as_u64().expect("a place");
+            one["medians"][index as usize].as_f64().expect("a median")
         });
         assert_eq!(times, to / from, "{ranking}");
         factors += 1;

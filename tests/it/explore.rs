@@ -65,12 +65,12 @@ fn long_each_reduction_reaches_all_that_the_plain_search_reaches() {
         );
         let plain = reached(&keys, all.to_vec());
         // Each one alone, and then all together.
-        for (place, saves) in saves.iter_mut().enumerate() {
+        for (index, saves) in saves.iter_mut().enumerate() {
             let others =
-                all.into_iter().filter(|one| all.get(place).is_some_and(|used| used != one));
+                all.into_iter().filter(|one| all.get(index).is_some_and(|used| used != one));
             let reduced = reached(&keys, others.collect());
-            assert!(reduced.0.len() > 10 && reduced.0 == plain.0, "{place}: {keys}");
-            assert_eq!(reduced.1, plain.1, "{place}: {keys}");
+            assert!(reduced.0.len() > 10 && reduced.0 == plain.0, "{index}: {keys}");
+            assert_eq!(reduced.1, plain.1, "{index}: {keys}");
             *saves |= reduced.2 < plain.2;
         }
     }

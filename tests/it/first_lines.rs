@@ -94,7 +94,7 @@ fn long_protocols_are_compared_in_the_forms_that_fit() {
         let said = Room::new().run(&format!("compare {typed} --seeds 1 --format json")).ended(0);
         let json = said.json();
         assert_eq!(
-            [0, 1].map(|place| &json["contenders"][place]["protocol"]),
+            [0, 1].map(|index| &json["contenders"][index]["protocol"]),
             forms.map(Value::from).each_ref()
         );
         let title = json["scenarios"][0]["title"].as_str().expect("a title");

@@ -152,7 +152,7 @@ fn long_no_ratio_crosses_two_axes() {
             ),
         );
         let json = room.run("compare s.toml --format json").ended(0).json();
-        let place = |at: usize| {
+        let index = |at: usize| {
             let (one, laid) = (&json["contenders"][at], json["contenders"][at]["laid"].to_string());
             [
                 one["protocol"] == "ring",
@@ -165,7 +165,7 @@ fn long_no_ratio_crosses_two_axes() {
         assert_eq!(tables.len(), 1 << (u32::count_ones(set) - 1));
         for table in tables {
             let [one, other] = table.contenders[..] else { panic!("{table:?}") };
-            assert_eq!(place(one).iter().zip(place(other)).filter(|(a, b)| *a != b).count(), 1);
+            assert_eq!(index(one).iter().zip(index(other)).filter(|(a, b)| *a != b).count(), 1);
             for row in table.rows.iter().filter(|row| row.cells[1].times.is_some()) {
                 let median = |cell: &Cell| cell.values.expect("values")[0] as f64;
                 let times = row.cells[1].times.expect("a ratio");

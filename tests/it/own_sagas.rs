@@ -54,12 +54,12 @@ fn sized_each_weakness_is_found_and_reduced_to_one_saga() {
 
 #[test]
 fn each_compensatable_step_is_undone_if_its_reply_is_late() {
-    for (place, compensation, code) in
+    for (index, compensation, code) in
         (0..3).flat_map(|it| [(it, "idempotent", 0), (it, "missing", 1)])
     {
         let mut steps = ["a", "b", "c"].map(|name| format!("name = '{name}'"));
-        steps[place] += &format!(", compensation = '{compensation}'");
-        let (room, steps, node) = (Room::new(), steps.join(" }, { "), place + 2);
+        steps[index] += &format!(", compensation = '{compensation}'");
+        let (room, steps, node) = (Room::new(), steps.join(" }, { "), index + 2);
         room.write(
             "s.toml",
             format!(

@@ -379,9 +379,9 @@ fn missing_measures(old: &Value, new: &Value, at: &str, found: &mut Vec<String>)
     for (key, value) in old.as_object().into_iter().flatten() {
         missing_measures(value, &new[key], &format!("{at}.{key}"), found);
     }
-    for (place, entry) in old.as_array().into_iter().flatten().enumerate() {
+    for (index, entry) in old.as_array().into_iter().flatten().enumerate() {
         let Some(name) = measure(entry, at) else {
-            missing_measures(entry, &new[place], &format!("{at}[{place}]"), found);
+            missing_measures(entry, &new[index], &format!("{at}[{index}]"), found);
             continue;
         };
         let mut entries = new.as_array().into_iter().flatten();

@@ -44,17 +44,17 @@ fn long_the_oracle_finds_an_arrow_that_is_wrong() {
     assert_eq!(run.mistakes(), [""; 0]);
 
     let right = run.page.clone();
-    let place = run.arrows().iter().position(|arrow| number(&arrow["end"]) % 2 == 1).unwrap();
+    let index = run.arrows().iter().position(|arrow| number(&arrow["end"]) % 2 == 1).unwrap();
     let edits: [fn(&mut Vec<Value>, usize); 5] = [
-        |arrows, place| arrows.push(arrows[place].clone()),
-        |arrows, place| drop(arrows.remove(place)),
-        |arrows, place| arrows[place]["end"] = arrows[place]["start"].clone(),
-        |arrows, place| arrows[place]["from"] = arrows[place]["to"].clone(),
-        |arrows, place| arrows[place]["sent"] = (number(&arrows[place]["sent"]) - 1).into(),
+        |arrows, index| arrows.push(arrows[index].clone()),
+        |arrows, index| drop(arrows.remove(index)),
+        |arrows, index| arrows[index]["end"] = arrows[index]["start"].clone(),
+        |arrows, index| arrows[index]["from"] = arrows[index]["to"].clone(),
+        |arrows, index| arrows[index]["sent"] = (number(&arrows[index]["sent"]) - 1).into(),
     ];
     for (number, edit) in edits.iter().enumerate() {
         run.page = right.clone();
-        edit(run.page["failure"]["arrows"].as_array_mut().unwrap(), place);
+        edit(run.page["failure"]["arrows"].as_array_mut().unwrap(), index);
         assert!(!run.mistakes().is_empty(), "edit {number}");
     }
 }

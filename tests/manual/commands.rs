@@ -151,25 +151,25 @@ fn mismatch(shown: &[&str], printed: &str, normalise: Normalise) -> Option<Strin
     let printed = Vec::from_iter(printed.lines().map(normalise).filter(|line| !line.is_empty()));
 
     // Follow each printed line at which the next shown line can be, because a gap can have any length.
-    let mut places = vec![0];
+    let mut indices = vec![0];
     for line in shown {
         let wanted = normalise(line);
         if wanted == GAP {
-            places = Vec::from_iter(places[0]..=printed.len());
+            indices = Vec::from_iter(indices[0]..=printed.len());
             continue;
         }
 
-        places.retain(|place| printed.get(*place).is_some_and(|found| fits(&wanted, found)));
-        if places.is_empty() {
+        indices.retain(|index| printed.get(*index).is_some_and(|found| fits(&wanted, found)));
+        if indices.is_empty() {
             return Some(match printed.iter().any(|found| fits(&wanted, found)) {
                 true => format!("prints this line elsewhere; mark omitted lines with `…`:\n{line}"),
                 false => format!("does not print this whole line:\n{line}"),
             });
         }
-        places.iter_mut().for_each(|place| *place += 1);
+        indices.iter_mut().for_each(|index| *index += 1);
     }
 
-    let is_complete = places.contains(&printed.len());
+    let is_complete = indices.contains(&printed.len());
     (!is_complete).then(|| "prints more lines; end the output with `…`".to_owned())
 }
 

@@ -75,11 +75,11 @@ fn a_capture_has_handshakes_retransmissions_resets_and_datagrams() {
     assert!(refusal.rst && last_fin.fin && !syn.ack);
     assert_eq!(last_fin.sequence_number, ack.acknowledgment_number);
 
-    let place =
+    let index =
         |header: &TcpHeader| header.sequence_number.wrapping_sub(ack.sequence_number) as usize;
-    let (mut stream, mut sent) = (vec![0; place(fin)], 0);
+    let (mut stream, mut sent) = (vec![0; index(fin)], 0);
     for (header, payload) in segments.iter().filter(|(_, payload)| !payload.is_empty()) {
-        stream[place(header)..][..payload.len()].copy_from_slice(payload);
+        stream[index(header)..][..payload.len()].copy_from_slice(payload);
         sent += payload.len();
     }
     assert!(stream == Vec::from_iter(0..250).repeat(1_600));

@@ -53,7 +53,7 @@ fn long_partitions_come_early_last_long_and_have_all_shapes() {
 /// Both shares of a trace in thousandths, by comparing all operations and looking at each millisecond.
 fn shares(trace: &str, limit: u64) -> [u64; 2] {
     let (mut operations, mut faults) = (BTreeMap::new(), BTreeMap::new());
-    for (place, line) in trace.lines().enumerate() {
+    for (index, line) in trace.lines().enumerate() {
         let step: Value = serde_json::from_str(line).expect("a step");
         let (at, cause) = (step["at-ns"].as_u64().unwrap_or(0), &step["cause"]);
         match cause["phase"].as_str() {
@@ -67,8 +67,8 @@ fn shares(trace: &str, limit: u64) -> [u64; 2] {
             let id =
                 effect["text"].as_str().unwrap_or("").split(' ').next().unwrap_or("").to_owned();
             match effect["is"].as_str() {
-                Some("invoke") => _ = operations.insert(id, (at, place..usize::MAX)),
-                Some("return") => operations.get_mut(&id).expect("it has started").1.end = place,
+                Some("invoke") => _ = operations.insert(id, (at, index..usize::MAX)),
+                Some("return") => operations.get_mut(&id).expect("it has started").1.end = index,
                 _ => {}
             }
         }

@@ -28,17 +28,17 @@ fn entry(keys: &str) -> String {
     format!("known-failures.old = {{ {keys}, message = 'old bug', reason = 'open' }}\n")
 }
 
-fn of_test(place: usize) -> String {
-    entry(&format!("property = 'finally', command = 'sh {place}.sh'"))
+fn of_test(index: usize) -> String {
+    entry(&format!("property = 'finally', command = 'sh {index}.sh'"))
 }
 
 /// A room whose node runs this script, and whose tests are these scripts.
 fn room_with(node: &str, tests: &[&str], keys: &str) -> Room {
     let room = Room::new();
     let mut commands = Vec::new();
-    for (place, test) in tests.iter().enumerate() {
-        room.write(&format!("{place}.sh"), format!("{CHECKED}{test}"));
-        commands.push(format!("sh {place}.sh"));
+    for (index, test) in tests.iter().enumerate() {
+        room.write(&format!("{index}.sh"), format!("{CHECKED}{test}"));
+        commands.push(format!("sh {index}.sh"));
     }
     room.write("node.sh", format!("{node}\nsleep 1000"));
     room.write("s.toml", format!("{SCENARIO}server.test.finally = {commands:?}\n{keys}"));
@@ -76,8 +76,8 @@ fn a_known_failure_excuses_only_the_command_that_it_names() {
 
 fn long_a_known_command_hides_no_later_one() {
     let (old, new) = ("echo error: old bug; exit 1", "echo error: new bug; exit 2");
-    for (place, tests) in [[old, new], [new, old]].iter().enumerate() {
-        let result = result(&room_with("", tests, &of_test(place)));
+    for (index, tests) in [[old, new], [new, old]].iter().enumerate() {
+        let result = result(&room_with("", tests, &of_test(index)));
         assert_eq!(result["verdict"], "broken");
         assert_eq!(result["known-failures"][0]["runs"], 1);
         has(result["broken"][0]["why"].as_str().expect("a text"), &["new bug"]);

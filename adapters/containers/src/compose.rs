@@ -71,7 +71,7 @@ pub struct Service {
     /// Its key under `services`.
     pub name: String,
     /// Where it is defined, such as `compose.yaml:12`.
-    pub place: String,
+    pub location: String,
     /// The name of the image. It is `PROJECT-SERVICE` if the service only has `build`.
     pub image: String,
     /// Whether it has `build`.

@@ -136,10 +136,10 @@ impl Model for Requests {
         FinalCheck::new(checkers::balances::PROPERTIES, bank::judge);
     const JUDGED: Judged<Self> = Judged::ByLoad(&{
         let mut names = [""; JUDGED.len()];
-        let mut place = 0;
-        while place < names.len() {
-            names[place] = JUDGED[place].0;
-            place += 1;
+        let mut index = 0;
+        while index < names.len() {
+            names[index] = JUDGED[index].0;
+            index += 1;
         }
         names
     });

@@ -65,19 +65,19 @@ impl<L: Library> Io<'_, L> {
     /// Calls [`Library::on_timer`] after this time. It replaces no other timer.
     pub fn set_timer(&mut self, timer: L::Timer, after: Span) {
         let set = &mut self.timers.set;
-        let place = set.iter().position(Option::is_none).unwrap_or_else(|| {
+        let index = set.iter().position(Option::is_none).unwrap_or_else(|| {
             set.push(None);
             set.len() - 1
         });
-        set[place] = Some(timer);
-        self.ctx.set_timer(Alarm::Timer(place as u32), after);
+        set[index] = Some(timer);
+        self.ctx.set_timer(Alarm::Timer(index as u32), after);
     }
 
     /// Cancels the timers for which the function returns true.
     pub fn cancel_timers(&mut self, is_cancelled: impl Fn(&L::Timer) -> bool) {
-        for (place, timer) in (0..).zip(&mut self.timers.set) {
+        for (index, timer) in (0..).zip(&mut self.timers.set) {
             if timer.take_if(|timer| is_cancelled(timer)).is_some() {
-                self.ctx.cancel_timer(Alarm::Timer(place));
+                self.ctx.cancel_timer(Alarm::Timer(index));
             }
         }
     }

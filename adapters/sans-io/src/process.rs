@@ -94,8 +94,8 @@ impl<L: Library> Process for SansIo<L> {
                 io.ctx.set_timer(Alarm::Tick, io.timers.tick);
                 node.on_tick(io);
             }
-            Alarm::Timer(place) => {
-                let timer = io.timers.set[place as usize].take().expect("the timer is set");
+            Alarm::Timer(index) => {
+                let timer = io.timers.set[index as usize].take().expect("the timer is set");
                 if linked::is_tracing() {
                     io.log(format!("timer: {timer:?}"));
                 }

@@ -24,7 +24,7 @@ pub(crate) static SUBSCRIBER: LazyLock<Dispatch> = LazyLock::new(|| {
 pub(crate) fn line(text: impl FnOnce() -> String) {
     if linked::is_tracing() {
         let mut text = text();
-        if let Some((end, _)) = text.char_indices().find(|(place, _)| *place >= LONGEST) {
+        if let Some((end, _)) = text.char_indices().find(|(index, _)| *index >= LONGEST) {
             text.replace_range(end.., "…");
         }
         kernel::output(Output::Log(text.replace(char::is_control, " ")));

@@ -63,7 +63,7 @@ pub(crate) struct Operation {
 #[derive(Clone, Debug)]
 pub(crate) struct Fault {
     pub line: u32,
-    pub place: u32,
+    pub index: u32,
     pub time: i64,
     pub text: String,
 }

@@ -399,7 +399,7 @@ pub fn bars(history: &History, checked: &Checked) -> Vec<Bar> {
     let first_time = all.iter().map(|operation| operation.times[0]).min().unwrap_or(0);
     let last_time = drawn.iter().flat_map(|at| all[*at].times).max().unwrap_or(0);
     let ends = drawn.iter().map(|at| all[*at].end).filter(|end| *end != NEVER);
-    let last_place = ends.fold(last.call, u32::max) + 1;
+    let last_index = ends.fold(last.call, u32::max) + 1;
 
     // Draw the operations. One without an end reaches to the right edge.
     let mut bars = Vec::new();
@@ -415,15 +415,15 @@ pub fn bars(history: &History, checked: &Checked) -> Vec<Bar> {
                 Status::Fail => "fail",
                 Status::Unknown => "unknown",
             },
-            places: [operation.call, operation.end.min(last_place)],
+            places: [operation.call, operation.end.min(last_index)],
             times: times_since(history, first_time, [start, end]),
         });
     }
 
     // Draw the faults inside the window, as bars without a length.
     for fault in &history.faults {
-        let is_before = from > 0 && fault.place < all[from].call;
-        if is_before || fault.place > last_place {
+        let is_before = from > 0 && fault.index < all[from].call;
+        if is_before || fault.index > last_index {
             continue;
         }
         let line = fault.line;
@@ -433,7 +433,7 @@ pub fn bars(history: &History, checked: &Checked) -> Vec<Bar> {
             operation: Cited { index: all.len(), file: None, line, end_line: None, client, text },
             key: String::new(),
             status: "fault",
-            places: [fault.place; 2],
+            places: [fault.index; 2],
             times: times_since(history, first_time, [fault.time.max(first_time); 2]),
         });
     }

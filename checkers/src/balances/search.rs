@@ -83,11 +83,11 @@ impl Search {
         verdict == Verdict::Holds
     }
 
-    /// The places of the offers from `first` on that bring an account nearer to its balance.
+    /// The indices of the offers from `first` on that bring an account nearer to its balance.
     fn helpers(&self, first: usize, account: usize) -> impl Iterator<Item = usize> {
         let gives = self.excess[account] > 0;
-        (first..self.offers.len()).filter(move |place| {
-            let (_, Move { from, to, .. }) = self.offers[*place];
+        (first..self.offers.len()).filter(move |index| {
+            let (_, Move { from, to, .. }) = self.offers[*index];
             account == if gives { from } else { to }
         })
     }
@@ -110,8 +110,8 @@ impl Search {
         for account in (0..self.excess.len()).filter(|account| self.excess[*account] != 0) {
             let mut count = 0;
             let mut sum = 0;
-            for place in self.helpers(first, account) {
-                let (_, money) = &self.offers[place];
+            for index in self.helpers(first, account) {
+                let (_, money) = &self.offers[index];
                 count += 1;
                 sum += money.amount;
             }
@@ -126,9 +126,9 @@ impl Search {
 
         // Try each helper of this account. A tried offer moves before `first`, so that later branches leave it out.
         loop {
-            let Some(place) = self.helpers(first, account).next() else { return false };
-            self.work += (place - first) as u64;
-            self.offers.swap(first, place);
+            let Some(index) = self.helpers(first, account).next() else { return false };
+            self.work += (index - first) as u64;
+            self.offers.swap(first, index);
             let (name, money) = self.offers[first];
             first += 1;
 

@@ -11,9 +11,9 @@ pub(super) fn by_distance(client: NodeId, nodes: u32, sites: Option<&Sites>) -> 
     }
 
     if let Some(sites) = sites {
-        let here = sites.place_of(client);
+        let here = sites.index_of(client);
         all.compact_sort_by_key(|node| {
-            let there = sites.place_of(*node);
+            let there = sites.index_of(*node);
             let out = sites.delay(here, there);
             let back = sites.delay(there, here);
             out.from + out.to + back.from + back.to

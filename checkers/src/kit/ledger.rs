@@ -69,9 +69,9 @@ impl Ledger {
             let step = self.step;
             let is_earlier =
                 |old: &TimedViolation| (old.step, old.violation.property) < (step, property.name);
-            let place = self.found.partition_point(is_earlier);
+            let index = self.found.partition_point(is_earlier);
             self.new.push(violation.clone());
-            self.found.insert(place, TimedViolation { violation, at, step });
+            self.found.insert(index, TimedViolation { violation, at, step });
         }
     }
 

@@ -180,9 +180,9 @@ impl<'t> Dfs<'t> {
         let mut front = u64::MAX;
         let mut certain = None;
         while node != 0 {
-            let (place, point) = self.timeline.points[node as usize - 1];
+            let (index, point) = self.timeline.points[node as usize - 1];
             let Point::Call(number) = point else {
-                front = place;
+                front = index;
                 break;
             };
 

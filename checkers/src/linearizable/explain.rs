@@ -48,16 +48,16 @@ pub(super) fn first<S: Model>(
     broken: &[&[KeyOp<'_, S>]],
 ) -> Option<Explanation> {
     let cuts = broken.iter().filter_map(|ops| Some((first_unexplained(initial, ops)?, *ops)));
-    let (place, ops) = cuts.min_by_key(|(place, _)| *place)?;
-    let last = ops.iter().find(|op| op.ret == place)?;
+    let (position, ops) = cuts.min_by_key(|(position, _)| *position)?;
+    let last = ops.iter().find(|op| op.ret == position)?;
 
     let at = history[last.index].returned.as_ref()?.0;
     let name = |index: usize| history[index].id;
-    let (fewest, sentence) = conflict(initial, history, ops, place);
+    let (fewest, sentence) = conflict(initial, history, ops, position);
     Some(Explanation {
         key: S::key(&history[last.index].op),
         operations: fewest.iter().map(|op| name(op.index)).collect(),
-        prefix: order(initial, &until(ops, place.saturating_sub(1)))
+        prefix: order(initial, &until(ops, position.saturating_sub(1)))
             .into_iter()
             .map(name)
             .collect(),
@@ -66,18 +66,18 @@ pub(super) fn first<S: Model>(
     })
 }
 
-/// The fewest operations that show the violation at the return at `place`, and a sentence about them.
+/// The fewest operations that show the violation at the return at `index`, and a sentence about them.
 pub(super) fn conflict<'a, S: Model>(
     initial: &S,
     history: &[Operation<S>],
     ops: &[KeyOp<'a, S>],
-    place: u64,
+    index: u64,
 ) -> (Vec<KeyOp<'a, S>>, String) {
-    if let Some(Conflict { operations, sentence }) = lists::conflict(history, ops, place) {
+    if let Some(Conflict { operations, sentence }) = lists::conflict(history, ops, index) {
         return (operations.into_iter().map(|position| ops[position]).collect(), sentence);
     }
-    let fewest = shrink(initial, until(ops, place));
-    let sentence = Describer { initial, history, fewest: &fewest }.sentence(place);
+    let fewest = shrink(initial, until(ops, index));
+    let sentence = Describer { initial, history, fewest: &fewest }.sentence(index);
     (fewest, sentence)
 }
 
@@ -86,10 +86,10 @@ pub(super) fn plain_conflict<'a, S: Model>(
     initial: &S,
     history: &[Operation<S>],
     ops: &[KeyOp<'a, S>],
-    place: u64,
+    index: u64,
 ) -> (Vec<KeyOp<'a, S>>, String) {
-    let fewest = shrink(initial, until(ops, place));
-    let sentence = Describer { initial, history, fewest: &fewest }.of_all(place);
+    let fewest = shrink(initial, until(ops, index));
+    let sentence = Describer { initial, history, fewest: &fewest }.of_all(index);
     (fewest, sentence)
 }
 
@@ -209,15 +209,15 @@ pub(super) fn order_within(
     dfs.order()
 }
 
-/// Writes a sentence about the operation that returns at `place`, and the others in `fewest` that contradict it. `text`
+/// Writes a sentence about the operation that returns at `index`, and the others in `fewest` that contradict it. `text`
 /// gives the name and the reply of an operation.
 fn general_sentence(
     fewest: &[Interval],
-    place: u64,
+    index: u64,
     text: &dyn Fn(usize) -> (String, String),
 ) -> String {
-    // The sentence is about the operation that returns at `place`, or about the last one if it is not among them.
-    let last = fewest.iter().position(|op| op.ret == place).or(fewest.len().checked_sub(1));
+    // The sentence is about the operation that returns at `index`, or about the last one if it is not among them.
+    let last = fewest.iter().position(|op| op.ret == index).or(fewest.len().checked_sub(1));
     let Some(last) = last else { return "no order of the operations explains the replies".into() };
     let (who, reply) = text(last);
 
@@ -252,10 +252,10 @@ struct Describer<'e, 'a, S: Model> {
 }
 
 impl<S: Model> Describer<'_, '_, S> {
-    fn sentence(&self, place: u64) -> String {
+    fn sentence(&self, index: u64) -> String {
         let reads = self.fewest.iter().filter_map(|op| Some((op, self.value_read(op)?)));
         let mut sentences = reads.filter_map(|(read, value)| self.of_read(read, value));
-        sentences.next().unwrap_or_else(|| self.of_all(place))
+        sentences.next().unwrap_or_else(|| self.of_all(index))
     }
 
     /// A sentence for a read of a register, if its mistake is a common one.
@@ -354,11 +354,11 @@ impl<S: Model> Describer<'_, '_, S> {
     }
 
     /// A sentence that fits every violation.
-    fn of_all(&self, place: u64) -> String {
+    fn of_all(&self, index: u64) -> String {
         let text = |position: usize| {
             (self.name(&self.fewest[position]), self.reply(&self.fewest[position]))
         };
-        general_sentence(&intervals(self.fewest), place, &text)
+        general_sentence(&intervals(self.fewest), index, &text)
     }
 
     /// A sentence for a value that was read but never written. None unless all operations say what they write.

@@ -56,9 +56,9 @@ impl<'a, S: Model> KeyOp<'a, S> {
 
 /// The operations on each key, by call. Failed operations and reads without a known end are left out.
 pub(crate) fn by_key<S: Model>(history: &[Operation<S>]) -> Vec<Vec<KeyOp<'_, S>>> {
-    let place = |index| KeyOp::of(index, &history[index]).map(|op| (S::key(op.act.op), op.call));
+    let position = |index| KeyOp::of(index, &history[index]).map(|op| (S::key(op.act.op), op.call));
     let mut keys = Vec::new();
-    for indices in &group(history.len(), &place) {
+    for indices in &group(history.len(), &position) {
         let mut ops = Vec::with_capacity(indices.len());
         for &(_, index) in indices {
             ops.push(KeyOp::of(index, &history[index]).expect("it has a place"));
@@ -68,11 +68,11 @@ pub(crate) fn by_key<S: Model>(history: &[Operation<S>]) -> Vec<Vec<KeyOp<'_, S>
     keys
 }
 
-/// The calls and indices of the operations on each key. `place` gives the key and the call of an operation.
-fn group(count: usize, place: &dyn Fn(usize) -> Option<(u64, u64)>) -> Vec<Vec<(u64, usize)>> {
+/// The calls and indices of the operations on each key. `position` gives the key and the call of an operation.
+fn group(count: usize, position: &dyn Fn(usize) -> Option<(u64, u64)>) -> Vec<Vec<(u64, usize)>> {
     let mut keys = BTreeMap::<u64, Vec<_>>::new();
     for index in 0..count {
-        if let Some((key, call)) = place(index) {
+        if let Some((key, call)) = position(index) {
             keys.entry(key).or_default().push((call, index));
         }
     }
@@ -110,7 +110,7 @@ pub(crate) fn relax<'a, S: Model>(
 
 /// The operations up to a position. Those that returned later are relaxed, and those that were called later are left
 /// out.
-pub(crate) fn until<'a, S: Model>(ops: &[KeyOp<'a, S>], place: u64) -> Vec<KeyOp<'a, S>> {
-    let begun = ops.iter().take_while(|op| op.call <= place).count();
-    relax(&ops[..begun], &|position| ops[position].ret > place)
+pub(crate) fn until<'a, S: Model>(ops: &[KeyOp<'a, S>], index: u64) -> Vec<KeyOp<'a, S>> {
+    let begun = ops.iter().take_while(|op| op.call <= index).count();
+    relax(&ops[..begun], &|position| ops[position].ret > index)
 }

@@ -23,12 +23,12 @@ pub(super) struct Conflict {
 /// Lists with more numbers are described, not printed.
 const PRINTED: usize = 8;
 
-/// The conflict that becomes visible with the return at `place`. None if the key has no lists of numbers, or if no rule
+/// The conflict that becomes visible with the return at `index`. None if the key has no lists of numbers, or if no rule
 /// applies.
 pub(super) fn conflict<S: Model>(
     history: &[Operation<S>],
     ops: &[KeyOp<'_, S>],
-    place: u64,
+    index: u64,
 ) -> Option<Conflict> {
     let mut acts = Vec::new();
     for op in ops {
@@ -43,14 +43,14 @@ pub(super) fn conflict<S: Model>(
             let is_failed_write = |operation: &&Operation<S>| {
                 let act = S::list(Act { op: &operation.op, reply: None });
                 matches!(operation.returned, Some((_, Ending::Fail)))
-                    && operation.call < place
+                    && operation.call < index
                     && S::key(&operation.op) == S::key(ops[0].act.op)
                     && act.is_some_and(|act| act.wrote == Some(number))
             };
             history.iter().find(is_failed_write).map(S::cite)
         },
     };
-    find(&intervals(ops), acts, texts, place)
+    find(&intervals(ops), acts, texts, index)
 }
 
 /// What only the service can say about the operation at a position. The rules themselves are compiled once.
@@ -62,12 +62,12 @@ struct Texts<'a> {
     failed: &'a dyn Fn(u64) -> Option<String>,
 }
 
-/// Indexes the operations, and applies the rules to the one that returns at `place`.
+/// Indexes the operations, and applies the rules to the one that returns at `index`.
 fn find(
     ops: &[Interval],
     acts: Vec<ListAct<'_>>,
     texts: Texts<'_>,
-    place: u64,
+    index: u64,
 ) -> Option<Conflict> {
     // Find the writer of each number. A number with several writers has none that can be named.
     let mut writers = FxHashMap::<u64, Option<usize>>::default();
@@ -79,7 +79,7 @@ fn find(
 
     // Sort the finished operations (`over`) by their returns, and find the first that shows each number (`born`).
     let mut over: Vec<usize> =
-        (0..ops.len()).filter(|position| ops[*position].ret <= place).collect();
+        (0..ops.len()).filter(|position| ops[*position].ret <= index).collect();
     over.compact_sort_by_key(|position| ops[*position].ret);
     let mut born = FxHashMap::<u64, usize>::default();
     for position in &over {
@@ -90,7 +90,7 @@ fn find(
     }
 
     // Explain the list that the operation saw, or else why it should not have been denied its write.
-    let read = ops.iter().position(|op| op.ret == place)?;
+    let read = ops.iter().position(|op| op.ret == index)?;
     let saw = acts[read].saw.unwrap_or_default();
     let lists = Lists { texts, ops, acts, writers, over, born, read, saw };
     match lists.acts[read].saw {
@@ -171,7 +171,7 @@ impl Lists<'_> {
 
     /// A number is in the list twice.
     fn twice(&self) -> Option<Conflict> {
-        let again = |(place, number): (usize, &u64)| self.saw[..place].contains(number);
+        let again = |(index, number): (usize, &u64)| self.saw[..index].contains(number);
         let (_, number) = self.saw.iter().enumerate().find(|element| again(*element))?;
         let writer = self.writer(*number)?;
         let sentence = format!(
@@ -395,9 +395,9 @@ impl Lists<'_> {
     fn different(&self) -> Option<Conflict> {
         for other in self.over.iter().copied().filter(|other| *other != self.read) {
             let list = self.acts[other].saw.unwrap_or_default();
-            for (place, number) in list.iter().enumerate() {
+            for (index, number) in list.iter().enumerate() {
                 let Some(here) = self.saw.iter().position(|own| own == number) else { continue };
-                if list[..place] == self.saw[..here] {
+                if list[..index] == self.saw[..here] {
                     continue;
                 }
                 let Some(writer) = self.writer(*number) else { continue };
@@ -408,7 +408,7 @@ impl Lists<'_> {
                     self.name(self.read),
                     self.before(&self.saw[..here]),
                     self.name(other),
-                    self.before(&list[..place]),
+                    self.before(&list[..index]),
                     self.name(writer)
                 );
                 return Some(self.found(&[other, writer], sentence));

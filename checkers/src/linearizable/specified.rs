@@ -25,14 +25,14 @@ pub(super) fn violation<S: Model>(
     let order: Vec<usize> = match witnessed {
         Some(order) => order.iter().map(|position| ops[*position].index).collect(),
         None => {
-            let place = |op: &KeyOp<'_, S>| (witness.place(history[op.index].id), op.index);
+            let offset = |op: &KeyOp<'_, S>| (witness.index(history[op.index].id), op.index);
             let found = explain::order(&service, ops);
-            completed(found, ops.iter().map(place).collect())
+            completed(found, ops.iter().map(offset).collect())
         }
     };
 
     // Execute the operations in this order, until the specification rejects a reply of the service.
-    for (place, index) in order.iter().enumerate() {
+    for (offset, index) in order.iter().enumerate() {
         let operation = &history[*index];
         let reply = service.apply(&operation.op);
         let Err(required) = specification.check(&operation.op, &reply) else { continue };
@@ -47,7 +47,7 @@ pub(super) fn violation<S: Model>(
         return Some(Explanation {
             key: S::key(&operation.op),
             operations: vec![operation.id],
-            prefix: order[..place].iter().map(|index| history[*index].id).collect(),
+            prefix: order[..offset].iter().map(|index| history[*index].id).collect(),
             at,
             sentence: format!(
                 "{who} {returned} {reply}, but the specification requires {required}"
@@ -57,14 +57,14 @@ pub(super) fn violation<S: Model>(
     None
 }
 
-/// An order that a search found, followed by the operations that it lacks. `all` has the place of each operation in
-/// the witness. One without a place stays behind the operation that was called before it.
+/// An order that a search found, followed by the operations that it lacks. `all` has the index of each operation in
+/// the witness. One without an index stays behind the operation that was called before it.
 fn completed(mut found: Vec<usize>, all: Vec<(Option<u64>, usize)>) -> Vec<usize> {
     let known: rustc_hash::FxHashSet<usize> = found.iter().copied().collect();
     let mut rest = Vec::new();
     let mut last = 0;
-    for (place, index) in all {
-        last = place.unwrap_or(last);
+    for (position, index) in all {
+        last = position.unwrap_or(last);
         rest.extend((!known.contains(&index)).then_some((last, index)));
     }
     rest.sort_unstable();

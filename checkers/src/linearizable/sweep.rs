@@ -79,7 +79,7 @@ impl<'t> Sweep<'t> {
 
     /// Continues until it is known whether an order exists, or until `limit` configurations were visited in total.
     pub(crate) fn run(&mut self, space: &mut Space<'_>, limit: u64) -> Option<bool> {
-        while let Some((place, point)) = self.timeline.points.get(self.at).copied() {
+        while let Some((index, point)) = self.timeline.points.get(self.at).copied() {
             match point {
                 Point::Call(number) => self.live.push(number),
                 Point::Return(number) => {
@@ -88,7 +88,7 @@ impl<'t> Sweep<'t> {
                         self.open_levels();
                     }
                     let returning = self.timeline.required[number as usize];
-                    if !self.close(place, returning, space, limit) {
+                    if !self.close(index, returning, space, limit) {
                         return None;
                     }
                     self.closing = false;
@@ -107,7 +107,7 @@ impl<'t> Sweep<'t> {
 
     /// The position of the first point that it has not passed.
     pub(crate) fn front(&self) -> u64 {
-        self.timeline.points.get(self.at).map_or(u64::MAX, |(place, _)| *place)
+        self.timeline.points.get(self.at).map_or(u64::MAX, |(index, _)| *index)
     }
 
     /// Starts the work for a return: sorts the configurations into their levels.
@@ -132,7 +132,7 @@ impl<'t> Sweep<'t> {
     /// Advances all configurations until each has executed `returning`. False if the limit was reached first.
     fn close(
         &mut self,
-        place: u64,
+        index: u64,
         returning: Required,
         space: &mut Space<'_>,
         limit: u64,
@@ -161,7 +161,7 @@ impl<'t> Sweep<'t> {
             } else {
                 let is_new = self.met.add(configuration.key(), &configuration.used);
                 if is_new {
-                    self.advance(place, &configuration, space);
+                    self.advance(index, &configuration, space);
                 }
             }
         }
@@ -182,7 +182,7 @@ impl<'t> Sweep<'t> {
     }
 
     /// Adds each configuration that follows from this one by one more operation.
-    fn advance(&mut self, place: u64, configuration: &Configuration, space: &mut Space<'_>) {
+    fn advance(&mut self, index: u64, configuration: &Configuration, space: &mut Space<'_>) {
         // Try each open required operation.
         for i in 0..self.live.len() {
             let required = self.timeline.required[self.live[i] as usize];
@@ -199,7 +199,7 @@ impl<'t> Sweep<'t> {
         // Try one optional operation of each class, if it was called by now and changes the state.
         for (class, optional) in self.timeline.classes.iter().enumerate() {
             let call = optional.calls.get(configuration.used[class] as usize);
-            if call.is_none_or(|(call, _)| *call > place) {
+            if call.is_none_or(|(call, _)| *call > index) {
                 continue;
             }
             let step = space.step(configuration.state, optional.act);

@@ -71,7 +71,7 @@ impl Timeline {
 
     /// Sorts the calls and returns by time, and gives operations that overlap different slots.
     pub(crate) fn give_slots(&mut self) {
-        self.points.sort_by_key(|(place, _)| *place);
+        self.points.sort_by_key(|(index, _)| *index);
 
         let mut free = Vec::new();
         let mut slots = 0;
@@ -121,24 +121,24 @@ pub(crate) fn has(bits: &Bits, slot: u32) -> bool {
 /// and if it has used no more operations of *any* class. It can then do everything that the other one can. It would
 /// be wrong to compare the totals instead, because an operation of one class cannot replace one of another class.
 pub(crate) struct Antichains<K> {
-    places: FxHashMap<K, u32>,
+    indices: FxHashMap<K, u32>,
     chains: Vec<SmallVec<[Used; 1]>>,
 }
 
 impl<K> Default for Antichains<K> {
     fn default() -> Self {
-        Antichains { places: FxHashMap::default(), chains: Vec::new() }
+        Antichains { indices: FxHashMap::default(), chains: Vec::new() }
     }
 }
 
 impl<K: Eq + std::hash::Hash> Antichains<K> {
     /// Adds a configuration. False if another one makes it redundant.
     pub(crate) fn add(&mut self, key: K, used: &[u32]) -> bool {
-        let place = *self.places.entry(key).or_insert_with(|| {
+        let index = *self.indices.entry(key).or_insert_with(|| {
             self.chains.push(SmallVec::new());
             self.chains.len() as u32 - 1
         });
-        let chain = &mut self.chains[place as usize];
+        let chain = &mut self.chains[index as usize];
         if chain.iter().any(|other| no_more(other, used)) {
             return false;
         }
@@ -149,7 +149,7 @@ impl<K: Eq + std::hash::Hash> Antichains<K> {
 
     /// Removes all of them.
     pub(crate) fn clear(&mut self) {
-        self.places.clear();
+        self.indices.clear();
         self.chains.clear();
     }
 }

@@ -78,12 +78,12 @@ pub fn check<S: Model>(
     // Explain the violation that shows first, and find an order for the operations before it.
     let broken = keys.iter().filter(|key| key.verdict == Verdict::Broken);
     let violations = broken.filter_map(|key| Some((key.cut(initial)?, key)));
-    if let Some((place, key)) = violations.min_by_key(|(place, _)| *place) {
-        let (conflict, sentence) = key.conflict(initial, history, place);
+    if let Some((index, key)) = violations.min_by_key(|(index, _)| *index) {
+        let (conflict, sentence) = key.conflict(initial, history, index);
         watched.conflict = conflict.iter().map(|op| op.index).collect();
         watched.sentence = sentence;
 
-        let before = until(&key.ops, place.saturating_sub(1));
+        let before = until(&key.ops, index.saturating_sub(1));
         let space = Space::new(initial, &before);
         watched.order =
             explain::order_within(space, ORDER_EFFORT, &|| is_cancelled(watched.ordered));
@@ -176,37 +176,37 @@ impl<'a, S: Model> Key<'a, S> {
         self.front.filter(shows).or_else(|| explain::first_unexplained(initial, &self.ops))
     }
 
-    /// The operations that show the violation at `place`, and a sentence about them.
-    fn conflict(&self, initial: &S, history: &[Operation<S>], place: u64) -> Blamed<'a, S> {
+    /// The operations that show the violation at `index`, and a sentence about them.
+    fn conflict(&self, initial: &S, history: &[Operation<S>], index: u64) -> Blamed<'a, S> {
         // With unique values, the sentence can say which write a read saw.
         let ops = &self.ops;
-        let is_unique = self.writes_unique_values(initial, place);
-        if is_unique && (!self.is_long() || lists::conflict(history, ops, place).is_some()) {
-            return explain::conflict(initial, history, ops, place);
+        let is_unique = self.writes_unique_values(initial, index);
+        if is_unique && (!self.is_long() || lists::conflict(history, ops, index).is_some()) {
+            return explain::conflict(initial, history, ops, index);
         }
 
-        if let Some(stale) = stale_read(history, ops, place) {
+        if let Some(stale) = stale_read(history, ops, index) {
             return stale;
         }
         if !self.is_long() {
-            return explain::plain_conflict(initial, history, ops, place);
+            return explain::plain_conflict(initial, history, ops, index);
         }
 
         // A long key cannot be shrunk as a whole. Shrink only the window before the front, if that shows the violation.
         let Some((write, state, later)) = self.broken_window(initial) else {
-            return open(history, ops, place);
+            return open(history, ops, index);
         };
-        let (mut fewest, sentence) = explain::plain_conflict(&state, history, &later, place);
+        let (mut fewest, sentence) = explain::plain_conflict(&state, history, &later, index);
         fewest.insert(0, write);
         (fewest, format!("after {}, {sentence}", S::cite(&history[write.index])))
     }
 
-    /// Whether each value has one writer until `place`. Only then can a sentence say which write a read saw.
-    fn writes_unique_values(&self, initial: &S, place: u64) -> bool {
+    /// Whether each value has one writer until `index`. Only then can a sentence say which write a read saw.
+    fn writes_unique_values(&self, initial: &S, index: u64) -> bool {
         let read = self.ops.iter().find(|op| S::access(op.act.op) == Access::Read);
         let mut values = FxHashSet::from_iter(read.map(|read| initial.clone().apply(read.act.op)));
         let mut numbers = FxHashSet::default();
-        self.ops.iter().take_while(|op| op.call < place).all(|op| {
+        self.ops.iter().take_while(|op| op.call < index).all(|op| {
             match (S::list(op.act).and_then(|list| list.wrote), S::access(op.act.op)) {
                 (Some(number), _) if !numbers.insert(number) => false,
                 (_, Access::Write(value) | Access::MayWrite(value)) => values.insert(value),
@@ -219,14 +219,14 @@ impl<'a, S: Model> Key<'a, S> {
 /// Operations, and a sentence about them.
 type Blamed<'a, S> = (Vec<KeyOp<'a, S>>, String);
 
-/// Blames the read that returns at `place`, if another value had followed the last write of its value. Shrinking would
+/// Blames the read that returns at `index`, if another value had followed the last write of its value. Shrinking would
 /// keep all earlier writes of this value, too.
 fn stale_read<'a, S: Model>(
     history: &[Operation<S>],
     ops: &[KeyOp<'a, S>],
-    place: u64,
+    index: u64,
 ) -> Option<Blamed<'a, S>> {
-    let read = ops.iter().find(|op| op.ret == place)?;
+    let read = ops.iter().find(|op| op.ret == index)?;
     let value = read.act.reply?;
     if S::access(read.act.op) != Access::Read {
         return None;
@@ -235,7 +235,7 @@ fn stale_read<'a, S: Model>(
     // Collect the writes of the value, and the last operation that shows another value and ended before the read.
     let mut writes = Vec::<&KeyOp<'a, S>>::new();
     let mut newer = None;
-    for op in ops.iter().take_while(|op| op.call < place) {
+    for op in ops.iter().take_while(|op| op.call < index) {
         let differs = match S::access(op.act.op) {
             Access::Other => return None,
             Access::Read => op.act.reply != Some(value),
@@ -269,10 +269,10 @@ fn stale_read<'a, S: Model>(
     Some((vec![*last, *newer, *read], sentence))
 }
 
-/// The operation that returns at `place`, and the finished operations that overlap it.
-fn open<'a, S: Model>(history: &[Operation<S>], ops: &[KeyOp<'a, S>], place: u64) -> Blamed<'a, S> {
-    let Some(last) = ops.iter().find(|op| op.ret == place) else { return Blamed::default() };
-    let overlaps = |op: &&KeyOp<'a, S>| op.required() && op.call < place && op.ret > last.call;
+/// The operation that returns at `index`, and the finished operations that overlap it.
+fn open<'a, S: Model>(history: &[Operation<S>], ops: &[KeyOp<'a, S>], index: u64) -> Blamed<'a, S> {
+    let Some(last) = ops.iter().find(|op| op.ret == index) else { return Blamed::default() };
+    let overlaps = |op: &&KeyOp<'a, S>| op.required() && op.call < index && op.ret > last.call;
     let sentence = format!(
         "no order of the earlier operations explains {}; the history is too long to shrink, so \
          the operations that overlap it are listed",
@@ -320,15 +320,15 @@ mod tests {
         for seed in 0..200 {
             let history = linearizable(&mut Rng::named(0, seed)).operations;
             let ops = key_op::by_key(&history).remove(0);
-            for place in ops.iter().filter(|one| one.required()).map(|one| one.ret) {
+            for index in ops.iter().filter(|one| one.required()).map(|one| one.ret) {
                 let key = Key {
                     ops: ops.clone(),
                     verdict: Verdict::Unknown,
-                    front: Some(place),
+                    front: Some(index),
                     ordered: 0,
                 };
                 assert!(key.broken_window(&CasRegister(None)).is_none(), "seed {seed}");
-                assert!(stale_read(&history, &ops, place).is_none(), "seed {seed}");
+                assert!(stale_read(&history, &ops, index).is_none(), "seed {seed}");
             }
         }
     }

@@ -18,17 +18,17 @@ use sim_core::history::Operation;
 pub(crate) struct Witness(FxHashMap<RequestId, u64>);
 
 impl Witness {
-    /// The witness of an order. If a request occurs twice, its first place counts.
+    /// The witness of an order. If a request occurs twice, its first index counts.
     pub(crate) fn of(order: &[RequestId]) -> Witness {
-        let mut places = FxHashMap::default();
-        for (place, id) in order.iter().enumerate() {
-            places.entry(*id).or_insert(place as u64);
+        let mut indices = FxHashMap::default();
+        for (index, id) in order.iter().enumerate() {
+            indices.entry(*id).or_insert(index as u64);
         }
-        Witness(places)
+        Witness(indices)
     }
 
-    /// The place of a request in the order.
-    pub(crate) fn place(&self, id: RequestId) -> Option<u64> {
+    /// The index of a request in the order.
+    pub(crate) fn index(&self, id: RequestId) -> Option<u64> {
         self.0.get(&id).copied()
     }
 
@@ -71,7 +71,7 @@ impl Witness {
         for (position, interval) in ops.iter().enumerate() {
             let (id, is_read) = request(position);
             match self.0.get(&id) {
-                Some(place) => placed.push((*place, position)),
+                Some(index) => placed.push((*index, position)),
                 None if interval.ret == u64::MAX => {}
                 None if is_read => reads.push((position, *interval)),
                 None => return None,
@@ -102,23 +102,23 @@ struct Bounds {
 
 impl Bounds {
     fn of(placed: &[Numbered]) -> Bounds {
-        let places = || placed.iter().map(|(_, interval)| interval).enumerate();
+        let indices = || placed.iter().map(|(_, interval)| interval).enumerate();
         let mut after: Vec<(u64, usize)> =
-            places().map(|(i, interval)| (interval.ret, i + 1)).collect();
+            indices().map(|(i, interval)| (interval.ret, i + 1)).collect();
         after.sort_unstable();
         let mut most = 0;
-        for (_, place) in &mut after {
-            most = most.max(*place);
-            *place = most;
+        for (_, index) in &mut after {
+            most = most.max(*index);
+            *index = most;
         }
 
         let mut before: Vec<(u64, usize)> =
-            places().map(|(i, interval)| (interval.call, i)).collect();
+            indices().map(|(i, interval)| (interval.call, i)).collect();
         before.sort_unstable();
         let mut least = placed.len();
-        for (_, place) in before.iter_mut().rev() {
-            least = least.min(*place);
-            *place = least;
+        for (_, index) in before.iter_mut().rev() {
+            least = least.min(*index);
+            *index = least;
         }
 
         Bounds { after, before }
@@ -130,14 +130,14 @@ impl Bounds {
         returned.checked_sub(1).map_or(0, |last| self.after[last].1)
     }
 
-    /// The last place for a read with this return: before all operations that were called after it.
+    /// The last index for a read with this return: before all operations that were called after it.
     fn latest(&self, ret: u64) -> usize {
         let begun = self.before.partition_point(|(call, _)| *call < ret);
-        self.before.get(begun).map_or(self.before.len(), |(_, place)| *place)
+        self.before.get(begun).map_or(self.before.len(), |(_, index)| *index)
     }
 }
 
-/// Executes the order `placed` once, and puts each read at the earliest place that explains it. Returns the merged
+/// Executes the order `placed` once, and puts each read at the earliest index that explains it. Returns the merged
 /// order, or none if an operation does not fit. `explains` executes one, and says whether it gives the recorded reply.
 fn with_reads(
     placed: &[Numbered],
@@ -157,19 +157,19 @@ fn with_reads(
     // `open` has the reads that may take effect by now, but that no state has explained yet.
     let mut reads = reads.iter().peekable();
     let mut open = Vec::<Numbered>::new();
-    for place in 0..=placed.len() {
+    for index in 0..=placed.len() {
         // The last operation of the order has changed the state, so try the open reads again.
         open.retain(|(position, _)| !try_append(*position));
 
         // Try the reads that may begin here. A read must wait for the open reads that returned before its call.
         let mut first_return = open.iter().map(|(_, read)| read.ret).min().unwrap_or(u64::MAX);
         while let Some(&&(position, read)) = reads.peek() {
-            let may_begin = read.call < first_return && bounds.earliest(read.call) <= place;
+            let may_begin = read.call < first_return && bounds.earliest(read.call) <= index;
             if !may_begin {
                 break;
             }
             reads.next();
-            if bounds.latest(read.ret) < place {
+            if bounds.latest(read.ret) < index {
                 return None;
             }
             let fits = try_append(position);
@@ -180,11 +180,11 @@ fn with_reads(
         }
 
         // Execute the next operation of the order, unless an open read would have to come before it.
-        let is_late = !open.is_empty() && bounds.latest(first_return) <= place;
+        let is_late = !open.is_empty() && bounds.latest(first_return) <= index;
         if is_late {
             return None;
         }
-        let Some((position, _)) = placed.get(place) else { break };
+        let Some((position, _)) = placed.get(index) else { break };
         let fits = try_append(*position);
         if !fits {
             return None;

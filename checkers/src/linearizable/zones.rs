@@ -57,8 +57,8 @@ impl Zone {
 }
 
 /// A position, increased by one.
-fn after(place: u64) -> u64 {
-    place.saturating_add(1)
+fn after(index: u64) -> u64 {
+    index.saturating_add(1)
 }
 
 /// Decides one key by its zones.

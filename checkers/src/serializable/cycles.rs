@@ -93,9 +93,9 @@ impl View {
         const LEFT_OUT: u32 = u32::MAX;
         let layers = if class == Class::Apart { 2 } else { 1 };
         let mut view = View { edges: DiGraph::new(), of: Vec::new(), carries: Vec::new() };
-        let mut places = vec![LEFT_OUT; within.len()];
+        let mut indices = vec![LEFT_OUT; within.len()];
         for node in (0..within.len()).filter(|node| within[*node]) {
-            places[node] = view.of.len() as u32;
+            indices[node] = view.of.len() as u32;
             for _ in 0..layers {
                 view.edges.add_node(());
                 view.of.push(node as u32);
@@ -105,8 +105,8 @@ impl View {
 
         // Copy each edge that the class may follow, once for each layer.
         for edge in graph.edges.edge_references() {
-            let from = places[edge.source().index()];
-            let to = places[edge.target().index()];
+            let from = indices[edge.source().index()];
+            let to = indices[edge.target().index()];
             let kind = edge.weight().kind;
             if from == LEFT_OUT || to == LEFT_OUT || !follows(class, stage, kind) {
                 continue;
@@ -143,10 +143,10 @@ impl View {
         let mut component_of = vec![u32::MAX; self.of.len()];
         let mut cycles = Vec::new();
         for (number, component) in (0..).zip(self.components()) {
-            if component.iter().any(|place| is_known[self.of[*place as usize] as usize]) {
+            if component.iter().any(|index| is_known[self.of[*index as usize] as usize]) {
                 continue;
             }
-            component.iter().for_each(|place| component_of[*place as usize] = number);
+            component.iter().for_each(|index| component_of[*index as usize] = number);
             cycles.extend(self.smallest(graph, &component, &component_of));
             if cycles.len() == MOST_REPORTED {
                 break;
@@ -158,7 +158,7 @@ impl View {
     fn smallest(&self, graph: &Graph, component: &[u32], component_of: &[u32]) -> Option<Cycle> {
         let mut search = Search::new(self, component_of);
         let mut best: Option<(u32, Vec<EdgeIndex>)> = None;
-        for start in component.iter().filter(|place| !self.carries[**place as usize]) {
+        for start in component.iter().filter(|index| !self.carries[**index as usize]) {
             let limit = best.as_ref().map_or(u32::MAX, |(length, _)| *length);
             best = search.from(*start, graph, limit).or(best);
             let shortest = best.as_ref().is_some_and(|(length, _)| *length == 2);
@@ -214,17 +214,17 @@ impl<'v> Search<'v> {
         let mut queue = VecDeque::from([(start, 0)]);
         let mut shortest = limit;
         let mut closing_edge = None;
-        while let Some((place, distance)) = queue.pop_front() {
+        while let Some((index, distance)) = queue.pop_front() {
             if distance >= shortest {
                 break;
             }
             // Skip an entry whose node has been reached by a shorter path since.
-            let (search, nearest, _) = self.reached[place as usize];
-            if place != start && search == self.searches && nearest < distance {
+            let (search, nearest, _) = self.reached[index as usize];
+            if index != start && search == self.searches && nearest < distance {
                 continue;
             }
 
-            for edge in self.view.edges.edges(NodeIndex::new(place as usize)) {
+            for edge in self.view.edges.edges(NodeIndex::new(index as usize)) {
                 self.followed += 1;
                 let next = edge.target().index();
                 if self.component_of[next] != self.component_of[start as usize] {

@@ -108,7 +108,7 @@ impl Graph {
     /// Each source came before each target other than itself. The targets are sorted and unique.
     ///
     /// If a source is also a target, it must not reach itself. So the targets form two chains, one from each end.
-    /// Such a source enters one chain below its own place, and the other chain above it.
+    /// Such a source enters one chain below its own index, and the other chain above it.
     pub(crate) fn fan(&mut self, sources: &[(u32, Edge)], targets: &[At]) {
         // With few sources or few targets, direct edges are cheaper than carriers.
         if sources.len().min(targets.len()) <= 2 {
@@ -126,11 +126,11 @@ impl Graph {
         for (source, edge) in sources {
             match targets.binary_search_by_key(source, |target| target.txn) {
                 Err(_) => self.add(*source, down[0], *edge),
-                Ok(place) => {
-                    if place > 0 {
-                        self.add(*source, up[place - 1], *edge);
+                Ok(index) => {
+                    if index > 0 {
+                        self.add(*source, up[index - 1], *edge);
                     }
-                    if let Some(above) = down.get(place + 1) {
+                    if let Some(above) = down.get(index + 1) {
                         self.add(*source, *above, *edge);
                     }
                 }
@@ -157,7 +157,7 @@ impl Graph {
     /// out.
     pub(crate) fn sessions(&mut self, known: &Known<'_>) {
         let mut last = BTreeMap::<u32, u32>::new();
-        for txn in by_place(known, |txn| known.transactions[txn as usize].call) {
+        for txn in by_index(known, |txn| known.transactions[txn as usize].call) {
             let transaction = &known.transactions[txn as usize];
             if let Some(before) = last.get(&transaction.process) {
                 let ended = known.transactions[*before as usize].ret < transaction.call;
@@ -177,10 +177,10 @@ impl Graph {
     pub(crate) fn real_time(&mut self, known: &Known<'_>) {
         let returned = |txn: &u32| known.transactions[*txn as usize].status == Status::Ok;
         let ret = |txn: u32| known.transactions[txn as usize].ret;
-        let mut returns = by_place(known, ret).into_iter().filter(returned).peekable();
+        let mut returns = by_index(known, ret).into_iter().filter(returned).peekable();
         let mut instant: Option<u32> = None;
 
-        for txn in by_place(known, |txn| known.transactions[txn as usize].call) {
+        for txn in by_index(known, |txn| known.transactions[txn as usize].call) {
             let call = known.transactions[txn as usize].call;
             if returns.peek().is_some_and(|next| ret(*next) < call) {
                 let next = self.carrier();
@@ -199,10 +199,10 @@ impl Graph {
 }
 
 /// The committed transactions, sorted by a position.
-fn by_place(known: &Known<'_>, place: impl Fn(u32) -> u64) -> Vec<u32> {
+fn by_index(known: &Known<'_>, index: impl Fn(u32) -> u64) -> Vec<u32> {
     let all = 0..known.transactions.len() as u32;
     let mut committed: Vec<u32> = all.filter(|txn| known.committed[*txn as usize]).collect();
-    committed.sort_by_key(|txn| place(*txn));
+    committed.sort_by_key(|txn| index(*txn));
     committed
 }
 

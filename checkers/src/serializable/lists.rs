@@ -103,12 +103,12 @@ fn appends_in(
 
     let list = known.list(read);
     let mut appends = vec![None; list.len()];
-    for (place, value) in list.iter().enumerate() {
+    for (index, value) in list.iter().enumerate() {
         let earlier = *met.entry(*value).and_modify(|count| *count += 1).or_default();
-        let (options, is_repeated) = match candidates(known, key, read, place, earlier, findings) {
+        let (options, is_repeated) = match candidates(known, key, read, index, earlier, findings) {
             Candidates::Possible { options, is_repeated } => (options, is_repeated),
             Candidates::Aborted(append) => {
-                appends[place] = Some(append);
+                appends[index] = Some(append);
                 continue;
             }
             Candidates::Unknown => continue,
@@ -123,7 +123,7 @@ fn appends_in(
             are_distinct = false;
             continue;
         };
-        appends[place] = Some(append);
+        appends[index] = Some(append);
         if !is_repeated {
             continue;
         }
@@ -143,18 +143,18 @@ fn appends_in(
     (appends, are_distinct)
 }
 
-/// Finds the appends that can explain the element at `place`, whose value the read has shown `earlier` times. Records
+/// Finds the appends that can explain the element at `index`, whose value the read has shown `earlier` times. Records
 /// an anomaly if there is none.
 fn candidates(
     known: &Known<'_>,
     key: &Key<'_>,
     read: &Read,
-    place: usize,
+    index: usize,
     earlier: usize,
     findings: &mut Findings,
 ) -> Candidates {
     let list = known.list(read);
-    let value = list[place];
+    let value = list[index];
     let reading = || format!("T{} {}", known.number(read.at.txn), known.step(read.at));
 
     // The value must have been appended at least as often as the read shows it.
@@ -188,7 +188,7 @@ fn candidates(
     let is_repeated = options.len() > 1;
     if is_repeated {
         options
-            .retain(|option| matches!(option, Base::Written(at) if fits(known, *at, list, place)));
+            .retain(|option| matches!(option, Base::Written(at) if fits(known, *at, list, index)));
     }
     if options.is_empty() {
         findings.add(Name::LostElement, &[read.at.txn], || {
@@ -206,10 +206,10 @@ fn candidates(
     Candidates::Possible { options, is_repeated }
 }
 
-/// Whether an append can be at this place of a list. No level lets anything come between the appends of a transaction.
-fn fits(known: &Known<'_>, append: At, list: &[i64], place: usize) -> bool {
+/// Whether an append can be at this index of a list. No level lets anything come between the appends of a transaction.
+fn fits(known: &Known<'_>, append: At, list: &[i64], index: usize) -> bool {
     let before = known.own_writes(append).take_while(|own| *own < append).count();
-    let Some(start) = place.checked_sub(before) else { return false };
+    let Some(start) = index.checked_sub(before) else { return false };
     known.own_writes(append).zip(&list[start..]).all(|(own, value)| known.value(own) == *value)
 }
 
@@ -227,8 +227,8 @@ pub(crate) fn infer(
 
     // Link the committed appends into a chain: each came before the next. Note the first append of each transaction.
     let mut chain: Vec<(usize, At)> = Vec::new();
-    let mut first_places = FxHashMap::default();
-    for (place, append) in order.appends.iter().enumerate() {
+    let mut first_indices = FxHashMap::default();
+    for (index, append) in order.appends.iter().enumerate() {
         let Some(append) = *append else { continue };
         if !known.is_committed(append) {
             continue;
@@ -236,8 +236,8 @@ pub(crate) fn infer(
         if let Some((_, previous)) = chain.last() {
             graph.link(*previous, append, Kind::WriteWrite, Basis::Shown);
         }
-        chain.push((place, append));
-        first_places.entry(append.txn).or_insert((place, append));
+        chain.push((index, append));
+        first_indices.entry(append.txn).or_insert((index, append));
     }
 
     // `sources` collects what came before all appends that no read shows: the end of the chain, and the reads of it.
@@ -248,11 +248,11 @@ pub(crate) fn infer(
         let length = length as usize;
 
         // A read must show no aborted append, and no append of its own among those of other transactions.
-        if aborted.is_some_and(|place| place < length) {
+        if aborted.is_some_and(|index| index < length) {
             aborted_read(known, read, &order.appends, findings);
         }
-        if let Some((place, own)) = first_places.get(&read.at.txn)
-            && *place < length
+        if let Some((index, own)) = first_indices.get(&read.at.txn)
+            && *index < length
         {
             future_read(known, read, *own, findings);
         }
@@ -260,7 +260,7 @@ pub(crate) fn infer(
         check_own_appends(known, read, own_appends, findings);
 
         // The read came after the last append that it shows, and before the next one.
-        let next = chain.partition_point(|(place, _)| *place < length);
+        let next = chain.partition_point(|(index, _)| *index < length);
         if let Some((_, last)) = chain[..next].last() {
             graph.link(*last, read.at, Kind::WriteRead, Basis::Shown);
             intermediate_read(known, read, *last, findings);
@@ -303,18 +303,18 @@ fn check_own_appends(known: &Known<'_>, read: &Read, end: &[Option<At>], finding
     }
 }
 
-/// Finds a committed append after an aborted one. Returns the place of the first aborted one.
+/// Finds a committed append after an aborted one. Returns the index of the first aborted one.
 fn dirty_update(
     known: &Known<'_>,
     key: &Key<'_>,
     order: &Order<'_>,
     findings: &mut Findings,
 ) -> Option<usize> {
-    let place =
+    let index =
         order.appends.iter().position(|append| append.is_some_and(|at| !known.is_committed(at)))?;
-    let aborted = order.appends[place]?;
+    let aborted = order.appends[index]?;
     if let Some(on_top) =
-        order.appends[place..].iter().flatten().find(|at| known.is_committed(**at))
+        order.appends[index..].iter().flatten().find(|at| known.is_committed(**at))
     {
         findings.add(Name::DirtyUpdate, &[aborted.txn, on_top.txn], || {
             let [(first, value), (second, after)] =
@@ -326,7 +326,7 @@ fn dirty_update(
             )
         });
     }
-    Some(place)
+    Some(index)
 }
 
 /// Finds the committed transactions with appends that no read shows, and returns the first such append of each. Records
@@ -337,10 +337,10 @@ fn missing(
     order: &Order<'_>,
     findings: &mut Findings,
 ) -> Vec<At> {
-    let mut places = FxHashMap::<At, usize>::default();
-    for (place, append) in order.appends.iter().enumerate() {
+    let mut indices = FxHashMap::<At, usize>::default();
+    for (index, append) in order.appends.iter().enumerate() {
         if let Some(append) = append {
-            places.insert(*append, place);
+            indices.insert(*append, index);
         }
     }
 
@@ -348,7 +348,7 @@ fn missing(
     let mut missing = BTreeMap::<u32, At>::new();
     let mut previous = None::<(At, usize)>;
     for append in key.committed_writes(known) {
-        let Some(&place) = places.get(&append) else {
+        let Some(&index) = indices.get(&append) else {
             missing.entry(append.txn).or_insert(append);
             continue;
         };
@@ -370,10 +370,10 @@ fn missing(
         }
 
         // The appends of a transaction must be seen in the order in which it made them.
-        let last_seen = previous.replace((append, place));
-        if let Some((earlier, earlier_place)) = last_seen
+        let last_seen = previous.replace((append, index));
+        if let Some((earlier, earlier_index)) = last_seen
             && earlier.txn == append.txn
-            && earlier_place > place
+            && earlier_index > index
         {
             let earlier = known.value(earlier);
             let prose =

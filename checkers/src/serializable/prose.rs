@@ -18,11 +18,11 @@ pub(crate) fn describe(known: &Known<'_>, cycle: &Cycle) -> String {
             let _ = writeln!(text, "{}.", transaction(known, step.from));
         }
     }
-    for (place, step) in cycle.steps.iter().enumerate() {
+    for (index, step) in cycle.steps.iter().enumerate() {
         let from = known.number(step.from);
         let to = known.number(step.to);
-        let then = if place == 0 { "" } else { "but " };
-        let end = if place + 1 == cycle.steps.len() { ": a contradiction." } else { ";\n" };
+        let then = if index == 0 { "" } else { "but " };
+        let end = if index + 1 == cycle.steps.len() { ": a contradiction." } else { ";\n" };
         let _ =
             write!(text, "{then}T{from} came before T{to}, because {}{end}", reason(known, step));
     }

@@ -80,8 +80,8 @@ impl fmt::Display for Elided<'_> {
         const SHOWN: usize = 8;
         let hidden = self.0.len().saturating_sub(SHOWN);
         f.write_str(if hidden > 0 { "[…" } else { "[" })?;
-        for (place, value) in self.0[hidden..].iter().enumerate() {
-            let between = if place > 0 || hidden > 0 { " " } else { "" };
+        for (index, value) in self.0[hidden..].iter().enumerate() {
+            let between = if index > 0 || hidden > 0 { " " } else { "" };
             write!(f, "{between}{value}")?;
         }
         f.write_str("]")

@@ -180,13 +180,14 @@ impl<'p> Problem<'p> {
 pub(crate) fn assume(graph: &mut Graph, open: &[Vec<Chain>], order: &[Event]) {
     /// A chain gets edges to this many later ones, so that a short cycle can skip those between.
     const LATER: usize = 16;
-    let mut places = vec![0; graph.transactions];
-    order.iter().enumerate().for_each(|(place, event)| places[event.txn] = place);
+    let mut indices = vec![0; graph.transactions];
+    order.iter().enumerate().for_each(|(index, event)| indices[event.txn] = index);
 
     for chains in open {
         let mut chains: Vec<&Chain> = chains.iter().collect();
-        chains
-            .sort_by_key(|chain| (!chain.is_initial).then(|| places[chain.writes[0].txn as usize]));
+        chains.sort_by_key(|chain| {
+            (!chain.is_initial).then(|| indices[chain.writes[0].txn as usize])
+        });
         for (at, chain) in chains.iter().enumerate() {
             for next in chains[at + 1..].iter().take(LATER).map(|later| later.writes[0]) {
                 if let Some(last) = chain.writes.last() {

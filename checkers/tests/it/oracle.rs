@@ -155,11 +155,11 @@ fn compare<S: Model>(key: u64, draw: impl Fn(&mut Rng, u64) -> S::Op) -> [u64; 3
 /// The operations sorted by call or by return, with some of them exchanged and most reads left out.
 fn claimed_order<S: Model>(rng: &mut Rng, operations: &[Operation<S>]) -> Vec<RequestId> {
     let by_return = rng.below(2) == 0;
-    let place = |one: &&Operation<S>| if by_return { one.ret } else { one.call };
+    let index = |one: &&Operation<S>| if by_return { one.ret } else { one.call };
     let is_write = |one: &&Operation<S>| !S::is_read(&one.op);
     let mut order: Vec<_> = operations.iter().filter(is_write).collect();
     order.extend(operations.iter().filter(|one| S::is_read(&one.op)).take(rng.index(2)));
-    order.sort_by_key(place);
+    order.sort_by_key(index);
     for _ in 0..rng.index(3) {
         let (a, b) = (rng.index(order.len()), rng.index(order.len()));
         if a != b {

@@ -98,10 +98,10 @@ pub fn at_step(
     let ran = runner.entry().run(&case.job(extras), &());
     let outcome = ran.outcome;
     let trace = ran.trace.unwrap_or_default();
-    let Some(place) = trace.steps.iter().position(|traced| traced.number == step) else {
+    let Some(index) = trace.steps.iter().position(|traced| traced.number == step) else {
         return Err(format!("this run has the steps 1 to {}; choose one of them", outcome.steps));
     };
-    let text = reports::steps::states_before(&trace, place, case.nodes, layout);
+    let text = reports::steps::states_before(&trace, index, case.nodes, layout);
     Ok((outcome, text))
 }
 

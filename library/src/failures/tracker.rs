@@ -257,12 +257,12 @@ impl<'a> Tracker<'a> {
 
         // A bug whose own file fails again was not fixed for good.
         let is_back = |it: &Tracked| it.bug.fixed.is_some() && it.bug.witnesses.contains(&file);
-        let back = all.iter().position(is_back).map(|place| all.remove(place));
+        let back = all.iter().position(is_back).map(|index| all.remove(index));
 
         let is_open = |it: &Tracked| {
             it.bug.id == id && it.bug.fixed.is_none() && it.bug.status != Some(Status::Accepted)
         };
-        let place = all.iter().position(is_open).unwrap_or_else(|| {
+        let index = all.iter().position(is_open).unwrap_or_else(|| {
             let mut bug = Bug::new(id.clone(), &failure.verdict.why);
             bug.status = Some(Status::New);
             bug.since = Some(self.now.clone());
@@ -273,7 +273,7 @@ impl<'a> Tracker<'a> {
             all.len() - 1
         });
 
-        let Tracked { bug, failure: shown } = &mut all[place];
+        let Tracked { bug, failure: shown } = &mut all[index];
         if bug.status == Some(Status::Undecided) {
             bug.status = Some(Status::StillFailing);
             bug.note.clear();

@@ -134,7 +134,7 @@ impl<S: Service> WatchesAndTimeouts<S> {
         let mut old = std::mem::take(&mut self.timeouts);
         for (op, after) in service.timeouts() {
             self.timeouts.push(match old.iter().position(|known| known.op == op) {
-                Some(place) => Timeout { after, ..old.remove(place) },
+                Some(index) => Timeout { after, ..old.remove(index) },
                 None => Timeout { op, since, after, is_proposed: false },
             });
         }

@@ -21,16 +21,16 @@ impl<T: Default + Clone> PerMachine<T> {
     /// The value of a machine, to change it.
     #[inline]
     pub fn of<P: Process>(&mut self, nodes: &Nodes<P>, machine: Machine) -> &mut T {
-        let place = machine as usize;
-        if place < self.0.len() { &mut self.0[place] } else { self.grow(nodes.len(), place) }
+        let index = machine as usize;
+        if index < self.0.len() { &mut self.0[index] } else { self.grow(nodes.len(), index) }
     }
 
     #[cold]
     #[inline(never)]
-    fn grow(&mut self, nodes: usize, place: usize) -> &mut T {
-        while self.0.len() < nodes.max(place + 1) {
+    fn grow(&mut self, nodes: usize, index: usize) -> &mut T {
+        while self.0.len() < nodes.max(index + 1) {
             self.0.push(T::default());
         }
-        &mut self.0[place]
+        &mut self.0[index]
     }
 }

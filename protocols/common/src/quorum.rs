@@ -24,7 +24,7 @@ pub fn agreed(values: impl Iterator<Item = u64>, quorum: usize) -> u64 {
 /// The value at this rank, from 1 for the highest.
 fn at_rank(mut values: SmallVec<[u64; 16]>, rank: usize) -> u64 {
     values.sort_unstable_by(|a, b| b.cmp(a));
-    rank.checked_sub(1).and_then(|place| values.get(place)).copied().unwrap_or(0)
+    rank.checked_sub(1).and_then(|index| values.get(index)).copied().unwrap_or(0)
 }
 
 /// The highest number above `known` that at least `quorum` of the `values` have reached. Usually there is

@@ -31,14 +31,14 @@ fn om1(
     let loyal = lieutenants.iter().copied().filter(|me| *me != traitor);
     loyal
         .enumerate()
-        .map(|(place, me)| {
+        .map(|(index, me)| {
             let mut tree = Tree::default();
             hears(&mut tree, Path::of(commander), ordered[me as usize - 1]);
             for other in lieutenants.iter().filter(|other| **other != me) {
                 let path = Path::of(commander).then(NodeId(*other));
                 // A lieutenant that received no order forwards "retreat".
                 let honest = Some(ordered[*other as usize - 1].unwrap_or_default());
-                hears(&mut tree, path, if *other == traitor { relayed[place] } else { honest });
+                hears(&mut tree, path, if *other == traitor { relayed[index] } else { honest });
             }
             tree.decide(&Council {
                 me: NodeId(me),

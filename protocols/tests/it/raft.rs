@@ -45,12 +45,12 @@ impl Observer<Process> for Watch {
                 context::Target::Peers => nodes.len() as u64 - 1,
                 context::Target::One(to) => u64::from(*to != step.node),
             };
-            let place = match message {
+            let index = match message {
                 Message::AppendEntries(append) => usize::from(append.entries.is_empty()),
                 Message::Appended { .. } => 2,
                 _ => continue,
             };
-            self.appends[place] += copies;
+            self.appends[index] += copies;
         }
     }
     fn client(&mut self, step: &ClientStep<'_, Process>) {
@@ -205,8 +205,8 @@ fn sized_raft_keeps_its_promises_under_faults() {
             watch.facts.iter().for_each(|(fact, count)| *facts.entry(*fact).or_default() += count);
         }
     }
-    for (place, name) in Fact::EVENTS.iter().enumerate().take(12) {
-        assert!(facts.get(&place).is_some_and(|count| *count > 0), "never {name}: {facts:?}");
+    for (index, name) in Fact::EVENTS.iter().enumerate().take(12) {
+        assert!(facts.get(&index).is_some_and(|count| *count > 0), "never {name}: {facts:?}");
     }
 }
 

@@ -49,8 +49,8 @@ fn an_orchestrated_saga_takes_2n_messages_and_n_plus_2_log_entries() {
 
 #[test]
 fn an_orchestrated_saga_that_fails_at_step_k_takes_4k_minus_2_messages() {
-    for (place, op) in ORDER[..4].iter().enumerate() {
-        let k = place + 1;
+    for (index, op) in ORDER[..4].iter().enumerate() {
+        let k = index + 1;
         let happened = asked("saga", "5", "n1", op);
         assert!(happened.contains("done: rejected"), "{happened}");
         let (asks, answers) = (["command", "compensate"], ["reply", "compensated"]);
@@ -76,8 +76,8 @@ fn a_choreographed_saga_takes_n_events_each_acknowledged() {
 
 #[test]
 fn a_choreographed_saga_that_fails_at_step_k_takes_2k_minus_1_events() {
-    for (place, op) in ORDER[..4].iter().enumerate() {
-        let k = place + 1;
+    for (index, op) in ORDER[..4].iter().enumerate() {
+        let k = index + 1;
         let happened = asked("saga", "4 style=\"choreographed\"", "n1", op);
         assert!(happened.contains("done: rejected"), "{happened}");
         let events = 2 * k - 1;

@@ -34,7 +34,7 @@ impl Observer<TwoPhaseCommit> for Watch {
     fn observe(&mut self, nodes: &Nodes<TwoPhaseCommit>, step: &Step<'_, TwoPhaseCommit>) {
         let violations = &mut self.violations;
         self.invariants.check(nodes, step, &mut |violation| violations.push(violation));
-        for (place, effect) in step.effects.iter().enumerate() {
+        for (index, effect) in step.effects.iter().enumerate() {
             match effect {
                 Effect::Send { to, message } => {
                     assert!(*to != Target::Peers && *to != Target::One(step.node));
@@ -46,7 +46,7 @@ impl Observer<TwoPhaseCommit> for Watch {
                     let (writes, forced) = self.writes.entry(step.node).or_default();
                     *writes += 1;
                     // A later record may also wait for this sync, but only by chance.
-                    *forced += u64::from(step.effects.get(place + 1) == Some(&Effect::Sync));
+                    *forced += u64::from(step.effects.get(index + 1) == Some(&Effect::Sync));
                 }
                 Effect::Reply { id, answer: Answer::Done(reply) } => {
                     self.replies.push((step.at, *id, reply.clone()));

@@ -202,9 +202,9 @@ fn grid(matrix: &Matrix, layout: Layout) -> String {
         let columns = || matrix.rows[block.clone()].iter().zip(&widths[block.clone()]);
         let head: String = columns().map(|(row, wide)| pad(&row.protocol, *wide)).collect();
         let _ = writeln!(out, "  {}{}", pad("", left), layout.colour.paint(NAME, head.trim_end()));
-        for (place, class) in matrix.faults.iter().enumerate() {
+        for (index, class) in matrix.faults.iter().enumerate() {
             let cells = columns()
-                .filter_map(|(row, wide)| Some(drawn(row.cells.get(place)?, *wide, layout.colour)));
+                .filter_map(|(row, wide)| Some(drawn(row.cells.get(index)?, *wide, layout.colour)));
             let cells: String = cells.collect();
             let _ = writeln!(out, "  {}{}", pad(&class.name, left), cells.trim_end());
         }

@@ -23,10 +23,10 @@ pub(super) const ALL_RUNS: &str = "(all runs)";
 pub(super) const MORE: &str = "more";
 pub(super) const LESS: &str = "less";
 
-/// Returns one row of a table, with a cell for each of the contenders at `places`.
+/// Returns one row of a table, with a cell for each of the contenders at `indices`.
 pub(super) fn row(
     compared: &Compared,
-    places: &[usize],
+    indices: &[usize],
     (group, label, source): (&str, &str, Source<'_>),
 ) -> Row {
     let mut row = Row::default();
@@ -46,11 +46,11 @@ pub(super) fn row(
     };
     row.unit.push_str(unit);
 
-    for &place in places {
-        let contender = &compared.contenders[place];
+    for &index in indices {
+        let contender = &compared.contenders[index];
         row.cells.push(match source {
             Source::Verdict => verdict(contender),
-            Source::Guarantee(all) => all.results.get(place).map_or(plain(DASH), guarantee),
+            Source::Guarantee(all) => all.results.get(index).map_or(plain(DASH), guarantee),
 
             // These cells show what the protocol declares, and how the contender is set up.
             Source::Crashes => {
@@ -80,8 +80,8 @@ pub(super) fn row(
                 let mut cell = measured(&own, &row.unit);
 
                 // Add the ratio to the first column.
-                if place != places[0] {
-                    let first = series_of(&compared.contenders[places[0]], name).without_gaps();
+                if index != indices[0] {
+                    let first = series_of(&compared.contenders[indices[0]], name).without_gaps();
                     if !has_no_service(&own) && !has_no_service(&first) {
                         add_ratio(&mut cell, &own, &first, better);
                     }

@@ -78,7 +78,7 @@ pub(super) fn commands<'a>(
 ) -> Vec<(String, &'a str)> {
     let mut all: Vec<(String, &str)> = Vec::new();
     for table in &overview.tables {
-        for (column, place) in table.contenders.iter().enumerate() {
+        for (column, index) in table.contenders.iter().enumerate() {
             let failed = Vec::from_iter(
                 table.rows.iter().filter(|row| !row.cells[column].replay.is_empty()),
             );
@@ -87,7 +87,7 @@ pub(super) fn commands<'a>(
                 if (cell.tone == Tone::Bad || failed.len() == 1)
                     && all.iter().all(|command| command.1 != cell.replay)
                 {
-                    all.push((failure(&compared.contenders[*place], &row.label), &cell.replay));
+                    all.push((failure(&compared.contenders[*index], &row.label), &cell.replay));
                 }
             }
         }

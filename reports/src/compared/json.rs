@@ -244,7 +244,7 @@ fn difference(
     own: &[OwnMeasure],
     shown: &[String],
 ) -> output::Difference {
-    let name = |place: usize| names.get(place).copied().unwrap_or_default();
+    let name = |index: usize| names.get(index).copied().unwrap_or_default();
     let measure = difference.measure.split('.').next().unwrap_or_default();
 
     // The medians in words are "raft 12ms, paxos 15ms".
@@ -285,11 +285,11 @@ fn values(compared: &Compared) -> output::Values {
     }
 
     let all = with_own(&own_measures(&compared.contenders));
-    let place = |name: &str| {
+    let index = |name: &str| {
         let measure = name.split('.').next().unwrap_or_default();
         all.iter().position(|known| known.name == measure)
     };
-    named.compact_sort_by_key(|(measure, _)| place(measure));
+    named.compact_sort_by_key(|(measure, _)| index(measure));
 
     let of = |measure: &str, contender: &Contender| {
         let value = |seed: u64| contender.measured.get(&seed)?.get(measure).copied();

@@ -33,21 +33,21 @@ pub(super) fn of(table: &Table, without: Without) -> (Table, String) {
         // Replace the notes by a footnote mark such as `[1]`. Equal notes share their number.
         let note = std::mem::take(&mut cell.notes).join(", ");
         if !note.is_empty() {
-            let place = match notes.iter().position(|known| *known == note) {
-                Some(place) => place,
+            let index = match notes.iter().position(|known| *known == note) {
+                Some(index) => index,
                 None => {
                     notes.push(note);
                     notes.len() - 1
                 }
             };
-            cell.text += &format!("[{}]", place + 1);
+            cell.text += &format!("[{}]", index + 1);
         }
     }
 
     // The text lists the footnotes, and says what was left out.
     let mut text = String::new();
-    for (place, note) in notes.iter().enumerate() {
-        text += &format!("[{}] {note}. ", place + 1);
+    for (index, note) in notes.iter().enumerate() {
+        text += &format!("[{}] {note}. ", index + 1);
     }
     if has_maybe {
         text += "\"maybe\" means not promised, although no run failed. ";

@@ -170,8 +170,8 @@ fn varying_settings(compared: &Compared) -> Vec<String> {
         ("load options", "workload options"),
         ("written faults", "scripted faults"),
     ];
-    let protocol = |place: usize| &compared.contenders[place].summary.protocol;
-    if (0..compared.contenders.len()).all(|place| protocol(place) == protocol(0)) {
+    let protocol = |index: usize| &compared.contenders[index].summary.protocol;
+    if (0..compared.contenders.len()).all(|index| protocol(index) == protocol(0)) {
         names.push(("options", "protocol options"));
     }
 

@@ -41,10 +41,10 @@ fn rows_to_plot<'a>(compared: &Compared, key: &str, table: &'a Table) -> Vec<&'a
     let asked = rows::asked(compared);
     let mut ranked = Vec::new();
     for row in table.rows.iter().filter(|row| !row.measure.is_empty()) {
-        let asked_place = asked.iter().position(|name| *name == row.measure);
+        let asked_index = asked.iter().position(|name| *name == row.measure);
         let is_usual = is_usual(compared, key, row);
         let is_minor = row.group != "Speed" && !is_usual;
-        ranked.push(((asked_place.unwrap_or(usize::MAX), !is_usual, is_minor), row));
+        ranked.push(((asked_index.unwrap_or(usize::MAX), !is_usual, is_minor), row));
     }
     ranked.compact_sort_by_key(|(rank, _)| *rank);
     ranked.into_iter().map(|(_, row)| row).collect()
@@ -96,9 +96,9 @@ fn plot(
     let series = if is_pooled { Series::pooled } else { Series::of };
 
     // Contenders that differ only in the key form one curve.
-    let places =
+    let indices =
         compared.contenders.iter().map(|contender| (contender.place_beside(key), contender));
-    for (name, members) in grouped(places) {
+    for (name, members) in grouped(indices) {
         // Make a point of each contender, and order the points by the value of the key.
         let mut points = Vec::new();
         for contender in &members {

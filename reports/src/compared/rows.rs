@@ -198,11 +198,11 @@ pub(super) fn added(compared: &Compared, all: bool) -> Vec<(&'static str, String
     let [median, most] = ["election-messages.p50", "election-messages.max"];
     let differs =
         |contender| Series::of(contender, median).range() != Series::of(contender, most).range();
-    if let Some(place) = rows.iter().position(|(_, name)| name == median)
+    if let Some(index) = rows.iter().position(|(_, name)| name == median)
         && contenders.iter().any(differs)
     {
-        let (group, _) = rows[place];
-        rows.insert(place + 1, (group, most.to_owned()));
+        let (group, _) = rows[index];
+        rows.insert(index + 1, (group, most.to_owned()));
     }
 
     // Drop repeated rows, and those that a fixed row already shows.

@@ -54,13 +54,13 @@ pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
     }
 
     // Contenders that differ only in the first axis share a table.
-    let mut titled_places = Vec::new();
-    for (place, contender) in compared.contenders.iter().enumerate() {
+    let mut titled_indices = Vec::new();
+    for (index, contender) in compared.contenders.iter().enumerate() {
         let first_axis = contender.axes.first().map_or("", |(key, _)| key);
-        titled_places.push((contender.place_beside(first_axis), place));
+        titled_indices.push((contender.place_beside(first_axis), index));
     }
-    let groups = grouped(titled_places.into_iter());
-    groups.into_iter().map(|(title, places)| table(compared, &sources, title, places)).collect()
+    let groups = grouped(titled_indices.into_iter());
+    groups.into_iter().map(|(title, indices)| table(compared, &sources, title, indices)).collect()
 }
 
 /// Whether one of the rows shows this measure.
@@ -68,29 +68,29 @@ fn has_measure(sources: &[(&str, &str, Source<'_>)], wanted: &str) -> bool {
     sources.iter().any(|(.., source)| matches!(source, Source::Measure(name) if *name == wanted))
 }
 
-/// The table of the contenders at these places. Each source has the group and the label of its row.
+/// The table of the contenders at these indices. Each source has the group and the label of its row.
 fn table(
     compared: &Compared,
     sources: &[(&str, &str, Source<'_>)],
     title: String,
-    places: Vec<usize>,
+    indices: Vec<usize>,
 ) -> Table {
     let mut table = Table::default();
-    let contenders = Vec::from_iter(places.iter().map(|place| &compared.contenders[*place]));
+    let contenders = Vec::from_iter(indices.iter().map(|index| &compared.contenders[*index]));
     for source in sources {
-        table.rows.push(cells::row(compared, &places, *source));
+        table.rows.push(cells::row(compared, &indices, *source));
     }
 
     // The rows of the settings go before the group of the other measures.
     for key in rows::settings(&contenders) {
         let end = table.rows.iter().take_while(|row| row.group != OTHERS).count();
-        let row = cells::row(compared, &places, (SETTINGS, key, Source::Setting(key)));
+        let row = cells::row(compared, &indices, (SETTINGS, key, Source::Setting(key)));
         table.rows.insert(end, row);
     }
 
     table.heads = contenders.into_iter().map(head).collect();
     table.title = title;
-    table.contenders = places;
+    table.contenders = indices;
     table
 }
 

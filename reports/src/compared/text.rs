@@ -188,8 +188,8 @@ fn table(table: &Table, layout: Layout) -> String {
         block.write_heads(table);
 
         // Start each new group with its name. That of the first group stands beside the heads.
-        for (place, row) in table.rows.iter().enumerate() {
-            if place > 0 && table.rows[place - 1].group != row.group {
+        for (index, row) in table.rows.iter().enumerate() {
+            if index > 0 && table.rows[index - 1].group != row.group {
                 block.write_heading(&row.group);
             }
             block.write_row(&row.label, &row.cells);

@@ -53,8 +53,8 @@ pub fn compared_csv(compared: &Compared) -> String {
                 .iter()
                 .filter_map(|(name, value)| Measured::find(name, *value, own))
                 .collect();
-            let place = |measure| all.iter().position(|known| *known == measure);
-            numbers.compact_sort_by_key(|number| place(number.measure));
+            let index = |measure| all.iter().position(|known| *known == measure);
+            numbers.compact_sort_by_key(|number| index(number.measure));
             for number in &numbers {
                 let _ = table.write_record(whose.iter().chain(&row(*seed, number)));
             }
@@ -120,9 +120,9 @@ fn row(seed: u64, number: &Measured) -> [String; 5] {
 }
 
 /// A whole number as a decimal with this many decimal places, without zeros at its end.
-fn decimal(value: u64, places: u32) -> String {
-    let one = 10u64.pow(places);
-    let text = format!("{}.{:0wide$}", value / one, value % one, wide = places as usize);
+fn decimal(value: u64, indices: u32) -> String {
+    let one = 10u64.pow(indices);
+    let text = format!("{}.{:0wide$}", value / one, value % one, wide = indices as usize);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 

@@ -28,7 +28,7 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
     // Faults that have started and not healed, with their names.
     let mut open: VecMap<&str, &str> = VecMap::new();
 
-    for (place, step) in shown.trace.steps.iter().enumerate() {
+    for (index, step) in shown.trace.steps.iter().enumerate() {
         lives.advance(step);
         events.extend(fault_event(step, &mut open));
 
@@ -45,7 +45,7 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
             "args": { "step": step.number, "did": did }
         }));
 
-        if let Some((sender, _)) = senders.sender(place) {
+        if let Some((sender, _)) = senders.sender(index) {
             add_flow(&mut events, &shown.trace.steps[sender], step);
         }
 

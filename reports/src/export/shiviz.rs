@@ -24,7 +24,7 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
     let mut at_send: VecMap<usize, Clock> = VecMap::new();
 
     let mut out = format!("{READS}\n\n");
-    for (place, step) in trace.steps.iter().enumerate() {
+    for (index, step) in trace.steps.iter().enumerate() {
         // A fault is an event of each node that it hits.
         if let TraceCause::Fault { hit, .. } = &step.cause {
             for node in hit {
@@ -37,7 +37,7 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
         // A receiver first merges the clock that the sender had when it sent the message.
         let Some(node) = step.node else { continue };
         let clock = clocks.entry(node).or_default();
-        if let Some(received) = senders.sender(place).and_then(|(sender, _)| at_send.get(&sender)) {
+        if let Some(received) = senders.sender(index).and_then(|(sender, _)| at_send.get(&sender)) {
             for (of, count) in received {
                 let known = clock.entry(*of).or_default();
                 *known = (*known).max(*count);
@@ -47,7 +47,7 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
         tick(clock, node);
         event(&mut out, node, clock, step);
         if has_receivers(step) {
-            at_send.insert(place, clock.clone());
+            at_send.insert(index, clock.clone());
         }
     }
     out

@@ -100,12 +100,12 @@ fn draw(shown: &Shown<'_>, columns: &[NodeId], rows: &[Line]) -> String {
     let mut body = String::new();
     let mut y = 70;
     for row in rows {
-        let place = |node| columns.iter().position(|column| *column == node);
+        let index = |node| columns.iter().position(|column| *column == node);
         let _ = writeln!(body, "<text x=\"10\" y=\"{}\" class=\"time\">{}</text>", y + 4, row.when);
-        match row.node.and_then(place) {
+        match row.node.and_then(index) {
             Some(column) => {
                 let _ = writeln!(body, "<circle cx=\"{}\" cy=\"{y}\" r=\"4\"/>", x(column));
-                body += &arrows(row, y, &|node| place(node).map(x));
+                body += &arrows(row, y, &|node| index(node).map(x));
             }
             None => {
                 let right = words_at - 20;

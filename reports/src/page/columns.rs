@@ -46,7 +46,7 @@ impl Lanes {
         }
         let lane = |node: NodeId, is| Lane { name: node.to_string(), is };
         let servers = (0..nodes).map(NodeId).chain(services.iter().copied());
-        let clients = (0..clients).map(|place| lane(NodeId::client(place), "client"));
+        let clients = (0..clients).map(|index| lane(NodeId::client(index), "client"));
         let list = servers.map(|node| lane(node, "node")).chain(clients).collect();
         Lanes { list, nodes: nodes as usize, services }
     }
@@ -54,7 +54,7 @@ impl Lanes {
     /// The row of a node, service or client.
     pub(crate) fn of(&self, node: NodeId) -> usize {
         match self.services.iter().position(|service| *service == node) {
-            Some(place) => self.nodes + place,
+            Some(index) => self.nodes + index,
             None if node.is_client() => self.nodes + self.services.len() + node.index(),
             None => node.index(),
         }
@@ -91,7 +91,7 @@ impl Faults {
         let mut faults = Faults { list: Vec::new(), of: VecMap::new() };
         let mut open: VecMap<&str, usize> = VecMap::new();
 
-        for (place, step) in trace.steps.iter().enumerate() {
+        for (index, step) in trace.steps.iter().enumerate() {
             let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause else { continue };
             let at = step.at.0;
 
@@ -100,7 +100,7 @@ impl Faults {
                 && let Some(healed) = open.remove(&id.as_str())
             {
                 faults.list[healed].until = Some(at);
-                faults.of.insert(place, healed);
+                faults.of.insert(index, healed);
                 continue;
             }
 
@@ -110,8 +110,8 @@ impl Faults {
                 open.insert(id, faults.list.len());
             }
 
-            faults.of.insert(place, faults.list.len());
-            let sides = trace.details.sides.get(&place).into_iter().flatten();
+            faults.of.insert(index, faults.list.len());
+            let sides = trace.details.sides.get(&index).into_iter().flatten();
             faults.list.push(Struck {
                 id: id.clone(),
                 kind: kind.name(),
@@ -194,16 +194,16 @@ impl Disks {
     pub(crate) fn of(trace: &Trace, lanes: &Lanes, shown: &Range<usize>) -> Disks {
         let all = &trace.details.disks;
         let mut first = VecMap::new();
-        for (number, state) in all.iter().take_while(|state| state.place < shown.start).enumerate()
+        for (number, state) in all.iter().take_while(|state| state.index < shown.start).enumerate()
         {
             first.insert(state.node, number);
         }
 
         let mut disks = Disks::default();
         for (number, state) in all.iter().enumerate() {
-            if shown.contains(&state.place) || first.get(&state.node) == Some(&number) {
+            if shown.contains(&state.index) || first.get(&state.node) == Some(&number) {
                 disks.lane.push(lanes.of(state.node));
-                disks.step.push(trace.steps[state.place].number);
+                disks.step.push(trace.steps[state.index].number);
                 disks.at.push(rounded(state.at));
                 disks.unsynced.push(state.unsynced);
                 disks.records.push(state.records);
@@ -282,15 +282,15 @@ impl Columns {
 
         // Times and causes are stored as differences, which compress better.
         let mut before = 0;
-        for place in shown.clone() {
-            let step = &trace.steps[place];
+        for index in shown.clone() {
+            let step = &trace.steps[index];
             let at = rounded(step.at);
             columns.steps.at.push(at - before);
             before = at;
-            let by = senders.maker(place).filter(|by| shown.contains(by));
-            columns.steps.by.push(by.map_or(0, |by| place - by));
-            let fault = faults.of.get(&place).copied();
-            columns.step((trace, place), lanes, fault, part.words.contains(&place));
+            let by = senders.maker(index).filter(|by| shown.contains(by));
+            columns.steps.by.push(by.map_or(0, |by| index - by));
+            let fault = faults.of.get(&index).copied();
+            columns.step((trace, index), lanes, fault, part.words.contains(&index));
         }
 
         for lost in &trace.lost {
@@ -300,15 +300,15 @@ impl Columns {
         columns
     }
 
-    /// Adds the step at this place. Unless it is shown `in_words`, its texts are left out.
+    /// Adds the step at this index. Unless it is shown `in_words`, its texts are left out.
     fn step(
         &mut self,
-        (trace, place): (&Trace, usize),
+        (trace, index): (&Trace, usize),
         lanes: &Lanes,
         fault: Option<usize>,
         in_words: bool,
     ) {
-        let step = &trace.steps[place];
+        let step = &trace.steps[index];
 
         // Encode the cause as its number in `web/src/run/format.ts`. `detail` is the kind of the message, or the fault.
         let (cause, detail, says) = match &step.cause {
@@ -340,7 +340,7 @@ impl Columns {
             self.text(says)
         };
 
-        let count = self.effects((trace, place), lanes, in_words);
+        let count = self.effects((trace, index), lanes, in_words);
         let state = match &step.state {
             Some(state) if in_words && state.contains(" { ") => self.text(&plain(state)),
             Some(state) if in_words => self.text(state),
@@ -357,11 +357,11 @@ impl Columns {
         steps.state.push(state);
     }
 
-    /// Adds the effects of the step at this place, and returns how many it has added.
-    fn effects(&mut self, (trace, place): (&Trace, usize), lanes: &Lanes, in_words: bool) -> usize {
-        let mut timers = trace.details.timers_of(place).iter();
+    /// Adds the effects of the step at this index, and returns how many it has added.
+    fn effects(&mut self, (trace, index): (&Trace, usize), lanes: &Lanes, in_words: bool) -> usize {
+        let mut timers = trace.details.timers_of(index).iter();
         let mut count = 0;
-        for effect in &trace.steps[place].effects {
+        for effect in &trace.steps[index].effects {
             // Disk writes are kept for all steps, so that the page can always show how much is on disk.
             if !in_words && !matches!(effect, TraceEffect::Write { .. } | TraceEffect::Sync) {
                 continue;
@@ -441,10 +441,10 @@ impl Columns {
         self.operations.left = (from, all.len() - until);
     }
 
-    /// Returns the places of the operations without those that end before the shown steps, or start after them.
+    /// Returns the indices of the operations without those that end before the shown steps, or start after them.
     fn operations_during(trace: &Trace, shown: &Range<usize>) -> Range<usize> {
         let all = &trace.operations;
-        let time = |place: usize| trace.steps.get(place).map(|step| step.at).unwrap_or_default();
+        let time = |index: usize| trace.steps.get(index).map(|step| step.at).unwrap_or_default();
 
         let mut from = 0;
         if shown.start > 0 {
@@ -462,11 +462,11 @@ impl Columns {
         from..until
     }
 
-    /// The places of operations among those that are shown.
-    pub(crate) fn places_of(&self, all: &[TraceOperation], wanted: &[RequestId]) -> Vec<usize> {
+    /// The indices of operations among those that are shown.
+    pub(crate) fn indices_of(&self, all: &[TraceOperation], wanted: &[RequestId]) -> Vec<usize> {
         let shown = &all[self.operations.left.0..all.len() - self.operations.left.1];
-        let place = |id: &RequestId| shown.iter().position(|operation| operation.id == *id);
-        wanted.iter().filter_map(place).collect()
+        let index = |id: &RequestId| shown.iter().position(|operation| operation.id == *id);
+        wanted.iter().filter_map(index).collect()
     }
 }
 

@@ -171,7 +171,7 @@ impl Arrow {
         let message = &arrow.message;
 
         // Only the words of a protocol are short enough for an arrow. It shows what arrives, which may be forged.
-        let (kind, text) = match arrow.received.map(|place| &trace.steps[place].cause) {
+        let (kind, text) = match arrow.received.map(|index| &trace.steps[index].cause) {
             Some(TraceCause::Message { kind, text, .. }) => (*kind, text.as_str()),
             _ => (message.name(), message.text),
         };
@@ -185,8 +185,8 @@ impl Arrow {
             fate: arrow.fate,
             start: arrow.start.height(),
             end: arrow.end.height(),
-            sent: trace.steps[message.place].number,
-            received: arrow.received.map(|place| trace.steps[place].number),
+            sent: trace.steps[message.index].number,
+            received: arrow.received.map(|index| trace.steps[index].number),
         }
     }
 }
@@ -233,12 +233,12 @@ impl Node {
         let crashed = step.hit().first().filter(|_| step.sign == Sign::Crash);
         let node = row.whole.node.or(crashed.copied())?;
 
-        let after = crashed.is_none().then_some(row.places[0] + 1);
+        let after = crashed.is_none().then_some(row.indices[0] + 1);
         let fields = variables::compare(acts, node, row.origin, after);
 
         // An act ends when its last effect has left the node.
         let before = Disk::before(acts, node, row.origin).unwrap_or_default();
-        let after = Disk::after(acts, node, *row.places.last()?).unwrap_or_default();
+        let after = Disk::after(acts, node, *row.indices.last()?).unwrap_or_default();
         let is_used = before != Disk::default() || after != Disk::default();
         let disk = is_used.then_some(DiskChange { before, after });
 

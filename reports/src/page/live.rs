@@ -112,7 +112,7 @@ type Labelled<'a> = (usize, &'a str, Tone);
 fn labels(trace: &Trace) -> Vec<Vec<Labelled<'_>>> {
     let mut all = Vec::new();
     for changes in &trace.details.labels {
-        let own = changes.iter().map(|(place, label)| (*place, label.words.as_str(), label.tone));
+        let own = changes.iter().map(|(index, label)| (*index, label.words.as_str(), label.tone));
         all.push(own.collect());
     }
     all
@@ -134,10 +134,10 @@ impl<'a> Logs<'a> {
     fn of(trace: &'a Trace) -> Self {
         let mut changes = Vec::new();
         for (node, own) in &trace.details.logs {
-            for (place, log) in own {
+            for (index, log) in own {
                 let entries =
                     log.iter().map(|entry| (entry.index, entry.label.as_str(), entry.is_committed));
-                changes.push((node.index(), *place, entries.collect()));
+                changes.push((node.index(), *index, entries.collect()));
             }
         }
         Logs { about: trace.details.log_label, changes }
@@ -149,13 +149,13 @@ pub(super) type Hold = (usize, usize, bool, String, String);
 
 fn holds(trace: &Trace, lanes: &Lanes) -> Vec<Hold> {
     let mut all = Vec::new();
-    for (place, step) in trace.steps.iter().enumerate() {
+    for (index, step) in trace.steps.iter().enumerate() {
         for fact in crate::story::causal_past::facts(step) {
             if let (Fact::Enters { lock, token } | Fact::Leaves { lock, token }, Some(node)) =
                 (fact, step.node)
             {
                 all.push((
-                    place,
+                    index,
                     lanes.of(node),
                     matches!(fact, Fact::Enters { .. }),
                     lock.to_string(),
@@ -187,9 +187,9 @@ impl Timer {
 /// Returns all timers of nodes, in the order of their start.
 fn timers(trace: &Trace) -> Vec<Timer> {
     let mut found: Vec<Timer> = Vec::new();
-    // For each lane and name, the place in `found` of the timer that is still set.
+    // For each lane and name, the index in `found` of the timer that is still set.
     let mut pending = VecMap::<(usize, &str), usize>::new();
-    for (place, step) in trace.steps.iter().enumerate() {
+    for (index, step) in trace.steps.iter().enumerate() {
         let Some(node) = step.node.filter(|node| !node.is_client()) else { continue };
         let lane = node.index();
         let at = step.at.0;
@@ -202,7 +202,7 @@ fn timers(trace: &Trace) -> Vec<Timer> {
         }
 
         // Setting or cancelling a timer ends the pending one of that name.
-        for (_, name, lasts) in trace.details.timers_of(place) {
+        for (_, name, lasts) in trace.details.timers_of(index) {
             let name = name.as_str();
             if let Some(timer) = pending.remove(&(lane, name)) {
                 found[timer].end = found[timer].end.min(at);

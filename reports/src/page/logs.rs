@@ -34,8 +34,8 @@ struct Cell {
 }
 
 impl Logs {
-    /// Returns the logs after the step at this place. None if all are empty.
-    pub(crate) fn after(place: usize, outline: &Outline<'_>, lanes: &Lanes) -> Option<Logs> {
+    /// Returns the logs after the step at this index. None if all are empty.
+    pub(crate) fn after(position: usize, outline: &Outline<'_>, lanes: &Lanes) -> Option<Logs> {
         let details = &outline.acts.trace.details;
 
         // Take the last log that each node has shown. If the protocol shows none, make one of the node's decisions.
@@ -43,10 +43,10 @@ impl Logs {
         for node in outline.columns.iter().filter(|node| !node.is_client()) {
             let log = match details.logs.get(node) {
                 Some(changes) => {
-                    let last = changes.iter().rfind(|(step, _)| *step <= place);
+                    let last = changes.iter().rfind(|(step, _)| *step <= position);
                     last.map(|(_, log)| log.clone()).unwrap_or_default()
                 }
-                None => decisions(outline, *node, place),
+                None => decisions(outline, *node, position),
             };
             logs.push((*node, log));
         }
@@ -60,7 +60,7 @@ impl Logs {
         // Fill a row for each node. An entry that is not in its log may be in its snapshot.
         let mut rows = Vec::new();
         for (node, log) in logs {
-            let snapshot = end_of_snapshot(outline, node, place);
+            let snapshot = end_of_snapshot(outline, node, position);
             let mut cells = Vec::new();
             for &index in &columns {
                 let is_in_snapshot = snapshot.is_some_and(|end| index <= end);
@@ -90,9 +90,9 @@ impl Logs {
     }
 }
 
-/// The last entry in a node's snapshot at this place.
-fn end_of_snapshot(outline: &Outline<'_>, node: NodeId, place: usize) -> Option<u64> {
-    for act in outline.acts.senders.before(node, place + 1) {
+/// The last entry in a node's snapshot at this index.
+fn end_of_snapshot(outline: &Outline<'_>, node: NodeId, index: usize) -> Option<u64> {
+    for act in outline.acts.senders.before(node, index + 1) {
         let step = outline.acts.whole(act);
         let slots = facts(&step).filter_map(|fact| match *fact {
             Fact::Compacts { slot } | Fact::Installs { slot, .. } | Fact::Recovers { slot, .. } => {
@@ -109,10 +109,10 @@ fn end_of_snapshot(outline: &Outline<'_>, node: NodeId, place: usize) -> Option<
     None
 }
 
-/// What a node has decided up to this place, the newest first. It stands for the log of a protocol that shows none.
-fn decisions(outline: &Outline<'_>, node: NodeId, place: usize) -> Vec<LogEntry> {
+/// What a node has decided up to this index, the newest first. It stands for the log of a protocol that shows none.
+fn decisions(outline: &Outline<'_>, node: NodeId, index: usize) -> Vec<LogEntry> {
     let mut all = Vec::new();
-    for step in outline.acts.senders.before(node, place + 1) {
+    for step in outline.acts.senders.before(node, index + 1) {
         for fact in facts(&outline.acts.trace.steps[step]) {
             if let Fact::Decides { slot, value, .. } = *fact
                 && all.len() < LogEntry::KEPT

@@ -31,14 +31,14 @@ pub(super) struct Replicas<'a> {
 struct Names<'a> {
     list: Vec<&'a str>,
     #[serde(skip)]
-    places: BTreeMap<&'a str, usize>,
+    indices: BTreeMap<&'a str, usize>,
     #[serde(skip)]
     bytes: usize,
 }
 
 impl<'a> Names<'a> {
-    fn place(&mut self, text: &'a str) -> usize {
-        *self.places.entry(text).or_insert_with(|| {
+    fn index(&mut self, text: &'a str) -> usize {
+        *self.indices.entry(text).or_insert_with(|| {
             self.bytes += text.len();
             self.list.push(text);
             self.list.len() - 1
@@ -73,11 +73,11 @@ impl<'a> Replicas<'a> {
     }
 
     fn push(&mut self, at: u64, lane: usize, key: &'a str, value: Option<&'a str>) {
-        if self.keys.list.len() < KEYS || self.keys.places.contains_key(key) {
+        if self.keys.list.len() < KEYS || self.keys.indices.contains_key(key) {
             self.at.push(at);
             self.lane.push(lane);
-            self.key.push(self.keys.place(key));
-            self.value.push(value.map(|value| self.values.place(value)));
+            self.key.push(self.keys.index(key));
+            self.value.push(value.map(|value| self.values.index(value)));
         }
     }
 }

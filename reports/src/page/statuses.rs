@@ -32,12 +32,12 @@ impl<'a> Statuses<'a> {
     pub(crate) fn of(trace: &'a Trace, lanes: &Lanes) -> Self {
         let mut all = Statuses::default();
 
-        // Equal rows are stored once, and a change refers to them by their place.
-        let mut places: BTreeMap<&Row, usize> = BTreeMap::new();
+        // Equal rows are stored once, and a change refers to them by their index.
+        let mut indices: BTreeMap<&Row, usize> = BTreeMap::new();
         for change in trace.statuses() {
             let status = &change.status;
-            let place = |row: &'a Row| {
-                *places.entry(row).or_insert_with(|| {
+            let index = |row: &'a Row| {
+                *indices.entry(row).or_insert_with(|| {
                     all.rows.push((row.group, &row.key, &row.value, &row.note, row.is_warning));
                     all.rows.len() - 1
                 })
@@ -47,7 +47,7 @@ impl<'a> Statuses<'a> {
                 at: rounded(change.at),
                 role: status.role,
                 words: &status.words,
-                rows: status.rows.iter().map(place).collect(),
+                rows: status.rows.iter().map(index).collect(),
                 more: status.more,
                 expires: status.expires.map(|end| end.0),
             });

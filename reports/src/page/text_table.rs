@@ -34,12 +34,12 @@ pub(super) struct Texts {
 
 impl Texts {
     /// The code of a text in a column: 1 for a new text, and k + 1 for the k-th last new text. Frequent texts have
-    /// their place among all texts instead: -1, -2 and so on. 0 means no text.
+    /// their index among all texts instead: -1, -2 and so on. 0 means no text.
     pub(crate) fn code(&mut self, text: &str) -> i64 {
-        if let Some((place, uses)) = self.known.get_mut(text) {
+        if let Some((index, uses)) = self.known.get_mut(text) {
             *uses += 1;
-            let back = self.template.len() - *place;
-            return if *uses > OFTEN { !(*place as i64) } else { back as i64 + 1 };
+            let back = self.template.len() - *index;
+            return if *uses > OFTEN { !(*index as i64) } else { back as i64 + 1 };
         }
         self.known.insert(text.to_owned(), (self.template.len(), 0));
         let (shape, numbers) = take_apart(text);

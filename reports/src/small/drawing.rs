@@ -67,9 +67,9 @@ fn draw_row(row: &Row, lanes: &[NodeId], room: usize, layout: Layout) -> String 
     let mut time = layout.colour.paint(DIM, &format!("{:>1$}  ", row.at.short(), TIME - 2));
     let parts = [(row.event.clone(), false), (sends(row, lanes.is_empty()), true)];
     for (words, is_message) in parts.into_iter().filter(|(words, _)| !words.is_empty()) {
-        for (place, line) in wrap(&words, room.saturating_sub(2)).iter().enumerate() {
-            let indent = if place == 0 { "" } else { "  " };
-            let has_arrows = is_message && place == 0;
+        for (index, line) in wrap(&words, room.saturating_sub(2)).iter().enumerate() {
+            let indent = if index == 0 { "" } else { "  " };
+            let has_arrows = is_message && index == 0;
             out += &format!("{time}{}{indent}{line}\n", draw(lanes, row, has_arrows));
 
             // Only the first line of a row shows the time.
@@ -96,11 +96,11 @@ fn sends(row: &Row, names_nodes: bool) -> String {
 /// The lanes in one line of a row, such as `●───►───×`.
 fn draw(lanes: &[NodeId], row: &Row, has_arrows: bool) -> String {
     let mut cells = vec![' '; lanes.len() * LANE];
-    for (place, node) in lanes.iter().enumerate() {
-        cells[place * LANE] = if row.down.contains(node) { '·' } else { '│' };
+    for (index, node) in lanes.iter().enumerate() {
+        cells[index * LANE] = if row.down.contains(node) { '·' } else { '│' };
     }
 
-    let column = |node| lanes.iter().position(|lane| *lane == node).map(|place| place * LANE);
+    let column = |node| lanes.iter().position(|lane| *lane == node).map(|index| index * LANE);
     if let Some(from) = row.node.and_then(column).filter(|_| has_arrows) {
         let ends = Vec::from_iter(
             row.to.iter().filter_map(|(node, arrives)| Some((column(*node)?, *arrives))),

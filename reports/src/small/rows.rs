@@ -92,21 +92,21 @@ impl Diagram {
         let late = late_from(trace, &sequence.arrows);
         let mut lives = Lives::default();
         let mut arrows = sequence.arrows.as_slice();
-        for (place, step) in trace.steps.iter().enumerate() {
+        for (index, step) in trace.steps.iter().enumerate() {
             // Split off the messages that this step sends. The arrows are ordered by their sending step.
-            let (own, later) = arrows.split_at(arrows.partition_point(|arrow| arrow.sent == place));
+            let (own, later) = arrows.split_at(arrows.partition_point(|arrow| arrow.sent == index));
             arrows = later;
             let is_shown =
-                diagram.rows.len() <= MOST && sequence.steps.binary_search(&place).is_ok();
+                diagram.rows.len() <= MOST && sequence.steps.binary_search(&index).is_ok();
             let rows = if is_shown {
-                of_step(outcome, trace, place, &lives, (own, late))
+                of_step(outcome, trace, index, &lives, (own, late))
             } else {
                 Vec::new()
             };
 
             // The rows show which nodes are down after the step.
             lives.advance(step);
-            if sequence.elections.binary_search(&place).is_ok() {
+            if sequence.elections.binary_search(&index).is_ok() {
                 diagram.election = diagram.rows.len();
             }
             for row in rows {
@@ -157,9 +157,9 @@ impl Diagram {
 
     /// Adds an event that no single node sees.
     fn insert(&mut self, at: Time, event: String) {
-        let place = self.rows.partition_point(|row| row.at <= at);
-        let down = self.rows[..place].last().map(|row| row.down.clone()).unwrap_or_default();
-        self.rows.insert(place, Row { at, event, down, ..Row::default() });
+        let index = self.rows.partition_point(|row| row.at <= at);
+        let down = self.rows[..index].last().map(|row| row.down.clone()).unwrap_or_default();
+        self.rows.insert(index, Row { at, event, down, ..Row::default() });
     }
 
     fn end_after(&mut self, most: usize) {
@@ -183,9 +183,9 @@ impl Diagram {
                 counted(middle.len() as u64, "event")
             );
             let gap = Row { at: self.rows[middle.start].at, event, ..Row::default() };
-            for place in middle.clone().rev() {
-                if !self.rows[place].node.is_some_and(|node| node.is_client()) {
-                    self.rows.remove(place);
+            for index in middle.clone().rev() {
+                if !self.rows[index].node.is_some_and(|node| node.is_client()) {
+                    self.rows.remove(index);
                 }
             }
             self.rows.insert(middle.start, gap);
@@ -211,11 +211,11 @@ fn late_from(trace: &Trace, arrows: &[Arrow]) -> Span {
 fn of_step(
     outcome: &Outcome,
     trace: &Trace,
-    place: usize,
+    index: usize,
     lives: &Lives,
     (arrows, late): (&[Arrow], Span),
 ) -> Vec<Row> {
-    let step = &trace.steps[place];
+    let step = &trace.steps[index];
 
     // Equal messages to different receivers share a row.
     let mut rows = Vec::<Row>::new();
@@ -242,15 +242,15 @@ fn of_step(
         {
             return Vec::new();
         }
-        let event = Explainer::new(trace).fault(place, lives);
+        let event = Explainer::new(trace).fault(index, lives);
         return vec![Row { event, ..Row::default() }];
     };
 
     // Collect what the node does besides sending. If there is anything, the step needs a row even without a message.
     let mut says = if node.is_client() {
-        of_client(outcome, trace, place, lives)
+        of_client(outcome, trace, index, lives)
     } else {
-        of_node(outcome, trace, place, lives)
+        of_node(outcome, trace, index, lives)
     };
     let is_routine = says.is_empty();
     if !is_routine && rows.is_empty() {
@@ -292,18 +292,18 @@ fn message(trace: &Trace, arrow: &Arrow, late: Span) -> String {
     let remark = match arrow.received {
         None if arrow.is_false => " (withheld)".to_owned(),
         Some(_) if arrow.is_false => " (forged)".to_owned(),
-        Some(place) if travel(trace, arrow) > Some(late) => {
-            format!(" (arrives at {})", trace.steps[place].at.short())
+        Some(index) if travel(trace, arrow) > Some(late) => {
+            format!(" (arrives at {})", trace.steps[index].at.short())
         }
         _ => String::new(),
     };
     cut(&text, QUOTED) + &remark
 }
 
-fn of_client(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec<String> {
+fn of_client(outcome: &Outcome, trace: &Trace, index: usize, lives: &Lives) -> Vec<String> {
     let up = (0..outcome.nodes).filter(|node| !lives.of(NodeId(*node)).is_down).count();
     let mut says = Vec::new();
-    for effect in &trace.steps[place].effects {
+    for effect in &trace.steps[index].effects {
         let TraceEffect::Return { text, .. } = effect else { continue };
         let mut operations = outcome.details.small.iter().flat_map(|run| &run.operations);
         let Some(operation) =
@@ -326,24 +326,24 @@ fn of_client(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> V
     says
 }
 
-/// Returns what the node does in the step at this place, as clauses without their subject.
-fn of_node(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec<String> {
-    let step = &trace.steps[place];
+/// Returns what the node does in the step at this index, as clauses without their subject.
+fn of_node(outcome: &Outcome, trace: &Trace, index: usize, lives: &Lives) -> Vec<String> {
+    let step = &trace.steps[index];
     let wording = trace.details.wording;
     let explainer = Explainer::new(trace);
     let before = lives.of(step.node.unwrap_or_default());
 
     let restarts = step.cause == TraceCause::Boot && before.is_down;
     let mut says = Vec::from_iter(restarts.then(|| "restarts".to_owned()));
-    says.extend(reason(trace, place).cloned());
-    let deeds = trace.details.narration.deeds_of(place);
+    says.extend(reason(trace, index).cloned());
+    let deeds = trace.details.narration.deeds_of(index);
     says.extend(deeds.filter(|deed| deed.kind != DeedKind::Routine).map(|deed| deed.words.clone()));
 
     // Each fact gives at most one clause.
     for fact in facts(step) {
         says.extend(match *fact {
             Fact::Leads { .. } | Fact::Campaigns { .. } | Fact::Follows { .. } => {
-                change_of_role(outcome, trace, place, lives, fact)
+                change_of_role(outcome, trace, index, lives, fact)
             }
 
             // A node that restarts claims its old work again.
@@ -359,13 +359,13 @@ fn of_node(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec
 
             // A truncation names the entries that it drops.
             Fact::Truncates { slot } => {
-                let dropped = dropped_entries(trace, place, slot).unwrap_or_default();
-                explainer.fact(fact, place).map(|removes| removes + &dropped)
+                let dropped = dropped_entries(trace, index, slot).unwrap_or_default();
+                explainer.fact(fact, index).map(|removes| removes + &dropped)
             }
 
             // A vote or a result that is claimed again is no new decision.
-            Fact::Concludes { .. } if has_claimed(trace, place, fact) => None,
-            Fact::Votes { yes: true, .. } if has_claimed(trace, place, fact) => {
+            Fact::Concludes { .. } if has_claimed(trace, index, fact) => None,
+            Fact::Votes { yes: true, .. } if has_claimed(trace, index, fact) => {
                 Some("is in doubt again".to_owned())
             }
             Fact::Votes { yes: true, .. } => Some("votes yes".to_owned()),
@@ -376,22 +376,22 @@ fn of_node(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec
             | Fact::Acquires { .. }
             | Fact::Executes { .. }
             | Fact::Leases { .. } => None,
-            _ => explainer.fact(fact, place),
+            _ => explainer.fact(fact, index),
         });
     }
     says.dedup();
     says
 }
 
-/// Returns the clause for a role that a node claims in the step at this place. It depends on the role before the step.
+/// Returns the clause for a role that a node claims in the step at this index. It depends on the role before the step.
 fn change_of_role(
     outcome: &Outcome,
     trace: &Trace,
-    place: usize,
+    index: usize,
     lives: &Lives,
     fact: &Fact,
 ) -> Option<String> {
-    let step = &trace.steps[place];
+    let step = &trace.steps[index];
     let wording = trace.details.wording;
     let explainer = Explainer::new(trace);
     let before = lives.of(step.node.unwrap_or_default());
@@ -403,7 +403,7 @@ fn change_of_role(
             Some(format!("stays the {}", wording.leader))
         }
         Fact::Leads { epoch } => {
-            Some(explainer.leads(epoch, place) + &rivals(outcome, step, lives))
+            Some(explainer.leads(epoch, index) + &rivals(outcome, step, lives))
         }
 
         // Without epochs, a node that only joins an election is news if it loses its leadership.
@@ -429,14 +429,14 @@ fn change_of_role(
     }
 }
 
-/// Why a node reacts as it does in the step at this place, if its protocol says that.
-pub(crate) fn reason(trace: &Trace, place: usize) -> Option<&String> {
-    trace.details.causes.as_ref()?.reasons.get(&place)
+/// Why a node reacts as it does in the step at this index, if its protocol says that.
+pub(crate) fn reason(trace: &Trace, index: usize) -> Option<&String> {
+    trace.details.causes.as_ref()?.reasons.get(&index)
 }
 
-/// The entries that a node had from `first` on, before the step at this place, in brackets.
-fn dropped_entries(trace: &Trace, place: usize, first: u64) -> Option<String> {
-    let changes = trace.details.logs.get(&trace.steps[place].node?)?;
+/// The entries that a node had from `first` on, before the step at this index, in brackets.
+fn dropped_entries(trace: &Trace, index: usize, first: u64) -> Option<String> {
+    let changes = trace.details.logs.get(&trace.steps[index].node?)?;
     // The claim can wait for a sync, so the log may have changed some steps before.
     let is_kept = |old: &LogEntry, log: &[LogEntry]| {
         log.iter().any(|new| new.index == old.index && new.label == old.label)
@@ -444,7 +444,7 @@ fn dropped_entries(trace: &Trace, place: usize, first: u64) -> Option<String> {
     let change = changes.windows(2).rfind(|pair| {
         let (_, before) = &pair[0];
         let (changed, after) = &pair[1];
-        *changed <= place && before.last().is_some_and(|last| !is_kept(last, after))
+        *changed <= index && before.last().is_some_and(|last| !is_kept(last, after))
     })?;
     let (_, log) = &change[0];
 
@@ -474,9 +474,9 @@ fn rivals(outcome: &Outcome, step: &TraceStep, lives: &Lives) -> String {
 }
 
 /// Whether the node of a step has claimed this fact before.
-fn has_claimed(trace: &Trace, place: usize, fact: &Fact) -> bool {
-    let is_own = |step: &&TraceStep| step.node == trace.steps[place].node;
-    trace.steps[..place]
+fn has_claimed(trace: &Trace, index: usize, fact: &Fact) -> bool {
+    let is_own = |step: &&TraceStep| step.node == trace.steps[index].node;
+    trace.steps[..index]
         .iter()
         .filter(is_own)
         .any(|step| facts(step).any(|claimed| claimed == fact))

@@ -54,7 +54,7 @@ pub(crate) fn of(run: &SmallRun) -> Vec<Table> {
 /// The states of the nodes. Those with the same state share a row.
 pub(crate) fn states(run: &SmallRun) -> Vec<Table> {
     let mut all = Vec::new();
-    for (place, States { at, nodes: states, .. }) in run.states.iter().enumerate() {
+    for (index, States { at, nodes: states, .. }) in run.states.iter().enumerate() {
         let mut rows = Vec::new();
         for (_, state) in
             states.iter().enumerate().filter(|(node, state)| !states[..*node].contains(state))
@@ -64,7 +64,7 @@ pub(crate) fn states(run: &SmallRun) -> Vec<Table> {
             rows.push(vec![nodes(&alike), at.short(), cut(&plain(state), WHOLE_STATE)]);
         }
         let title =
-            if place + 1 < run.states.len() { "Before the last fault ends" } else { "At the end" };
+            if index + 1 < run.states.len() { "Before the last fault ends" } else { "At the end" };
         all.push(Table { title, heads: &["nodes", "at", "state"], rows, notes: Vec::new() });
     }
     all
@@ -110,10 +110,10 @@ fn cost_with_result(run: &SmallRun, cost: &Cost) -> Option<Vec<String>> {
             format!("{}; ", answer(&run.operations[all[0]]))
         }
         Cause::Operations(_) => String::new(),
-        Cause::Election(place)
-            if run.operations.is_empty() || !run.elections[*place].is_start_up =>
+        Cause::Election(index)
+            if run.operations.is_empty() || !run.elections[*index].is_start_up =>
         {
-            format!("{}; ", winner(run, *place))
+            format!("{}; ", winner(run, *index))
         }
         _ => return None,
     };
@@ -174,17 +174,17 @@ fn answer(operation: &Operation) -> String {
 fn elections(run: &SmallRun) -> Table {
     let folded = folded(run);
     let mut rows = Vec::new();
-    for (place, Election { at, started_by, messages, .. }) in run.elections.iter().enumerate() {
-        if !folded.contains(&place) {
-            let name = election(run, place);
+    for (index, Election { at, started_by, messages, .. }) in run.elections.iter().enumerate() {
+        if !folded.contains(&index) {
+            let name = election(run, index);
             rows.push(vec![
                 name,
                 at.short(),
                 nodes(started_by),
                 count(*messages),
-                winner(run, place),
+                winner(run, index),
             ]);
-        } else if place == folded.start {
+        } else if index == folded.start {
             let messages = run.elections[folded.clone()].iter().map(|row| row.messages).sum();
             let hint = "--format json lists them".to_owned();
             rows.push(vec![folded_name(run), at.short(), String::new(), count(messages), hint]);
@@ -206,12 +206,12 @@ fn folded(run: &SmallRun) -> Range<usize> {
 }
 
 fn folded_name(run: &SmallRun) -> String {
-    let places = folded(run);
-    format!("elections {} to {}", places.start + 1, places.end)
+    let indices = folded(run);
+    format!("elections {} to {}", indices.start + 1, indices.end)
 }
 
 fn is_folded(run: &SmallRun, cost: &Cost) -> bool {
-    matches!(&cost.cause, Cause::Election(place) | Cause::BesideElection(place) if folded(run).contains(place))
+    matches!(&cost.cause, Cause::Election(index) | Cause::BesideElection(index) if folded(run).contains(index))
 }
 
 /// One row for the folded costs with the same kind of cause as this one. None unless it is the first of them.
@@ -234,18 +234,18 @@ fn folded_costs(run: &SmallRun, cost: &Cost, indent: &str) -> Option<Vec<String>
     Some(vec![name, count(messages), count(syncs), String::new(), String::new()])
 }
 
-fn election(run: &SmallRun, place: usize) -> String {
+fn election(run: &SmallRun, index: usize) -> String {
     format!(
         "election {}{}",
-        place + 1,
-        if run.elections[place].is_start_up { " (start-up)" } else { "" }
+        index + 1,
+        if run.elections[index].is_start_up { " (start-up)" } else { "" }
     )
 }
 
-fn winner(run: &SmallRun, place: usize) -> String {
-    let one = &run.elections[place];
+fn winner(run: &SmallRun, index: usize) -> String {
+    let one = &run.elections[index];
     let Some(won) = one.won else {
-        let last = run.elections[..place].iter().rev().find_map(|earlier| earlier.winners.last());
+        let last = run.elections[..index].iter().rev().find_map(|earlier| earlier.winners.last());
         return last
             .map_or("no node wins".to_owned(), |node| format!("no new leader after {node}"));
     };
@@ -348,11 +348,11 @@ fn cost_row(run: &SmallRun, cost: &Cost) -> Vec<String> {
             (name(&run.operations[all[0]]), run.operations[all[0]].delays)
         }
         Cause::Operations(all) => {
-            let ids = Vec::from_iter(all.iter().map(|place| run.operations[*place].id.clone()));
+            let ids = Vec::from_iter(all.iter().map(|index| run.operations[*index].id.clone()));
             (format!("shared by {}", nodes(&ids)), None)
         }
-        Cause::Election(place) => (election(run, *place), Some(run.elections[*place].delays)),
-        Cause::BesideElection(place) => (format!("side effects of election {}", place + 1), None),
+        Cause::Election(index) => (election(run, *index), Some(run.elections[*index].delays)),
+        Cause::BesideElection(index) => (format!("side effects of election {}", index + 1), None),
         Cause::Repair => ("restarts and late work".into(), None),
         Cause::RandomOperations => ("random operations".into(), None),
         Cause::Withheld => ("withheld (Byzantine)".into(), None),
@@ -438,8 +438,8 @@ pub(crate) fn text(tables: &[Table], layout: Layout) -> String {
         let widths = Vec::from_iter((0..table.heads.len() - 1).filter_map(widest));
 
         out.push('\n');
-        for (place, row) in rows.iter().enumerate() {
-            let style = if place == 0 { NAME } else { anstyle::Style::new() };
+        for (index, row) in rows.iter().enumerate() {
+            let style = if index == 0 { NAME } else { anstyle::Style::new() };
             let lines = if is_heading(row) {
                 vec![row[0].clone()]
             } else {

@@ -30,7 +30,7 @@ pub(crate) struct Acts<'a> {
 pub(crate) struct Delivery<'a> {
     /// The act that sent it, and the place of the step in which it left its node.
     pub act: usize,
-    pub place: usize,
+    pub index: usize,
     pub to: NodeId,
     pub kind: &'static str,
     pub text: &'a str,
@@ -51,16 +51,16 @@ impl<'a> Acts<'a> {
         let senders = Senders::of(trace, end + 1);
 
         let mut released = vec![Vec::new(); trace.steps.len()];
-        for place in 0..=end {
-            for (effect, origin) in senders.origins(place).iter().enumerate() {
-                released[*origin].push((place, effect));
+        for index in 0..=end {
+            for (effect, origin) in senders.origins(index).iter().enumerate() {
+                released[*origin].push((index, effect));
             }
         }
 
         let mut receipts = vec![Vec::new(); trace.steps.len()];
-        for place in 0..trace.steps.len() {
-            if let Some(sender) = trace.sender(place).filter(|sender| *sender <= end) {
-                receipts[sender].push(place);
+        for index in 0..trace.steps.len() {
+            if let Some(sender) = trace.sender(index).filter(|sender| *sender <= end) {
+                receipts[sender].push(index);
             }
         }
 
@@ -74,18 +74,18 @@ impl<'a> Acts<'a> {
         Acts { trace, senders, end, released, receipts, losses }
     }
 
-    /// The main act of the step at this place. Foreign code does not say what waits for a sync, so each of its steps
+    /// The main act of the step at this index. Foreign code does not say what waits for a sync, so each of its steps
     /// is an act.
-    pub(crate) fn of_step(&self, place: usize) -> usize {
-        if self.senders.origins(place).is_empty() { place } else { self.senders.origin(place) }
+    pub(crate) fn of_step(&self, index: usize) -> usize {
+        if self.senders.origins(index).is_empty() { index } else { self.senders.origin(index) }
     }
 
-    /// The places of the steps in which the effects of an act happen.
-    pub(crate) fn places(&self, act: usize) -> Vec<usize> {
-        let mut places = vec![act];
-        places.extend(self.released[act].iter().map(|(place, _)| *place));
-        places.dedup();
-        places
+    /// The indices of the steps in which the effects of an act happen.
+    pub(crate) fn indices(&self, act: usize) -> Vec<usize> {
+        let mut indices = vec![act];
+        indices.extend(self.released[act].iter().map(|(index, _)| *index));
+        indices.dedup();
+        indices
     }
 
     /// An act as one step, with all its effects.
@@ -93,8 +93,8 @@ impl<'a> Acts<'a> {
         let mut whole = self.trace.steps[act].clone();
         whole.cause = self.trace.steps[self.senders.origin(act)].cause.clone();
 
-        for (place, effect) in &self.released[act] {
-            whole.effects.extend(self.trace.steps[*place].effects.get(*effect).cloned());
+        for (index, effect) in &self.released[act] {
+            whole.effects.extend(self.trace.steps[*index].effects.get(*effect).cloned());
         }
         whole
     }
@@ -102,28 +102,28 @@ impl<'a> Acts<'a> {
     /// The messages that an act has sent.
     pub(crate) fn sent(&self, act: usize) -> Vec<Delivery<'a>> {
         let mut all = Vec::new();
-        for place in self.places(act) {
-            all.extend(self.sent_in_step(place).into_iter().filter(|sent| sent.act == act));
+        for index in self.indices(act) {
+            all.extend(self.sent_in_step(index).into_iter().filter(|sent| sent.act == act));
         }
         all
     }
 
     /// The message that has caused an act.
     pub(crate) fn received(&self, act: usize) -> Option<Delivery<'a>> {
-        let place = self.senders.origin(act);
-        let sender = self.trace.sender(place)?;
-        self.sent_in_step(sender).into_iter().find(|sent| sent.receipts.contains(&place))
+        let index = self.senders.origin(act);
+        let sender = self.trace.sender(index)?;
+        self.sent_in_step(sender).into_iter().find(|sent| sent.receipts.contains(&index))
     }
 
     /// The messages that the scenario disturbs one by one.
     pub(crate) fn listed(&self) -> Vec<Delivery<'a>> {
         let events = self.trace.details.listed_troubles.iter();
-        let mut places =
+        let mut indices =
             Vec::from_iter(events.filter_map(|(event, _)| sending_step(self.trace, *event)));
-        places.retain(|place| *place <= self.end);
-        places.dedup();
+        indices.retain(|index| *index <= self.end);
+        indices.dedup();
 
-        let all = places.into_iter().flat_map(|place| self.sent_in_step(place));
+        let all = indices.into_iter().flat_map(|index| self.sent_in_step(index));
         all.filter(|sent| sent.is_listed).collect()
     }
 
@@ -139,31 +139,31 @@ impl<'a> Acts<'a> {
 
     /// Whether foreign code continues in this step. Its adapter has one timer for timeouts, threads and work in
     /// progress, so the real cause is not known.
-    pub(crate) fn is_wake_up(&self, place: usize) -> bool {
-        let TraceCause::Timer { text } = &self.trace.steps[place].cause else { return false };
+    pub(crate) fn is_wake_up(&self, index: usize) -> bool {
+        let TraceCause::Timer { text } = &self.trace.steps[index].cause else { return false };
         self.trace.details.causes.is_none() && text.eq_ignore_ascii_case("wake")
     }
 
-    /// The node from which the step at this place has a message.
-    pub(crate) fn peer(&self, place: usize) -> Option<NodeId> {
-        match self.trace.steps[place].cause {
+    /// The node from which the step at this index has a message.
+    pub(crate) fn peer(&self, index: usize) -> Option<NodeId> {
+        match self.trace.steps[index].cause {
             TraceCause::Message { from, .. } => Some(from),
             _ => None,
         }
     }
 
-    /// The state of a node before the step at this place.
-    pub(crate) fn state_before(&self, node: NodeId, place: usize) -> Option<&'a str> {
-        self.senders.before(node, place).find_map(|step| self.trace.steps[step].state.as_deref())
+    /// The state of a node before the step at this index.
+    pub(crate) fn state_before(&self, node: NodeId, index: usize) -> Option<&'a str> {
+        self.senders.before(node, index).find_map(|step| self.trace.steps[step].state.as_deref())
     }
 
-    /// Returns the messages that leave a node in the step at this place, with what has become of each.
-    pub(crate) fn sent_in_step(&self, place: usize) -> Vec<Delivery<'a>> {
-        let mut all = self.messages(place);
+    /// Returns the messages that leave a node in the step at this index, with what has become of each.
+    pub(crate) fn sent_in_step(&self, index: usize) -> Vec<Delivery<'a>> {
+        let mut all = self.messages(index);
 
         // Assign each receipt to an equal message. If there is none, a Byzantine sender has changed the message.
         let mut changed = Vec::new();
-        for &receipt in &self.receipts[place] {
+        for &receipt in &self.receipts[index] {
             let step = &self.trace.steps[receipt];
             let same = all.iter_mut().filter(|sent| sent.arrives_in(step));
             match same.min_by_key(|sent| sent.receipts.len()) {
@@ -180,7 +180,7 @@ impl<'a> Acts<'a> {
         }
 
         // A loss belongs to the first message on its link that is still missing.
-        for &lost in &self.losses[place] {
+        for &lost in &self.losses[index] {
             if let Some(sent) = all.iter_mut().find(|sent| sent.to == lost.to && sent.is_missing())
             {
                 sent.loss = Some(lost);
@@ -190,7 +190,7 @@ impl<'a> Acts<'a> {
 
         // Mark the delayed messages that are still on their way when the run ends.
         for &(event, to) in &self.trace.details.listed_troubles {
-            let is_sent_here = sending_step(self.trace, event) == Some(place);
+            let is_sent_here = sending_step(self.trace, event) == Some(index);
             let is_marked = all.iter().any(|sent| sent.to == to && sent.is_listed);
             if !is_sent_here || is_marked {
                 continue;
@@ -221,8 +221,8 @@ impl<'a> Acts<'a> {
     }
 
     /// Returns the messages of a step, before anything is known of their way.
-    fn messages(&self, place: usize) -> Vec<Delivery<'a>> {
-        let step = &self.trace.steps[place];
+    fn messages(&self, index: usize) -> Vec<Delivery<'a>> {
+        let step = &self.trace.steps[index];
         let peers = || self.senders.nodes().filter(|node| Some(*node) != step.node).collect();
 
         let mut all = Vec::new();
@@ -239,10 +239,10 @@ impl<'a> Acts<'a> {
             };
 
             // An effect that has waited for a sync belongs to the act that requested it.
-            let act = self.senders.origins(place).get(number).copied().unwrap_or(place);
+            let act = self.senders.origins(index).get(number).copied().unwrap_or(index);
             all.extend(receivers.into_iter().map(|to| Delivery {
                 act,
-                place,
+                index,
                 to,
                 kind,
                 text,

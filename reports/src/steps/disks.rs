@@ -17,15 +17,15 @@ pub(crate) struct Disk {
 }
 
 impl Disk {
-    /// The disk just before the step at this place.
-    pub(crate) fn before(acts: &Acts<'_>, node: NodeId, place: usize) -> Option<Disk> {
-        Disk::last(acts, node, &|state| state.place < place)
+    /// The disk just before the step at this index.
+    pub(crate) fn before(acts: &Acts<'_>, node: NodeId, index: usize) -> Option<Disk> {
+        Disk::last(acts, node, &|state| state.index < index)
     }
 
-    /// The disk just after the step at this place.
-    pub(crate) fn after(acts: &Acts<'_>, node: NodeId, place: usize) -> Option<Disk> {
+    /// The disk just after the step at this index.
+    pub(crate) fn after(acts: &Acts<'_>, node: NodeId, index: usize) -> Option<Disk> {
         Disk::last(acts, node, &|state| {
-            state.place < place || state.place == place && !state.is_sync
+            state.index < index || state.index == index && !state.is_sync
         })
     }
 
@@ -34,8 +34,8 @@ impl Disk {
         let state = all[..all.partition_point(is_past)].iter().rfind(|state| state.node == node)?;
 
         // The engine counts the unsynced writes. They are the last ones of the node.
-        let steps = acts.senders.before(node, state.place + 1);
-        let effects = steps.flat_map(|place| acts.trace.steps[place].effects.iter().rev());
+        let steps = acts.senders.before(node, state.index + 1);
+        let effects = steps.flat_map(|index| acts.trace.steps[index].effects.iter().rev());
         let writes = effects.filter_map(|effect| match effect {
             TraceEffect::Write { text } => Some(record(acts.trace, text)),
             _ => None,

@@ -15,9 +15,9 @@ pub(crate) fn other_highlights(trace: &Trace) -> impl Iterator<Item = &Highlight
     trace.highlights.iter().filter(|event| event.kind != CRASH_POINTS)
 }
 
-/// What happens in the step at this place, in which a fault occurs.
-pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
-    let TraceCause::Fault { id, kind, hit, text, .. } = &trace.steps[place].cause else {
+/// What happens in the step at this index, in which a fault occurs.
+pub(crate) fn occurs(trace: &Trace, index: usize) -> String {
+    let TraceCause::Fault { id, kind, hit, text, .. } = &trace.steps[index].cause else {
         return String::new();
     };
 
@@ -28,7 +28,7 @@ pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
     let at = point.map_or(String::new(), |(_, when)| format!("{when}, "));
 
     // A partition is described by its sides.
-    if let Some(sides) = trace.details.sides.get(&place) {
+    if let Some(sides) = trace.details.sides.get(&index) {
         return at + &separates(sides, *kind == FaultKind::OneWayCut);
     }
 

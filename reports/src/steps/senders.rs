@@ -17,9 +17,9 @@ impl<'a> Senders<'a> {
     /// The senders in the first `count` steps.
     pub(crate) fn of(trace: &'a Trace, count: usize) -> Senders<'a> {
         let mut of_node: VecMap<NodeId, Vec<usize>> = VecMap::new();
-        for (place, step) in trace.steps[..count].iter().enumerate() {
+        for (index, step) in trace.steps[..count].iter().enumerate() {
             if let Some(node) = step.node {
-                of_node.entry(node).or_default().push(place);
+                of_node.entry(node).or_default().push(index);
             }
         }
         Senders { trace, of_node, origins: trace.origins() }
@@ -35,34 +35,34 @@ impl<'a> Senders<'a> {
         self.of_node.contains_key(&node)
     }
 
-    /// The steps of a node before a place, the last first.
-    pub(crate) fn before(&self, node: NodeId, place: usize) -> impl Iterator<Item = usize> + '_ {
+    /// The steps of a node before an index, the last first.
+    pub(crate) fn before(&self, node: NodeId, index: usize) -> impl Iterator<Item = usize> + '_ {
         let steps = self.of_node.get(&node).map(Vec::as_slice).unwrap_or_default();
-        steps[..steps.partition_point(|step| *step < place)].iter().rev().copied()
+        steps[..steps.partition_point(|step| *step < index)].iter().rev().copied()
     }
 
-    /// Returns the place of the step whose work a step continues. A finished disk sync continues what an earlier step
+    /// Returns the index of the step whose work a step continues. A finished disk sync continues what an earlier step
     /// began. So does a client that gets a result from its library. Any other step begins its own work.
-    pub(crate) fn origin(&self, place: usize) -> usize {
-        let step = &self.trace.steps[place];
+    pub(crate) fn origin(&self, index: usize) -> usize {
+        let step = &self.trace.steps[index];
         match (&step.cause, step.node) {
             (TraceCause::Client, _) => {
                 let is_library = |maker: &usize| {
                     matches!(self.trace.steps[*maker].cause, TraceCause::Message { .. })
                 };
-                self.maker(place).filter(is_library).unwrap_or(place)
+                self.maker(index).filter(is_library).unwrap_or(index)
             }
-            (TraceCause::Synced, Some(node)) => self.origin_of_sync(node, place),
-            _ => place,
+            (TraceCause::Synced, Some(node)) => self.origin_of_sync(node, index),
+            _ => index,
         }
     }
 
-    /// Returns the place of the step that has asked for the sync that ends at `place`.
-    fn origin_of_sync(&self, node: NodeId, place: usize) -> usize {
+    /// Returns the index of the step that has asked for the sync that ends at `index`.
+    fn origin_of_sync(&self, node: NodeId, index: usize) -> usize {
         // Use the recorded origin of an effect. A claim matters more than the messages and repeated responses that have
         // waited with it.
-        if let Some(origins) = self.origins.get(&place) {
-            let effects = &self.trace.steps[place].effects;
+        if let Some(origins) = self.origins.get(&index) {
+            let effects = &self.trace.steps[index].effects;
             let is_news = |effect: &TraceEffect| match effect {
                 TraceEffect::Claim { fact } => !matches!(fact, Fact::Deduplicates { .. }),
                 _ => false,
@@ -73,8 +73,8 @@ impl<'a> Senders<'a> {
             }
         }
 
-        let asked = self.sync_of_file(place);
-        if asked != place {
+        let asked = self.sync_of_file(index);
+        if asked != index {
             return asked;
         }
 
@@ -84,12 +84,12 @@ impl<'a> Senders<'a> {
             step.cause != TraceCause::Synced
                 && step.effects.iter().any(|effect| matches!(effect, TraceEffect::Sync))
         };
-        self.before(node, place).find(waits).unwrap_or(place)
+        self.before(node, index).find(waits).unwrap_or(index)
     }
 
     /// For the end of a sync: the step that requested each of its effects. Empty for other steps, and for foreign code.
-    pub(crate) fn origins(&self, place: usize) -> &[usize] {
-        self.origins.get(&place).map_or(&[], Vec::as_slice)
+    pub(crate) fn origins(&self, index: usize) -> &[usize] {
+        self.origins.get(&index).map_or(&[], Vec::as_slice)
     }
 
     /// The nodes that have taken a step, without the clients.
@@ -97,45 +97,45 @@ impl<'a> Senders<'a> {
         self.of_node.keys().copied().filter(|node| !node.is_client())
     }
 
-    /// The step that started the sync of a file which ends at this place, or the first of a series of such syncs.
-    fn sync_of_file(&self, mut place: usize) -> usize {
+    /// The step that started the sync of a file which ends at this index, or the first of a series of such syncs.
+    fn sync_of_file(&self, mut index: usize) -> usize {
         let uses_files = |maker: &usize| {
             self.trace.steps[*maker]
                 .effects
                 .iter()
                 .any(|effect| matches!(effect, TraceEffect::File { .. }))
         };
-        while self.trace.steps[place].cause == TraceCause::Synced
-            && let Some(maker) = self.maker(place).filter(uses_files)
+        while self.trace.steps[index].cause == TraceCause::Synced
+            && let Some(maker) = self.maker(index).filter(uses_files)
         {
-            place = maker;
+            index = maker;
         }
-        place
+        index
     }
 
-    /// The place of the step that caused another one: the sender of its message, an earlier step of its own node, or
+    /// The index of the step that caused another one: the sender of its message, an earlier step of its own node, or
     /// the fault that ended. None when it is not known.
-    pub(crate) fn maker(&self, place: usize) -> Option<usize> {
-        let step = &self.trace.steps[place];
+    pub(crate) fn maker(&self, index: usize) -> Option<usize> {
+        let step = &self.trace.steps[index];
         let is_own = |maker: &usize| {
             let by = self.trace.steps[*maker].node;
-            *maker < place && (by.is_none() || by == step.node)
+            *maker < index && (by.is_none() || by == step.node)
         };
         match &step.cause {
             TraceCause::Message { .. } | TraceCause::Request { .. } | TraceCause::Answer { .. } => {
-                self.sender(place).map(|(sender, _)| sender)
+                self.sender(index).map(|(sender, _)| sender)
             }
             _ => self.trace.maker(step.event).filter(is_own),
         }
     }
 
-    /// The place of the step that sent what a step received, and the kind of message. None when it received nothing.
-    pub(crate) fn sender(&self, place: usize) -> Option<(usize, &'static str)> {
-        let kind = match self.trace.steps[place].cause {
+    /// The index of the step that sent what a step received, and the kind of message. None when it received nothing.
+    pub(crate) fn sender(&self, index: usize) -> Option<(usize, &'static str)> {
+        let kind = match self.trace.steps[index].cause {
             TraceCause::Message { kind, .. } => kind,
             TraceCause::Request { .. } => "request",
             _ => "answer",
         };
-        Some((self.trace.sender(place)?, kind))
+        Some((self.trace.sender(index)?, kind))
     }
 }

@@ -62,7 +62,7 @@ impl<'a> Explainer<'a> {
         says.extend(
             deeds.filter(|deed| deed.kind != DeedKind::Routine).map(|deed| deed.words.clone()),
         );
-        says.extend(writes(step, row.places.len() > 1));
+        says.extend(writes(step, row.indices.len() > 1));
 
         // Name only the first three claims, unless just one more would follow.
         let mut claims = self.claims(row);
@@ -117,7 +117,7 @@ impl<'a> Explainer<'a> {
     pub(crate) fn claim(&self, row: &Row, fact: &Fact, length: Length) -> Option<String> {
         // A row can have several steps. The one that names the voters explains a new leader.
         let with_voters =
-            row.places.iter().find(|place| self.trace.details.voters.contains_key(place));
+            row.indices.iter().find(|place| self.trace.details.voters.contains_key(place));
         let place = *with_voters.unwrap_or(&row.step);
 
         match length {
@@ -140,7 +140,7 @@ impl<'a> Explainer<'a> {
     fn describe_losses(&self, row: &Row) -> Option<String> {
         let mut missed = Vec::new();
         for loss in self.trace.lost.iter().filter(|loss| loss.why != "crash") {
-            if self.trace.maker(loss.event).is_some_and(|sender| row.places.contains(&sender)) {
+            if self.trace.maker(loss.event).is_some_and(|sender| row.indices.contains(&sender)) {
                 missed.push(loss.to);
             }
         }
@@ -156,7 +156,7 @@ impl<'a> Explainer<'a> {
         let is_changed = |later: &&TraceStep| {
             let TraceCause::Message { from, .. } = later.cause else { return false };
             let Some(sender) = trace.maker(later.event) else { return false };
-            let is_from_row = Some(from) == row.whole.node && row.places.contains(&sender);
+            let is_from_row = Some(from) == row.whole.node && row.indices.contains(&sender);
             is_from_row && !crate::story::causal_past::sends(&trace.steps[sender], later)
         };
         let receipt = trace.steps[row.step..].iter().find(is_changed)?;
@@ -180,22 +180,22 @@ impl<'a> Explainer<'a> {
         Some(format!("\nbefore the crash: {before}\nnow: {now}"))
     }
 
-    /// The fault in the step at this place, with its number.
-    pub(crate) fn fault(&self, place: usize, lives: &Lives) -> String {
-        let words = self.fault_without_number(place, lives);
-        match &self.trace.steps[place].cause {
+    /// The fault in the step at this index, with its number.
+    pub(crate) fn fault(&self, index: usize, lives: &Lives) -> String {
+        let words = self.fault_without_number(index, lives);
+        match &self.trace.steps[index].cause {
             TraceCause::Fault { id, .. } if id != "0" => format!("fault {id}: {words}"),
             _ => words,
         }
     }
 
-    pub(crate) fn fault_without_number(&self, place: usize, lives: &Lives) -> String {
-        let TraceCause::Fault { kind, phase, hit, text, .. } = &self.trace.steps[place].cause
+    pub(crate) fn fault_without_number(&self, index: usize, lives: &Lives) -> String {
+        let TraceCause::Fault { kind, phase, hit, text, .. } = &self.trace.steps[index].cause
         else {
             return String::new();
         };
         let mut words = match *phase {
-            FaultPhase::Starts => fault_sentences::occurs(self.trace, place),
+            FaultPhase::Starts => fault_sentences::occurs(self.trace, index),
             FaultPhase::Heals => fault_sentences::ends(*kind, hit, text),
             _ => text.clone(),
         };
@@ -301,10 +301,10 @@ impl<'a> Explainer<'a> {
         })
     }
 
-    /// That a node becomes the leader in the step at this place, and with whose votes if its protocol says that.
-    pub(crate) fn leads(&self, epoch: u64, place: usize) -> String {
+    /// That a node becomes the leader in the step at this index, and with whose votes if its protocol says that.
+    pub(crate) fn leads(&self, epoch: u64, index: usize) -> String {
         let votes = self.wording.votes;
-        let votes = match self.trace.details.voters.get(&place).map(Vec::as_slice) {
+        let votes = match self.trace.details.voters.get(&index).map(Vec::as_slice) {
             None => String::new(),
             Some([]) => format!(", without {votes} from others"),
             Some(many) if many.len() > NAMED => format!(", with {votes} from {} nodes", many.len()),

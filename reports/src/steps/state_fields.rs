@@ -109,19 +109,19 @@ pub(crate) fn compare(before: &str, after: &str) -> Vec<Field> {
     let mut old = Vec::from_iter(parts(before).into_iter().map(Some));
     let new = parts(after);
 
-    // Equal parts belong together, then those that start alike or share a word, then those at the same place.
+    // Equal parts belong together, then those that start alike or share a word, then those at the same index.
     // In JSON, each part starts with its name.
     let all = [Likeness::Equal, Likeness::FirstWord, Likeness::AnyWord, Likeness::Place];
     let mut partners = vec![None; new.len()];
     for likeness in if after.starts_with('{') { &all[..2] } else { &all } {
-        for (place, part) in new.iter().enumerate() {
+        for (index, part) in new.iter().enumerate() {
             let fits = |other: &usize| {
-                old[*other].as_ref().is_some_and(|old| likeness.holds(old, part, *other == place))
+                old[*other].as_ref().is_some_and(|old| likeness.holds(old, part, *other == index))
             };
-            if partners[place].is_none()
+            if partners[index].is_none()
                 && let Some(other) = (0..old.len()).find(fits)
             {
-                partners[place] = old[other].take();
+                partners[index] = old[other].take();
             }
         }
     }

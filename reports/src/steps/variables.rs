@@ -24,24 +24,24 @@ pub(crate) struct Change {
     pub is_persistent: bool,
 }
 
-/// Returns the changes in the step at this place. A node's first start has none.
-pub(crate) fn changes(acts: &Acts<'_>, node: NodeId, place: usize) -> Vec<Change> {
+/// Returns the changes in the step at this index. A node's first start has none.
+pub(crate) fn changes(acts: &Acts<'_>, node: NodeId, index: usize) -> Vec<Change> {
     let trace = acts.trace;
-    if acts.senders.before(node, place).next().is_none() {
+    if acts.senders.before(node, index).next().is_none() {
         return Vec::new();
     }
     if !is_narrated(trace, node) {
-        return changes_of_summary(acts, node, place);
+        return changes_of_summary(acts, node, index);
     }
 
-    let old = trace.details.narration.variables_before(node, place);
-    let new = trace.details.narration.variables_before(node, place + 1);
+    let old = trace.details.narration.variables_before(node, index);
+    let new = trace.details.narration.variables_before(node, index + 1);
     let find =
         |all: &'_ [Variable], name: &str| all.iter().position(|variable| variable.name == name);
 
     // A state shows only its newest slots or transactions. So one that appears can push another out, and a restart that
     // loses one can bring an older one back. Neither is a change of the other one.
-    let is_restart = trace.steps[place].cause == TraceCause::Boot;
+    let is_restart = trace.steps[index].cause == TraceCause::Boot;
     let has_new = new.iter().any(|variable| find(old, &variable.name).is_none());
 
     let mut all = Vec::new();
@@ -80,9 +80,9 @@ fn change(Variable { name, is_persistent, .. }: &Variable, before: &str, after: 
     }
 }
 
-fn changes_of_summary(acts: &Acts<'_>, node: NodeId, place: usize) -> Vec<Change> {
+fn changes_of_summary(acts: &Acts<'_>, node: NodeId, index: usize) -> Vec<Change> {
     let (Some(before), Some(after)) =
-        (acts.state_before(node, place), &acts.trace.steps[place].state)
+        (acts.state_before(node, index), &acts.trace.steps[index].state)
     else {
         return Vec::new();
     };

@@ -95,7 +95,7 @@ pub(crate) fn incoming<'a>(acts: &Acts<'a>, rows: &[Row], index: usize) -> Optio
     let from = acts.trace.steps[sent].node.filter(|from| *from != message.to)?;
 
     let sends = |row: &Row| {
-        if row.event.is_some() { row.step == sent } else { row.places[0] == message.act }
+        if row.event.is_some() { row.step == sent } else { row.indices[0] == message.act }
     };
     let start = rows[..index].iter().position(sends).map_or(gap(rows, sent), Level::At);
     let fate = fate(acts, &message);
@@ -140,9 +140,9 @@ fn has_event(rows: &[Row], node: NodeId, start: Level, end: Level) -> bool {
     })
 }
 
-/// Where the step at this place would be if it had a row.
-fn gap(rows: &[Row], place: usize) -> Level {
-    Level::Before(rows.partition_point(|row| row.places[0] < place))
+/// Where the step at this index would be if it had a row.
+fn gap(rows: &[Row], index: usize) -> Level {
+    Level::Before(rows.partition_point(|row| row.indices[0] < index))
 }
 
 pub(crate) fn is_received_by_row(message: &Delivery<'_>, rows: &[Row]) -> bool {
@@ -154,7 +154,7 @@ pub(crate) fn sent_by<'a>(acts: &Acts<'a>, row: &Row) -> Vec<Delivery<'a>> {
     let mut all = match row.part {
         Part::Restart | Part::EndOfSync => Vec::new(),
         _ if row.event.is_some() => acts.sent_in_step(row.step),
-        _ => acts.sent(row.places[0]),
+        _ => acts.sent(row.indices[0]),
     };
     all.retain(|message| Some(message.to) != row.whole.node);
     all

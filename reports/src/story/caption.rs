@@ -72,8 +72,8 @@ impl<'a> Captions<'a> {
         let implies_messages =
             has_deeds && is_narrated(self.acts.trace, node) && (has_words || !is_last);
         let sends = self.sends(node, row, !implies_messages);
-        let place = if answers_first(row) { 0 } else { clauses.len() };
-        clauses.splice(place..place, sends);
+        let position = if answers_first(row) { 0 } else { clauses.len() };
+        clauses.splice(position..position, sends);
         clauses.extend(self.operations(row));
 
         let changes = self.changes(node, row, has_result, !clauses.is_empty());
@@ -194,11 +194,11 @@ impl<'a> Captions<'a> {
         clauses
     }
 
-    /// The records that the step at this place writes.
-    fn written(&self, place: usize) -> Vec<String> {
+    /// The records that the step at this index writes.
+    fn written(&self, index: usize) -> Vec<String> {
         let trace = self.acts.trace;
         let mut all = Vec::new();
-        for effect in &trace.steps[place].effects {
+        for effect in &trace.steps[index].effects {
             if let TraceEffect::Write { text } = effect {
                 all.push(phrases::record(trace, text));
             }
@@ -233,7 +233,7 @@ impl<'a> Captions<'a> {
     /// A long wait between the start of an act and its effects.
     fn slow_sync(&self, row: &Row) -> Option<String> {
         let steps = &self.acts.trace.steps;
-        let wait = steps[*row.places.last()?].at.since(steps[row.origin].at);
+        let wait = steps[*row.indices.last()?].at.since(steps[row.origin].at);
         (wait >= SLOW_SYNC).then(|| format!("waits {} for its disk", brief(wait)))
     }
 

@@ -49,8 +49,8 @@ pub(crate) struct Row {
     pub(crate) step: usize,
     /// The place of the step that received its message or timer.
     pub(crate) origin: usize,
-    /// The places of the steps in which its effects happen. The first one names its act.
-    pub(crate) places: Vec<usize>,
+    /// The indices of the steps in which its effects happen. The first one names its act.
+    pub(crate) indices: Vec<usize>,
     /// Its cause with all its effects, also those that have waited for a sync.
     pub(crate) whole: TraceStep,
     /// The important message that it sent: the receiver and the kind.
@@ -82,7 +82,7 @@ impl Row {
         Row {
             step: act,
             origin: acts.senders.origin(act),
-            places: acts.places(act),
+            indices: acts.indices(act),
             whole: acts.whole(act),
             arrow: None,
             repeats: 0,
@@ -221,20 +221,20 @@ impl<'a> Past<'a> {
         }
     }
 
-    fn step(&self, place: usize) -> &'a TraceStep {
-        &self.trace.steps[place]
+    fn step(&self, index: usize) -> &'a TraceStep {
+        &self.trace.steps[index]
     }
 
     /// Chooses the message that the row of a step shows, unless it has one.
-    fn point(&mut self, place: usize, to: NodeId, kind: &str) {
-        self.arrows.entry(self.acts.of_step(place)).or_insert_with(|| (to, kind.to_owned()));
+    fn point(&mut self, index: usize, to: NodeId, kind: &str) {
+        self.arrows.entry(self.acts.of_step(index)).or_insert_with(|| (to, kind.to_owned()));
     }
 
-    fn weigh(&mut self, place: usize, weight: Weight) {
-        let known = self.weights.entry(self.acts.of_step(place)).or_insert(weight);
+    fn weigh(&mut self, index: usize, weight: Weight) {
+        let known = self.weights.entry(self.acts.of_step(index)).or_insert(weight);
         *known = weight.min(*known);
         if weight <= Weight::Chain
-            && let Some(node) = self.step(place).node
+            && let Some(node) = self.step(index).node
         {
             self.concerns(node);
         }
@@ -246,9 +246,9 @@ impl<'a> Past<'a> {
         }
     }
 
-    /// The last step of a node before a place.
-    fn before(&self, node: NodeId, place: usize) -> impl Iterator<Item = usize> + '_ {
-        self.acts.senders.before(node, place)
+    /// The last step of a node before an index.
+    fn before(&self, node: NodeId, index: usize) -> impl Iterator<Item = usize> + '_ {
+        self.acts.senders.before(node, index)
     }
 
     /// Marks all steps that could influence the violation. When the step of the violation is not known, these are the
@@ -266,10 +266,10 @@ impl<'a> Past<'a> {
         }
 
         // Walk backwards: a message that a known step has received makes its sender known, too.
-        for place in (0..=end).rev() {
-            let Some(node) = self.step(place).node else { continue };
-            if self.knows(place)
-                && let Some(sender) = self.trace.sender(place)
+        for index in (0..=end).rev() {
+            let Some(node) = self.step(index).node else { continue };
+            if self.knows(index)
+                && let Some(sender) = self.trace.sender(index)
                 && let Some(from) = self.step(sender).node
                 && from != node
             {
@@ -279,49 +279,49 @@ impl<'a> Past<'a> {
         }
     }
 
-    fn knows(&self, place: usize) -> bool {
-        let node = self.step(place).node;
-        node.and_then(|node| self.known.get(&node)).is_some_and(|last| place <= *last)
+    fn knows(&self, index: usize) -> bool {
+        let node = self.step(index).node;
+        node.and_then(|node| self.known.get(&node)).is_some_and(|last| index <= *last)
     }
 
     /// The act that sent the message of a step, and the kind of message. None when there was no message.
-    fn sender(&self, place: usize) -> Option<(usize, &'static str)> {
-        let (step, kind) = self.acts.senders.sender(place)?;
-        Some((self.acts.received(place).map_or(step, |sent| sent.act), kind))
+    fn sender(&self, index: usize) -> Option<(usize, &'static str)> {
+        let (step, kind) = self.acts.senders.sender(index)?;
+        Some((self.acts.received(index).map_or(step, |sent| sent.act), kind))
     }
 
     /// The step whose work a step continues.
-    fn origin(&self, place: usize) -> usize {
-        self.acts.senders.origin(place)
+    fn origin(&self, index: usize) -> usize {
+        self.acts.senders.origin(index)
     }
 
     /// Follows messages and timers back from an important step.
-    fn chain(&mut self, mut place: usize, weight: Weight) {
-        self.weigh(place, weight);
+    fn chain(&mut self, mut index: usize, weight: Weight) {
+        self.weigh(index, weight);
 
         for _ in 0..MAX_HOPS {
-            let origin = self.origin(place);
-            if let (Some((sender, kind)), Some(to)) = (self.sender(origin), self.step(place).node) {
+            let origin = self.origin(index);
+            if let (Some((sender, kind)), Some(to)) = (self.sender(origin), self.step(index).node) {
                 self.point(sender, to, kind);
-                place = sender;
+                index = sender;
             } else if let Some(setter) =
                 self.acts.timer_setter(origin).filter(|act| self.starts_wait(*act))
             {
-                place = setter;
+                index = setter;
             } else {
                 return self.last_messages(origin);
             }
-            self.weigh(place, Weight::Chain);
+            self.weigh(index, Weight::Chain);
         }
     }
 
     /// Foreign code that wakes up may work on any of its last messages.
-    fn last_messages(&mut self, place: usize) {
-        let Some(node) = self.step(place).node.filter(|_| self.acts.is_wake_up(place)) else {
+    fn last_messages(&mut self, index: usize) {
+        let Some(node) = self.step(index).node.filter(|_| self.acts.is_wake_up(index)) else {
             return;
         };
 
-        let received = self.before(node, place).filter_map(|earlier| self.sender(earlier));
+        let received = self.before(node, index).filter_map(|earlier| self.sender(earlier));
         for (sender, kind) in Vec::from_iter(received.take(MAX_LAST_MESSAGES)) {
             self.point(sender, node, kind);
             self.weigh(sender, Weight::Role);
@@ -379,8 +379,8 @@ impl<'a> Past<'a> {
         let mut found = Vec::new();
         let step = self.step(end);
         for fact in facts(step) {
-            let contradicts = |place: &usize| {
-                let other = self.step(*place);
+            let contradicts = |index: &usize| {
+                let other = self.step(*index);
                 let is_other = other.node != step.node;
                 facts(other).any(|earlier| contradict(earlier, fact, is_other))
             };
@@ -403,8 +403,8 @@ impl<'a> Past<'a> {
         let requests = if requests.len() > MAX_ROWS { &requests[..1] } else { requests };
 
         let mut answering = Vec::new();
-        for place in 0..=self.end {
-            let step = self.step(place);
+        for index in 0..=self.end {
+            let step = self.step(index);
 
             // Find out whether the step starts or ends one of the requests, and point its arrow at such a message.
             let is_named = |text: &str| requests.iter().any(|request| is_of(text, request));
@@ -425,19 +425,19 @@ impl<'a> Past<'a> {
                 }
             }
             if let Some(&(to, kind)) = messages.first() {
-                self.point(place, to, kind);
+                self.point(index, to, kind);
             }
             let replies = !messages.is_empty() && step.node.is_some_and(|node| !node.is_client());
 
             // The start and the end of a request weigh most, then an answer, and a refusal least.
             if client_acts {
-                self.weigh(place, Weight::Chain);
-                self.reply_to_library(place);
-            } else if replies && self.trace.details.refusals.contains(&place) {
-                self.weigh(place, Weight::Besides);
+                self.weigh(index, Weight::Chain);
+                self.reply_to_library(index);
+            } else if replies && self.trace.details.refusals.contains(&index) {
+                self.weigh(index, Weight::Besides);
             } else if replies {
-                self.weigh(place, Weight::Struck);
-                self.message_to_program(place);
+                self.weigh(index, Weight::Struck);
+                self.message_to_program(index);
                 answering.extend(step.node);
             }
         }
@@ -450,28 +450,28 @@ impl<'a> Past<'a> {
         }
     }
 
-    /// The message that made a program answer at this place, such as the answer of a service. A program claims no
+    /// The message that made a program answer at this index, such as the answer of a service. A program claims no
     /// facts, so nothing else shows where its answer comes from.
-    fn message_to_program(&mut self, place: usize) {
+    fn message_to_program(&mut self, index: usize) {
         let TraceStep { node: Some(node), cause: TraceCause::Message { text, .. }, .. } =
-            self.step(place)
+            self.step(index)
         else {
             return;
         };
         if let Some((sender, kind)) =
-            self.sender(place).filter(|_| json_body::fields(text).is_some())
+            self.sender(index).filter(|_| json_body::fields(text).is_some())
         {
             self.point(sender, *node, kind);
             self.weigh(sender, Weight::Request);
         }
     }
 
-    /// The message from which a client library has made the result at this place.
-    fn reply_to_library(&mut self, place: usize) {
-        let origin = self.origin(place);
-        if origin != place
+    /// The message from which a client library has made the result at this index.
+    fn reply_to_library(&mut self, index: usize) {
+        let origin = self.origin(index);
+        if origin != index
             && let (Some((sender, kind)), Some(client)) =
-                (self.sender(origin), self.step(place).node)
+                (self.sender(origin), self.step(index).node)
         {
             self.point(sender, client, kind);
             self.weigh(sender, Weight::Request);
@@ -481,13 +481,13 @@ impl<'a> Past<'a> {
 
     /// The last restarts at which nodes missed some of their files.
     fn weigh_losses(&mut self) {
-        let has_lost = |place: &usize| {
-            let step = self.step(*place);
+        let has_lost = |index: &usize| {
+            let step = self.step(*index);
             step.effects.iter().any(|effect| matches!(effect, TraceEffect::File { lost: true, .. }))
                 && step.node.is_some_and(|node| self.about.contains(&node))
         };
-        let places: Vec<usize> = (0..=self.end).rev().filter(has_lost).take(MAX_LOSSES).collect();
-        places.into_iter().for_each(|place| self.weigh(place, Weight::Loss));
+        let indices: Vec<usize> = (0..=self.end).rev().filter(has_lost).take(MAX_LOSSES).collect();
+        indices.into_iter().for_each(|index| self.weigh(index, Weight::Loss));
     }
 
     /// Elections and other changes of roles that could influence the violation.
@@ -496,11 +496,11 @@ impl<'a> Past<'a> {
             self.concerns(*node);
         }
 
-        for place in 0..=self.end {
-            let step = self.step(place);
+        for index in 0..=self.end {
+            let step = self.step(index);
             let Some(node) = step.node else { continue };
             let is_about = self.about.contains(&node);
-            if !self.knows(place) && !is_about {
+            if !self.knows(index) && !is_about {
                 continue;
             }
 
@@ -514,7 +514,7 @@ impl<'a> Past<'a> {
                 _ => None,
             });
             if let Some(weight) = weight.min() {
-                self.weigh(place, weight);
+                self.weigh(index, weight);
             }
         }
     }
@@ -522,7 +522,7 @@ impl<'a> Past<'a> {
     /// Leaves out the elections before the first fault. The line of the fault says which node was the leader.
     fn forget_early_roles(&mut self) {
         let first = self.weights.iter().find(|(_, weight)| **weight <= Weight::Struck);
-        let Some(first) = first.map(|(place, _)| *place) else { return };
+        let Some(first) = first.map(|(index, _)| *index) else { return };
         for (_, weight) in self.weights.range_mut(..first) {
             *weight = Weight::Besides;
         }

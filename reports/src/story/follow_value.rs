@@ -52,7 +52,7 @@ impl Trail {
         let rank = |Trail { value, .. }: &Trail| {
             (value.len() >= DISTINCT && value.contains(|c: char| c.is_ascii_digit()), value.len())
         };
-        let best = (0..trails.len()).rev().max_by_key(|place| rank(&trails[*place]))?;
+        let best = (0..trails.len()).rev().max_by_key(|index| rank(&trails[*index]))?;
         let mut trail = trails.remove(best);
 
         // Other values help only if they are distinctive and rare.
@@ -138,25 +138,25 @@ impl Trail {
         // Keep the most likely causes, and show them in the order of time.
         let all = faults.len();
         faults.truncate(MAX_FAULTS);
-        faults.compact_sort_by_key(|(place, _)| *place);
+        faults.compact_sort_by_key(|(index, _)| *index);
 
         let subject = format!("{} {}", self.key, self.value);
         let heading = format!("Faults around the log lines with {}", subject.trim());
         let share =
             if all > MAX_FAULTS { format!(": {MAX_FAULTS} of {all}") } else { String::new() };
         let mut out = format!("\n{}{share}\n", layout.colour.paint(NAME, &heading));
-        for (place, id) in faults {
-            let words = format!("fault {id}: {}", fault_sentences::occurs(trace, place));
-            out += &crate::typical::line(trace.steps[place].at, &words, layout);
+        for (index, id) in faults {
+            let words = format!("fault {id}: {}", fault_sentences::occurs(trace, index));
+            out += &crate::typical::line(trace.steps[index].at, &words, layout);
         }
         out
     }
 
-    /// Returns the place and the id of each fault that may have met the value. The most likely cause is first.
+    /// Returns the index and the id of each fault that may have met the value. The most likely cause is first.
     fn faults<'a>(&self, trace: &'a Trace, steps: usize) -> Vec<(usize, &'a String)> {
         let mut found = Vec::new();
         let steps = trace.steps[..steps].iter().take_while(|step| step.at <= self.to + SILENT_WORK);
-        for (place, step) in steps.enumerate() {
+        for (index, step) in steps.enumerate() {
             let TraceCause::Fault { id, kind, phase, hit, .. } = &step.cause else { continue };
 
             if *phase == FaultPhase::Starts && (kind.lasts() || self.is_near(step.at)) {
@@ -168,7 +168,7 @@ impl Trail {
                 let is_elsewhere =
                     !hit.is_empty() && !self.lines.iter().any(|(_, node)| hit.contains(node));
                 let rank = (is_of_clock, is_minor, is_late, is_elsewhere, self.distance(step.at));
-                found.push((rank, place, id));
+                found.push((rank, index, id));
             } else if step.at < self.from {
                 // Drop a fault that has ended before the first log line with the value. Keep a recent major one,
                 // because that line can be about an error that it has caused, but rank it like a late one.
@@ -182,6 +182,6 @@ impl Trail {
         }
 
         found.compact_sort_by(Ord::cmp);
-        found.into_iter().map(|(_, place, id)| (place, id)).collect()
+        found.into_iter().map(|(_, index, id)| (index, id)).collect()
     }
 }

@@ -117,14 +117,14 @@ impl States {
 
         let mut out = format!("\n{}\n", layout.colour.paint(NAME, self.title));
         let texts = Vec::from_iter(self.rows.iter().map(State::line));
-        for (place, text) in texts.iter().enumerate() {
+        for (index, text) in texts.iter().enumerate() {
             // A text leaves out much of a state, so equal texts do not prove equal states.
             let is_long = !text.contains('…') && text.len() > QUOTED;
-            let same = texts[..place].iter().position(|known| is_long && known == text);
+            let same = texts[..index].iter().position(|known| is_long && known == text);
             let text =
                 &same.map_or(text.clone(), |other| format!("looks like {}", self.rows[other].node));
 
-            let mut name = self.rows[place].node.to_string();
+            let mut name = self.rows[index].node.to_string();
             for line in wrap(text, layout.width - 8) {
                 out += &format!("  {:<4} {line}\n", std::mem::take(&mut name));
             }
@@ -143,7 +143,7 @@ impl State {
 /// The label of a node after these steps. As in the playground, a node without one shows its role.
 fn label(trace: &Trace, steps: &[TraceStep], node: NodeId, lives: &Lives) -> Label {
     let changes = trace.details.labels.get(node.index()).map_or(&[][..], Vec::as_slice);
-    let Some((_, own)) = changes.iter().rfind(|(place, _)| *place < steps.len()) else {
+    let Some((_, own)) = changes.iter().rfind(|(index, _)| *index < steps.len()) else {
         return Label::default();
     };
     if !own.words.is_empty() {
@@ -225,7 +225,7 @@ fn shown(
 /// The timers of a node that run after this many steps.
 fn timers(trace: &Trace, until: usize, node: NodeId) -> String {
     let mut running: Vec<(&String, Span)> = Vec::new();
-    for (place, step) in
+    for (index, step) in
         trace.steps[..until].iter().enumerate().filter(|(_, step)| step.node == Some(node))
     {
         match &step.cause {
@@ -233,7 +233,7 @@ fn timers(trace: &Trace, until: usize, node: NodeId) -> String {
             TraceCause::Timer { text } => running.retain(|(name, _)| *name != text),
             _ => {}
         }
-        for (_, timer, length) in trace.details.timers_of(place) {
+        for (_, timer, length) in trace.details.timers_of(index) {
             running.retain(|(name, _)| *name != timer);
             running.extend(length.map(|length| (timer, length)));
         }

@@ -165,13 +165,13 @@ fn sign(step: &TraceStep) -> Sign {
 }
 
 fn difference(acts: &Acts<'_>, steps: &[Step]) -> Option<Difference> {
-    let place = acts.trace.details.first_difference.filter(|place| *place <= acts.end)?;
-    let index = steps.iter().position(|step| step.row.places.contains(&place));
+    let position = acts.trace.details.first_difference.filter(|position| *position <= acts.end)?;
+    let index = steps.iter().position(|step| step.row.indices.contains(&position));
     if index.is_some() {
         return Some(Difference { index, text: format!("{DIFFERS} here") });
     }
 
-    let step = describe(acts, &[Row::of(acts, acts.of_step(place))]).pop()?;
+    let step = describe(acts, &[Row::of(acts, acts.of_step(position))]).pop()?;
     let text = format!("At {}, {DIFFERS}: {}", step.row.whole.at.short(), step.caption);
     Some(Difference { index, text })
 }

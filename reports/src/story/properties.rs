@@ -33,7 +33,7 @@ pub fn lead<'a>(outcome: &'a Outcome, trace: &Trace) -> Option<&'a Finding> {
 /// Names the violation in the trace with which the outputs start, so that they agree with the verdict of the `summary`.
 ///
 /// An internal invariant usually fails first, and so it is the one that a search saves and shrinks. But a reader wants
-/// to know the harm, so a well-known promise that fails in the same run takes its place.
+/// to know the harm, so a well-known promise that fails in the same run takes its index.
 pub fn choose_lead(outcome: &Outcome, trace: &mut Trace, summary: &Summary) {
     let Some(first) = lead(outcome, trace) else { return };
     let details = &mut trace.details;
@@ -47,9 +47,9 @@ pub fn choose_lead(outcome: &Outcome, trace: &mut Trace, summary: &Summary) {
     let better = if !first.promised && details.lead.as_ref() != Some(&first.property) {
         // No violation counts, so take the one that the verdict names.
         let named = unpromised_properties(summary);
-        let place = |name: &str| named.iter().position(|tally| tally.property == name);
-        let placed = failed.filter_map(|finding| Some((place(&finding.property)?, finding)));
-        placed.min_by_key(|(place, _)| *place).map(|(_, finding)| finding)
+        let index = |name: &str| named.iter().position(|tally| tally.property == name);
+        let placed = failed.filter_map(|finding| Some((index(&finding.property)?, finding)));
+        placed.min_by_key(|(index, _)| *index).map(|(_, finding)| finding)
     } else if is_internal(&first.property, &summary.properties) {
         failed
             .filter(|finding| finding.promised && fame(&finding.property).is_some())
@@ -123,15 +123,15 @@ pub fn further_text(
 
     let mut lines = Vec::new();
     for finding in further(outcome, trace, tallies) {
-        let mut place = match finding.at {
+        let mut index = match finding.at {
             _ if Some(finding) == first => " first".to_owned(),
             Some(at) => format!(" at {}", at.short()),
             None => String::new(),
         };
         if !finding.promised {
-            place += " (not promised)";
+            index += " (not promised)";
         }
-        lines.push(line(&finding.property, &place, &finding.why()));
+        lines.push(line(&finding.property, &index, &finding.why()));
     }
     list("Also in this run", &lines, layout)
 }

@@ -91,7 +91,7 @@ pub(super) fn events_near(
 ) -> (Vec<Row>, bool) {
     let end = violation.at.unwrap_or(Time::NEVER);
     let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= end)];
-    let mut rows = Vec::from_iter((0..steps.len()).flat_map(|place| events(trace, place, &[])));
+    let mut rows = Vec::from_iter((0..steps.len()).flat_map(|index| events(trace, index, &[])));
     rows.retain(|row| row.fault.is_some());
     rows.extend(highlights(trace, end, &|kind| kind != "transactions in doubt"));
 
@@ -124,7 +124,7 @@ pub(super) fn events_near(
     let mut rows = Vec::new();
     let mut chosen = 0;
     for group in groups {
-        let cause = group[0].fault.map(|place| &trace.steps[place].cause);
+        let cause = group[0].fault.map(|index| &trace.steps[index].cause);
         let is_of_crash = matches!(cause, Some(TraceCause::Fault { kind, .. }) if kind.is_crash());
         let may_matter =
             is_stalled || is_of_crash || distance(&group).0 <= NEAR || chosen < MIN_NEAR;
@@ -174,10 +174,10 @@ fn chosen(violation: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     rows.truncate(MAX_EVENTS.min(important + MAX_MINOR));
 
     // A restart or a remark makes no sense without its fault.
-    for place in Vec::from_iter(rows.iter().filter_map(|row| row.fault)) {
-        let at = trace.steps[place].at;
-        if !rows.iter().any(|row| row.fault == Some(place) && row.at == at) {
-            rows.splice(..0, events(trace, place, &[]));
+    for index in Vec::from_iter(rows.iter().filter_map(|row| row.fault)) {
+        let at = trace.steps[index].at;
+        if !rows.iter().any(|row| row.fault == Some(index) && row.at == at) {
+            rows.splice(..0, events(trace, index, &[]));
         }
     }
     rows.compact_sort_by_key(|row| row.at);
@@ -201,7 +201,7 @@ fn promote_events_of_failed_node(violation: &SeedViolation, rows: &mut [Row]) {
 fn all_rows(violation: &SeedViolation, trace: &Trace, steps: &[TraceStep], end: Time) -> Vec<Row> {
     let requests = involved(violation);
     let mut rows =
-        Vec::from_iter((0..steps.len()).flat_map(|place| events(trace, place, &requests)));
+        Vec::from_iter((0..steps.len()).flat_map(|index| events(trace, index, &requests)));
 
     let named = &violation.involved.nodes;
     rows.extend(named.iter().filter_map(|client| last_grant(steps, *client)));
@@ -395,27 +395,27 @@ pub(super) fn with_own_paths(text: &str) -> String {
     text
 }
 
-/// Returns the events of the step at this place: a fault, a restart, a new leader, a lost file, or one of the
+/// Returns the events of the step at this index: a fault, a restart, a new leader, a lost file, or one of the
 /// `requests`.
-fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
-    let step = &trace.steps[place];
+fn events(trace: &Trace, index: usize, requests: &[String]) -> Vec<Row> {
+    let step = &trace.steps[index];
     let row = |text, weight| Row::new(step.at, text, weight);
 
     // The end of a crash is left out, because the restart shows it.
     if let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause {
         let text = match *phase {
-            FaultPhase::Starts => fault_sentences::occurs(trace, place),
+            FaultPhase::Starts => fault_sentences::occurs(trace, index),
             FaultPhase::Heals if !kind.is_crash() => fault_sentences::ends(*kind, hit, text),
             _ => return Vec::new(),
         };
         let text = if id == "0" { text } else { format!("fault {id}: {text}") };
         let weight = if fault_sentences::is_major(*kind) { Usual } else { Minor };
         let fault = match *phase {
-            FaultPhase::Starts => Some(place),
+            FaultPhase::Starts => Some(index),
             _ => last_fault(trace, step.at, &|other, _, _| other == id),
         };
-        let mut at_once = trace.steps[..place].iter().rev().take_while(|other| other.at == step.at);
-        let is_reaction = fault == Some(place) && at_once.any(|other| other.node.is_some());
+        let mut at_once = trace.steps[..index].iter().rev().take_while(|other| other.at == step.at);
+        let is_reaction = fault == Some(index) && at_once.any(|other| other.node.is_some());
         return vec![Row { fault, is_reaction, ..row(text, weight) }];
     }
 
@@ -510,7 +510,7 @@ fn log_lines(
     // space between two events.
     let mut ranked = Vec::new();
     let mut alike = VecMap::<String, u64>::new();
-    for (place, line) in all.iter().enumerate() {
+    for (index, line) in all.iter().enumerate() {
         let (at, _, text) = line;
         if !is_event(text) {
             continue;
@@ -524,17 +524,17 @@ fn log_lines(
             gap == 0 && weight == logs::Weight::Plain && is_unnamed && !events.is_empty();
         if weight != logs::Weight::Expected && !is_banner && !is_quoted(text, events) {
             *alike.entry(shape(text)).or_default() += 1;
-            ranked.push(((is_unnamed, weight, distance(*at)), place, gap));
+            ranked.push(((is_unnamed, weight, distance(*at)), index, gap));
         }
     }
-    ranked.compact_sort_by_key(|(rank, place, _)| (*rank, Reverse(*place)));
+    ranked.compact_sort_by_key(|(rank, index, _)| (*rank, Reverse(*index)));
 
     // Take the best lines within the limits: in all, for the tests, and for each gap.
     let mut in_gap = vec![0; events.len() + 1];
     let mut chosen = VecMap::new();
     let mut of_tests = 0;
-    for ((is_unnamed, ..), place, gap) in ranked {
-        let (at, node, text) = &all[place];
+    for ((is_unnamed, ..), index, gap) in ranked {
+        let (at, node, text) = &all[index];
         let is_of_test = tester == Some(*node);
         let are_tests_full = is_of_test && of_tests == MAX_OF_TESTS;
         let is_gap_full = is_unnamed && in_gap[gap] >= MAX_IN_A_ROW;
@@ -552,7 +552,7 @@ fn log_lines(
         in_gap[gap] += 1;
         of_tests += usize::from(is_of_test);
         let text = format!("{node} | {}{more}", cut(text, MAX_LENGTH));
-        chosen.insert(place, Row::new(*at, text, Usual));
+        chosen.insert(index, Row::new(*at, text, Usual));
     }
     chosen.into_values().collect()
 }

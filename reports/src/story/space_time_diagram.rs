@@ -63,7 +63,7 @@ pub(crate) fn draw(outline: &Outline<'_>, property: &str, words: Words, layout: 
             let is_late = arrow.is_overtaken && step.row.event.is_none();
             diagram.arrow(&mut lines[0], arrow, if is_late { OVERTAKEN } else { '─' });
             if is_late {
-                let sent = trace.steps[arrow.message.place].at.short();
+                let sent = trace.steps[arrow.message.index].at.short();
                 text = format!("(sent at {sent}) {text}");
             }
             lines.extend((!outgoing.is_empty()).then(|| below.clone()));
@@ -175,8 +175,8 @@ impl<'a> Diagram<'a> {
     /// The columns between two steps.
     fn lifelines(&self, lives: &Lives) -> Vec<char> {
         let mut canvas = Vec::new();
-        for (place, node) in self.columns.iter().enumerate() {
-            canvas.resize(GAP + place * self.apart, ' ');
+        for (index, node) in self.columns.iter().enumerate() {
+            canvas.resize(GAP + index * self.apart, ' ');
             canvas.push(lifeline(lives.of(*node)));
         }
         canvas.extend([' '; GAP]);

@@ -68,10 +68,10 @@ pub(crate) fn blocks(widths: &[usize], room: usize) -> Vec<Range<usize>> {
     let mut all = Vec::new();
     let mut start = 0;
     let mut used = 0;
-    for (place, width) in widths.iter().enumerate() {
-        if place > start && used + width > room {
-            all.push(start..place);
-            (start, used) = (place, 0);
+    for (index, width) in widths.iter().enumerate() {
+        if index > start && used + width > room {
+            all.push(start..index);
+            (start, used) = (index, 0);
         }
         used += width;
     }

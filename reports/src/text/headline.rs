@@ -20,8 +20,8 @@ pub(super) fn text(summary: &Summary, planted: &[String], layout: Layout) -> Str
     let headline = Headline::of(summary);
     let mut out = verdict(word(headline.verdict), &summary.scenario, &headline.text, layout);
     for caveat in &headline.caveats {
-        for (place, line) in wrap(caveat, layout.width - INDENT - 2).iter().enumerate() {
-            out += &format!("{:INDENT$}{} {line}\n", "", if place == 0 { '-' } else { ' ' });
+        for (index, line) in wrap(caveat, layout.width - INDENT - 2).iter().enumerate() {
+            out += &format!("{:INDENT$}{} {line}\n", "", if index == 0 { '-' } else { ' ' });
         }
     }
 

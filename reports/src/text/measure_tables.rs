@@ -222,15 +222,15 @@ type Shown<'a> = (&'a MeasureSummary, Option<&'a OwnMeasure>);
 /// Each harm that occurred, and the measures with a label. The most important ones are first.
 fn wanted(summary: &Summary, verbose: bool) -> Vec<Shown<'_>> {
     let declared = measure_ranking::all(&summary.own_measures);
-    let place = |measure: &MeasureSummary| {
+    let index = |measure: &MeasureSummary| {
         declared.iter().position(|known| known.measure.name == measure.name)
     };
 
     let measured = summary.measures.iter().filter(|measure| measure.samples > 0);
     let mut all =
-        Vec::from_iter(measured.map(|measure| (measure, place(measure).map(|at| declared[at]))));
+        Vec::from_iter(measured.map(|measure| (measure, index(measure).map(|at| declared[at]))));
     all.retain(|shown| is_wanted(shown, summary, verbose));
-    all.compact_sort_by_key(|(measure, _)| place(measure).unwrap_or(usize::MAX));
+    all.compact_sort_by_key(|(measure, _)| index(measure).unwrap_or(usize::MAX));
     all
 }
 

@@ -20,15 +20,15 @@ pub(crate) fn is_meant(summary: &Summary, property: &str) -> bool {
 /// The violations that count, by property and fingerprint, in the order of their first seeds. Violations that the
 /// scenario is meant to show are left out.
 pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&SeedViolation>> {
-    let mut places = VecMap::new();
+    let mut indices = VecMap::new();
     let mut groups: Vec<Vec<&SeedViolation>> = Vec::new();
     for violation in summary.failures() {
         let key = (&violation.property, &violation.fingerprint);
-        let place = *places.entry(key).or_insert_with(|| {
+        let index = *indices.entry(key).or_insert_with(|| {
             groups.push(Vec::new());
             groups.len() - 1
         });
-        groups[place].push(violation);
+        groups[index].push(violation);
     }
     groups
 }
@@ -97,10 +97,10 @@ pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
         groups.first().map(|group| seeds_of(summary, &group[0].property)).unwrap_or_default();
 
     let mut sentences = Vec::new();
-    for (place, group) in groups.iter().enumerate() {
-        if has_story && place == 0 {
+    for (index, group) in groups.iter().enumerate() {
+        if has_story && index == 0 {
             sentences.extend(beside_story(summary, &groups));
-        } else if !(has_story && is_consequence(&groups, place, &first_seeds)) {
+        } else if !(has_story && is_consequence(&groups, index, &first_seeds)) {
             sentences.push(sentence(summary, group));
         }
     }
@@ -133,21 +133,21 @@ fn beside_story(summary: &Summary, groups: &[Vec<&SeedViolation>]) -> Vec<String
     sentences
 }
 
-/// Whether the group at this place needs no sentence: it is about another property, which is already mentioned, and it
+/// Whether the group at this index needs no sentence: it is about another property, which is already mentioned, and it
 /// has only seeds in which the first property failed. Those are the `first_seeds`.
 fn is_consequence(
     groups: &[Vec<&SeedViolation>],
-    place: usize,
+    index: usize,
     first_seeds: &BTreeSet<u64>,
 ) -> bool {
     let first = groups[0][0];
-    let own = groups[place][0];
+    let own = groups[index][0];
     let is_mentioned = own.seed == first.seed
-        || groups[..place].iter().any(|earlier| earlier[0].property == own.property);
+        || groups[..index].iter().any(|earlier| earlier[0].property == own.property);
 
     own.property != first.property
         && is_mentioned
-        && groups[place].iter().all(|violation| first_seeds.contains(&violation.seed))
+        && groups[index].iter().all(|violation| first_seeds.contains(&violation.seed))
 }
 
 /// The sentence of a group: "no-panic failed in seeds 3 and 8 (fingerprint 1a2b). In seed 3 at 1.2s: why".

@@ -20,8 +20,8 @@ pub(super) struct Event {
     pub(super) at: Time,
     /// How important it is: the smallest number is the most important.
     pub(super) weight: u8,
-    /// Its place among all events, for events of the same time.
-    pub(super) place: usize,
+    /// Its index among all events, for events of the same time.
+    pub(super) index: usize,
     pub(super) words: String,
     /// For an event about the subject of the protocol, such as a lock: its kind, in the plural.
     pub(super) subject: Option<&'static str>,
@@ -86,8 +86,8 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         told: VecSet::new(),
     };
 
-    for place in 0..trace.steps.len() {
-        collector.step(place);
+    for index in 0..trace.steps.len() {
+        collector.step(index);
     }
 
     // A candidacy that has not ended yet ends with the run.
@@ -108,7 +108,7 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
     collector.add_violations(outcome);
 
     let mut events = collector.events;
-    events.compact_sort_by_key(|event| (event.at, event.place));
+    events.compact_sort_by_key(|event| (event.at, event.index));
     events
 }
 
@@ -138,32 +138,32 @@ struct Collector<'a> {
 
 impl Collector<'_> {
     fn add(&mut self, at: Time, weight: u8, words: String) {
-        let place = self.events.len();
-        self.events.push(Event { at, weight, place, words, subject: None, is_cause: false });
+        let index = self.events.len();
+        self.events.push(Event { at, weight, index, words, subject: None, is_cause: false });
     }
 
     fn add_subject(&mut self, at: Time, kind: &'static str, words: String) {
-        let place = self.events.len();
+        let index = self.events.len();
         self.events.push(Event {
             at,
             weight: DETAIL,
-            place,
+            index,
             words,
             subject: Some(kind),
             is_cause: false,
         });
     }
 
-    fn step(&mut self, place: usize) {
+    fn step(&mut self, index: usize) {
         let trace = self.trace;
-        let step = &trace.steps[place];
+        let step = &trace.steps[index];
         if let TraceCause::Fault { .. } = &step.cause {
             self.announced = None;
-            self.fault(place, step);
+            self.fault(index, step);
         }
         if let Some(node) = step.node {
             if !node.is_client() {
-                self.node(node, place, step);
+                self.node(node, index, step);
             }
             self.subjects(node, step);
         }
@@ -171,11 +171,11 @@ impl Collector<'_> {
     }
 
     /// Adds the start or the end of a fault.
-    fn fault(&mut self, place: usize, step: &TraceStep) {
+    fn fault(&mut self, index: usize, step: &TraceStep) {
         let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause else { return };
         match *phase {
             FaultPhase::Starts => {
-                let occurs = fault_sentences::occurs(self.trace, place);
+                let occurs = fault_sentences::occurs(self.trace, index);
                 let words = format!("fault {id}: {occurs}{}", self.describe_victims(*kind, hit));
 
                 // A crash ends the hold on a lock.
@@ -250,7 +250,7 @@ impl Collector<'_> {
     }
 
     /// Adds one event for all that a node does in a step, such as "n2 restarts and …".
-    fn node(&mut self, node: NodeId, place: usize, step: &TraceStep) {
+    fn node(&mut self, node: NodeId, index: usize, step: &TraceStep) {
         let before = self.lives.of(node);
         self.candidacy(node, step);
         if let TraceCause::Message { from, .. } = &step.cause
@@ -264,7 +264,7 @@ impl Collector<'_> {
             says.push((CONSEQUENCE, "restarts".to_owned()));
         }
         for fact in facts(step) {
-            says.extend(self.clause(fact, node, place, before));
+            says.extend(self.clause(fact, node, index, before));
         }
 
         // The event is as important as its most important clause.
@@ -275,13 +275,13 @@ impl Collector<'_> {
         }
     }
 
-    /// Returns the weight and the words of a fact that a node claims at this place. None if the fact is no news.
+    /// Returns the weight and the words of a fact that a node claims at this index. None if the fact is no news.
     /// `before` is the state of the node before the step.
     fn clause(
         &mut self,
         fact: &Fact,
         node: NodeId,
-        place: usize,
+        index: usize,
         before: Life,
     ) -> Option<(u8, String)> {
         let wording = self.trace.details.wording;
@@ -292,7 +292,7 @@ impl Collector<'_> {
                 if previous == Some(node) && wording.epoch.is_none() {
                     return None;
                 }
-                Some((LEADER, self.explainer.leads(*epoch, place)))
+                Some((LEADER, self.explainer.leads(*epoch, index)))
             }
             Fact::Follows { .. } if before.role == Role::Leader => {
                 if self.announced == Some(node) {
@@ -306,7 +306,7 @@ impl Collector<'_> {
 
             // Report campaigns and transactions only with `details`, because they are too many for a short report.
             Fact::Campaigns { epoch } if self.details => {
-                Some((DETAIL, self.campaign(node, *epoch, &self.trace.steps[place])))
+                Some((DETAIL, self.campaign(node, *epoch, &self.trace.steps[index])))
             }
             Fact::Begins { .. }
             | Fact::Votes { .. }
@@ -316,7 +316,7 @@ impl Collector<'_> {
             | Fact::Ends { .. }
                 if self.details =>
             {
-                let is_news = self.is_news(node, fact, &self.trace.steps[place]);
+                let is_news = self.is_news(node, fact, &self.trace.steps[index]);
                 transaction(fact, &wording).filter(|_| is_news).map(|words| (DETAIL, words))
             }
 
@@ -456,7 +456,7 @@ impl Collector<'_> {
     ) {
         // The fault that is nearest to the start of the outage counts as its cause.
         let start = ended.unwrap_or(end).0.saturating_sub(waited.0);
-        let distance = |place: &&usize| self.events[**place].at.0.abs_diff(start);
+        let distance = |index: &&usize| self.events[**index].at.0.abs_diff(start);
         if let Some(&cause) = self.faults_of_nodes.iter().min_by_key(distance) {
             self.events[cause].is_cause = true;
         }

@@ -69,11 +69,11 @@ fn history() -> Trace {
         ("get x", "[1, 3]", Some(true)),
         ("get y", "", None),
     ];
-    for (place, (op, reply, done)) in all.into_iter().enumerate() {
-        let client = NodeId::client(place as u32 % 2);
-        let id = RequestId { client, number: place as u32 / 2 + 1 };
-        let (from, until) = (ms(10 * place as u64), ms(10 * place as u64 + 5));
-        let is_open = place == 5;
+    for (index, (op, reply, done)) in all.into_iter().enumerate() {
+        let client = NodeId::client(index as u32 % 2);
+        let id = RequestId { client, number: index as u32 / 2 + 1 };
+        let (from, until) = (ms(10 * index as u64), ms(10 * index as u64 + 5));
+        let is_open = index == 5;
         let asked = vec![TraceEffect::Invoke { text: format!("{id} {op}") }];
         story.step(from, client, 0, TraceCause::Client, asked);
         if !is_open {

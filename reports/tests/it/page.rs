@@ -72,12 +72,12 @@ impl Texts {
             let template = template as usize;
             let mut parts = templates[template].split('\u{1}');
             let mut text = parts.next().unwrap().to_owned();
-            for (place, part) in parts.enumerate() {
-                if last[template].len() <= place {
+            for (index, part) in parts.enumerate() {
+                if last[template].len() <= index {
                     last[template].push(0);
                 }
-                last[template][place] += numbers.next().expect("a number for each mark");
-                text += &format!("{}{part}", last[template][place]);
+                last[template][index] += numbers.next().expect("a number for each mark");
+                text += &format!("{}{part}", last[template][index]);
             }
             all.push(text);
         }
@@ -86,7 +86,7 @@ impl Texts {
     }
 
     fn text(&mut self, code: i64) -> &str {
-        let place = match code {
+        let index = match code {
             0 => return "",
             1 => {
                 self.known += 1;
@@ -95,7 +95,7 @@ impl Texts {
             code if code < 0 => (-code - 1) as usize,
             code => self.known - (code as usize - 1),
         };
-        &self.all[place]
+        &self.all[index]
     }
 }
 
@@ -114,19 +114,19 @@ fn every_step_and_word_is_read_back() {
     let (says, count, state) = (ints(&steps["says"]), ints(&steps["count"]), ints(&steps["state"]));
     let effects = ints(&steps["effects"]["says"]);
     let (mut texts, mut effect, mut now) = (Texts::of(&run), 0, 0);
-    for (place, step) in trace.steps.iter().enumerate() {
-        now += ints(&steps["at"])[place];
+    for (index, step) in trace.steps.iter().enumerate() {
+        now += ints(&steps["at"])[index];
         assert_eq!(now as u64, step.at.0);
         let letters = |text: &str| {
             text.replace(": true", "").to_lowercase().replace(|c: char| !c.is_alphanumeric(), "")
         };
-        assert_eq!(letters(texts.text(says[place])), letters(said(&step.cause)));
-        assert_eq!(count[place] as usize, step.effects.len());
+        assert_eq!(letters(texts.text(says[index])), letters(said(&step.cause)));
+        assert_eq!(count[index] as usize, step.effects.len());
         for _ in &step.effects {
             texts.text(effects[effect]);
             effect += 1;
         }
-        assert_eq!(texts.text(state[place]), "");
+        assert_eq!(texts.text(state[index]), "");
     }
     assert_eq!(effect, effects.len());
     let by = ints(&steps["by"]);

@@ -61,13 +61,13 @@ fn a_planted_bug_changes_only_the_mark() {
         String::from_iter(diagram.filter(|line| !line.contains("first changes")))
     };
 
-    for place in (0..trace.steps.len()).step_by(7) {
-        trace.details.first_difference = Some(place);
+    for index in (0..trace.steps.len()).step_by(7) {
+        trace.details.first_difference = Some(index);
         let marked = story::story(&violation, "", &trace, Colour::Never);
         assert_eq!(steps(&marked), steps(&blind));
         assert_eq!(
             marked.contains("first changes"),
-            Some(trace.steps[place].number) <= violation.step
+            Some(trace.steps[index].number) <= violation.step
         );
     }
 }

@@ -12,8 +12,8 @@ pub fn words(fault: &Fault, hit: &[Vec<NodeId>]) -> String {
     let process = if let Fault::Freeze { process, .. } = &fault { process.clone() } else { None };
     let mut arguments = fault.arguments();
     let mut text = String::new();
-    for (place, part) in template.split(['{', '}']).enumerate() {
-        if place % 2 == 0 {
+    for (index, part) in template.split(['{', '}']).enumerate() {
+        if index % 2 == 0 {
             text.push_str(part);
         } else if part == "disks" {
             text.push_str(if are_several(hit) { "disks" } else { "disk" });

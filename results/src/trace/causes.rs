@@ -41,16 +41,16 @@ impl Trace {
     pub fn origins(&self) -> BTreeMap<usize, Vec<usize>> {
         let mut origins = BTreeMap::new();
         let mut waiting = BTreeMap::<usize, Vec<usize>>::new();
-        for (&place, &(machine, held)) in self.details.causes.iter().flat_map(|causes| &causes.held)
+        for (&index, &(machine, held)) in self.details.causes.iter().flat_map(|causes| &causes.held)
         {
             let queue = waiting.entry(machine as usize).or_default();
-            match self.steps.get(place).map(|step| &step.cause) {
+            match self.steps.get(index).map(|step| &step.cause) {
                 Some(TraceCause::Synced) => drop(
                     origins
-                        .insert(place, queue.drain(..queue.len().saturating_sub(held)).collect()),
+                        .insert(index, queue.drain(..queue.len().saturating_sub(held)).collect()),
                 ),
-                Some(TraceCause::Boot) => *queue = vec![place; held],
-                _ => queue.resize(held, place),
+                Some(TraceCause::Boot) => *queue = vec![index; held],
+                _ => queue.resize(held, index),
             }
         }
         origins

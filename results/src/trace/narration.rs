@@ -73,10 +73,10 @@ pub enum Topic {
 }
 
 impl Narration {
-    /// The deeds of the step at this place.
-    pub fn deeds_of(&self, place: usize) -> impl Iterator<Item = &Deed> {
-        let from = |place| self.deeds.partition_point(|(step, _)| *step < place);
-        self.deeds[from(place)..from(place + 1)].iter().map(|(_, deed)| deed)
+    /// The deeds of the step at this index.
+    pub fn deeds_of(&self, index: usize) -> impl Iterator<Item = &Deed> {
+        let from = |index| self.deeds.partition_point(|(step, _)| *step < index);
+        self.deeds[from(index)..from(index + 1)].iter().map(|(_, deed)| deed)
     }
 
     /// The words for a text of the trace. None if the protocol has none.
@@ -101,22 +101,22 @@ impl Narration {
         known.map_or(&[], Vec::as_slice)
     }
 
-    /// A node's variables before the step at this place.
-    pub fn variables_before(&self, node: NodeId, place: usize) -> &[Variable] {
+    /// A node's variables before the step at this index.
+    pub fn variables_before(&self, node: NodeId, index: usize) -> &[Variable] {
         let changes = self.changes(node);
-        let earlier = &changes[..changes.partition_point(|(step, _)| *step < place)];
+        let earlier = &changes[..changes.partition_point(|(step, _)| *step < index)];
         earlier.last().map_or(&[], |(_, variables)| variables)
     }
 
-    /// Records a node's variables after the step at this place, if they have changed.
+    /// Records a node's variables after the step at this index, if they have changed.
     #[inline(never)]
-    pub fn add_variables(&mut self, node: NodeId, place: usize, variables: Vec<Variable>) {
+    pub fn add_variables(&mut self, node: NodeId, index: usize, variables: Vec<Variable>) {
         if self.variables.len() <= node.index() {
             self.variables.resize(node.index() + 1, Vec::new());
         }
         let changes = &mut self.variables[node.index()];
         if changes.last().is_none_or(|(_, before)| *before != variables) {
-            changes.push((place, variables));
+            changes.push((index, variables));
         }
     }
 }

@@ -11,8 +11,8 @@ pub struct DiskState {
     pub node: NodeId,
     /// When the disk changed.
     pub at: Time,
-    /// The place of the step that changed it. For the end of a sync, this is the last step before it.
-    pub place: usize,
+    /// The index of the step that changed it. For the end of a sync, this is the last step before it.
+    pub index: usize,
     /// Whether the change is the end of a sync.
     pub is_sync: bool,
     /// The number of records that a restart would find.

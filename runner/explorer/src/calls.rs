@@ -48,9 +48,9 @@ impl Called {
 
 /// The numbers of the results in which a timer has its shortest or its longest time.
 fn extremes(all: &[Called]) -> Vec<u32> {
-    let of_timer = |place: usize| {
+    let of_timer = |index: usize| {
         let times = || {
-            all.iter().filter_map(move |called| Some((*called.times.get(place)?, called.number)))
+            all.iter().filter_map(move |called| Some((*called.times.get(index)?, called.number)))
         };
         Some([times().min()?.1, times().min_by_key(|(time, _)| Reverse(*time))?.1])
     };

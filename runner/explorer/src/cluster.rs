@@ -140,7 +140,7 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
         let state = self.state;
         let model = &self.tables.model;
         let mut last = None;
-        for (place, &letter) in state.iter().enumerate().skip(NODES + model.nodes as usize) {
+        for (index, &letter) in state.iter().enumerate().skip(NODES + model.nodes as usize) {
             // Of the messages with the same rank, only the first can arrive.
             if last.replace(self.rank(letter)) == Some(self.rank(letter)) {
                 continue;
@@ -151,7 +151,7 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
             for &(event, cost) in
                 &[(Event::Message(letter), 0), (Event::Lie(letter), LIE)][..=usize::from(lies)]
             {
-                self.event(to, event, cost, Some(place))?;
+                self.event(to, event, cost, Some(index))?;
                 if has(state, DUPLICATE) && !self.is_ordered(letter) {
                     self.event(to, event, cost + DUPLICATE, None)?;
                 }
@@ -186,7 +186,7 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
     }
 
     /// Reports the successors for each way in which a node can take an event. The event uses up `cost` of the bounds.
-    /// `arrives` is the place of the message that leaves the network.
+    /// `arrives` is the index of the message that leaves the network.
     fn event(
         &mut self,
         node: u32,
@@ -199,7 +199,7 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
         let is_timely = tables.scope.is_timely;
 
         // Note whether the arrival lets other messages or time proceed, and whether the message can arrive again.
-        let frees_link = arrives.is_some_and(|place| is_timely || self.is_ordered(state[place]));
+        let frees_link = arrives.is_some_and(|index| is_timely || self.is_ordered(state[index]));
         let stays = arrives.is_none() && matches!(event, Event::Message(_) | Event::Lie(_));
 
         for number in tables.moves_of(state[NODES + node as usize], event)? {
@@ -248,18 +248,18 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
         let state = self.state;
 
         // A state lists the bounds that are left, what the checkers have seen, the nodes, and the messages in flight.
-        let node_place = NODES + node as usize;
+        let node_index = NODES + node as usize;
         let first_message = NODES + tables.model.nodes as usize;
 
         // The event uses up its bound, and changes one node.
         self.next.clear();
         self.next.extend_from_slice(state);
         self.next[LEFT] = state[LEFT] - cost;
-        self.next[node_place] = step.next;
+        self.next[node_index] = step.next;
 
         // Remove the message that has arrived, and those that a crash loses.
-        if let Some(place) = arrives {
-            self.next.remove(place);
+        if let Some(index) = arrives {
+            self.next.remove(index);
         }
         if event == Event::Crash {
             self.lose_messages_of(node);
@@ -268,7 +268,7 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
         // Drop all messages when time passes in a timely search. It passes only if they are for nodes that are down.
         if tables.scope.is_timely
             && event == Event::Timeout
-            && tables.nodes[step.next].clock > tables.nodes[state[node_place]].clock
+            && tables.nodes[step.next].clock > tables.nodes[state[node_index]].clock
         {
             self.next.truncate(first_message);
         }
@@ -280,8 +280,8 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
             let is_lost = tables.scope.stays_down && self.is_down(receiver);
             if !is_lost {
                 let rank = self.rank(letter);
-                let place = self.next[first_message..].partition_point(|other| *other <= rank);
-                self.next.insert(first_message + place, letter);
+                let index = self.next[first_message..].partition_point(|other| *other <= rank);
+                self.next.insert(first_message + index, letter);
             }
         }
 

@@ -84,11 +84,11 @@ impl Node {
     /// The timers that can expire next. One cannot overtake an earlier one that is no longer than itself.
     pub(crate) fn next_timers(&self) -> Vec<u32> {
         let all = self.timers.as_deref().unwrap_or_default();
-        let is_free = |place: &usize| match self.timing {
-            Timing::Ends => all[*place].end <= self.deadline(),
-            _ => all[..*place].iter().all(|earlier| earlier.times[1] > all[*place].times[0]),
+        let is_free = |index: &usize| match self.timing {
+            Timing::Ends => all[*index].end <= self.deadline(),
+            _ => all[..*index].iter().all(|earlier| earlier.times[1] > all[*index].times[0]),
         };
-        (0..all.len()).filter(is_free).map(|place| all[place].name).collect()
+        (0..all.len()).filter(is_free).map(|index| all[index].name).collect()
     }
 
     /// With [`Timing::Ends`]: the time by which a timer must expire.

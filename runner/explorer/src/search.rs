@@ -22,10 +22,10 @@ const SHARDS: usize = 64;
 /// All bounds up to these, the smallest first.
 pub fn stages(most: Bounds) -> Vec<Bounds> {
     let mut all = vec![[0; 5]];
-    for (place, most) in most.all().into_iter().enumerate() {
+    for (index, most) in most.all().into_iter().enumerate() {
         let with = |value| {
             all.iter().map(move |known| {
-                std::array::from_fn(|at| if at == place { value } else { known[at] })
+                std::array::from_fn(|at| if at == index { value } else { known[at] })
             })
         };
         all = (0..=most).flat_map(with).collect();
@@ -41,8 +41,8 @@ pub trait Watch {
     fn judge(&mut self, orders: &[Order]) -> Option<usize>;
     /// Called from time to time. Returns why the search must stop.
     fn stops(&mut self, stage: &Stage) -> Option<String>;
-    /// This order is the first that claims the sought fact at this place.
-    fn reaches(&mut self, _place: usize, _order: Order) {}
+    /// This order is the first that claims the sought fact at this index.
+    fn reaches(&mut self, _index: usize, _order: Order) {}
     /// For tests: gets the hashes of the processes in each state, if all nodes are up.
     fn visitor(&mut self) -> Option<&mut dyn FnMut(Vec<u64>)> {
         None
@@ -169,10 +169,10 @@ impl Known {
         self.judged_seen.set(state[SEEN]);
         self.judged_calls.set(step.call);
         self.judged_steps.extend(scope.judges_steps.then_some((step.call, state[SEEN])));
-        for place in
-            (0..scope.sought.len()).filter(|place| (step.reaches & !self.reached) >> place & 1 == 1)
+        for index in
+            (0..scope.sought.len()).filter(|index| (step.reaches & !self.reached) >> index & 1 == 1)
         {
-            watch.reaches(place, order.clone());
+            watch.reaches(index, order.clone());
         }
         self.reached |= step.reaches;
         order
@@ -286,7 +286,7 @@ impl Search {
 
     /// For each bound, whether an event of its kind has had an effect.
     pub fn has_used(&self) -> [bool; 5] {
-        std::array::from_fn(|place| self.known.spent >> (4 * place) & 15 != 0)
+        std::array::from_fn(|index| self.known.spent >> (4 * index) & 15 != 0)
     }
 
     /// For tests: a random order of at most `length` events. A normal run continues it, if one can.
@@ -363,8 +363,8 @@ impl Search {
                 let orders = self.advance(&batch, &mut tree, watch);
                 stage.states = (tree.origins.len() as u64).saturating_sub(nodes.into());
 
-                if let Some(place) = watch.judge(&orders) {
-                    return (stage, Some(Ended::Fails(orders[place].clone())));
+                if let Some(index) = watch.judge(&orders) {
+                    return (stage, Some(Ended::Fails(orders[index].clone())));
                 }
                 if let Some(why) = watch.stops(&stage) {
                     return (stage, Some(Ended::Stopped(why)));

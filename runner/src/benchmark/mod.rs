@@ -119,7 +119,7 @@ fn weighted_waits(clients: &[Client], has_sites: bool) -> Vec<Vec<Wait>> {
     for (client, waits) in clients.iter().zip(&mut each) {
         let count = waits.len() as u64;
         if has_sites && client.pace.is_some() && count > 0 {
-            *waits = Vec::from_iter((0..most).map(|place| waits[(place * count / most) as usize]));
+            *waits = Vec::from_iter((0..most).map(|index| waits[(index * count / most) as usize]));
         }
     }
     each

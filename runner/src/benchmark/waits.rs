@@ -31,7 +31,7 @@ pub(super) fn of(client: &Client) -> Vec<Wait> {
     let mut waits = Vec::new();
     let mut next_due = None;
 
-    for (place, call) in client.calls.iter().enumerate() {
+    for (index, call) in client.calls.iter().enumerate() {
         // Skip requests after the window, and those that had just started when the run ended.
         let has_stalled = client.has_stalled(call);
         let has_just_started = call.fate == Fate::Open && !has_stalled;
@@ -61,24 +61,24 @@ pub(super) fn of(client: &Client) -> Vec<Wait> {
         let scheduled = next_due.take().filter(|_| client.has_schedule);
         if has_stalled {
             let due = scheduled.unwrap_or(call.called.max(window.start));
-            next_due = add_unsent(client, place, due, &kinds, &mut waits);
+            next_due = add_unsent(client, index, due, &kinds, &mut waits);
         }
     }
     waits
 }
 
-/// Adds the requests that were due while the call at this place blocked its client. That call was due at `start`.
+/// Adds the requests that were due while the call at this index blocked its client. That call was due at `start`.
 /// Returns when the next request is due.
 fn add_unsent(
     client: &Client,
-    place: usize,
+    index: usize,
     start: Time,
     kinds: &[Kind; 2],
     waits: &mut Vec<Wait>,
 ) -> Option<Time> {
     let pace = client.pace?;
     let window = &client.window;
-    let call = &client.calls[place];
+    let call = &client.calls[index];
     let same_kind = &kinds[usize::from(call.is_read)];
     let other_kind = &kinds[usize::from(!call.is_read)];
 
@@ -96,13 +96,13 @@ fn add_unsent(
 
     // If this call got no response but the next one a quick response, the service came back at an unknown time between
     // them. Assume the middle. A client that does not retry would have lost the requests before that.
-    let is_back = client.calls.get(place + 1).is_some_and(|next| !client.has_stalled(next));
+    let is_back = client.calls.get(index + 1).is_some_and(|next| !client.has_stalled(next));
     let loses = !client.retries && !is_answered(call) && is_back;
     let middle = call.called + Span((call.ended - call.called).0 / 2);
     let lost_until = if loses { middle } else { Time::ZERO };
 
     // Add one request at each step of the client's pace, until it could ask again.
-    let next_call = client.calls.get(place + 1).map_or(Time::NEVER, |next| next.called);
+    let next_call = client.calls.get(index + 1).map_or(Time::NEVER, |next| next.called);
     let mut due = start + pace;
     while due < call.ended.min(next_call).min(window.end) {
         // Take the kinds from the client's real calls in turn, so that reads and writes keep their shares.

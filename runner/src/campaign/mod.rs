@@ -219,19 +219,19 @@ pub fn run_divided(
     // Let the targets take turns, until each has run all its seeds or was stopped.
     loop {
         let mut has_run = false;
-        for (place, (target, result)) in targets.iter().zip(&mut results).enumerate() {
+        for (index, (target, result)) in targets.iter().zip(&mut results).enumerate() {
             let was_stopped = result.cut.is_some();
             if was_stopped {
                 continue;
             }
-            let Some(seeds) = turns_left[place].next() else { continue };
+            let Some(seeds) = turns_left[index].next() else { continue };
 
-            result.cut = Hunt::new(place, target, search, watch).round(&seeds, result);
+            result.cut = Hunt::new(index, target, search, watch).round(&seeds, result);
             result.next = result
                 .cut
                 .or(seeds.last().map(|last| last.saturating_add(1)))
                 .unwrap_or(result.next);
-            report(place, result);
+            report(index, result);
             has_run = true;
         }
         if !has_run {
@@ -257,7 +257,7 @@ fn turns(
 
 /// The search of one scenario over one range of seeds.
 struct Hunt<'a> {
-    place: usize,
+    index: usize,
     runner: &'a Runner<'a>,
     search: Search,
     corpus: Corpus,
@@ -273,13 +273,13 @@ type Ran = (Input, Outcome, BTreeSet<String>);
 const KEPT: usize = 1_000;
 
 impl<'a> Hunt<'a> {
-    /// Prepares one turn of the target at this place.
-    fn new(place: usize, target: &'a Target<'a>, search: Search, watch: &'a dyn Watch) -> Self {
+    /// Prepares one turn of the target at this index.
+    fn new(index: usize, target: &'a Target<'a>, search: Search, watch: &'a dyn Watch) -> Self {
         // A guided search changes the faults, so it is only for scenarios whose faults are all random.
         let Scenario { faults, nemesis, .. } = target.course.scenario;
         let has_only_random_faults = faults.is_empty() && nemesis.is_some();
         Hunt {
-            place,
+            index,
             runner: &target.course,
             search: if has_only_random_faults { search } else { Search::Uniform },
             corpus: Corpus::new(&target.known),
@@ -363,7 +363,7 @@ impl<'a> Hunt<'a> {
             Search::Guided => self.corpus.next(self.runner, number),
         };
 
-        let monitor = &WatchedRun { watch: self.watch, target: self.place, number, case: &case };
+        let monitor = &WatchedRun { watch: self.watch, target: self.index, number, case: &case };
         let extras = Extras { coverage: true, ..Extras::confirmed() };
         let mut outcome = self.runner.run_case(&case, extras, monitor).outcome;
         if !self.runner.is_result(&outcome) {
@@ -374,7 +374,7 @@ impl<'a> Hunt<'a> {
         if outcome.program.has_unfit_test {
             self.last.fetch_min(number, Ordering::Relaxed);
         }
-        self.watch.seen(&Run { target: self.place, number, case: &case, outcome: &outcome });
+        self.watch.seen(&Run { target: self.index, number, case: &case, outcome: &outcome });
         let idle_bugs = self.runner.idle_bugs(&case, &outcome, &|_| self.watch.is_stopped());
         Some((Input::of(case), outcome, idle_bugs))
     }

@@ -27,10 +27,10 @@ pub(super) fn mutate<'a>(
     }
 
     // Each value of `[swarm]` may be drawn again, or come from the other input.
-    for (place, choice) in input.choices.iter_mut().enumerate() {
+    for (index, choice) in input.choices.iter_mut().enumerate() {
         match rng.below(8) {
-            0 => *choice = fresh.choices.get(place).copied().flatten(),
-            1 => *choice = other.choices.get(place).copied().flatten(),
+            0 => *choice = fresh.choices.get(index).copied().flatten(),
+            1 => *choice = other.choices.get(index).copied().flatten(),
             _ => {}
         }
     }
@@ -46,8 +46,8 @@ pub(super) fn mutate<'a>(
     // Drop random faults, so that plans do not grow without a limit from one generation to the next.
     let most_faults = 3 * fresh.plan.strikes.len().max(16);
     while input.plan.strikes.len() > most_faults {
-        let place = rng.index(input.plan.strikes.len());
-        input.plan.strikes.swap_remove(place);
+        let index = rng.index(input.plan.strikes.len());
+        input.plan.strikes.swap_remove(index);
     }
 
     let mut case = runner.case_of(&input);
@@ -92,10 +92,10 @@ fn change(
 
         // Move one fault a little.
         3 => {
-            if let Some(place) = any(strikes, rng) {
+            if let Some(index) = any(strikes, rng) {
                 let within = Span(heal.0 / 8 + 1);
-                let at = strikes[place].at.0.saturating_sub(within.0 / 2) + rng.below(within.0);
-                strikes[place].at = Time(at.min(heal.0.saturating_sub(1)));
+                let at = strikes[index].at.0.saturating_sub(within.0 / 2) + rng.below(within.0);
+                strikes[index].at = Time(at.min(heal.0.saturating_sub(1)));
             }
         }
 
@@ -113,8 +113,8 @@ fn change(
 
         // Repeat one fault at another time.
         _ => {
-            if let Some(place) = any(strikes, rng) {
-                let mut again = strikes[place].clone();
+            if let Some(index) = any(strikes, rng) {
+                let mut again = strikes[index].clone();
                 again.at = Time(rng.below(heal.0.max(1)));
                 strikes.push(again);
             }
@@ -135,7 +135,7 @@ fn aim(
 ) {
     for _ in 0..1 + rng.below(3) {
         let from = if rng.below(2) == 0 { fresh } else { &*strikes };
-        let Some(mut planned) = any(from, rng).map(|place| from[place].clone()) else { continue };
+        let Some(mut planned) = any(from, rng).map(|index| from[index].clone()) else { continue };
 
         let before = rng.below(2) == 0;
         let after = Span::micros(rng.below(20_000) * u64::from(!before) * rng.below(2));

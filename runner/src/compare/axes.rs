@@ -11,7 +11,7 @@ pub(super) fn of(runners: &[(String, Runner<'_>)]) -> Vec<Axis> {
     let variants = runners
         .iter()
         .map(|(_, runner)| runner.scenario.variant.clone().unwrap_or_default().family);
-    let files = (0..runners.len()).map(|place| file(runners, place));
+    let files = (0..runners.len()).map(|index| file(runners, index));
     let (options, conditions): (Vec<Axis>, Vec<Axis>) =
         swept(runners).into_iter().partition(|axis| is_named_option(axis, runners));
 
@@ -68,8 +68,8 @@ fn follows(own: &[String], other: &[String]) -> bool {
 }
 
 /// The scenario without its variant. A copy gets a number.
-fn file(runners: &[(String, Runner<'_>)], place: usize) -> String {
-    let own = &runners[place].1;
+fn file(runners: &[(String, Runner<'_>)], index: usize) -> String {
+    let own = &runners[index].1;
     let file = own
         .scenario
         .variant
@@ -87,7 +87,7 @@ fn file(runners: &[(String, Runner<'_>)], place: usize) -> String {
     let is_same = |runner: &Runner<'_>| {
         runner.name == own.name && runner.entry().name() == own.entry().name()
     };
-    match runners[..place].iter().filter(|(_, runner)| is_same(runner)).count() {
+    match runners[..index].iter().filter(|(_, runner)| is_same(runner)).count() {
         0 => file.to_owned(),
         copies => format!("{file}#{}", copies + 1),
     }

@@ -40,12 +40,12 @@ struct Family {
 
 fn families(key: &str, contenders: &[Contender]) -> Vec<Family> {
     let mut families: Vec<Family> = Vec::new();
-    for (place, one) in contenders.iter().enumerate() {
+    for (index, one) in contenders.iter().enumerate() {
         let Some((_, value)) = one.swept.iter().find(|(swept, _)| swept == key) else { continue };
         let name = one.place_beside(key);
         match families.iter_mut().find(|family| family.name == name) {
-            Some(family) => family.members.push((*value, place)),
-            None => families.push(Family { name, members: vec![(*value, place)] }),
+            Some(family) => family.members.push((*value, index)),
+            None => families.push(Family { name, members: vec![(*value, index)] }),
         }
     }
     for family in &mut families {
@@ -67,14 +67,14 @@ fn line(
 ) -> Option<Line> {
     // Each member gives one point: the median of its seeds.
     let mut points = Vec::new();
-    for (x, place) in &family.members {
-        let contender = contenders.get(*place)?;
+    for (x, index) in &family.members {
+        let contender = contenders.get(*index)?;
         let values: Vec<u64> =
             contender.measured.values().filter_map(|seed| seed.get(measure)).copied().collect();
         if values.is_empty() {
             return None;
         }
-        points.push(Point { x: *x, contender: *place, value: between(values) });
+        points.push(Point { x: *x, contender: *index, value: between(values) });
     }
     if points.iter().all(|point| point.value.median == 0 && point.value.to == 0) {
         return None;
@@ -128,8 +128,8 @@ fn predicted(measure: &str, unit: Unit, points: &[Point], all: &[Contender]) -> 
 fn power(measure: &str, family: &Family, contenders: &[Contender]) -> Option<Between<i64>> {
     let (_, first) = family.members[0];
     let slope = |seed: &u64| {
-        let points = family.members.iter().map(|(x, place)| {
-            let value = *contenders[*place].measured.get(seed)?.get(measure)?;
+        let points = family.members.iter().map(|(x, index)| {
+            let value = *contenders[*index].measured.get(seed)?.get(measure)?;
             (value > 0 && *x > 0.0).then(|| (libm::log(*x), libm::log(value as f64)))
         });
         slope(&points.collect::<Option<Vec<_>>>()?)

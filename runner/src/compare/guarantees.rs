@@ -93,7 +93,7 @@ pub fn guarantees(
     let mut all = vec![Guarantee::default(); rows.len()];
 
     let mut files = Files::new();
-    for (place, (contender, (_, runner))) in compared.contenders.iter_mut().zip(runners).enumerate()
+    for (index, (contender, (_, runner))) in compared.contenders.iter_mut().zip(runners).enumerate()
     {
         // Remember the runs of each probe, so that guarantees with the same fault share them.
         let mut probes = BTreeMap::new();
@@ -111,7 +111,7 @@ pub fn guarantees(
 
             // Judge the property by the runs of the probe, if the contender checks it at all.
             let mut result = Survival::default();
-            result.contender = place;
+            result.contender = index;
             match checked_property(contender, runner, title, names) {
                 Some(property) => {
                     let runs = probes

@@ -81,7 +81,7 @@ pub fn matrix(
                 rows.len() - 1
             }
         };
-        doubts.push(Doubts { row, place: column, has_faults: cell.struck > 0, claims });
+        doubts.push(Doubts { row, index: column, has_faults: cell.struck > 0, claims });
         rows[row].cells[column] = cell;
         idle.extend(why_not_applicable(runner.scenario, &summary).map(|why| (row, column, why)));
     }
@@ -174,7 +174,7 @@ fn cell(
 /// A cell of real servers, with the claims that its runs have left open.
 struct Doubts {
     row: usize,
-    place: usize,
+    index: usize,
     has_faults: bool,
     claims: Vec<Claim>,
 }
@@ -188,7 +188,7 @@ fn withhold(rows: &mut [Row], all: &[Doubts]) {
                 || others.all(|other| other.claims.iter().any(|theirs| theirs.name == claim.name))
         };
 
-        let cell = &mut rows[own.row].cells[own.place];
+        let cell = &mut rows[own.row].cells[own.index];
         if let Some(claim) =
             own.claims.iter().find(stays_open).filter(|_| cell.state == State::Live)
         {

@@ -145,10 +145,10 @@ pub fn compare_showing(
 
     // Sum up each of them alone.
     let mut contenders = Vec::new();
-    for (place, ((name, runner), (collected, by_seed))) in runners.iter().zip(runs).enumerate() {
+    for (index, ((name, runner), (collected, by_seed))) in runners.iter().zip(runs).enumerate() {
         let mut summary = collected.sum_up(runner, seeds.start);
         summary.chosen = chosen.to_vec();
-        let own_axes = axes.iter().map(|(key, values)| (key.clone(), values[place].clone()));
+        let own_axes = axes.iter().map(|(key, values)| (key.clone(), values[index].clone()));
         let by_seed = by_seed.into_inner().unwrap_or_default();
         contenders.push(contender(name, runner, own_axes.collect(), summary, by_seed));
     }
@@ -223,9 +223,9 @@ fn differences(contenders: &[Contender]) -> Vec<Difference> {
     let quantities = quantities(contenders);
 
     let mut all = Vec::new();
-    for (place, other) in (1..).zip(others) {
+    for (index, other) in (1..).zip(others) {
         for (name, unit) in quantities.iter().filter(|(name, _)| first.compares_with(other, name)) {
-            all.extend(difference(name, *unit, place, &first.measured, &other.measured));
+            all.extend(difference(name, *unit, index, &first.measured, &other.measured));
         }
     }
     all
@@ -303,12 +303,12 @@ fn together<'a>(each: impl Iterator<Item = &'a Rhythm>) -> Rhythms {
         for list in [&mut all.ok, &mut all.ran, &mut all.struck] {
             list.resize(bins, 0);
         }
-        for (place, count) in ok.iter().enumerate() {
-            all.ok[place] += u64::from(*count);
-            all.ran[place] += 1;
+        for (index, count) in ok.iter().enumerate() {
+            all.ok[index] += u64::from(*count);
+            all.ran[index] += 1;
         }
-        for (place, is_struck) in struck.iter().enumerate().take(bins) {
-            all.struck[place] += u64::from(*is_struck);
+        for (index, is_struck) in struck.iter().enumerate().take(bins) {
+            all.struck[index] += u64::from(*is_struck);
         }
     }
     all

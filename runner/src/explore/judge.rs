@@ -220,7 +220,7 @@ impl Judge<'_> {
 }
 
 impl Watch for Watching<'_> {
-    /// Runs these orders, chunk by chunk. Returns the place of the first one that ends the search.
+    /// Runs these orders, chunk by chunk. Returns the index of the first one that ends the search.
     fn judge(&mut self, orders: &[Order]) -> Option<usize> {
         for (first, orders) in (0..).step_by(CHUNK).zip(orders.chunks(CHUNK)) {
             self.stopped = (self.stops)(&self.stage);
@@ -239,11 +239,11 @@ impl Watch for Watching<'_> {
             let results: Vec<Option<Examined>> = orders.par_iter().map(run).collect();
 
             // Add the results in their order, so that the search does not depend on the threads.
-            for (place, (result, order)) in results.into_iter().zip(orders).enumerate() {
+            for (index, (result, order)) in results.into_iter().zip(orders).enumerate() {
                 let Some(examined) = result else { continue };
                 let ends_search = self.add_run(examined, order);
                 if ends_search {
-                    return Some(first + place);
+                    return Some(first + index);
                 }
             }
         }
@@ -257,7 +257,7 @@ impl Watch for Watching<'_> {
         self.stopped.take().or_else(|| (self.stops)(stage)).or(is_enough.then(String::new))
     }
 
-    fn reaches(&mut self, place: usize, order: Order) {
-        self.found.reached.insert(place, (order, self.bounds));
+    fn reaches(&mut self, index: usize, order: Order) {
+        self.found.reached.insert(index, (order, self.bounds));
     }
 }

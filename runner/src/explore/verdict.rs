@@ -70,11 +70,11 @@ pub(super) fn conclude(
     }
 
     // Add each fact of `reach` as an expectation, and word all expectations for a search.
-    for (place, text) in reach.iter().enumerate() {
+    for (index, text) in reach.iter().enumerate() {
         summary.expectations.push(Expectation {
             scope: "reach".into(),
             text: text.clone(),
-            met: Some(found.reached.contains_key(&place)),
+            met: Some(found.reached.contains_key(&index)),
             ..Expectation::default()
         });
     }

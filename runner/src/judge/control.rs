@@ -149,8 +149,8 @@ fn outcome_of<'a, 'b>(
     tried: &'b mut Vec<(Case<'a>, Outcome)>,
     monitor: &dyn Monitor,
 ) -> &'b Outcome {
-    if let Some(place) = tried.iter().position(|(earlier, _)| is_same(earlier, control)) {
-        return &tried[place].1;
+    if let Some(index) = tried.iter().position(|(earlier, _)| is_same(earlier, control)) {
+        return &tried[index].1;
     }
 
     let outcome = runner.entry().run(&control.job(Extras::attempt()), monitor).outcome;

@@ -152,7 +152,7 @@ impl Runner<'_> {
     }
 }
 
-/// The place of the first step in which two runs differ.
+/// The index of the first step in which two runs differ.
 fn first_difference(trace: &Trace, other: &Trace) -> Option<usize> {
     // A state that lists the options differs from the start, whatever the bugs do.
     let has_states = plain(trace.steps.first()?.clone()) == plain(other.steps.first()?.clone());
@@ -161,11 +161,11 @@ fn first_difference(trace: &Trace, other: &Trace) -> Option<usize> {
     };
 
     // Effects that wait for a sync appear later, but their number shows the step that has caused them.
-    let held = |trace: &Trace, place| trace.details.causes.as_ref()?.held.get(&place).copied();
+    let held = |trace: &Trace, index| trace.details.causes.as_ref()?.held.get(&index).copied();
 
     let mut pairs = trace.steps.iter().zip(&other.steps).enumerate();
-    pairs.position(|(place, (own, theirs))| {
-        held(trace, place) != held(other, place) || own != theirs && text(own) != text(theirs)
+    pairs.position(|(index, (own, theirs))| {
+        held(trace, index) != held(other, index) || own != theirs && text(own) != text(theirs)
     })
 }
 

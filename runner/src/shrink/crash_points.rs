@@ -21,19 +21,19 @@ const AHEAD: Span = Span::millis(20);
 /// The point can come after the old time, and the violation with it.
 const LATER: Span = Span::millis(500);
 
-fn move_back(scenario: &mut Scenario, place: usize, by: Span) {
-    let at = &mut scenario.faults[place].at;
+fn move_back(scenario: &mut Scenario, index: usize, by: Span) {
+    let at = &mut scenario.faults[index].at;
     *at = SpanRange::exactly(Span(at.from.0.saturating_sub(by.0)));
 }
 
 /// The scenario in which one crash waits for a point.
-fn at_point(scenario: &Scenario, place: usize, name: &str) -> Scenario {
+fn at_point(scenario: &Scenario, index: usize, name: &str) -> Scenario {
     let mut scenario = scenario.clone();
     let mut by = Vec::new();
-    move_back(&mut scenario, place, AHEAD);
+    move_back(&mut scenario, index, AHEAD);
     scenario.duration += LATER;
 
-    let line = &mut scenario.faults[place];
+    let line = &mut scenario.faults[index];
     each_list(line, &mut |targets| match targets[..] {
         [Target::Node(_)] => by.clone_from(targets),
         [Target::Random] => *targets = vec![Target::Doer],
@@ -55,12 +55,12 @@ impl Bench<'_> {
     pub(super) fn prefer_crash_points(&mut self) {
         let faults = self.best.faults.iter().enumerate().rev();
         let timed = faults.filter(|(_, line)| line.what.kind().is_crash() && line.on.is_none());
-        for place in Vec::from_iter(timed.map(|(place, _)| place).take(CRASHES)) {
-            if self.is_spent() || !self.is_lucky(place) {
+        for index in Vec::from_iter(timed.map(|(index, _)| index).take(CRASHES)) {
+            if self.is_spent() || !self.is_lucky(index) {
                 continue;
             }
-            for name in self.points(place) {
-                if self.keep(at_point(&self.best, place, &name)) {
+            for name in self.points(index) {
+                if self.keep(at_point(&self.best, index, &name)) {
                     break;
                 }
             }
@@ -68,10 +68,10 @@ impl Bench<'_> {
     }
 
     /// Whether the violation is gone if this crash comes a little earlier.
-    fn is_lucky(&mut self, place: usize) -> bool {
+    fn is_lucky(&mut self, index: usize) -> bool {
         EARLIER.into_iter().any(|by| {
             let mut moved = self.best.clone();
-            move_back(&mut moved, place, by);
+            move_back(&mut moved, index, by);
             self.runs += 1;
             self.rig
                 .try_out(&moved, Extras::default())
@@ -80,15 +80,15 @@ impl Bench<'_> {
     }
 
     /// Machines name their points only while a crash waits for one. The most likely ones are first.
-    fn points(&mut self, place: usize) -> Vec<String> {
+    fn points(&mut self, index: usize) -> Vec<String> {
         self.runs += 1;
-        let waiting = at_point(&self.best, place, "that no program has");
+        let waiting = at_point(&self.best, index, "that no program has");
         let Some(ran) = self.rig.try_out(&waiting, Extras::default()) else { return Vec::new() };
 
         let mut names =
             Vec::from_iter(ran.outcome.notes.reached_crash_points().into_iter().flatten().cloned());
         let mut own = String::new();
-        each_list(&mut self.best.faults[place].clone(), &mut |targets| {
+        each_list(&mut self.best.faults[index].clone(), &mut |targets| {
             if let [Target::Node(node)] = targets[..] {
                 own = format!(" in {node}");
             }

@@ -85,8 +85,8 @@ impl Bench<'_> {
             return;
         }
 
-        for place in few(all.len()).rev() {
-            let operations = Some(vec![all[place].clone()]);
+        for index in few(all.len()).rev() {
+            let operations = Some(vec![all[index].clone()]);
             if self.keep_on_some_seed(Scenario { operations, ..self.best.clone() }, SEEDS) {
                 return;
             }
@@ -139,15 +139,15 @@ impl Bench<'_> {
 
     /// If few faults or operations are left, tries to remove each of them with other seeds.
     fn remove_single_elements(&mut self, seeds: u64) {
-        for place in few(self.best.faults.len()).rev() {
+        for index in few(self.best.faults.len()).rev() {
             let mut less = self.best.clone();
-            less.faults.remove(place);
+            less.faults.remove(index);
             self.keep_on_some_seed(less, seeds);
         }
 
-        for place in few(self.best.operations.as_ref().map_or(0, Vec::len)).rev() {
+        for index in few(self.best.operations.as_ref().map_or(0, Vec::len)).rev() {
             let mut less = self.best.clone();
-            less.operations.iter_mut().for_each(|all| drop(all.remove(place)));
+            less.operations.iter_mut().for_each(|all| drop(all.remove(index)));
             self.keep_on_some_seed(less, seeds);
         }
     }

@@ -152,7 +152,7 @@ impl<'a> Neighbours<'a> {
         self.rng.below(count) == 0
     }
 
-    fn place_in<T>(&mut self, list: &[T]) -> Option<usize> {
+    fn index_in<T>(&mut self, list: &[T]) -> Option<usize> {
         (!list.is_empty()).then(|| self.rng.index(list.len()))
     }
 
@@ -222,14 +222,14 @@ impl<'a> Neighbours<'a> {
     }
 
     fn remove_fault(&mut self, scenario: &mut Scenario) {
-        if let Some(place) = self.place_in(&scenario.faults) {
-            scenario.faults.remove(place);
+        if let Some(index) = self.index_in(&scenario.faults) {
+            scenario.faults.remove(index);
         }
     }
 
     fn remove_operations(&mut self, scenario: &mut Scenario) {
         let Some(operations) = &mut scenario.operations else { return };
-        let Some(start) = self.place_in(operations) else { return };
+        let Some(start) = self.index_in(operations) else { return };
 
         let count = 1 + self.rng.index(operations.len().div_ceil(2));
         operations.drain(start..operations.len().min(start + count));
@@ -260,7 +260,7 @@ impl<'a> Neighbours<'a> {
 
     /// Aims one list of targets at a single node.
     fn change_target(&mut self, scenario: &mut Scenario) {
-        let Some(place) = self.place_in(&scenario.faults) else { return };
+        let Some(index) = self.index_in(&scenario.faults) else { return };
         let node = NodeId(self.rng.below(scenario.node_count().into()) as u32);
         let options = &scenario.subjects[0].options;
         let hosts = scenarios::services::Hosts::of(
@@ -269,7 +269,7 @@ impl<'a> Neighbours<'a> {
             options,
             scenario.node_count(),
         );
-        let What::Fixed(fault) = &mut scenario.faults[place].what else { return };
+        let What::Fixed(fault) = &mut scenario.faults[index].what else { return };
         if hosts.spared(self.runner.scenario).contains(&node) {
             return;
         }
@@ -283,8 +283,8 @@ impl<'a> Neighbours<'a> {
 
     /// One fault of the original run may do the work of several faults or operations.
     fn draw_other_fault(&mut self, scenario: &mut Scenario) {
-        let Some(place) = self.place_in(&self.original.faults) else { return };
-        let mut line = self.original.faults[place].clone();
+        let Some(index) = self.index_in(&self.original.faults) else { return };
+        let mut line = self.original.faults[index].clone();
         if !has_targets_within(&mut line, scenario.node_count(), scenario.clients.count) {
             return;
         }
@@ -301,10 +301,10 @@ impl<'a> Neighbours<'a> {
     }
 
     fn move_fault(&mut self, scenario: &mut Scenario) {
-        let Some(place) = self.place_in(&scenario.faults) else { return };
+        let Some(index) = self.index_in(&scenario.faults) else { return };
         let time = self.time_in(scenario);
 
-        let line = &mut scenario.faults[place];
+        let line = &mut scenario.faults[index];
         if line.lasts.given().is_some() && self.one_in(2) {
             line.lasts = LineLasts::For(SpanRange::exactly(time.max(Span(1))));
         } else {
@@ -315,26 +315,26 @@ impl<'a> Neighbours<'a> {
     fn move_operation(&mut self, scenario: &mut Scenario) {
         let time = self.time_in(scenario);
         let Some(operations) = &mut scenario.operations else { return };
-        let Some(place) = self.place_in(operations) else { return };
+        let Some(index) = self.index_in(operations) else { return };
 
-        operations[place].at = Time(time.0);
-        operations[place].draws = None;
+        operations[index].at = Time(time.0);
+        operations[index].draws = None;
         operations.sort_by_key(|operation| operation.at);
     }
 
     fn change_client(&mut self, scenario: &mut Scenario) {
         let Some(operations) = &mut scenario.operations else { return };
-        let Some(place) = self.place_in(operations) else { return };
+        let Some(index) = self.index_in(operations) else { return };
 
-        operations[place].client = operations[self.rng.index(operations.len())].client;
+        operations[index].client = operations[self.rng.index(operations.len())].client;
         // The client then asks another node first.
-        operations[place].draws = None;
+        operations[index].draws = None;
     }
 
     /// One cut is easier to read than a series of lost messages.
     fn replace_losses_by_cut(&mut self, parent: &Scenario, scenario: &mut Scenario) {
-        let Some(place) = self.place_in(&parent.messages) else { return };
-        let message = parent.messages[place];
+        let Some(index) = self.index_in(&parent.messages) else { return };
+        let message = parent.messages[index];
         if message.what != Trouble::Lost || !self.has_cuts() {
             return;
         }
@@ -361,11 +361,11 @@ impl<'a> Neighbours<'a> {
         let supply = self.original.operations.as_deref().unwrap_or_default();
         let Some(operations) = &mut scenario.operations else { return };
 
-        if let Some(place) = self.place_in(operations)
-            && let Some(source) = self.place_in(supply)
+        if let Some(index) = self.index_in(operations)
+            && let Some(source) = self.index_in(supply)
             && fits(&supply[source].op, nodes)
         {
-            operations[place].op.clone_from(&supply[source].op);
+            operations[index].op.clone_from(&supply[source].op);
         }
     }
 

@@ -33,8 +33,8 @@ impl Bench<'_> {
             self.reset_options();
         }
         self.plain_draws();
-        for place in 0..self.best.faults.len() {
-            self.simplify_fault(place);
+        for index in 0..self.best.faults.len() {
+            self.simplify_fault(index);
         }
         self.rounder_operations();
         self.rounder_messages();
@@ -123,12 +123,12 @@ impl Bench<'_> {
             return;
         }
 
-        for place in 0..count {
+        for index in 0..count {
             self.keep_with(|s| {
                 s.operations
                     .iter_mut()
                     .flatten()
-                    .skip(place)
+                    .skip(index)
                     .take(1)
                     .for_each(|operation| operation.draws = None);
             });
@@ -136,55 +136,55 @@ impl Bench<'_> {
     }
 
     /// Simplifies one fault: its targets, its arguments, how long it lasts, and when it starts.
-    fn simplify_fault(&mut self, place: usize) {
-        self.remove_targets(place);
-        self.keep_with(|s| plain_fault(&mut s.faults[place].what));
+    fn simplify_fault(&mut self, index: usize) {
+        self.remove_targets(index);
+        self.keep_with(|s| plain_fault(&mut s.faults[index].what));
         self.keep_with(|s| {
-            if let What::Fixed(Fault::Crash { disk, .. }) = &mut s.faults[place].what {
+            if let What::Fixed(Fault::Crash { disk, .. }) = &mut s.faults[index].what {
                 *disk = DiskLoss::Synced;
             }
         });
 
         // A fault that lasts until all heal needs no duration. Otherwise, shorten it.
-        if !self.best.faults[place].what.kind().is_lie() {
-            self.keep_with(|s| s.faults[place].lasts = LineLasts::UntilHealed);
+        if !self.best.faults[index].what.kind().is_lie() {
+            self.keep_with(|s| s.faults[index].lasts = LineLasts::UntilHealed);
         }
-        if let Some(lasts) = self.best.faults[place].lasts.given() {
+        if let Some(lasts) = self.best.faults[index].lasts.given() {
             let set = |s: &mut Scenario, span| {
-                s.faults[place].lasts = LineLasts::For(SpanRange::exactly(span));
+                s.faults[index].lasts = LineLasts::For(SpanRange::exactly(span));
             };
             self.shorten_time(lasts, &set);
         }
 
-        self.round_start(place);
+        self.round_start(index);
     }
 
     /// Rounds the start of a fault. For a fault that waits for an event, rounds the delay after that event.
-    fn round_start(&mut self, place: usize) {
-        if self.best.faults[place].on.is_none() {
-            let at = self.best.faults[place].at.from;
-            self.round_time(at, &|s, span| s.faults[place].at = SpanRange::exactly(span));
+    fn round_start(&mut self, index: usize) {
+        if self.best.faults[index].on.is_none() {
+            let at = self.best.faults[index].at.from;
+            self.round_time(at, &|s, span| s.faults[index].at = SpanRange::exactly(span));
             return;
         }
 
-        self.keep_with(|s| s.faults[place].at = SpanRange::default());
-        let after = self.best.faults[place].on.as_ref().map_or(Span::ZERO, |on| on.after.from);
+        self.keep_with(|s| s.faults[index].at = SpanRange::default());
+        let after = self.best.faults[index].on.as_ref().map_or(Span::ZERO, |on| on.after.from);
         self.round_time(after, &|s, span| {
-            if let Some(on) = &mut s.faults[place].on {
+            if let Some(on) = &mut s.faults[index].on {
                 on.after = SpanRange::exactly(span);
             }
         });
     }
 
     /// Removes nodes that a fault does not need to affect.
-    fn remove_targets(&mut self, place: usize) {
-        let lists = self.lists(place);
+    fn remove_targets(&mut self, index: usize) {
+        let lists = self.lists(index);
         for list in 0..lists.len() {
             let mut target = 0;
-            while self.lists(place)[list].len() > 1 && target < self.lists(place)[list].len() {
+            while self.lists(index)[list].len() > 1 && target < self.lists(index)[list].len() {
                 let gone = self.keep_with(|s| {
                     let mut nth = 0;
-                    each_list(&mut s.faults[place], &mut |targets| {
+                    each_list(&mut s.faults[index], &mut |targets| {
                         if nth == list {
                             targets.remove(target);
                         }
@@ -196,9 +196,9 @@ impl Bench<'_> {
         }
     }
 
-    fn lists(&self, place: usize) -> Vec<Targets> {
+    fn lists(&self, index: usize) -> Vec<Targets> {
         let mut lists = Vec::new();
-        each_list(&mut self.best.faults[place].clone(), &mut |targets| lists.push(targets.clone()));
+        each_list(&mut self.best.faults[index].clone(), &mut |targets| lists.push(targets.clone()));
         lists
     }
 
@@ -207,9 +207,9 @@ impl Bench<'_> {
         if operations.len() > self.few() {
             return;
         }
-        for (place, written) in operations.iter().enumerate() {
+        for (index, written) in operations.iter().enumerate() {
             self.round_time(Span(written.at.0), &|s, span| {
-                if let Some(operation) = s.operations.iter_mut().flatten().nth(place) {
+                if let Some(operation) = s.operations.iter_mut().flatten().nth(index) {
                     operation.at = Time(span.0);
                 }
             });
@@ -224,12 +224,12 @@ impl Bench<'_> {
         if self.best.messages.len() > self.few() {
             return;
         }
-        for place in 0..self.best.messages.len() {
-            self.keep_with(|s| s.messages[place].nth = 1);
-            let Disturbance { at, what, .. } = self.best.messages[place];
-            self.round_time(Span(at.0), &|s, span| s.messages[place].at = Time(span.0));
+        for index in 0..self.best.messages.len() {
+            self.keep_with(|s| s.messages[index].nth = 1);
+            let Disturbance { at, what, .. } = self.best.messages[index];
+            self.round_time(Span(at.0), &|s, span| s.messages[index].at = Time(span.0));
             self.shorten_time(what.span(), &|s, span| {
-                s.messages[place].what = what.with_span(span);
+                s.messages[index].what = what.with_span(span);
             });
         }
     }

@@ -46,13 +46,13 @@ pub(super) struct Links<'a> {
 impl<'a> Links<'a> {
     pub(crate) fn of(trace: &'a Trace, nodes: u32) -> Links<'a> {
         let mut links = Links { origins: trace.origins(), ..Links::default() };
-        for place in 0..trace.steps.len() {
-            let message = links.find_received(trace, place);
+        for index in 0..trace.steps.len() {
+            let message = links.find_received(trace, index);
             if let Some(message) = message {
-                links.messages[message].received.get_or_insert(place);
+                links.messages[message].received.get_or_insert(index);
             }
             links.received.push(message);
-            links.add_sent(trace, place, nodes);
+            links.add_sent(trace, index, nodes);
         }
         links.mark_missing(trace);
         links
@@ -105,8 +105,8 @@ impl<'a> Links<'a> {
         self.sent.push(first..self.messages.len());
     }
 
-    fn find_received(&self, trace: &Trace, place: usize) -> Option<usize> {
-        let step = &trace.steps[place];
+    fn find_received(&self, trace: &Trace, position: usize) -> Option<usize> {
+        let step = &trace.steps[position];
         let (from, kind, text) = match &step.cause {
             TraceCause::Message { from, kind, text } => (*from, *kind, text),
             TraceCause::Request { client, text } => (*client, REQUEST, text),
@@ -127,7 +127,7 @@ impl<'a> Links<'a> {
             let message = &self.messages[*index];
             (!is_same(message), message.kind != kind, message.received.is_some())
         };
-        self.sent[trace.sender(place)?].clone().filter(is_on_link).min_by_key(distance)
+        self.sent[trace.sender(position)?].clone().filter(is_on_link).min_by_key(distance)
     }
 
     fn mark_missing(&mut self, trace: &Trace) {

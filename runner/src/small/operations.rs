@@ -60,8 +60,8 @@ impl Operations {
 
     /// These operations, and an open one for which a client has asked this node. None if it was asked for one of these.
     pub(crate) fn with_own(&self, node: NodeId, served: &[usize]) -> Option<Vec<usize>> {
-        let is_own = |place: &usize| self.calls[*place].row.asked.contains(&node.to_string());
-        let own = (0..self.calls.len()).find(|place| is_own(place) && self.is_open(*place))?;
+        let is_own = |index: &usize| self.calls[*index].row.asked.contains(&node.to_string());
+        let own = (0..self.calls.len()).find(|index| is_own(index) && self.is_open(*index))?;
         let mut all = [served, &[own]].concat();
         all.sort_unstable();
         (!served.iter().any(is_own)).then_some(all)
@@ -73,15 +73,15 @@ impl Operations {
     }
 
     /// Notes a step of a client, which comes after this many delays. Returns the operation that it starts or ends.
-    pub(crate) fn see_client(&mut self, trace: &Trace, place: usize, delays: u64) -> Option<usize> {
-        let step = &trace.steps[place];
+    pub(crate) fn see_client(&mut self, trace: &Trace, index: usize, delays: u64) -> Option<usize> {
+        let step = &trace.steps[index];
         let mut seen = None;
         let client = step.node?.index() as u32;
 
         // Note each answer that reaches an open operation.
         if let TraceCause::Answer { from, text } = &step.cause
-            && let Some(operation) = self.named(text).filter(|place| self.is_open(*place))
-            && let Some(answer) = trace.details.causes.as_ref()?.answers.get(&place)
+            && let Some(operation) = self.named(text).filter(|index| self.is_open(*index))
+            && let Some(answer) = trace.details.causes.as_ref()?.answers.get(&index)
         {
             self.calls[operation].answers.push((*from, answer.clone()));
         }

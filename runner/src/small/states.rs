@@ -54,7 +54,7 @@ fn after(trace: &Trace, steps: usize, nodes: u32, at: Time) -> States {
 
 /// What a node has on its disk after this many steps. None if it has nothing there.
 fn stored(trace: &Trace, steps: usize, node: NodeId) -> Option<String> {
-    let disk = trace.details.disks.iter().rfind(|disk| disk.node == node && disk.place < steps)?;
+    let disk = trace.details.disks.iter().rfind(|disk| disk.node == node && disk.index < steps)?;
     let older = disk.records.saturating_sub(disk.newest.len());
 
     let mut records = Vec::from_iter((older > 0).then(|| format!("{older} older")));

@@ -22,9 +22,9 @@ pub(super) fn of(walk: Walk<'_>) -> (SmallRun, Sequence) {
         let syncs: u64 = cost.syncs.iter().map(|(_, count)| count).sum();
         match &cost.cause {
             Cause::Operations(all) => {
-                for (place, operation) in all.iter().enumerate() {
-                    run.operations[*operation].messages += share(messages, place, all.len());
-                    run.operations[*operation].syncs += share(syncs, place, all.len());
+                for (index, operation) in all.iter().enumerate() {
+                    run.operations[*operation].messages += share(messages, index, all.len());
+                    run.operations[*operation].syncs += share(syncs, index, all.len());
                 }
             }
             Cause::Election(election) => {
@@ -39,9 +39,9 @@ pub(super) fn of(walk: Walk<'_>) -> (SmallRun, Sequence) {
     (run, sequence)
 }
 
-/// Divides a total into equal whole shares, and returns the one at this place. The first shares take the remainder.
-fn share(total: u64, place: usize, shares: usize) -> u64 {
-    (total + (shares - 1 - place) as u64) / shares as u64
+/// Divides a total into equal whole shares, and returns the one at this index. The first shares take the remainder.
+fn share(total: u64, index: usize, shares: usize) -> u64 {
+    (total + (shares - 1 - index) as u64) / shares as u64
 }
 
 /// Counts the messages and syncs of each cause.
@@ -61,7 +61,7 @@ fn costs(walk: &Walk<'_>) -> Vec<Cost> {
         }
 
         // Count the kind that has arrived, because a Byzantine sender can replace a message by one of another kind.
-        match message.received.map(|place| &walk.trace.steps[place].cause) {
+        match message.received.map(|index| &walk.trace.steps[index].cause) {
             Some(TraceCause::Message { kind, .. }) => count(&mut cost.messages, kind),
             _ => count(&mut cost.messages, message.kind),
         }
@@ -71,11 +71,11 @@ fn costs(walk: &Walk<'_>) -> Vec<Cost> {
     }
 
     // Count the syncs by their node. A sync has the cause of the first message that waited for it.
-    for (place, step) in walk.trace.steps.iter().enumerate() {
+    for (index, step) in walk.trace.steps.iter().enumerate() {
         for _ in step.effects.iter().filter(|effect| matches!(effect, TraceEffect::Sync)) {
-            let mark = walk.awaited.get(&place).unwrap_or(&walk.steps[place]);
+            let mark = walk.awaited.get(&index).unwrap_or(&walk.steps[index]);
             let cost = costs.entry(walk.cause(*mark)).or_default();
-            if walk.trace.details.answer_syncs.contains(&place) {
+            if walk.trace.details.answer_syncs.contains(&index) {
                 count(&mut cost.with_clients, "sync");
             } else {
                 count(&mut cost.syncs, &step.node.unwrap_or_default().to_string());
@@ -129,18 +129,18 @@ fn shows_cause(run: &SmallRun, cause: &Cause, first_fault: Time) -> bool {
         Cause::Operations(_) | Cause::Repair => true,
 
         // The first election is shown only if a fault took part in it, or if nothing else is shown.
-        Cause::Election(place) => {
-            let election = &run.elections[*place];
+        Cause::Election(index) => {
+            let election = &run.elections[*index];
             let has_fault = election.won.is_none_or(|won| first_fault <= won);
             let is_all = run.operations.is_empty() && run.elections.len() == 1;
             !election.is_start_up || has_fault || is_all
         }
 
         // Acknowledgements would hide the election, but a new leader's first writes matter.
-        Cause::BesideElection(place) => {
+        Cause::BesideElection(index) => {
             let has_syncs =
                 run.costs.iter().any(|cost| cost.cause == *cause && !cost.syncs.is_empty());
-            !run.elections[*place].is_start_up && !run.operations.is_empty() && has_syncs
+            !run.elections[*index].is_start_up && !run.operations.is_empty() && has_syncs
         }
         _ => false,
     }
@@ -161,9 +161,9 @@ fn notable_steps(
         run.operations.first().and_then(|operation| operation.at).unwrap_or(Time::NEVER);
     let has_random_operations = run.costs.iter().any(|cost| cost.cause == Cause::RandomOperations);
 
-    let mut places = Vec::new();
+    let mut indices = Vec::new();
     let mut leader = None;
-    for (place, step) in walk.trace.steps.iter().enumerate() {
+    for (index, step) in walk.trace.steps.iter().enumerate() {
         // Notice a repeated claim to lead: several initiators of the first election can announce the same winner.
         let claims_to_lead = step
             .effects
@@ -181,14 +181,14 @@ fn notable_steps(
             TraceEffect::Claim { fact: Fact::Truncates { .. } } => true,
             TraceEffect::Claim { .. } if step.at >= first_call && !has_random_operations => true,
             TraceEffect::Timer { .. } => false,
-            _ => is_shown(walk.cause(walk.steps[place])),
+            _ => is_shown(walk.cause(walk.steps[index])),
         };
         let restarts = step.cause == TraceCause::Boot && step.at > Time::ZERO;
         if is_fault(&step.cause) || restarts || step.effects.iter().any(is_news) {
-            places.push(place);
+            indices.push(index);
         }
     }
-    places
+    indices
 }
 
 fn arrow(trace: &Trace, message: &Message<'_>) -> Arrow {
@@ -201,11 +201,11 @@ fn arrow(trace: &Trace, message: &Message<'_>) -> Arrow {
     arrow.text = message.text.to_owned();
 
     // Show what has arrived, which may differ from what was sent.
-    if let Some(place) = message.received {
-        if let TraceCause::Message { kind, text, .. } = &trace.steps[place].cause {
+    if let Some(index) = message.received {
+        if let TraceCause::Message { kind, text, .. } = &trace.steps[index].cause {
             (arrow.kind, arrow.text) = (kind, text.clone());
         } else if let Some(Some(answer)) =
-            trace.details.causes.as_ref().and_then(|causes| causes.answers.get(&place))
+            trace.details.causes.as_ref().and_then(|causes| causes.answers.get(&index))
         {
             arrow.text = format!("{} {answer}", split_id(message.text).0);
         }

@@ -75,7 +75,7 @@ impl<'a> Walk<'a> {
             has_leaders: effects
                 .any(|effect| matches!(effect, TraceEffect::Claim { fact: Fact::Leads { .. } })),
         };
-        (0..trace.steps.len()).for_each(|place| walk.step(place));
+        (0..trace.steps.len()).for_each(|index| walk.step(index));
         walk
     }
 
@@ -105,54 +105,54 @@ impl<'a> Walk<'a> {
     }
 
     /// Finds the cause of one step and of the messages that it sends.
-    fn step(&mut self, place: usize) {
+    fn step(&mut self, index: usize) {
         let trace = self.trace;
-        let mark = self.trigger(place);
+        let mark = self.trigger(index);
         self.steps.push(mark);
-        let Some(node) = trace.steps[place].node else { return };
+        let Some(node) = trace.steps[index].node else { return };
 
         // Let a client that calls or ends an operation work for that operation.
         let operation = if node.is_client() {
-            self.operations.see_client(trace, place, mark.delays)
+            self.operations.see_client(trace, index, mark.delays)
         } else {
             None
         };
         if let Some(operation) = operation {
-            self.steps[place] = self.begin(Cause::Operations(vec![operation]));
+            self.steps[index] = self.begin(Cause::Operations(vec![operation]));
         }
 
         // Claims come before messages, because they can change the cause of the step.
-        for (effect, traced) in trace.steps[place].effects.iter().enumerate() {
+        for (effect, traced) in trace.steps[index].effects.iter().enumerate() {
             if let TraceEffect::Claim { fact } = traced {
-                self.claim(place, self.links.origin(place, effect), node, fact);
+                self.claim(index, self.links.origin(index, effect), node, fact);
             }
         }
 
         // Mark each message. If it waited for the sync of an earlier step, that sync gets the message's cause.
-        for message in &self.links.messages[self.links.sent[place].clone()] {
-            let origin = self.links.origin(place, message.effect);
+        for message in &self.links.messages[self.links.sent[index].clone()] {
+            let origin = self.links.origin(index, message.effect);
             let mark = self.send(origin, message);
             self.messages.push(mark);
-            if origin != place && !message.is_with_client() {
+            if origin != index && !message.is_with_client() {
                 self.awaited.entry(origin).or_insert(mark);
             }
         }
 
         // Count idle work that writes to the disk as a repair.
-        let effects = &trace.steps[place].effects;
+        let effects = &trace.steps[index].effects;
         let writes = effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
-        if writes && *self.cause(self.steps[place]) == Cause::Idle {
-            self.causes[self.steps[place].work] = Cause::Repair;
+        if writes && *self.cause(self.steps[index]) == Cause::Idle {
+            self.causes[self.steps[index].work] = Cause::Repair;
         }
 
-        self.set_timers(place, node);
+        self.set_timers(index, node);
     }
 
     /// Finds what made a node take a step, and returns the mark of the work that the step continues or begins.
-    fn trigger(&mut self, place: usize) -> Mark {
-        let step = &self.trace.steps[place];
+    fn trigger(&mut self, index: usize) -> Mark {
+        let step = &self.trace.steps[index];
         // A step continues the work of the message that it receives.
-        if let Some(message) = self.links.received[place] {
+        if let Some(message) = self.links.received[index] {
             let mark = self.messages[message];
             for operation in self.served(mark) {
                 self.operations.receive(operation, &self.links.messages[message], mark.delays);
@@ -165,16 +165,16 @@ impl<'a> Walk<'a> {
             TraceCause::Boot => self.begin(Cause::Repair),
 
             // The end of a sync continues the step whose effects have waited for it.
-            TraceCause::Synced if self.links.origin(place, 0) < place => {
-                self.steps[self.links.origin(place, 0)]
+            TraceCause::Synced if self.links.origin(index, 0) < index => {
+                self.steps[self.links.origin(index, 0)]
             }
             TraceCause::Timer { text } => {
-                self.expire_timer(place, step.node.unwrap_or_default(), text)
+                self.expire_timer(index, step.node.unwrap_or_default(), text)
             }
 
             // A crash ends the timers of its nodes.
             TraceCause::Fault { kind, hit, phase, .. } => {
-                self.last_fault = Some(place);
+                self.last_fault = Some(index);
                 if *phase == FaultPhase::Starts && kind.is_crash() {
                     self.elections.see_crash(hit);
                     self.timers.retain(|(node, _), _| !hit.contains(node));
@@ -186,7 +186,7 @@ impl<'a> Walk<'a> {
     }
 
     /// Returns the mark of a timeout. It continues an operation that still waits, and otherwise begins idle work.
-    fn expire_timer(&mut self, place: usize, node: NodeId, timer: &'a str) -> Mark {
+    fn expire_timer(&mut self, index: usize, node: NodeId, timer: &'a str) -> Mark {
         let Some(set_at) = self.timers.remove(&(node, timer)) else {
             return self.begin(Cause::Idle);
         };
@@ -196,14 +196,14 @@ impl<'a> Walk<'a> {
 
         // Note a timer that was set in an election, unless a fault has occurred since then.
         if self.election(self.steps[set_at]).is_some() && self.last_fault < Some(set_at) {
-            self.waited_in_election.insert(place, set_at);
+            self.waited_in_election.insert(index, set_at);
         }
         self.begin(Cause::Idle)
     }
 
-    fn set_timers(&mut self, place: usize, node: NodeId) {
-        let mark = self.steps[place];
-        for (_, name, length) in self.trace.details.timers_of(place) {
+    fn set_timers(&mut self, index: usize, node: NodeId) {
+        let mark = self.steps[index];
+        for (_, name, length) in self.trace.details.timers_of(index) {
             let earlier = self.timers.remove(&(node, name));
             if length.is_none() {
                 continue;
@@ -213,12 +213,12 @@ impl<'a> Walk<'a> {
             }
             // A rival can delay the retry of an operation, but does not become its cause.
             self.timers
-                .insert((node, name), earlier.filter(|set| self.is_awaited(*set)).unwrap_or(place));
+                .insert((node, name), earlier.filter(|set| self.is_awaited(*set)).unwrap_or(index));
         }
     }
 
     /// Takes note of a fact that a node claims. `origin` is the step that has caused the claim.
-    fn claim(&mut self, place: usize, origin: usize, node: NodeId, fact: &Fact) {
+    fn claim(&mut self, index: usize, origin: usize, node: NodeId, fact: &Fact) {
         let served = self.served(self.steps[origin]);
         match fact {
             // Without leaders, a campaign is a ballot for one decision.
@@ -240,22 +240,22 @@ impl<'a> Walk<'a> {
             }
             Fact::Leads { .. } => {
                 let election = self.elect(origin, false);
-                self.elections.see_leader(election, self.trace.steps[place].at, node);
+                self.elections.see_leader(election, self.trace.steps[index].at, node);
             }
             _ => self.operations.see_fact(node, fact, &served, &self.trace.details.wording),
         }
     }
 
     /// Makes a step a part of an election. None if there is none, and the step may not start one.
-    fn elect(&mut self, place: usize, may_start: bool) -> Option<usize> {
-        let step = &self.trace.steps[place];
-        let before = self.steps[self.waited_in_election.get(&place).copied().unwrap_or(place)];
+    fn elect(&mut self, index: usize, may_start: bool) -> Option<usize> {
+        let step = &self.trace.steps[index];
+        let before = self.steps[self.waited_in_election.get(&index).copied().unwrap_or(index)];
         let (election, delays) = match self.election(before) {
             Some(election) => (election, before.delays),
-            None if may_start => (self.elections.start(place, step.at, step.node?), 0),
-            None => (self.elections.current(place)?, 0),
+            None if may_start => (self.elections.start(index, step.at, step.node?), 0),
+            None => (self.elections.current(index)?, 0),
         };
-        self.steps[place] = Mark { delays, ..self.begin(Cause::Election(election)) };
+        self.steps[index] = Mark { delays, ..self.begin(Cause::Election(election)) };
         Some(election)
     }
 

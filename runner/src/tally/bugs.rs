@@ -48,8 +48,8 @@ impl Bugs {
     }
 
     fn add(&mut self, mut bug: Bug) {
-        if let Some(place) = self.0.iter().position(|known| known.id == bug.id) {
-            let mut known = self.0.remove(place);
+        if let Some(index) = self.0.iter().position(|known| known.id == bug.id) {
+            let mut known = self.0.remove(index);
             if known.first_seed < bug.first_seed {
                 std::mem::swap(&mut known, &mut bug);
             }
@@ -57,8 +57,8 @@ impl Bugs {
             bug.consequences.append(&mut known.consequences);
         }
 
-        let place = self.0.partition_point(|known| known.first_seed < bug.first_seed);
-        self.0.insert(place, bug);
+        let index = self.0.partition_point(|known| known.first_seed < bug.first_seed);
+        self.0.insert(index, bug);
         self.0.truncate(MOST);
     }
 

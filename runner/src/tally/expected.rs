@@ -184,8 +184,8 @@ impl Collector {
         for property in &expect.breaks {
             list.push(self.of_breaks(property, needs));
         }
-        for (place, wanted) in expect.each.iter().enumerate() {
-            list.push(self.of_each_run(place, wanted, unit_of(wanted)));
+        for (index, wanted) in expect.each.iter().enumerate() {
+            list.push(self.of_each_run(index, wanted, unit_of(wanted)));
         }
         for wanted in &expect.all {
             list.push(self.of_all_runs(runner, wanted, unit_of(wanted), needs));
@@ -265,9 +265,9 @@ impl Collector {
         }
     }
 
-    /// The result of the limit at this place of `[expect.each]`.
-    fn of_each_run(&self, place: usize, wanted: &Wanted, unit: Unit) -> Expectation {
-        let tally = self.each.get(place).cloned().unwrap_or_default();
+    /// The result of the limit at this index of `[expect.each]`.
+    fn of_each_run(&self, index: usize, wanted: &Wanted, unit: Unit) -> Expectation {
+        let tally = self.each.get(index).cloned().unwrap_or_default();
         let mut measured = span_of(wanted, unit, self.open_waits(wanted), tally.least, tally.most);
         measured += &self.beside_table(wanted, unit, tally.most);
         if tally.not_judged > 0 && tally.most.is_some() {

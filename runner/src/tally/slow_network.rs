@@ -116,10 +116,10 @@ fn usual_round_trip(runner: &Runner<'_>, summary: &Summary) -> Span {
     let Some(sites) = Sites::of(network) else { return harness::run::median_round_trip(network) };
 
     let nodes = summary.nodes.iter().copied().max().unwrap_or(0);
-    let places = BTreeSet::from_iter((0..nodes).map(|node| sites.place_of(NodeId(node))));
+    let indices = BTreeSet::from_iter((0..nodes).map(|node| sites.index_of(NodeId(node))));
     let mut longest = Span::ZERO;
-    for &here in &places {
-        for &there in &places {
+    for &here in &indices {
+        for &there in &indices {
             longest = longest.max(sites.delay(here, there).from + sites.delay(there, here).from);
         }
     }

@@ -304,7 +304,7 @@ mod tests {
 
     #[test]
     fn a_percentile_is_exact_or_says_where_it_lies() {
-        let many = Vec::from_iter((0..=MOST_EXACT as u64).map(|place| 20_000_000 + place * 7));
+        let many = Vec::from_iter((0..=MOST_EXACT as u64).map(|index| 20_000_000 + index * 7));
         let middle = many[many.len() / 2];
         for shards in [1, 3] {
             assert_eq!(median(&[2_194, 2_450, 2_451], shards), Reading::exact(2_450));

@@ -17,7 +17,7 @@ fn the_sender_of_a_message_has_sent_it() {
         for seed in 0..10 {
             let run = runner.run_case(&runner.case(seed), Extras::traced(TraceDetail::Steps), &());
             let trace = run.trace.expect("a trace");
-            for (place, step) in trace.steps.iter().enumerate() {
+            for (index, step) in trace.steps.iter().enumerate() {
                 let TraceCause::Message { text: got, .. } = &step.cause else { continue };
                 let is_send = |effect: &TraceEffect| match effect {
                     TraceEffect::Send { to, text, .. } => {
@@ -25,7 +25,7 @@ fn the_sender_of_a_message_has_sent_it() {
                     }
                     _ => false,
                 };
-                let sender = trace.sender(place).map(|sender| &trace.steps[sender]);
+                let sender = trace.sender(index).map(|sender| &trace.steps[sender]);
                 assert!(
                     sender.is_some_and(|it| it.effects.iter().any(is_send)),
                     "{protocol} {seed}: {step:?} {sender:?}"

@@ -95,11 +95,11 @@ fn slow_a_run_that_is_written_out_is_the_same_run_in_each_scenario() {
 
 /// Tries one in `every` shipped scenarios.
 fn written_runs_are_the_same(every: usize) {
-    for (place, shipped) in LIBRARY.iter().enumerate().step_by(every) {
+    for (index, shipped) in LIBRARY.iter().enumerate().step_by(every) {
         let scenario = reads(shipped.text, shipped.name);
-        let subject = &scenario.subjects[place % scenario.subjects.len()];
+        let subject = &scenario.subjects[index % scenario.subjects.len()];
         let runner = Runner::new(all(), shipped.name, &scenario, subject, &[]).unwrap();
-        let seed = 3 + place as u64 % 4;
+        let seed = 3 + index as u64 % 4;
         let case = runner.case(seed);
         let alone = explicit(&runner, &case);
         let text = writes(&alone, &[]);
@@ -184,10 +184,10 @@ fn sized_what_is_written_fits_the_schema() {
         let again = reads(&writes(&scenario, &[]), what);
         assert_eq!((scenario.messages.len(), &scenario.messages), (1, &again.messages), "{what}");
     }
-    for (place, shipped) in support::one_in(50, LIBRARY).enumerate() {
+    for (index, shipped) in support::one_in(50, LIBRARY).enumerate() {
         fits(shipped.text, shipped.name);
         let scenario = reads(shipped.text, shipped.name);
-        let subject = &scenario.subjects[place % scenario.subjects.len()];
+        let subject = &scenario.subjects[index % scenario.subjects.len()];
         let runner = Runner::new(all(), shipped.name, &scenario, subject, &[]).unwrap();
         let case = runner.case(3);
         let ran = runner.run(3, Extras { random_events: true, ..Extras::default() });

@@ -43,14 +43,14 @@ pub(super) fn roles(
 /// may draw.
 pub(super) fn nodes(
     count: &Count,
-    place: &Range<usize>,
+    span: &Range<usize>,
     subjects: &[Chosen],
     found: &mut Diagnostics,
 ) -> Option<(u32, u32)> {
     match node_range(count, subjects) {
         Ok(range) => range,
         Err((message, help)) => {
-            found.say(Draft::at(place.clone(), message).help(help));
+            found.say(Draft::at(span.clone(), message).help(help));
             None
         }
     }
@@ -193,19 +193,19 @@ fn is_drawn(nemesis: &Nemesis, kind: &FaultKind) -> bool {
 fn check_named_kinds(
     nemesis: &Nemesis,
     named: &[FaultKind],
-    place: &Range<usize>,
+    span: &Range<usize>,
     subjects: &[Chosen],
     found: &mut Diagnostics,
 ) -> bool {
     if named.contains(&FaultKind::Restart) {
         let wrong = "a nemesis restarts crashed nodes by itself, when `for` has passed";
-        found.say(Draft::at(place.clone(), wrong).help("remove `restart` from the list"));
+        found.say(Draft::at(span.clone(), wrong).help("remove `restart` from the list"));
     }
 
     // Every protocol must be able to take each kind.
     let protocols: Vec<&dyn DynProtocol> = subjects.iter().map(|(entry, _)| *entry).collect();
     if let Some(wrong) = named.iter().find_map(|kind| refusal(&protocols, *kind)) {
-        found.say(Draft::at(place.clone(), wrong).help("remove it from the list"));
+        found.say(Draft::at(span.clone(), wrong).help("remove it from the list"));
         return false;
     }
 
@@ -220,7 +220,7 @@ fn check_named_kinds(
     };
     if let Some(kind) = named.iter().find(needs_settings) {
         let wrong = Draft::at(
-            place.clone(),
+            span.clone(),
             format!("`{kind}` needs parameters, so the nemesis cannot inject it at random"),
         );
         found.say(wrong.help("write it in [[faults]], with a range in `at` or `every`"));
@@ -228,7 +228,7 @@ fn check_named_kinds(
     }
 
     if !named.iter().any(|kind| is_drawn(nemesis, kind)) {
-        let wrong = Draft::at(place.clone(), "no kind of fault is left for the nemesis");
+        let wrong = Draft::at(span.clone(), "no kind of fault is left for the nemesis");
         found.say(wrong.help("write kinds = \"promised\", or name a kind that is not in `except`"));
     }
     true
@@ -277,19 +277,19 @@ fn check_promises(
 /// Checks the key `partitions` of a nemesis.
 pub(super) fn partitions(
     nemesis: &Nemesis,
-    (interval, place): (Span, Range<usize>),
+    (interval, span): (Span, Range<usize>),
     duration: Option<Span>,
     found: &mut Diagnostics,
 ) {
     let is_left_out =
         matches!(&nemesis.kinds, FaultKinds::These(kinds) if !kinds.contains(&FaultKind::Cut));
     if is_left_out || nemesis.except.contains(&FaultKind::Cut) {
-        let wrong = Draft::at(place, "`partitions` has no effect without the kind `cut`");
+        let wrong = Draft::at(span, "`partitions` has no effect without the kind `cut`");
         return found.say(wrong.help("add \"cut\" to `kinds`, or remove `partitions`"));
     }
     let least = Span(duration.unwrap_or_default().0 / limits::STRIKES).max(Span::millis(1));
     if interval < least {
-        let wrong = Draft::at(place, "this interval would cause too many partitions in a run");
+        let wrong = Draft::at(span, "this interval would cause too many partitions in a run");
         found.say(wrong.help(format!("write partitions = \"{least}\" or more")));
     }
 }
@@ -316,17 +316,17 @@ pub(super) fn refusal(protocols: &[&dyn DynProtocol], kind: FaultKind) -> Option
 }
 
 /// Checks the events that a nemesis waits for.
-fn moments(nemesis: &Nemesis, place: &Range<usize>, subjects: &[Chosen], found: &mut Diagnostics) {
+fn moments(nemesis: &Nemesis, span: &Range<usize>, subjects: &[Chosen], found: &mut Diagnostics) {
     for (entry, _) in subjects {
         let events = &entry.info().events;
         let strange = nemesis.moments.iter().find(|moment| !has_event(*entry, moment));
         if let Some(event) = strange {
             let message = format!("{} has no event `{}`", entry.name(), clip(event, 60));
-            found.say(Draft::at(place.clone(), message).help(event_suggestion(event, &events)));
+            found.say(Draft::at(span.clone(), message).help(event_suggestion(event, &events)));
         }
     }
     if !nemesis.moments.is_empty() && !nemesis.swarm {
-        let wrong = Draft::at(place.clone(), "`moments` has no effect without `swarm = true`");
+        let wrong = Draft::at(span.clone(), "`moments` has no effect without `swarm = true`");
         found.say(wrong.help("add swarm = true, or remove `moments`"));
     }
 }
@@ -348,7 +348,7 @@ impl Run<'_> {
         &self,
         network: &NetworkSettings,
         costs: &Costs,
-        places: &BTreeMap<String, Range<usize>>,
+        spans: &BTreeMap<String, Range<usize>>,
         found: &mut Diagnostics,
     ) {
         // Limit the virtual time of a run, which includes its recovery time.
@@ -377,14 +377,14 @@ impl Run<'_> {
                     "in {length}, a timer of {tick} would expire {times} times on {nodes} {name} nodes"
                 );
                 let wrong = Draft::at(at.clone(), message);
-                let wrong = wrong.also(places.get(name).cloned(), "the timer is set here");
+                let wrong = wrong.also(spans.get(name).cloned(), "the timer is set here");
                 let most = grouped(limits::RINGS);
                 let help = format!("the maximum is {most}; use a shorter run or a longer timer");
                 found.say(wrong.help(help));
             }
         }
 
-        self.operations(length, shortest_round(network, costs), at, places, found);
+        self.operations(length, shortest_round(network, costs), at, spans, found);
     }
 
     /// Reports too many operations. Each takes at least a round trip and a pause.
@@ -393,7 +393,7 @@ impl Run<'_> {
         length: Span,
         round: Span,
         at: &Range<usize>,
-        places: &BTreeMap<String, Range<usize>>,
+        spans: &BTreeMap<String, Range<usize>>,
         found: &mut Diagnostics,
     ) {
         // Estimate the most operations that the clients can start.
@@ -415,7 +415,7 @@ impl Run<'_> {
             format!("in {}, clients would start up to {} operations", length.short(), grouped(all))
         };
         let wrong = Draft::at(at.clone(), message);
-        let wrong = wrong.also(places.get("clients").cloned(), "clients are set here");
+        let wrong = wrong.also(spans.get("clients").cloned(), "clients are set here");
         let most = grouped(limits::OPERATIONS);
         found
             .say(wrong.help(format!("the maximum is {most}; raise `think` or limit `operations`")));

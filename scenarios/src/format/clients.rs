@@ -82,9 +82,9 @@ pub(super) fn read(
 
     // Read the keys that all loads share. The others are options of the load.
     let value = written.unwrap_or_else(nothing);
-    let place = value.span();
+    let span = value.span();
     let (shared_keys, load_keys) = split_keys(value.into_inner());
-    let shared_keys = Spanned::new(place.clone(), shared_keys);
+    let shared_keys = Spanned::new(span.clone(), shared_keys);
     let shared = section("clients", shared_keys, &[], parse::<Section>, found).unwrap_or_default();
     let count = client_count(&shared, by_default || asks_for_clients, protocols, found);
 
@@ -97,7 +97,7 @@ pub(super) fn read(
         }
         return (shared.settings(count, None, found), vec![None; protocols.len()]);
     };
-    let options = load_options(load_name.as_deref(), load_keys, &place, protocols, found);
+    let options = load_options(load_name.as_deref(), load_keys, &span, protocols, found);
     (shared.settings(count, load_name, found), options)
 }
 
@@ -184,11 +184,11 @@ fn load(
 fn load_options(
     load: Option<&str>,
     rest: DeTable<'_>,
-    place: &Range<usize>,
+    span: &Range<usize>,
     protocols: &[&dyn DynProtocol],
     found: &mut Diagnostics,
 ) -> Vec<Option<LoadOptions>> {
-    let rest = Spanned::new(place.clone(), DeValue::Table(rest));
+    let rest = Spanned::new(span.clone(), DeValue::Table(rest));
     let mut loads = Vec::new();
     let mut failed = false;
 
@@ -198,7 +198,7 @@ fn load_options(
         if !entry.info().loads.contains(&load) {
             let known = entry.info().loads.join(", ");
             let message = format!("{} has no workload `{load}`", entry.name());
-            found.say(Draft::at(place.clone(), message).help(format!("choose from {known}")));
+            found.say(Draft::at(span.clone(), message).help(format!("choose from {known}")));
             failed = true;
         }
 

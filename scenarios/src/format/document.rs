@@ -139,10 +139,10 @@ fn spell_out(table: &mut DeTable<'_>) {
 /// Checks every value that a seed may draw, one at a time, so that errors are reported before the first run.
 fn each_value(swarm: &Swarm, catalogue: &Catalogue, found: &mut Diagnostics) {
     let Some(table) = parse(&swarm.text, catalogue, found) else { return };
-    for (place, draw) in swarm.draws.iter().enumerate() {
+    for (index, draw) in swarm.draws.iter().enumerate() {
         for value in 0..draw.values.len() {
             let mut choices: Choices = vec![None; swarm.draws.len()];
-            choices[place] = Some(value);
+            choices[index] = Some(value);
             let mut alone = Diagnostics::default();
             document(&swarm.text, table.clone(), swarm.variant, &choices, catalogue, &mut alone);
             if !alone.is_empty() {
@@ -177,7 +177,7 @@ pub fn drawn(
             return Some((scenario, choices));
         }
         let misfits =
-            |place: &usize| choices[*place].is_some() && with_first(place + 1, &choices).is_none();
+            |index: &usize| choices[*index].is_some() && with_first(index + 1, &choices).is_none();
         fitting = (fitting..choices.len()).find(misfits)?;
         choices[fitting] = None;
     }
@@ -248,7 +248,7 @@ fn document<'t>(
         random_clients: clients.random(operations.as_deref()).count() as u32,
         nodes: system.nodes.as_ref().map_or(1, |nodes| nodes.most),
     };
-    run.check(&network, &costs, &file.places, found);
+    run.check(&network, &costs, &file.spans, found);
 
     Some(Scenario {
         title: title?,

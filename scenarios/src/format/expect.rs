@@ -116,9 +116,9 @@ pub(super) struct Known<'a> {
 
 /// Reads `[expect]`, and reports its errors.
 pub(super) fn section(value: Value<'_>, known: &Known<'_>, found: &mut Diagnostics) -> Expect {
-    let place = value.span();
+    let span = value.span();
     let DeValue::Table(table) = value.into_inner() else {
-        let wrong = Draft::at(place, "`expect` is a section");
+        let wrong = Draft::at(span, "`expect` is a section");
         found.say(wrong.help("write [expect] on a line of its own and its keys below it"));
         return Expect::default();
     };
@@ -197,9 +197,9 @@ impl Known<'_> {
 
     /// Reads `[expect.each]` or `[expect.all]`; `of` says which.
     fn bounds(&self, of: &str, value: Value<'_>, found: &mut Diagnostics) -> Vec<Wanted> {
-        let place = value.span();
+        let span = value.span();
         let DeValue::Table(table) = value.into_inner() else {
-            let wrong = Draft::at(place, format!("`{of}` is a section that lists metrics"));
+            let wrong = Draft::at(span, format!("`{of}` is a section that lists metrics"));
             found
                 .say(wrong.help(format!("write [expect.{of}], and below it elections = \">= 2\"")));
             return Vec::new();
@@ -224,9 +224,9 @@ impl Known<'_> {
 
     /// Reads `[expect.between]`: measures, each with a comparison, or with one for each statistic.
     fn comparisons(&self, value: Value<'_>, found: &mut Diagnostics) -> Vec<Comparison> {
-        let place = value.span();
+        let span = value.span();
         let DeValue::Table(table) = value.into_inner() else {
-            let wrong = Draft::at(place, "`between` is a section that lists metrics");
+            let wrong = Draft::at(span, "`between` is a section that lists metrics");
             let how = "write [expect.between], and below it messages-per-op = \"pbft > 3 x raft\"";
             found.say(wrong.help(how));
             return Vec::new();
@@ -267,11 +267,11 @@ impl Known<'_> {
         };
 
         // A distribution needs a table of statistics, and any other measure must not have one.
-        let place = value.span();
+        let span = value.span();
         if measure.distribution {
             let DeValue::Table(table) = value.into_inner() else {
                 let wrong = Draft::at(
-                    place,
+                    span,
                     format!("`{name}` has many values in a run, so it needs a statistic"),
                 );
                 return found
@@ -280,7 +280,7 @@ impl Known<'_> {
             self.statistics(measure, table, wanted, found);
         } else if value.get_ref().is_table() {
             let message = format!("`{name}` has one value in a run, so it has no statistics");
-            found.say(Draft::at(place, message).help(format!("write {name} = {example}")));
+            found.say(Draft::at(span, message).help(format!("write {name} = {example}")));
         } else {
             wanted.extend(self.bound(measure, None, value, found));
         }
@@ -294,7 +294,7 @@ impl Known<'_> {
         value: Value<'_>,
         found: &mut Diagnostics,
     ) -> Option<Wanted> {
-        let place = value.span();
+        let span = value.span();
         let bound: Bound = read(value, found)?;
 
         let time = measure.unit == Unit::Time && statistic != Some(Statistic::Count);
@@ -303,24 +303,24 @@ impl Known<'_> {
             let (kind, example) = if time { ("a time", "< 2s") } else { ("a number", ">= 2") };
             let dot =
                 statistic.map(|statistic| format!(".{}", statistic.name())).unwrap_or_default();
-            let wrong = Draft::at(place, format!("`{name}{dot}` is {kind}"));
+            let wrong = Draft::at(span, format!("`{name}{dot}` is {kind}"));
             found.say(wrong.fix(format!("\"{example}\""), ""));
             return None;
         }
 
         if let Bound::ClosedForm { .. } = bound {
-            self.closed_form(name, place, found);
+            self.closed_form(name, span, found);
         }
         Some(Wanted { measure: name.to_owned(), statistic, bound })
     }
 
     /// Reports a protocol that has no formula for a measure with the bound `closed-form`.
-    fn closed_form(&self, measure: &str, place: Range<usize>, found: &mut Diagnostics) {
+    fn closed_form(&self, measure: &str, span: Range<usize>, found: &mut Diagnostics) {
         let lacks = self.closed_forms.iter().find(|(_, known)| !known.contains(&measure));
         let Some((protocol, known)) = lacks else { return };
         let wrong = format!("{protocol} has no closed-form formula for `{measure}`");
         let known = known.join(", ");
-        found.say(Draft::at(place, wrong).help(match known.as_str() {
+        found.say(Draft::at(span, wrong).help(match known.as_str() {
             "" => "write an expectation such as \">= 2\"".to_owned(),
             known => format!("write an expectation such as \">= 2\"; it has formulas for {known}"),
         }));
@@ -364,11 +364,11 @@ fn add_comparisons(
 ) {
     let name = measure.name;
     let mut add = |statistic, value: Value<'_>, found: &mut Diagnostics| {
-        let place = value.span();
+        let span = value.span();
         let Some(text) = read::<String>(value, found) else { return };
         match Comparison::read(name, statistic, &text, contenders) {
             Ok(comparison) => comparisons.push(comparison),
-            Err((message, help)) => found.say(Draft::at(place, message).help(help)),
+            Err((message, help)) => found.say(Draft::at(span, message).help(help)),
         }
     };
     if !measure.distribution {
@@ -376,10 +376,10 @@ fn add_comparisons(
     }
 
     // A distribution needs a table with a key for each statistic.
-    let place = value.span();
+    let span = value.span();
     let DeValue::Table(table) = value.into_inner() else {
         let wrong =
-            Draft::at(place, format!("`{name}` has many values in a run, so it needs a statistic"));
+            Draft::at(span, format!("`{name}` has many values in a run, so it needs a statistic"));
         let how = format!("compare one statistic: {name}.p99 = \"raft < pbft\"");
         return found.say(wrong.help(how));
     };

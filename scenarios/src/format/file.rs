@@ -39,7 +39,7 @@ pub(super) struct Nodes {
     /// The largest.
     pub(super) most: u32,
     /// The place of `nodes` in the file.
-    pub(super) place: Range<usize>,
+    pub(super) span: Range<usize>,
 }
 
 /// The keys of a file with their values, which are not read yet.
@@ -48,7 +48,7 @@ pub(super) struct File<'t> {
     /// The sections of protocols, in the order of the file.
     sections: Vec<(String, Range<usize>, Value<'t>)>,
     /// The places of all keys and sections that the file has.
-    pub(super) places: BTreeMap<String, Range<usize>>,
+    pub(super) spans: BTreeMap<String, Range<usize>>,
 }
 
 impl<'t> File<'t> {
@@ -66,7 +66,7 @@ impl<'t> File<'t> {
         // Each key is a known key of the top level, the section of a protocol, or an error.
         let protocols: Vec<&str> = catalogue.iter().map(|protocol| protocol.name()).collect();
         let mut file =
-            File { known: BTreeMap::new(), sections: Vec::new(), places: BTreeMap::new() };
+            File { known: BTreeMap::new(), sections: Vec::new(), spans: BTreeMap::new() };
         for (key, value) in table {
             if found.full() {
                 return None;
@@ -75,12 +75,12 @@ impl<'t> File<'t> {
             let name = key.get_ref().as_ref();
             let at = key.span();
             if let Some(name) = TOP.into_iter().find(|known| *known == name) {
-                file.places.insert(name.to_string(), at.clone());
+                file.spans.insert(name.to_string(), at.clone());
                 if !["format", "$schema"].contains(&name) {
                     file.known.insert(name, (at, value));
                 }
             } else if protocols.contains(&name) {
-                file.places.insert(name.to_string(), at.clone());
+                file.spans.insert(name.to_string(), at.clone());
                 file.sections.push((name.to_string(), at, value));
             } else {
                 let known = TOP.into_iter().chain(protocols.iter().copied());
@@ -111,18 +111,18 @@ impl<'t> File<'t> {
         found: &mut Diagnostics,
     ) -> Option<(Span, Range<usize>)> {
         let (_, written) = self.take(key)?;
-        let place = written.span();
+        let location = written.span();
         let span: Span = value(written, found)?;
         if span == Span::ZERO && key == "duration" {
-            let wrong = Draft::at(place.clone(), "a run cannot have zero length");
+            let wrong = Draft::at(location.clone(), "a run cannot have zero length");
             found.say(wrong.fix("20s", ""));
         }
-        Some((span, place))
+        Some((span, location))
     }
 
     pub(super) fn duration(&mut self, found: &mut Diagnostics) -> Option<(Span, Range<usize>)> {
         let duration = self.span("duration", found);
-        if duration.is_none() && !self.places.contains_key("duration") {
+        if duration.is_none() && !self.spans.contains_key("duration") {
             let wrong =
                 Draft::whole("`duration` is missing: it sets for how long faults may occur");
             found.say(wrong.help("add duration = \"20s\" above the first [section]"));
@@ -144,7 +144,7 @@ impl<'t> File<'t> {
     /// The only seed to run, if the file names one.
     pub(super) fn seed(&mut self, found: &mut Diagnostics) -> Option<u64> {
         let (_, written) = self.take("seed")?;
-        if let Some(seeds) = self.places.get("seeds") {
+        if let Some(seeds) = self.spans.get("seeds") {
             let wrong = Draft::at(written.span(), "a file has either `seed` or `seeds`");
             let wrong = wrong.also(Some(seeds.clone()), "the other");
             found.say(wrong.help("remove `seeds` to run one seed, or `seed` to run many"));
@@ -153,13 +153,13 @@ impl<'t> File<'t> {
     }
 
     pub(super) fn seeds(&mut self, found: &mut Diagnostics) -> u64 {
-        let default = if self.places.contains_key("seed") { 1 } else { SEEDS };
+        let default = if self.spans.contains_key("seed") { 1 } else { SEEDS };
         let Some((_, written)) = self.take("seeds") else { return default };
-        let place = written.span();
+        let span = written.span();
         let Some(seeds) = value::<u64>(written, found) else { return SEEDS };
         if !limits::SEEDS.contains(&seeds) {
             let most = limits::grouped(*limits::SEEDS.end());
-            let wrong = Draft::at(place, "this number of seeds is out of range");
+            let wrong = Draft::at(span, "this number of seeds is out of range");
             found.say(wrong.help(format!("write a number from 1 to {most}, such as seeds = 100")));
         }
         seeds
@@ -181,10 +181,10 @@ impl<'t> File<'t> {
             }
             (Some((_, single)), None) => value(single, found).into_iter().collect(),
             (None, Some((_, many))) => {
-                let place = many.span();
+                let span = many.span();
                 let names: Option<Vec<Spanned<String>>> = value(many, found);
                 if names.as_ref().is_some_and(Vec::is_empty) {
-                    let wrong = Draft::at(place, "this list is empty");
+                    let wrong = Draft::at(span, "this list is empty");
                     found.say(wrong.fix("[\"raft\", \"pbft\"]", ""));
                 }
                 names.unwrap_or_default()
@@ -204,7 +204,7 @@ impl<'t> File<'t> {
         found: &mut Diagnostics,
     ) -> (Vec<&'static dyn DynProtocol>, Vec<Range<usize>>) {
         let mut protocols = Vec::<&dyn DynProtocol>::new();
-        let mut places = Vec::new();
+        let mut spans = Vec::new();
         for name in self.protocol_names(found) {
             if found.full() {
                 break;
@@ -218,12 +218,12 @@ impl<'t> File<'t> {
 
             // Each protocol must be known, and may be listed only once.
             if let Some(first) = protocols.iter().position(|known| known.name() == word) {
-                let first = places.get(first).cloned();
+                let first = spans.get(first).cloned();
                 let wrong = Draft::at(at, format!("`{word}` is in the list twice"));
                 found.say(wrong.also(first, "the first").help("remove one of them"));
             } else if let Some(entry) = catalogue.get(word) {
                 protocols.push(entry);
-                places.push(at);
+                spans.push(at);
             } else {
                 let known: Vec<&str> = catalogue.iter().map(|p| p.name()).collect();
                 let wrong = format!("unknown protocol `{}`", clip(written, 60));
@@ -232,7 +232,7 @@ impl<'t> File<'t> {
                 found.say(Draft::at(at, wrong).help(help));
             }
         }
-        (protocols, places)
+        (protocols, spans)
     }
 
     /// The section of a protocol as it is written. [`File::options`] consumes it.
@@ -245,7 +245,7 @@ impl<'t> File<'t> {
     pub(super) fn options(
         &mut self,
         protocols: &[&'static dyn DynProtocol],
-        places: &[Range<usize>],
+        spans: &[Range<usize>],
         found: &mut Diagnostics,
     ) -> Vec<Chosen> {
         // A section is only allowed for a protocol that runs.
@@ -253,10 +253,10 @@ impl<'t> File<'t> {
         for (name, at, value) in std::mem::take(&mut self.sections) {
             if protocols.iter().any(|entry| entry.name() == name) {
                 written.insert(name, value);
-            } else if let Some(place) = places.first() {
+            } else if let Some(span) = spans.first() {
                 let wrong =
                     format!("this scenario does not run `{name}`, so it cannot set its options");
-                let wrong = Draft::at(at, wrong).also(Some(place.clone()), "it runs this protocol");
+                let wrong = Draft::at(at, wrong).also(Some(span.clone()), "it runs this protocol");
                 found.say(wrong.help(format!("remove [{name}], or run it: protocol = \"{name}\"")));
             }
         }
@@ -289,28 +289,27 @@ impl<'t> File<'t> {
             let count = services?.nodes;
             if count > 0 {
                 let (first_protocol, _) = subjects[0];
-                let place = self.places.get(first_protocol.name()).cloned().unwrap_or_default();
-                return Some(Nodes { count: Count::N(count), least: count, most: count, place });
+                let span = self.spans.get(first_protocol.name()).cloned().unwrap_or_default();
+                return Some(Nodes { count: Count::N(count), least: count, most: count, span });
             }
             let help = "add nodes = 5, or nodes = { tolerate = 1 } to tolerate one faulty node";
             found.say(Draft::whole("`nodes` is missing").help(help));
             return None;
         };
 
-        let place = written.span();
+        let span = written.span();
         let count: Count = value(written, found)?;
-        let (least, most) = check::nodes(&count, &place, subjects, found)?;
+        let (least, most) = check::nodes(&count, &span, subjects, found)?;
 
         // Report a number that differs from that of the given start states.
         let mut given =
             subjects.iter().filter_map(|(entry, options)| entry.contract(options).given_nodes);
         if let Some(given) = given.find(|given| (least, most) != (*given, *given)) {
-            let wrong =
-                Draft::at(place.clone(), format!("`start` has the states of {given} nodes"));
+            let wrong = Draft::at(span.clone(), format!("`start` has the states of {given} nodes"));
             found.say(wrong.help(format!("write nodes = {given}, or give each node a state")));
         }
 
-        let nodes = Nodes { count, least, most, place };
+        let nodes = Nodes { count, least, most, span };
         if let Some(services) = services {
             check_nodes_of_services(&nodes, services, found);
         }
@@ -364,11 +363,11 @@ impl<'t> File<'t> {
         found: &mut Diagnostics,
     ) -> Vec<FaultLine> {
         let Some((key, written)) = self.take("faults") else { return Vec::new() };
-        let place = written.span();
+        let span = written.span();
         let tables = match written.into_inner() {
             DeValue::Array(tables) => tables,
             // `[faults]` with single brackets is one fault.
-            table @ DeValue::Table(_) => [Spanned::new(place, table)].into_iter().collect(),
+            table @ DeValue::Table(_) => [Spanned::new(span, table)].into_iter().collect(),
             _ => {
                 let wrong = Draft::at(key, "`faults` is a list of tables");
                 found.say(wrong.help("write [[faults]] above the keys of each fault"));
@@ -463,7 +462,7 @@ impl<'t> File<'t> {
         let (_, nemesis) = self.known.get_mut("nemesis")?;
         let DeValue::Table(table) = nemesis.get_mut() else { return None };
         let written = table.remove("spare")?;
-        let place = written.span();
+        let span = written.span();
 
         // The targets must be the same in every run, so roles such as `leader` are not allowed.
         let mut spared = Vec::new();
@@ -476,7 +475,7 @@ impl<'t> File<'t> {
                 // After an error in the protocols, the meaning of other names is unknown.
                 _ if scope.protocols.is_empty() => {}
                 _ => found.say(
-                    Draft::at(place.clone(), "`spare` needs fixed names, not roles")
+                    Draft::at(span.clone(), "`spare` needs fixed names, not roles")
                         .help("name nodes, services or `clients`"),
                 ),
             }
@@ -484,7 +483,7 @@ impl<'t> File<'t> {
 
         if (0..scope.nodes?).all(|node| spared.contains(&NodeId(node))) {
             found.say(
-                Draft::at(place, "this leaves no node for random faults").help("spare fewer nodes"),
+                Draft::at(span, "this leaves no node for random faults").help("spare fewer nodes"),
             );
         }
         Some((spared, services))
@@ -505,11 +504,11 @@ impl<'t> File<'t> {
         };
 
         // Reading consumes the section, so note the places of its keys for later errors.
-        let place = |name: &str| {
+        let location = |name: &str| {
             let table = value.get_ref().as_table()?;
             table.get(name).map(Spanned::span)
         };
-        let places = ["kinds", "except", "every", "for", "at-once", "moments"].map(place);
+        let spans = ["kinds", "except", "every", "for", "at-once", "moments"].map(location);
         let nemesis = section(
             "nemesis",
             value,
@@ -521,16 +520,16 @@ impl<'t> File<'t> {
         let nemesis = Nemesis { aim, forever, crash_points, spared, spared_services, ..nemesis };
 
         // An error about a missing key points to the heading.
-        let places = places.map(|place| place.unwrap_or(key.clone()));
+        let spans = spans.map(|location| location.unwrap_or(key.clone()));
         let duration = duration.map(|(span, _)| span);
-        check::nemesis(&nemesis, &places, subjects, duration, found);
+        check::nemesis(&nemesis, &spans, subjects, duration, found);
 
         // Read the interval of the partitions, and check it against the other keys.
         let Some(partitions) = partitions else { return Some(nemesis) };
-        let place = partitions.span();
+        let location = partitions.span();
         let interval = super::value::read(partitions, found);
         if let Some(interval) = interval {
-            check::partitions(&nemesis, (interval, place), duration, found);
+            check::partitions(&nemesis, (interval, location), duration, found);
         }
         Some(Nemesis { partitions: interval, ..nemesis })
     }
@@ -568,14 +567,14 @@ fn check_nodes_of_services(nodes: &Nodes, services: &Services, found: &mut Diagn
     let Nodes { least, most, .. } = *nodes;
     if services.has_terminals && (least, most) != (services.nodes, services.nodes) {
         let wrong = Draft::at(
-            nodes.place.clone(),
+            nodes.span.clone(),
             "`nodes` differs from the number of commands in `terminals`",
         );
         found.say(wrong.help("remove `nodes`"));
     } else if services.is_application() && (least < services.nodes || least < most) {
         let message = "this number of nodes does not fit the services or their tests";
         let help = format!("remove `nodes`, or write one number of at least {}", services.nodes);
-        found.say(Draft::at(nodes.place.clone(), message).help(help));
+        found.say(Draft::at(nodes.span.clone(), message).help(help));
     }
 }
 
@@ -616,7 +615,7 @@ pub(super) fn scope<'t>(
 
         // Faults may name only the nodes that every seed has.
         nodes: nodes.map(|nodes| nodes.least),
-        nodes_at: nodes.map(|nodes| nodes.place.clone()),
+        nodes_at: nodes.map(|nodes| nodes.span.clone()),
         clients: clients.count,
         topology: Sites::of(network),
         shipped: network.topology.as_deref().and_then(Topology::named),

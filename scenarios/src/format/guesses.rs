@@ -234,13 +234,13 @@ impl<'a, 't> Meant<'a, 't> {
         let arguments = fault.arguments();
         let are_sides = beside.iter().any(|key| ["between", "sides"].contains(&key.word.as_str()));
         let mut pairs = Vec::new();
-        for (place, argument) in arguments.iter().enumerate() {
-            let given = self.given(argument.key, beside).and_then(|value| match place {
+        for (index, argument) in arguments.iter().enumerate() {
+            let given = self.given(argument.key, beside).and_then(|value| match index {
                 0 => self.targets(value, &argument.value, are_sides, scope),
                 _ => scope.text.get(value.span()).map(str::to_owned),
             });
             let given = given.filter(|text| text.len() <= LONGEST && !text.contains('\n'));
-            let is_needed = place == 0 || !argument.value.is_optional();
+            let is_needed = index == 0 || !argument.value.is_optional();
             let value = given.or_else(|| self.example(argument.key).filter(|_| is_needed));
             pairs.extend(value.map(|value| (argument.key, value)));
         }

@@ -52,9 +52,9 @@ pub(super) fn section(
     const HELP: &str = "write [known-failures.NAME] for each failure, and its keys below it";
 
     let mut all = KnownFailures::new();
-    let place = value.span();
+    let span = value.span();
     let DeValue::Table(table) = value.into_inner() else {
-        found.say(Draft::at(place, "each known failure needs a name").help(HELP));
+        found.say(Draft::at(span, "each known failure needs a name").help(HELP));
         return all;
     };
 

@@ -67,7 +67,7 @@ fn descend<'t>(
     lists: &mut Lists<'t>,
     found: &mut Diagnostics,
 ) {
-    let place = value.span();
+    let span = value.span();
     match value.into_inner() {
         // A table names further keys.
         DeValue::Table(section) => {
@@ -86,13 +86,13 @@ fn descend<'t>(
         DeValue::Array(values) => {
             let wrong = format!("this list has {} values", values.len());
             let help = format!("list 1 to {} values", limits::CHOICES);
-            found.say(Draft::at(place, wrong).help(help));
+            found.say(Draft::at(span, wrong).help(help));
         }
 
         _ => {
             let key = path.last().map_or("", |key| key.as_ref());
             let wrong = format!("in {}, each key needs a list of values", of.name);
-            found.say(Draft::at(place, wrong).help(format!("list {}: {key} = […, …]", of.what)));
+            found.say(Draft::at(span, wrong).help(format!("list {}: {key} = […, …]", of.what)));
         }
     }
 }

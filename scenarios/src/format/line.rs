@@ -90,7 +90,7 @@ enum Lasting {
 /// A fault whose names are not looked up yet.
 pub(super) struct Unresolved<'t> {
     id: u32,
-    place: Range<usize>,
+    span: Range<usize>,
     when: Option<When>,
     verb: Option<Verb<'t>>,
     /// The name that it gives with `as`, even if the rest of the fault has errors.
@@ -116,9 +116,9 @@ pub(super) fn read<'t>(
     scope: &NameScope<'_>,
     found: &mut Diagnostics,
 ) -> Option<Unresolved<'t>> {
-    let place = value.span();
+    let span = value.span();
     let DeValue::Table(table) = value.into_inner() else {
-        let wrong = Draft::at(place, "a fault is a table");
+        let wrong = Draft::at(span, "a fault is a table");
         found.say(wrong.help("write { at = \"5s\", crash = \"leader\" }"));
         return None;
     };
@@ -162,7 +162,7 @@ pub(super) fn read<'t>(
 
     // Report a missing verb, unless an unknown key may be the misspelt verb and has its error already.
     if verb.is_none() && strangers.is_empty() {
-        let wrong = Draft::at(place.clone(), "this fault does not say what happens");
+        let wrong = Draft::at(span.clone(), "this fault does not say what happens");
         found.say(wrong.help(guesses::EXAMPLE));
     }
 
@@ -173,9 +173,9 @@ pub(super) fn read<'t>(
         verb = None;
     }
 
-    let when_keys = Spanned::new(place.clone(), DeValue::Table(when_keys));
+    let when_keys = Spanned::new(span.clone(), DeValue::Table(when_keys));
     let when = section("faults", when_keys, &[], parse::<When>, found);
-    Some(Unresolved { id, place, when, verb, name })
+    Some(Unresolved { id, span, when, verb, name })
 }
 
 /// Returns the error for a second verb in one fault.
@@ -187,11 +187,11 @@ fn two_verbs(first: &Verb<'_>, second: &str, at: Range<usize>) -> Draft {
 
 /// `on = "leads"` as `on = { event = "leads" }`.
 fn event(value: Value<'_>) -> Value<'_> {
-    let place = value.span();
+    let span = value.span();
     match value.get_ref() {
         DeValue::String(_) => {
-            let key = Spanned::new(place.clone(), "event".into());
-            Spanned::new(place, DeValue::Table(DeTable::from_iter([(key, value)])))
+            let key = Spanned::new(span.clone(), "event".into());
+            Spanned::new(span, DeValue::Table(DeTable::from_iter([(key, value)])))
         }
         _ => value,
     }
@@ -211,9 +211,9 @@ impl Unresolved<'_> {
         let what = self.verb.and_then(|verb| verb.resolve(scope, found));
 
         let given = self.when.as_ref().and_then(|when| when.name.clone());
-        let line = self.when.and_then(|when| {
-            when.resolve(self.id, self.place, (verb?, what), scope, bounds, found)
-        });
+        let line = self
+            .when
+            .and_then(|when| when.resolve(self.id, self.span, (verb?, what), scope, bounds, found));
 
         match (&given, self.name) {
             (Some(name), _) => {
@@ -232,14 +232,14 @@ impl Unresolved<'_> {
 /// Gives a name to the nodes that a fault affects. Repetitions of one fault may give the same name.
 fn name(name: &Spanned<String>, id: u32, scope: &mut NameScope<'_>, found: &mut Diagnostics) {
     let word = name.get_ref();
-    let place = name.span();
+    let span = name.span();
     if let Some(why) = scope.reserved(word) {
-        let wrong = Draft::at(place, format!("`{}` cannot be used as a name", clip(word, 60)));
+        let wrong = Draft::at(span, format!("`{}` cannot be used as a name", clip(word, 60)));
         found.say(wrong.help(why));
-    } else if let Some(other) = scope.named.insert(word.clone(), place.clone())
+    } else if let Some(other) = scope.named.insert(word.clone(), span.clone())
         && scope.givers.get(word) != Some(&id)
     {
-        let wrong = Draft::at(place, format!("two faults have the name `{word}`"));
+        let wrong = Draft::at(span, format!("two faults have the name `{word}`"));
         found.say(wrong.also(Some(other), "the first").help("give one of them another name"));
     }
     scope.givers.insert(word.clone(), id);
@@ -250,7 +250,7 @@ impl When {
     fn resolve(
         self,
         id: u32,
-        place: Range<usize>,
+        span: Range<usize>,
         (verb, what): (&str, Option<What>),
         scope: &NameScope<'_>,
         bounds: &mut Bounds<'_>,
@@ -258,7 +258,7 @@ impl When {
     ) -> Option<FaultLine> {
         if self.at.is_none() && self.on.is_none() {
             let wrong =
-                Draft::at(place.clone(), format!("this `{verb}` does not say when it happens"));
+                Draft::at(span.clone(), format!("this `{verb}` does not say when it happens"));
             found.say(wrong.help("add at = \"5s\", or on = \"leads\" to wait for an event"));
         }
 
@@ -276,7 +276,7 @@ impl When {
         // Check all other keys before giving up, so that all errors are reported at once.
         let lasts = self.lasts(verb, found);
         let repeat = self.repeat(at, bounds, found);
-        let (id, nth) = self.number(id, place, bounds, found);
+        let (id, nth) = self.number(id, span, bounds, found);
         let on = match self.on {
             Some(moment) => Some(moment.resolve(scope, bounds, found)?),
             None => None,
@@ -289,7 +289,7 @@ impl When {
     fn number(
         &self,
         place_in_file: u32,
-        place: Range<usize>,
+        span: Range<usize>,
         bounds: &mut Bounds<'_>,
         found: &mut Diagnostics,
     ) -> (u32, u32) {
@@ -313,11 +313,11 @@ impl When {
         }
 
         // By default, the id is the place in the file.
-        let place = id.map_or(place, Spanned::span);
+        let span = id.map_or(span, Spanned::span);
         let id = id.map_or(place_in_file, |id| *id.get_ref());
         let nth = nth.map_or(1, |n| *n.get_ref());
 
-        self.register_id(id, nth, place, bounds, found);
+        self.register_id(id, nth, span, bounds, found);
         (id, nth)
     }
 
@@ -326,7 +326,7 @@ impl When {
         &self,
         id: u32,
         nth: u32,
-        place: Range<usize>,
+        span: Range<usize>,
         bounds: &mut Bounds<'_>,
         found: &mut Diagnostics,
     ) {
@@ -336,11 +336,11 @@ impl When {
             .iter()
             .find(|(other_nth, other_repeats, _)| *other_nth == nth || *other_repeats || repeats);
         if let Some((_, _, other_place)) = clash {
-            let wrong = Draft::at(place.clone(), format!("two faults have the id {id}"));
+            let wrong = Draft::at(span.clone(), format!("two faults have the id {id}"));
             let wrong = wrong.also(Some(other_place.clone()), "the first");
             found.say(wrong.help("give one of them a different `id` or `nth`"));
         }
-        others.push((nth, repeats, place));
+        others.push((nth, repeats, span));
     }
 
     /// How long the fault lasts. Without `for`, Byzantine behaviour lasts for ever, and all else until the faults heal.
@@ -445,7 +445,7 @@ impl Moment {
     ) -> Option<Wait> {
         // Every protocol must have the event.
         let event = self.event.get_ref();
-        let place = self.event.span();
+        let span = self.event.span();
         let missing = bounds.protocols.iter().find(|entry| !has_event(**entry, event));
         if let Some(entry) = missing {
             let protocol = entry.name();
@@ -453,7 +453,7 @@ impl Moment {
             if entry.info().adapter.runs_servers() {
                 events.push(sim_core::foreign::CRASH_POINT.to_owned());
             }
-            let wrong = Draft::at(place, format!("{protocol} has no event `{}`", clip(event, 60)));
+            let wrong = Draft::at(span, format!("{protocol} has no event `{}`", clip(event, 60)));
             found.say(wrong.help(event_suggestion(event, &events)));
         }
 

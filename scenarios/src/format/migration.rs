@@ -26,15 +26,15 @@ pub(super) fn migrate(table: &mut DeTable<'_>, found: &mut Diagnostics) {
 /// Gives `[regression]` the property of an old title. Reports show the title, so it stays.
 fn move_property_out_of_title(table: &mut DeTable<'_>) {
     let Some(title) = table.get("title") else { return };
-    let place = title.span();
+    let span = title.span();
     let Some((property, _)) = title.get_ref().as_str().and_then(|text| text.split_once(REDUCED))
     else {
         return;
     };
 
-    let key = |name: &'static str| Spanned::new(place.clone(), Cow::Borrowed(name));
-    let property = Spanned::new(place.clone(), DeValue::String(property.to_owned().into()));
-    let empty = Spanned::new(place.clone(), DeValue::Table(DeTable::new()));
+    let key = |name: &'static str| Spanned::new(span.clone(), Cow::Borrowed(name));
+    let property = Spanned::new(span.clone(), DeValue::String(property.to_owned().into()));
+    let empty = Spanned::new(span.clone(), DeValue::Table(DeTable::new()));
     if let DeValue::Table(section) = table.entry(key("regression")).or_insert(empty).get_mut() {
         section.entry(key("property")).or_insert(property);
     }

@@ -256,14 +256,14 @@ impl Diagnostics {
     pub(super) fn len(&self) -> usize {
         self.drafts.len()
     }
-    /// The errors with their places in this text, or nothing if there are none.
+    /// The errors with their indices in this text, or nothing if there are none.
     pub(super) fn finish(self, path: &str, text: &str) -> Option<Problems> {
         if self.drafts.is_empty() {
             return None;
         }
 
         let newlines = text.bytes().enumerate().filter(|(_, byte)| *byte == b'\n');
-        let lines: Vec<usize> = newlines.map(|(place, _)| place + 1).collect();
+        let lines: Vec<usize> = newlines.map(|(index, _)| index + 1).collect();
         let mark = |span, label: String| Mark::new(text, &lines, span, label);
 
         let mut problems: Vec<Problem> = self
@@ -284,15 +284,15 @@ impl Diagnostics {
 }
 
 impl Mark {
-    /// The place of a range of bytes, of which only the first line is marked. `lines` has the start of every line
+    /// The index of a range of bytes, of which only the first line is marked. `lines` has the start of every line
     /// except the first.
     fn new(text: &str, lines: &[usize], span: Range<usize>, label: String) -> Mark {
-        let boundary = |mut place: usize| {
-            place = place.min(text.len());
-            while !text.is_char_boundary(place) {
-                place -= 1;
+        let boundary = |mut index: usize| {
+            index = index.min(text.len());
+            while !text.is_char_boundary(index) {
+                index -= 1;
             }
-            place
+            index
         };
         let start = boundary(span.start);
         let line = lines.partition_point(|&first| first <= start);

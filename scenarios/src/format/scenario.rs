@@ -165,8 +165,8 @@ impl Scenario {
         if let Some((file, variant)) = name.rsplit_once('@') {
             let is_named =
                 |member: &Scenario| member.variant.as_ref().is_some_and(|own| own.name == variant);
-            if let Some(place) = self.variants.iter().position(is_named) {
-                return (file, self.variants.swap_remove(place));
+            if let Some(index) = self.variants.iter().position(is_named) {
+                return (file, self.variants.swap_remove(index));
             }
         }
         (name, self)

@@ -125,8 +125,8 @@ const ANY: &str = "*";
 
 /// Removes a key, also from the tables of a list, and the sections that had only this key.
 fn remove(item: &mut Item, path: &[&str]) {
-    for place in 0..item.as_array().map_or(0, |list| list.len()) {
-        remove(&mut item[place], path);
+    for index in 0..item.as_array().map_or(0, |list| list.len()) {
+        remove(&mut item[index], path);
     }
     let (Some(table), [first, rest @ ..]) = (item.as_table_like_mut(), path) else { return };
     if *first == ANY {

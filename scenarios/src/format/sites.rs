@@ -125,8 +125,8 @@ impl<'t> Written<'t> {
             return Err(wrong(at, &why));
         }
 
-        for (place, site) in all.iter().enumerate() {
-            check_name(site, &all[..place], cluster)?;
+        for (index, site) in all.iter().enumerate() {
+            check_name(site, &all[..index], cluster)?;
         }
         Ok(all)
     }

@@ -15,14 +15,14 @@ pub(super) fn report(text: &str, errors: &[Error], found: &mut Diagnostics) {
     // The keys below a heading that appears twice are duplicates too.
     let mut heading = false;
     for error in errors {
-        let place = error.span().unwrap_or(0..0);
+        let span = error.span().unwrap_or(0..0);
         let duplicates = error.message() == "duplicate key";
-        let known = reported.is_some_and(|end| place.start <= end);
+        let known = reported.is_some_and(|end| span.start <= end);
         if known || found.full() || heading && duplicates {
             continue;
         }
 
-        let line = line_at(text, place.start);
+        let line = line_at(text, span.start);
         reported = Some(line.end);
         heading |= duplicates && text[line.clone()].trim_start().starts_with('[');
         let written = text[line.clone()].trim_end();
@@ -30,31 +30,31 @@ pub(super) fn report(text: &str, errors: &[Error], found: &mut Diagnostics) {
         let whole = line.start + indent..line.start + written.len();
 
         found.say(match repaired(written) {
-            _ if duplicates => duplicate(text, place),
+            _ if duplicates => duplicate(text, span),
             _ if written.trim_start().starts_with("```") => {
                 Draft::at(whole, "this line is Markdown, not TOML").help("remove it")
             }
             Some((why, fixed)) => Draft::at(whole, why).help(format!("write {fixed}")),
-            None => explain(error, place, &[]),
+            None => explain(error, span, &[]),
         });
     }
 }
 
-/// The line around a place, without its end.
-fn line_at(text: &str, place: usize) -> Range<usize> {
-    let mut place = place.min(text.len());
-    while !text.is_char_boundary(place) {
-        place -= 1;
+/// The line around an index, without its end.
+fn line_at(text: &str, index: usize) -> Range<usize> {
+    let mut index = index.min(text.len());
+    while !text.is_char_boundary(index) {
+        index -= 1;
     }
-    let start = text[..place].rfind('\n').map_or(0, |newline| newline + 1);
-    start..text[place..].find('\n').map_or(text.len(), |newline| place + newline)
+    let start = text[..index].rfind('\n').map_or(0, |newline| newline + 1);
+    start..text[index..].find('\n').map_or(text.len(), |newline| index + newline)
 }
 
 /// A key or a section that was there before.
-fn duplicate(text: &str, place: Range<usize>) -> Draft {
-    let name = clip(text.get(place.clone()).unwrap_or_default(), 60);
-    let line = text[line_at(text, place.start)].trim();
-    let wrong = Draft::at(place, format!("`{name}` appears twice"));
+fn duplicate(text: &str, span: Range<usize>) -> Draft {
+    let name = clip(text.get(span.clone()).unwrap_or_default(), 60);
+    let line = text[line_at(text, span.start)].trim();
+    let wrong = Draft::at(span, format!("`{name}` appears twice"));
     match name.as_str() {
         "faults" | "messages" | "operations" if line.starts_with('[') => {
             wrong.help(format!("write [[{name}]], with two brackets, above each of them"))

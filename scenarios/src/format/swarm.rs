@@ -156,8 +156,8 @@ impl<'t> Laid<'t> {
     /// Puts the chosen values into the table of a file.
     pub(super) fn lay(mut self, choices: &[Option<usize>], table: &mut DeTable<'t>) {
         for (Key { path, at, value }, choice) in self.draws.iter_mut().zip(choices) {
-            let Some(place) = choice.filter(|place| *place < value.len()) else { continue };
-            lay(&path[usize::from(path[0] == RARE)..], at, value.swap_remove(place), table);
+            let Some(index) = choice.filter(|index| *index < value.len()) else { continue };
+            lay(&path[usize::from(path[0] == RARE)..], at, value.swap_remove(index), table);
         }
     }
 }

@@ -99,9 +99,9 @@ pub(super) struct NameScope<'t> {
 impl NameScope<'_> {
     /// Lets faults name the services that all these protocols have.
     pub(super) fn add_services(&mut self, subjects: &[Chosen]) {
-        for (place, (entry, options)) in subjects.iter().enumerate() {
+        for (index, (entry, options)) in subjects.iter().enumerate() {
             let hosts = crate::services::hosts(*entry, options, *entry.info().sizes.start());
-            if place == 0 {
+            if index == 0 {
                 self.hosted.extend(hosts.iter().map(|(name, _)| name.clone()));
             }
             self.hosted.retain(|name| hosts.iter().any(|(own, _)| own == name));
@@ -364,8 +364,8 @@ impl NameScope<'_> {
             return Err(wrong(format!("`{word}` is a site, and also the name of a fault"))
                 .help(format!("choose another name in as = \"{word}\"")));
         }
-        if let Some(place) = sites.iter().position(|site| *site == word) {
-            return self.site(word, place as u32);
+        if let Some(index) = sites.iter().position(|site| *site == word) {
+            return self.site(word, index as u32);
         }
         match self.hosted.iter().filter(|name| *name == word).count() {
             0 => {}
@@ -452,16 +452,16 @@ impl NameScope<'_> {
         sites.iter().copied().chain(declared).chain(shapes).collect()
     }
 
-    /// The site at this place in the topology, from 0. It must have a node in every run.
-    fn site(&self, word: &str, place: u32) -> Result<Target, Draft> {
+    /// The site at this index in the topology, from 0. It must have a node in every run.
+    fn site(&self, word: &str, index: u32) -> Result<Target, Draft> {
         // One of the scenario's own sites may have only clients, or be used by another variant.
-        match self.nodes.filter(|nodes| *nodes <= place && self.shipped.is_some()) {
+        match self.nodes.filter(|nodes| *nodes <= index && self.shipped.is_some()) {
             None => Ok(Target::Site(word.to_owned())),
             Some(nodes) => Err(Draft::at(0..0, format!("no node is at the site `{word}`"))
                 .also(self.nodes_at.clone(), format!("{nodes} nodes"))
                 .help(format!(
                     "nodes are assigned to the sites round-robin, so use at least {} nodes",
-                    place + 1
+                    index + 1
                 ))),
         }
     }

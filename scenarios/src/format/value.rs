@@ -53,8 +53,8 @@ pub(super) fn parse<'t, T: Deserialize<'t>>(value: Value<'t>) -> Result<T, Error
 
 /// Reads a value, or reports what is wrong with it.
 pub(super) fn read<'t, T: Deserialize<'t>>(value: Value<'t>, found: &mut Diagnostics) -> Option<T> {
-    let place = value.span();
-    parse(value).map_err(|error| found.say(explain(&error, place, &[]))).ok()
+    let span = value.span();
+    parse(value).map_err(|error| found.say(explain(&error, span, &[]))).ok()
 }
 
 /// Reads a section in which every key is optional. If that fails, each key is read alone, so that every wrong key is
@@ -67,9 +67,9 @@ pub(super) fn section<'t, T>(
     read: impl Fn(Value<'t>) -> Result<T, Error>,
     found: &mut Diagnostics,
 ) -> Option<T> {
-    let place = value.span();
+    let span = value.span();
     let Some(table) = value.get_ref().as_table() else {
-        let wrong = Draft::at(place, format!("`{name}` is a section"));
+        let wrong = Draft::at(span, format!("`{name}` is a section"));
         found.say(wrong.help(format!("write [{name}] on a line of its own and its keys below it")));
         return None;
     };
@@ -81,8 +81,8 @@ pub(super) fn section<'t, T>(
 
     // Look for the error in an inner table: its key is the one without which the error goes away.
     let has_same_error = |rest| read(rest).is_err_and(|other| other.message() == error.message());
-    if let Some(place) = inner_place(&value, &error, &has_same_error) {
-        found.say(explain(&error, place, beside));
+    if let Some(span) = inner_span(&value, &error, &has_same_error) {
+        found.say(explain(&error, span, beside));
         return None;
     }
 
@@ -95,7 +95,7 @@ pub(super) fn section<'t, T>(
         }
 
         let only_key = DeTable::from_iter([(key.clone(), value.clone())]);
-        let Err(key_error) = read(Spanned::new(place.clone(), DeValue::Table(only_key))) else {
+        let Err(key_error) = read(Spanned::new(span.clone(), DeValue::Table(only_key))) else {
             continue;
         };
 
@@ -109,14 +109,14 @@ pub(super) fn section<'t, T>(
 
     // If no key is wrong alone, the error is in their combination.
     if found.len() == errors_before {
-        found.say(explain(&error, place, beside));
+        found.say(explain(&error, span, beside));
     }
     None
 }
 
 /// Finds the value of an error such as "in `after`, …". Several inner tables can have that key, and even the same
 /// mistake. So it removes one key after another, until the error is gone.
-fn inner_place<'t>(
+fn inner_span<'t>(
     section: &Value<'t>,
     error: &Error,
     stays: &dyn Fn(Value<'t>) -> bool,
@@ -126,7 +126,7 @@ fn inner_place<'t>(
     let mut rest = section.clone();
     (0..MOST_ALIKE)
         .map_while(|_| Some((remove(&mut rest, key)?, rest.clone())))
-        .find_map(|(place, rest)| (!stays(rest)).then_some(place))
+        .find_map(|(span, rest)| (!stays(rest)).then_some(span))
 }
 
 /// Removes the first key with this name, at any depth. Returns the place of its value.
@@ -146,24 +146,24 @@ pub(super) fn nothing<'t>() -> Value<'t> {
     Spanned::new(0..0, DeValue::Table(DeTable::new()))
 }
 
-/// Turns a parser's error into a message for people. An error without a place gets `place`.
-pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Draft {
+/// Turns a parser's error into a message for people. An error without a place gets `span`.
+pub(super) fn explain(error: &Error, span: Range<usize>, beside: &[&str]) -> Draft {
     let message = error.message().trim();
-    let place = error.span().unwrap_or(place);
+    let span = error.span().unwrap_or(span);
 
     if let Some((key, mut known)) = split_unknown(message, "unknown field `") {
         known.extend(beside);
-        return unknown(place, "key", key, known);
+        return unknown(span, "key", key, known);
     }
     if let Some((value, known)) = split_unknown(message, "unknown variant `") {
-        return unknown(place, "value", value, known);
+        return unknown(span, "value", value, known);
     }
 
     // Suggest other quotes for a value of the wrong type, which often has only too many or too few.
     let invalid =
         message.strip_prefix("invalid type: ").or(message.strip_prefix("invalid value: "));
     if let Some((got, wanted)) = invalid.and_then(|rest| rest.split_once(", expected ")) {
-        let draft = Draft::at(place, format!("expected {}, found {got}", friendly(wanted)));
+        let draft = Draft::at(span, format!("expected {}, found {got}", friendly(wanted)));
         return match requoted(got, friendly(wanted)) {
             Some(right) => draft.fix(right, ""),
             None => draft,
@@ -172,13 +172,12 @@ pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Dr
 
     // Recognize a list where a table is needed. The parser reads it as the table's values, and misses some.
     if message.starts_with("invalid length") && message.contains("expected struct") {
-        return Draft::at(place, "this key takes one value, not a list")
-            .help("remove the brackets");
+        return Draft::at(span, "this key takes one value, not a list").help("remove the brackets");
     }
     if let Some(missing) = message.strip_prefix("missing field ") {
-        return Draft::at(place, format!("{missing} is missing"));
+        return Draft::at(span, format!("{missing} is missing"));
     }
-    explain_own(message, place)
+    explain_own(message, span)
 }
 
 /// Splits the parser's message about an unknown word into that word and the known ones, which stand between backticks.
@@ -188,17 +187,17 @@ fn split_unknown<'m>(message: &'m str, prefix: &str) -> Option<(&'m str, Vec<&'m
 }
 
 /// Explains an error of one of this project's types. Such a message has its help after a semicolon.
-fn explain_own(message: &str, place: Range<usize>) -> Draft {
+fn explain_own(message: &str, span: Range<usize>) -> Draft {
     let Some((what, help)) = stored_text::error_and_help(message) else {
-        return Draft::at(place, message.lines().collect::<Vec<_>>().join(": "));
+        return Draft::at(span, message.lines().collect::<Vec<_>>().join(": "));
     };
 
     // The help for a percentage above 100 would add a second sign.
     if help.contains("%%") {
-        return Draft::at(place, "a probability is at most 100%").fix("100%", "for all messages");
+        return Draft::at(span, "a probability is at most 100%").fix("100%", "for all messages");
     }
 
-    let draft = Draft::at(place, what);
+    let draft = Draft::at(span, what);
     match stored_text::suggested_values(help) {
         Some(values) => values.into_iter().fold(draft, |draft, value| draft.fix(value, "")),
         None => draft.help(help),
@@ -217,13 +216,13 @@ fn requoted(got: &str, wanted: &str) -> Option<String> {
 
 /// An unknown key or value, with a suggestion.
 pub(super) fn unknown<'a>(
-    place: Range<usize>,
+    span: Range<usize>,
     what: &str,
     bad: &str,
     known: impl IntoIterator<Item = &'a str>,
 ) -> Draft {
     let known: Vec<&str> = known.into_iter().collect();
-    let draft = Draft::at(place, format!("unknown {what} `{}`", clip(bad, 60)));
+    let draft = Draft::at(span, format!("unknown {what} `{}`", clip(bad, 60)));
     if what == "key" && TOP.contains(&bad) {
         return draft.help(match synonym(bad, &known) {
             Some(own) => format!(

@@ -101,9 +101,9 @@ impl<'t> Variants<'t> {
 
     /// Reports the first name that two variants have, because names select variants.
     fn check_names(all: &[Over<'_>], found: &mut Diagnostics) {
-        for (place, over) in all.iter().enumerate() {
+        for (index, over) in all.iter().enumerate() {
             let name = &over.variant.name;
-            if all[..place].iter().any(|before| before.variant.name == *name) {
+            if all[..index].iter().any(|before| before.variant.name == *name) {
                 let at = over.values.last().map_or(0..0, |key| key.at.clone());
                 let message = format!("two variants have the name `{}`", clip(name, 60));
                 return found.say(Draft::at(at, message).help("remove values that appear twice"));
@@ -163,23 +163,23 @@ fn named<'t>(
     for (key, keys) in section {
         // The name must be usable after `@`. It is the name of a protocol only if the variant runs that protocol.
         let name = key.get_ref().as_ref();
-        let place = key.span();
+        let span = key.span();
         if !is_name(name) {
             let wrong = format!("`{}` cannot be the name of a variant", clip(name, 60));
             let help = "use at most 60 letters, digits, `-`, `_` and `.`";
-            found.say(Draft::at(place, wrong).help(help));
+            found.say(Draft::at(span, wrong).help(help));
             continue;
         }
         let own_protocol =
             keys.get_ref().get("protocol").and_then(|own_protocol| own_protocol.get_ref().as_str());
         if protocols.contains(&name) && own_protocol != Some(name) {
-            let wrong = Draft::at(place, format!("`{name}` is the name of a protocol"));
+            let wrong = Draft::at(span, format!("`{name}` is the name of a protocol"));
             found.say(wrong.help("give the variant another name"));
             continue;
         }
 
         let DeValue::Table(keys) = keys.into_inner() else {
-            found.say(Draft::at(place, format!("the variant `{name}` is a section")).help(how));
+            found.say(Draft::at(span, format!("the variant `{name}` is a section")).help(how));
             continue;
         };
         all.push(changes(name, keys, text, protocols, found));

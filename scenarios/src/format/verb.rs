@@ -55,7 +55,7 @@ impl<'t> Verb<'t> {
         }
 
         // Start from the fault with its default arguments. The file may set only these.
-        let place = self.value.span();
+        let span = self.value.span();
         let mut fault = word.fault();
         let mut arguments = fault.arguments();
         // Leave out `disk` for a special form of a verb, because its name says what the disk keeps.
@@ -79,7 +79,7 @@ impl<'t> Verb<'t> {
             if let Some(written) = table.remove(key) {
                 is_complete &= reader.read(key, value, written).is_some();
             } else if !value.is_optional() {
-                let wrong = Draft::at(place.clone(), format!("`{key}` is missing"));
+                let wrong = Draft::at(span.clone(), format!("`{key}` is missing"));
                 reader.found.say(wrong.help(example(word)));
                 is_complete = false;
             }
@@ -116,13 +116,13 @@ impl<'t> Verb<'t> {
         let name = self.name();
         let kind = self.word.kind();
         let Verb { word, key, value } = self;
-        let place = value.span();
+        let span = value.span();
         let first = arguments[0].key;
 
         // The forms that can be read return early. All others give an error.
         let wrong = match value.get_ref() {
             DeValue::String(sides) if kind == FaultKind::OneWayCut && !sides.contains('>') => {
-                Draft::at(place, "a one-way partition needs `>` between its sides")
+                Draft::at(span, "a one-way partition needs `>` between its sides")
                     .help("write cut = \"n1 > n2\": no message passes from n1 to n2")
             }
             DeValue::String(_) | DeValue::Array(_) => {
@@ -134,12 +134,12 @@ impl<'t> Verb<'t> {
             }
 
             DeValue::Integer(number) if first == "nodes" && is_bare(arguments) => {
-                Draft::at(place, "a node needs a name in quotes, not a number")
+                Draft::at(span, "a node needs a name in quotes, not a number")
                     .fix(format!("\"n{number}\""), "")
             }
             other => {
                 let wrong = format!("`{name}` needs text or a table, not {}", other.type_str());
-                Draft::at(place, wrong).help(example(word))
+                Draft::at(span, wrong).help(example(word))
             }
         };
         found.say(wrong);
@@ -241,10 +241,10 @@ impl Reader<'_, '_> {
     }
 
     fn parse<'t, T: Deserialize<'t>>(&mut self, written: Value<'t>) -> Option<T> {
-        let place = written.span();
+        let span = written.span();
         let wrong = match parse(written) {
             Ok(value) => return Some(value),
-            Err(error) => explain(&error, place, &[]),
+            Err(error) => explain(&error, span, &[]),
         };
         self.found.say(wrong.or_help(|| example(self.word)));
         None
@@ -257,19 +257,19 @@ impl Reader<'_, '_> {
         limits: RangeInclusive<N>,
         wrong: &str,
     ) -> Option<N> {
-        let place = written.span();
+        let span = written.span();
         let number = self.parse(written)?;
         if limits.contains(&number) {
             return Some(number);
         }
         let (least, most) = limits.into_inner();
         let help = format!("`{key}` is a number from {least} to {most}");
-        self.found.say(Draft::at(place, wrong).help(help));
+        self.found.say(Draft::at(span, wrong).help(help));
         None
     }
 
     /// Checks that the fault can hit these targets. Clients have no disks, and some faults are about clients.
-    fn fits(&mut self, targets: &Targets, place: Range<usize>) -> Option<()> {
+    fn fits(&mut self, targets: &Targets, span: Range<usize>) -> Option<()> {
         let is_client = |target: &Target| match target {
             Target::Clients => true,
             Target::Node(id) => id.is_client(),
@@ -285,19 +285,19 @@ impl Reader<'_, '_> {
 
         // Report the first rule that the targets break.
         let wrong = if kind.is_of_connection() && (has_client || has_tester) {
-            Draft::at(place, "this fault can hit only a message that a server sends")
+            Draft::at(span, "this fault can hit only a message that a server sends")
                 .help("name the server that responds")
         } else if has_tester {
-            Draft::at(place, "only network faults can hit the node that runs the tests")
+            Draft::at(span, "only network faults can hit the node that runs the tests")
                 .help("write cut = \"test | rest\"")
         } else if has_client && kind.is_for_servers() && !kind.is_crash() {
-            Draft::at(place, "this fault affects nodes, not clients")
+            Draft::at(span, "this fault affects nodes, not clients")
                 .help("write `kill`, `crash` or `pause`")
         } else if has_client && matches!(disturbs, Disturbs::Disk | Disturbs::SyncedData) {
-            Draft::at(place, "clients have no disk").help("name only nodes")
+            Draft::at(span, "clients have no disk").help("name only nodes")
         } else if disturbs == Disturbs::Requests && !targets.iter().all(is_client) {
             let name = self.word.name();
-            Draft::at(place, "this fault affects clients, not nodes")
+            Draft::at(span, "this fault affects clients, not nodes")
                 .help(format!("write {name} = \"c1\", or {name} = \"clients\" for all"))
         } else {
             return Some(());

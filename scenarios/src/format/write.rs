@@ -64,8 +64,8 @@ pub fn write(
     clocks(&scenario.clocks, &mut out);
     clients(scenario, first, &protocols, &mut out);
     let speaker = Speaker::new(first);
-    for (place, line) in (1..).zip(&scenario.faults) {
-        fault(line, place, scenario.duration, &speaker, &mut out)?;
+    for (index, line) in (1..).zip(&scenario.faults) {
+        fault(line, index, scenario.duration, &speaker, &mut out)?;
     }
     if let Some(nemesis) = &scenario.nemesis {
         self::nemesis(nemesis, &mut out);
@@ -346,17 +346,17 @@ fn clients(
     block.end(out);
 }
 
-/// Writes the fault at this place of the file. Places count from 1.
+/// Writes the fault at this index of the file. Places count from 1.
 fn fault(
     line: &FaultLine,
-    place: u32,
+    index: u32,
     duration: Span,
     speaker: &Speaker<'_>,
     out: &mut String,
 ) -> Result<(), String> {
     let mut block = Block::element("faults");
 
-    if line.id != place {
+    if line.id != index {
         block.value("id", line.id.to_string());
     }
     if line.nth != 1 {

@@ -91,7 +91,7 @@ impl Around<'_> {
         list: (Range<usize>, Value<'_>),
         found: &mut Diagnostics,
     ) -> Vec<Disturbance> {
-        let check = |line, place, found: &mut _| self.message(line, place, found);
+        let check = |line, span, found: &mut _| self.message(line, span, found);
         lines("messages", list, limits::MESSAGES, check, found).unwrap_or_default()
     }
 
@@ -99,12 +99,12 @@ impl Around<'_> {
     fn message(
         &self,
         line: MessageLine,
-        place: Range<usize>,
+        span: Range<usize>,
         found: &mut Diagnostics,
     ) -> Option<Disturbance> {
-        let what = self.trouble(&line, &place, found);
+        let what = self.trouble(&line, &span, found);
         let (Some(link), Some(at)) = (line.link, line.at) else {
-            let wrong = Draft::at(place, "this entry does not say which message it hits");
+            let wrong = Draft::at(span, "this entry does not say which message it hits");
             let help = "add link = \"n1 > n2\", at = \"1.2s\" for the first message from 1.2s on";
             found.say(wrong.help(help));
             return None;
@@ -159,7 +159,7 @@ impl Around<'_> {
                 return Some(node);
             }
             Draft::at(link.span(), format!("there is no node `{shown}`"))
-                .also(self.nodes.map(|nodes| nodes.place.clone()), format!("{nodes} nodes"))
+                .also(self.nodes.map(|nodes| nodes.span.clone()), format!("{nodes} nodes"))
                 .help(range_help("nodes", 'n', nodes))
         } else if let Some(number) = numbered(word, 'c') {
             let clients = self.clients.count;
@@ -182,13 +182,13 @@ impl Around<'_> {
     fn trouble(
         &self,
         line: &MessageLine,
-        place: &Range<usize>,
+        span: &Range<usize>,
         found: &mut Diagnostics,
     ) -> Option<Trouble> {
         let mut written = TroubleKey::all_of(line).into_iter();
         let Some(TroubleKey { name: first, at, trouble, happens }) = written.next() else {
             let wrong =
-                Draft::at(place.clone(), "this entry does not say what happens to the message");
+                Draft::at(span.clone(), "this entry does not say what happens to the message");
             found.say(wrong.help(
                 "add one of lose = true, damage = true, late = \"5ms\", held-back = \"5ms\", \
                  again = \"5ms\" or stale = \"5ms\"",
@@ -226,7 +226,7 @@ impl Around<'_> {
         list: (Range<usize>, Value<'_>),
         found: &mut Diagnostics,
     ) -> Option<Vec<ScriptedOperation>> {
-        let check = |line, place, found: &mut _| self.operation(line, place, found);
+        let check = |line, span, found: &mut _| self.operation(line, span, found);
         lines("operations", list, limits::WRITTEN, check, found)
     }
 
@@ -234,16 +234,16 @@ impl Around<'_> {
     fn operation(
         &self,
         line: OperationLine,
-        place: Range<usize>,
+        span: Range<usize>,
         found: &mut Diagnostics,
     ) -> Option<ScriptedOperation> {
         let draws = match &line.draws {
             Some(draws) => Some(state(draws, found)?),
             None => None,
         };
-        let client = line.client.unwrap_or_else(|| Spanned::new(place.clone(), "c1".to_owned()));
+        let client = line.client.unwrap_or_else(|| Spanned::new(span.clone(), "c1".to_owned()));
         let (Some(at), Some(written)) = (line.at, line.what) else {
-            let wrong = Draft::at(place, "an operation needs `at` and `do`");
+            let wrong = Draft::at(span, "an operation needs `at` and `do`");
             found.say(wrong.help("write { at = \"1s\", client = \"c1\", do = \"get x\" }"));
             return None;
         };
@@ -403,9 +403,9 @@ fn lines<'t, L: Deserialize<'t>, T>(
         if found.full() {
             break;
         }
-        let place = table.span();
+        let span = table.span();
         let Some(line) = section(name, table, &[], parse::<L>, found) else { continue };
-        lines.extend(check(line, place, found));
+        lines.extend(check(line, span, found));
     }
     Some(lines)
 }

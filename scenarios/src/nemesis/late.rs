@@ -60,8 +60,8 @@ pub(super) enum Place {
     Late(u64),
 }
 
-/// A usual place is even if its seed is, so it keeps its rules of the disk.
-pub(super) fn place(seed: u64) -> Place {
+/// A usual index is even if its seed is, so it keeps its rules of the disk.
+pub(super) fn index(seed: u64) -> Place {
     if seed < BLOCK {
         return Place::Usual(seed);
     } else if seed < BLOCK + FIRST_SEEDS {
@@ -70,8 +70,8 @@ pub(super) fn place(seed: u64) -> Place {
     let later = seed - BLOCK - FIRST_SEEDS;
     let cycle = BLOCK + LATER_SEEDS;
     match (later / cycle, later % cycle) {
-        (round, place) if place < BLOCK => Place::Usual(BLOCK * (1 + round) + place),
-        (round, place) => Place::Late(FIRST_SEEDS + LATER_SEEDS * round + place - BLOCK),
+        (round, index) if index < BLOCK => Place::Usual(BLOCK * (1 + round) + index),
+        (round, index) => Place::Late(FIRST_SEEDS + LATER_SEEDS * round + index - BLOCK),
     }
 }
 
@@ -103,13 +103,13 @@ impl Draft<'_> {
         let attempts =
             Vec::from_iter(ATTEMPTS.iter().filter(|attempt| self.allows(&[attempt.kind()])));
         let round = self.turn / attempts.len() as u64;
-        let place = self.turn % attempts.len() as u64;
+        let index = self.turn % attempts.len() as u64;
 
         // Start a little before the jobs begin, and last that much longer.
         let at = Time::ZERO + (self.lead() - EARLY.min(self.part(5)));
         let lasts = Lasts::For(self.nemesis.lasts.to + EARLY);
 
-        match *attempts[place as usize] {
+        match *attempts[index as usize] {
             Attempt::At(action, write) => self.interrupt_job(at, action, write, round, rng),
 
             // Kill all nodes in the first round, if `at-once` allows it, and otherwise one.
@@ -184,13 +184,13 @@ mod tests {
         let mut usual = 0;
         let mut late = 0;
         for seed in 0..500 {
-            match place(seed) {
-                Place::Usual(place) => {
-                    assert_eq!((place, place % 2), (usual, seed % 2));
+            match index(seed) {
+                Place::Usual(index) => {
+                    assert_eq!((index, index % 2), (usual, seed % 2));
                     usual += 1;
                 }
-                Place::Late(place) => {
-                    assert_eq!(place, late);
+                Place::Late(index) => {
+                    assert_eq!(index, late);
                     late += 1;
                 }
             }

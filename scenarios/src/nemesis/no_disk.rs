@@ -30,12 +30,12 @@ pub(crate) fn apply(
     // Take all crashes out and shuffle them. Put those first for which a pattern has chosen a node to stay down.
     let crashes = Vec::from_iter(faults.extract_if(.., |planned| planned.fault.kind().is_crash()));
     let rng = &mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 34);
-    let mut places = rng.choose(&Vec::from_iter(0..crashes.len()), crashes.len());
-    places.sort_by_key(|place| crashes[*place].lasts != Lasts::Forever);
+    let mut indices = rng.choose(&Vec::from_iter(0..crashes.len()), crashes.len());
+    indices.sort_by_key(|index| crashes[*index].lasts != Lasts::Forever);
 
     // Put the first ones back, each for ever and at a single node.
-    for place in places.into_iter().take(most) {
-        let mut crash = PlannedFault { lasts: Lasts::Forever, ..crashes[place].clone() };
+    for index in indices.into_iter().take(most) {
+        let mut crash = PlannedFault { lasts: Lasts::Forever, ..crashes[index].clone() };
         crash.fault.each_targets(&mut |targets| {
             targets.truncate(1);
             if matches!(targets[..], [Target::All | Target::Minority | Target::Majority]) {

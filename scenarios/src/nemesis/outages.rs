@@ -24,8 +24,8 @@ pub(super) enum Place {
     Other(u64),
 }
 
-/// The other seeds keep their order. Their places are even if they are, so they also keep their rules of the disk.
-pub(super) fn place(seed: u64) -> Place {
+/// The other seeds keep their order. Their indices are even if they are, so they also keep their rules of the disk.
+pub(super) fn index(seed: u64) -> Place {
     let earlier = seed / CYCLE * PER_CYCLE;
     match seed % CYCLE {
         0 => Place::Other(seed - earlier),
@@ -117,14 +117,14 @@ mod tests {
     fn each_place_has_one_seed() {
         let (mut outages, mut others) = (0, 0);
         for seed in 0..100 {
-            match place(seed) {
+            match index(seed) {
                 Place::Outage(turn) => assert_eq!(turn, std::mem::replace(&mut outages, turn + 1)),
-                Place::Other(place) => {
-                    assert_eq!(place, std::mem::replace(&mut others, place + 1));
-                    assert_eq!(place % 2, seed % 2);
+                Place::Other(index) => {
+                    assert_eq!(index, std::mem::replace(&mut others, index + 1));
+                    assert_eq!(index % 2, seed % 2);
                 }
             }
         }
-        assert_eq!((place(1), outages), (Place::Outage(0), 26));
+        assert_eq!((index(1), outages), (Place::Outage(0), 26));
     }
 }

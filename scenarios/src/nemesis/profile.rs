@@ -34,9 +34,9 @@ impl<'a> Profile<'a> {
     pub(crate) fn of(setup: &'a Setup<'a>, seed_of_run: u64) -> Profile<'a> {
         // The other patterns count only the seeds that the outages leave over.
         let mut additions = Vec::new();
-        let seed = match outages::place(seed_of_run) {
+        let seed = match outages::index(seed_of_run) {
             _ if !(OUTAGES.applies)(setup) => seed_of_run,
-            outages::Place::Other(place) => place,
+            outages::Place::Other(index) => index,
             outages::Place::Outage(turn) => {
                 return Profile { setup, seed: seed_of_run, main: &OUTAGES, turn, additions };
             }
@@ -95,9 +95,9 @@ fn needs_a_long_wait(setup: &Setup<'_>, main: &Pattern<Dealt>, seed: u64) -> boo
 fn main_pattern(setup: &Setup<'_>, mut seed: u64) -> (&'static Pattern<Dealt>, u64) {
     if setup.has_servers() {
         if seed >= BLOCK && (LATE_WORK.applies)(setup) {
-            match late::place(seed) {
+            match late::index(seed) {
                 Place::Late(turn) => return (&LATE_WORK, turn),
-                Place::Usual(place) => seed = place,
+                Place::Usual(index) => seed = index,
             }
         }
 

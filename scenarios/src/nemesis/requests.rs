@@ -79,16 +79,16 @@ impl Draft<'_> {
     /// Two of these actions share a run. The seeds take turns at them.
     pub(super) fn two_series(&mut self, all: &[Action], turn: u64, rng: &mut Rng) {
         let count = self.actions(all).len().min(2) as u64;
-        for place in 0..count {
-            self.series(all, turn * count + place, count, 1, rng);
+        for index in 0..count {
+            self.series(all, turn * count + index, count, 1, rng);
         }
     }
 
     /// Only a few, so that the other faults of the run meet a server at work.
     pub(super) fn failed_answers(&mut self, rng: &mut Rng) {
-        for (place, action) in (1..9).zip(self.actions(ANSWERS).into_iter().cycle()) {
+        for (index, action) in (1..9).zip(self.actions(ANSWERS).into_iter().cycle()) {
             let pick = Pick::InTurn { round: self.turn as u32, times: 1 };
-            self.at_request(Time::ZERO + self.part(START * place), action, pick, rng);
+            self.at_request(Time::ZERO + self.part(START * index), action, pick, rng);
         }
         self.lost_requests_of_clients(rng);
     }
@@ -131,8 +131,8 @@ impl Draft<'_> {
     fn series(&mut self, all: &[Action], turn: u64, count: u64, times: u32, rng: &mut Rng) {
         let actions = self.actions(all);
         let round = turn / actions.len() as u64;
-        let place = turn % actions.len() as u64;
-        let action = actions[place as usize];
+        let index = turn % actions.len() as u64;
+        let action = actions[index as usize];
         let pick = Pick::InTurn { round: round as u32, times };
 
         let mut at = Time::ZERO + self.part(START);

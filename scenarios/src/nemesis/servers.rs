@@ -59,9 +59,9 @@ impl Draft<'_> {
     /// It leaves the end of the run to [`wrong_order`](Self::wrong_order).
     pub(super) fn each_kind(&mut self, rng: &mut Rng) {
         let slot = Span(self.part(60).0 / self.allowed.len() as u64);
-        for (place, kind) in (0..).zip(rng.choose(&self.allowed, self.allowed.len())) {
+        for (index, kind) in (0..).zip(rng.choose(&self.allowed, self.allowed.len())) {
             let lasts = self.nemesis.lasts.draw(rng).min(Span(slot.0 / 4 * 3));
-            self.add_drawn(kind, Time::ZERO + self.part(10) + slot * place, lasts, rng);
+            self.add_drawn(kind, Time::ZERO + self.part(10) + slot * index, lasts, rng);
         }
     }
 
@@ -134,8 +134,8 @@ impl Draft<'_> {
         let first = rng.index(kinds.len());
         let longest = Span(slot.0 / 3).min(Span::secs(2));
         kinds.rotate_left(first);
-        for (place, kind) in (1..).zip(kinds) {
-            let at = Time::ZERO + slot * place + rng.within(Span::ZERO, longest);
+        for (index, kind) in (1..).zip(kinds) {
+            let at = Time::ZERO + slot * index + rng.within(Span::ZERO, longest);
             let lasts = rng.within(Span(longest.0 / 3), longest);
             self.add(at, None, fault_of(kind, self.victim()), Lasts::For(lasts + Span::millis(1)));
             let later = if rng.below(2) == 0 || kind == Freeze { Span::ZERO } else { longest };

@@ -129,8 +129,8 @@ impl NemesisStyle {
 
     /// Chooses some of the events for which faults can wait.
     fn choose_moments(moments: &[String], count: usize, rng: &mut Rng) -> Vec<String> {
-        let places = rng.choose(&Vec::from_iter(0..moments.len()), count);
-        places.into_iter().map(|place| moments[place].clone()).collect()
+        let indices = rng.choose(&Vec::from_iter(0..moments.len()), count);
+        indices.into_iter().map(|index| moments[index].clone()).collect()
     }
 
     /// Chooses one or two kinds of message.

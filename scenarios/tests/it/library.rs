@@ -171,7 +171,7 @@ fn slow_every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
 /// Runs the first seeds of all scenarios, and repeats seed 0 of one in `repeat_every` scenarios. Expectations that need
 /// all seeds of a scenario are left to `splitbrain run`.
 fn hold_and_repeat(seeds: u64, repeat_every: usize) {
-    LIBRARY.par_iter().enumerate().for_each(|(place, shipped)| {
+    LIBRARY.par_iter().enumerate().for_each(|(index, shipped)| {
         let scenario = scenario(shipped);
         // The table has 200 cells, so one seed of each is enough.
         let seeds = if scenario.members().count() > 50 { 1 } else { seeds };
@@ -192,7 +192,7 @@ fn hold_and_repeat(seeds: u64, repeat_every: usize) {
             for expectation in summary.expectations {
                 assert_ne!(expectation.met, Some(false), "{}: {expectation:?}", shipped.name);
             }
-            if place % repeat_every == 0 {
+            if index % repeat_every == 0 {
                 let again = runner.run(0, Extras::default()).outcome.digest;
                 assert_eq!(first.get(), Some(&again), "{}", shipped.name);
             }

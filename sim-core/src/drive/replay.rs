@@ -256,9 +256,9 @@ impl Recording {
     /// The first step at which two recordings differ.
     pub fn first_difference(&self, other: &Recording) -> Option<u64> {
         let common = self.steps.iter().zip(&other.steps);
-        let place = common.take_while(|(a, b)| a == b).count();
-        let differs = place < self.steps.len().max(other.steps.len());
-        differs.then_some(place as u64 + 1)
+        let index = common.take_while(|(a, b)| a == b).count();
+        let differs = index < self.steps.len().max(other.steps.len());
+        differs.then_some(index as u64 + 1)
     }
 }
 

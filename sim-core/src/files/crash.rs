@@ -40,8 +40,8 @@ impl FileSystem {
         let rng = &mut Rng::named(key, 0);
         let waiting = self.uncommitted();
         let way = rng.below(3);
-        let place = rng.index(waiting.len() + 1);
-        let until = waiting.get(place).filter(|_| way > 0).map_or(u64::MAX, |stamp| stamp.number);
+        let index = rng.index(waiting.len() + 1);
+        let until = waiting.get(index).filter(|_| way > 0).map_or(u64::MAX, |stamp| stamp.number);
         if self.rules == DiskRules::Posix && rng.below(2) == 0 {
             self.store_any_names(rng);
         } else {
@@ -59,12 +59,12 @@ impl FileSystem {
         let mut is_over = false;
         // Most mistakes show if the later changes overtake a single one.
         let single = (rng.below(4) > 0).then(|| rng.index(self.journal.len().max(2) - 1));
-        for (place, relink) in std::mem::take(&mut self.journal).into_iter().enumerate() {
+        for (index, relink) in std::mem::take(&mut self.journal).into_iter().enumerate() {
             let depends = relink.names().any(|name| missing.contains(name))
                 || relink.moves_directory && !missing.is_empty();
             if is_over
                 || depends
-                || single.map_or_else(|| rng.below(3) == 0, |single| single == place)
+                || single.map_or_else(|| rng.below(3) == 0, |single| single == index)
             {
                 missing.extend(relink.names().cloned());
                 is_over |= relink.moves_directory;

@@ -43,20 +43,20 @@ impl FileSystem {
         let Some(id) = rng.choose(&self.stored(pattern), 1).pop() else { return };
         let path = self.path(id);
         let Some(file) = self.files.get_mut(&id) else { return };
-        let place = file.stored_place(rng);
+        let index = file.stored_index(rng);
 
         let loss = match how {
             Some("truncate") => {
-                file.cut_stored(place);
-                format!("the end of `{path}` from byte {place} on")
+                file.cut_stored(index);
+                format!("the end of `{path}` from byte {index} on")
             }
             Some("zero") => format!(
                 "the sector of `{path}` at byte {}, which is now zeros",
-                file.zero_stored(place)
+                file.zero_stored(index)
             ),
             _ => {
-                file.flip_stored(place, rng);
-                format!("byte {place} of `{path}`, in which a bit has flipped")
+                file.flip_stored(index, rng);
+                format!("byte {index} of `{path}`, in which a bit has flipped")
             }
         };
         self.changes.push(Change::Lost { what: vec![loss] });

@@ -110,11 +110,11 @@ impl FileSystem {
         let mut needed = VecSet::new();
         let mut stored = Vec::new();
         needed.insert(directory);
-        for place in (0..self.journal.len()).rev() {
-            let relink = &self.journal[place];
+        for index in (0..self.journal.len()).rev() {
+            let relink = &self.journal[index];
             if relink.stamp.number < until && relink.directories().any(|id| needed.contains(&id)) {
                 needed.extend(relink.directories());
-                stored.push(self.journal.remove(place));
+                stored.push(self.journal.remove(index));
             }
         }
         stored.reverse();

@@ -258,11 +258,11 @@ impl dyn Cluster + '_ {
     pub(crate) fn heal(&mut self, number: u64) {
         // Remove the fault from the active ones.
         let env = self.env();
-        let Some(place) = env.faults.active.iter().position(|active| active.number == number)
+        let Some(index) = env.faults.active.iter().position(|active| active.number == number)
         else {
             return;
         };
-        let active = env.faults.active.remove(place);
+        let active = env.faults.active.remove(index);
         let PlannedFault { id, fault, .. } = env.faults.get(active.index).clone();
 
         // Report a fault that has affected no message.

@@ -90,8 +90,8 @@ pub(super) fn changes_nothing(fault: &Fault, hit: Option<&Hit>) -> Option<&'stat
 fn separates(sides: &Sides, hit: &Hit) -> bool {
     let together = |a: &NodeId, b: &NodeId| hit.iter().any(|g| g.contains(a) && g.contains(b));
     let firsts = if sides.one_way { 1 } else { hit.len() };
-    hit.iter().take(firsts).enumerate().any(|(place, side)| {
-        let others = hit[place + 1..].iter().flatten();
+    hit.iter().take(firsts).enumerate().any(|(index, side)| {
+        let others = hit[index + 1..].iter().flatten();
         let mut pairs = side.iter().flat_map(|a| others.clone().map(move |b| (a, b)));
         pairs.any(|(a, b)| !together(a, b))
     })

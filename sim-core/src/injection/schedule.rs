@@ -206,13 +206,13 @@ impl Schedule {
         let is_alike = |moment: &Moment| moment.before == on.before && moment.by == on.by;
         let fits =
             |watch: &Watch| watch.pattern == pattern && self.moment(watch).is_some_and(is_alike);
-        let place = self.waiting.iter().position(fits).unwrap_or(self.waiting.len());
-        if place == self.waiting.len() {
+        let index = self.waiting.iter().position(fits).unwrap_or(self.waiting.len());
+        if index == self.waiting.len() {
             self.waiting.push(Watch { pattern, events_seen: 0, triggers: Vec::new() });
         }
 
         // Only events from now on count for this fault.
-        let watch = &mut self.waiting[place];
+        let watch = &mut self.waiting[index];
         let due_after = watch.events_seen + u64::from(on.nth);
         let earlier = watch.triggers.partition_point(|trigger| trigger.due_after <= due_after);
         watch.triggers.insert(earlier, Trigger { fault, due_after, ticket: self.tickets });
@@ -316,8 +316,8 @@ impl Schedule {
         // Count the new events for each watch (the faults that wait for the same event), and take out the faults that
         // have seen enough.
         let mut fired = Vec::new();
-        for place in 0..self.waiting.len() {
-            let watch = &self.waiting[place];
+        for index in 0..self.waiting.len() {
+            let watch = &self.waiting[index];
             if watch.pattern.bit() & bits == 0 {
                 continue;
             }
@@ -326,7 +326,7 @@ impl Schedule {
                 continue;
             }
 
-            let Watch { events_seen, triggers, .. } = &mut self.waiting[place];
+            let Watch { events_seen, triggers, .. } = &mut self.waiting[index];
             *events_seen += u64::from(new);
             let reached = triggers.partition_point(|trigger| trigger.due_after <= *events_seen);
             fired.extend(triggers.drain(..reached));

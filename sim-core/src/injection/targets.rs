@@ -167,7 +167,7 @@ impl View<'_> {
         }
 
         // Then fill in the sides with `rest`.
-        for (place, group) in sides.groups.iter().enumerate() {
+        for (index, group) in sides.groups.iter().enumerate() {
             if !group.contains(&Target::Rest) {
                 continue;
             }
@@ -185,7 +185,7 @@ impl View<'_> {
             self.add_rest(sides, &taken, &mut found);
             found.compact_sort_by(Ord::cmp);
             found.dedup();
-            hit[place] = found;
+            hit[index] = found;
         }
 
         Some(hit)
@@ -235,7 +235,7 @@ impl View<'_> {
         let groups =
             sides.groups.iter().zip(hit).filter(|(group, _)| !group.contains(&Target::Rest));
         groups.filter(|(group, found)| group.len() == found.len()).find_map(|(group, found)| {
-            group.iter().position(|earlier| earlier == target).map(|place| found[place])
+            group.iter().position(|earlier| earlier == target).map(|index| found[index])
         })
     }
 

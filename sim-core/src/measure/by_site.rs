@@ -39,7 +39,7 @@ impl BySite {
     pub(crate) fn succeeds(&mut self, client: NodeId, is_read: bool, called: Time, at: Time) {
         let is_during = !self.active.is_empty() || self.last_healed > Some(called);
         let phase = if is_during { 1 } else { 2 * usize::from(self.last_healed.is_some()) };
-        let [parts @ .., all] = &mut self.samples[self.sites.place_of(client)];
+        let [parts @ .., all] = &mut self.samples[self.sites.index_of(client)];
         parts[usize::from(!is_read) * PHASES.len() + phase].push((at - called).0);
         all.push((at - called).0);
     }

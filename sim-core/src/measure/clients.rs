@@ -81,7 +81,7 @@ impl ClientSide {
         for client in step.hit.iter().filter(|node| node.is_client() && stops) {
             match (step.phase, self.paused.iter().position(|paused| paused == client)) {
                 (FaultPhase::Starts, _) => self.paused.push(*client),
-                (FaultPhase::Heals, Some(place)) => _ = self.paused.swap_remove(place),
+                (FaultPhase::Heals, Some(index)) => _ = self.paused.swap_remove(index),
                 _ => {}
             }
         }

@@ -122,11 +122,11 @@ impl Faults {
         let stops = step.kind.is_crash() || step.kind == FaultKind::Pause;
         let hits_nodes = !stops || step.hit.iter().any(|node| !node.is_client());
         let hinders = step.kind.lasts() && step.kind.disturbs() != Disturbs::Clock && hits_nodes;
-        let place = || self.hindrances.iter().rposition(|(id, ..)| *id == step.id);
-        match (step.phase, (step.phase == FaultPhase::Heals).then(place).flatten()) {
+        let index = || self.hindrances.iter().rposition(|(id, ..)| *id == step.id);
+        match (step.phase, (step.phase == FaultPhase::Heals).then(index).flatten()) {
             (FaultPhase::Starts, _) if hinders => self.hindrances.push((step.id, step.at, None)),
-            (_, Some(place)) if step.kind.is_crash() => _ = self.hindrances.remove(place),
-            (_, Some(place)) => self.hindrances[place].2 = Some(step.at),
+            (_, Some(index)) if step.kind.is_crash() => _ = self.hindrances.remove(index),
+            (_, Some(index)) => self.hindrances[index].2 = Some(step.at),
             _ => {}
         }
     }
@@ -167,8 +167,8 @@ impl Faults {
     fn heal(&mut self, step: &FaultStep<'_>) -> Option<Changes> {
         let mut changes = Changes::default();
         if !step.kind.is_crash() && step.kind.counts_as() != FaultKind::Pause {
-            let place = self.cuts.iter().position(|cut| cut.id == step.id);
-            changes.healed_cut = place.map(|place| self.cuts.remove(place));
+            let index = self.cuts.iter().position(|cut| cut.id == step.id);
+            changes.healed_cut = index.map(|index| self.cuts.remove(index));
             return Some(changes);
         }
 

@@ -27,16 +27,16 @@ impl Beats {
         Beats { bin, heal, ok: Vec::new(), struck: Vec::new(), open: VecMap::new() }
     }
 
-    fn place(&self, at: Time) -> usize {
+    fn index(&self, at: Time) -> usize {
         usize::try_from(at.0 / self.bin.0).unwrap_or(usize::MAX).min(MOST)
     }
 
     pub(crate) fn success(&mut self, at: Time) {
-        let place = self.place(at);
-        if place >= self.ok.len() {
-            self.ok.resize(place + 1, 0);
+        let index = self.index(at);
+        if index >= self.ok.len() {
+            self.ok.resize(index + 1, 0);
         }
-        self.ok[place] += 1;
+        self.ok[index] += 1;
     }
 
     pub(crate) fn strikes(&mut self, id: FaultId, kind: FaultKind, at: Time) {
@@ -51,8 +51,8 @@ impl Beats {
     }
 
     fn mark(&mut self, from: Time, until: Time) {
-        let from = self.place(from);
-        let until = self.place(until);
+        let from = self.index(from);
+        let until = self.index(until);
         if until >= self.struck.len() {
             self.struck.resize(until + 1, false);
         }
@@ -67,7 +67,7 @@ impl Beats {
                 self.mark(since, end);
             }
         }
-        let bins = self.place(end) + 1;
+        let bins = self.index(end) + 1;
         self.ok.resize(bins.min(MOST), 0);
         self.struck.resize(bins.min(MOST), false);
         Rhythm { bin: self.bin, heal: self.heal, ok: self.ok, struck: self.struck }
@@ -94,7 +94,7 @@ mod tests {
         assert_eq!((rhythm.bin, rhythm.heal), (Span::millis(10), at(1_000)));
         assert_eq!(rhythm.ok, [2, 0, 1, 0, 0, 0, 0, 0, 0, 0]);
         let struck: Vec<usize> =
-            (0..rhythm.struck.len()).filter(|place| rhythm.struck[*place]).collect();
+            (0..rhythm.struck.len()).filter(|index| rhythm.struck[*index]).collect();
         assert_eq!(struck, [3, 4, 6, 7, 8, 9]);
     }
 

@@ -18,14 +18,14 @@ impl Slots {
     /// Records a decided value. Returns whether another value was decided for this slot before.
     pub(crate) fn conflicts(&mut self, node: NodeId, slot: u64, value: u64) -> bool {
         self.deciders.insert(node);
-        let place = slot as usize;
-        if place >= SLOTS {
+        let index = slot as usize;
+        if index >= SLOTS {
             return false;
         }
-        if place >= self.values.len() {
-            self.values.resize(place + 1, 0);
+        if index >= self.values.len() {
+            self.values.resize(index + 1, 0);
         }
-        let known = &mut self.values[place];
+        let known = &mut self.values[index];
         match *known {
             0 => *known = value,
             other => return other != value,

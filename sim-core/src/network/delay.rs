@@ -129,7 +129,7 @@ impl Sampler {
 #[inline(never)]
 fn between_sites(sites: &Sites, [from, to]: [usize; 2], nodes: usize) -> SpanRange {
     let site = |at: usize| {
-        sites.place_of(if at < nodes {
+        sites.index_of(if at < nodes {
             NodeId(at as u32)
         } else {
             NodeId::client((at - nodes) as u32)

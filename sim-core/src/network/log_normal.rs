@@ -120,7 +120,7 @@ mod tests {
         let mut delays: Vec<u64> = (0..1_000_000).map(|_| curve.draw(&mut rng).0).collect();
         delays.sort_unstable();
         let spread = libm::log(10.0) / NORMAL_P99;
-        for (place, quantile) in [
+        for (index, quantile) in [
             (1_000, -3.090_232),
             (10_000, -NORMAL_P99),
             (250_000, -0.674_490),
@@ -129,8 +129,8 @@ mod tests {
             (990_000, NORMAL_P99),
             (999_000, 3.090_232),
         ] {
-            let ratio = delays[place] as f64 / (2e6 * libm::exp(spread * quantile));
-            assert!((0.97..1.03).contains(&ratio), "{ratio} at {place}");
+            let ratio = delays[index] as f64 / (2e6 * libm::exp(spread * quantile));
+            assert!((0.97..1.03).contains(&ratio), "{ratio} at {index}");
         }
     }
 

@@ -29,8 +29,8 @@ impl Script {
         let Disturbance { at, nth, what, .. } = *message;
         let due = self.0.entry(link).or_default();
         // If several disturbances affect one message, they happen in the order of the list.
-        let place = due.partition_point(|other| other.at <= at);
-        due.insert(place, Due { at, left: nth.max(1), what });
+        let index = due.partition_point(|other| other.at <= at);
+        due.insert(index, Due { at, left: nth.max(1), what });
     }
 
     /// What happens to the message that a link carries now. Call it for each message of the link, in the order of

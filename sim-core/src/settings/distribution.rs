@@ -24,7 +24,7 @@ struct List<T, const N: usize>([Option<T>; N]);
 
 impl<T: Copy, const N: usize> List<T, N> {
     fn of(items: &[T]) -> Option<Self> {
-        (items.len() <= N).then(|| List(std::array::from_fn(|place| items.get(place).copied())))
+        (items.len() <= N).then(|| List(std::array::from_fn(|index| items.get(index).copied())))
     }
 
     fn iter(&self) -> impl Iterator<Item = &T> {

@@ -202,8 +202,8 @@ impl JsonSchema for Delay {
         let weight = ("weight", chance, "The share of the messages that take this delay.");
         let mut forms = vec![range.clone()];
         let mut parts = Vec::new();
-        for (place, (about, keys)) in curves.iter().enumerate() {
-            let is_uniform = place == 0;
+        for (index, (about, keys)) in curves.iter().enumerate() {
+            let is_uniform = index == 0;
             if !is_uniform {
                 forms.push(table(about, keys));
             }

@@ -17,14 +17,14 @@ pub(super) fn add_step<P: Process>(
     cause: &TraceCause,
 ) {
     let (Some(phrases), Some(process)) = (&P::REPORTING.phrases, process) else { return };
-    let place = trace.steps.len();
+    let index = trace.steps.len();
     let is_showing = trace.is_showing();
     let narration = &mut trace.details.narration;
 
     // At the end of a sync, no code of the node has run, so the deeds are those of an earlier step.
     if !matches!(step.cause, Cause::Synced) {
         for deed in nodes.deeds.iter().flatten() {
-            narration.deeds.push((place, deed.clone()));
+            narration.deeds.push((index, deed.clone()));
         }
     }
     if let (Cause::Timer(timer), TraceCause::Timer { text }) = (&step.cause, cause) {
@@ -36,7 +36,7 @@ pub(super) fn add_step<P: Process>(
         return;
     }
     if step.machine == step.node.0 {
-        narration.add_variables(step.node, place, (phrases.variables)(process));
+        narration.add_variables(step.node, index, (phrases.variables)(process));
     }
 
     // A Byzantine node may have changed a message on its way, so describe it at both ends.

@@ -40,7 +40,7 @@ fn begin_disk(trace: &mut Trace, node: NodeId, synced: Option<Time>) -> Option<&
     let mut state = DiskState::default();
     state.node = node;
     state.at = synced.unwrap_or(trace.steps.last()?.at);
-    state.place = trace.steps.len() - 1;
+    state.index = trace.steps.len() - 1;
     state.is_sync = synced.is_some();
 
     // Observers see a step before its writes reach the disk's buffer.
@@ -53,7 +53,7 @@ fn begin_disk(trace: &mut Trace, node: NodeId, synced: Option<Time>) -> Option<&
 }
 
 fn add_record(state: &mut DiskState, record: &dyn Debug) {
-    if state.place < STEPS_WITH_TEXTS {
+    if state.index < STEPS_WITH_TEXTS {
         state.newest.push(format!("{record:?}"));
     }
 }

@@ -192,8 +192,8 @@ impl<P: Process> World<P> {
         // happen now, and `written` the writes to the disk so far.
         let mut written = extras.disk.written();
         let mut ready = 0;
-        for place in 0..effects.len() {
-            let may_wait = match &effects[place] {
+        for index in 0..effects.len() {
+            let may_wait = match &effects[index] {
                 // A sync becomes a barrier, unless the disk already has all writes.
                 Effect::Sync => {
                     if written > extras.disk.acknowledged() {
@@ -212,15 +212,15 @@ impl<P: Process> World<P> {
                 Effect::Reply { .. } | Effect::Claim(_) => true,
             };
 
-            // Behind a barrier, the effect moves to the held ones. `Effect::Sync` only fills its place until the list
+            // Behind a barrier, the effect moves to the held ones. `Effect::Sync` only fills its index until the list
             // is truncated.
             if may_wait && !extras.barriers.is_empty() {
-                extras.held.push(std::mem::replace(&mut effects[place], Effect::Sync));
+                extras.held.push(std::mem::replace(&mut effects[index], Effect::Sync));
                 continue;
             }
 
-            if ready < place {
-                effects.swap(ready, place);
+            if ready < index {
+                effects.swap(ready, index);
             }
             ready += 1;
         }

@@ -240,8 +240,8 @@ impl<P: Process> Cluster for Observed<'_, P> {
             return self.0.move_client_timers(node.index() as u32, new);
         }
 
-        for place in 0..self.0.nodes.list[node.index()].timers.len() {
-            let alarm = &mut self.0.nodes.list[node.index()].timers[place];
+        for index in 0..self.0.nodes.list[node.index()].timers.len() {
+            let alarm = &mut self.0.nodes.list[node.index()].timers[index];
             let runs = alarm.deadline != Time::NEVER && alarm.deadline > self.0.env.now;
             if runs && alarm.set(new(alarm.deadline)) {
                 let at = alarm.deadline;
@@ -313,8 +313,8 @@ impl<P: Process> Cluster for Observed<'_, P> {
 
         // The twin gets the same timers, with its own entries in the queue. An expired timer that the node has not
         // handled yet is due at once.
-        for place in 0..self.0.nodes.list[node.index()].timers.len() {
-            let mut alarm = self.0.nodes.list[node.index()].timers[place].clone();
+        for index in 0..self.0.nodes.list[node.index()].timers.len() {
+            let mut alarm = self.0.nodes.list[node.index()].timers[index].clone();
             if std::mem::take(&mut alarm.expired) {
                 alarm.deadline = self.0.env.now;
             }

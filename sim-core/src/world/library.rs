@@ -53,14 +53,14 @@ impl<P: Process> Library<P> {
     }
 
     fn alarm(&mut self, timer: P::Timer) -> &mut Alarm<P::Timer> {
-        let place =
+        let index =
             self.timers.iter().position(|alarm| alarm.timer == timer).unwrap_or_else(|| {
                 let deadline = Time::NEVER;
                 let queued = Time::NEVER;
                 self.timers.push(Alarm { timer, deadline, queued, expired: false });
                 self.timers.len() - 1
             });
-        &mut self.timers[place]
+        &mut self.timers[index]
     }
 }
 

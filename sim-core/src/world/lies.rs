@@ -94,7 +94,7 @@ impl<P: Process> Memory<P> {
         message: &P::Message,
         rng: &mut Rng,
     ) -> Option<P::Message> {
-        let old = random_place(&self.senders, machine, rng).map(|place| copy(&self.sent[place]));
+        let old = random_index(&self.senders, machine, rng).map(|index| copy(&self.sent[index]));
         self.senders.push(machine);
         self.sent.push(copy(message));
         if self.sent.len() > MEMORY {
@@ -135,9 +135,9 @@ fn gets_rival(sender: NodeId, receiver: NodeId, nodes: u32, rng: &mut Rng) -> bo
     rng.choose(&others, count).contains(&receiver)
 }
 
-fn random_place(senders: &[Machine], sender: Machine, rng: &mut Rng) -> Option<usize> {
-    let mut places = (0..senders.len()).filter(|place| senders[*place] == sender);
-    places.nth(rng.index(places.clone().count()))
+fn random_index(senders: &[Machine], sender: Machine, rng: &mut Rng) -> Option<usize> {
+    let mut indices = (0..senders.len()).filter(|index| senders[*index] == sender);
+    indices.nth(rng.index(indices.clone().count()))
 }
 
 /// An earlier value that differs from the new one. Remembers the new one. All receivers of a message get the same one.

@@ -40,11 +40,11 @@ impl<P: Process> World<P> {
             }
         }
 
-        for (place, turn) in order.turns.iter().enumerate() {
-            // The place of a turn gives its time. A request that occurred before is a retry.
+        for (index, turn) in order.turns.iter().enumerate() {
+            // The index of a turn gives its time. A request that occurred before is a retry.
             let is_repeated =
-                order.turns[..place].iter().any(|earlier| earlier.event == turn.event);
-            self.env.now = time_after(place + 1, count);
+                order.turns[..index].iter().any(|earlier| earlier.event == turn.event);
+            self.env.now = time_after(index + 1, count);
             if turn.node.0 >= count {
                 return false;
             }
@@ -205,8 +205,8 @@ impl<P: Process> World<P> {
         for node in 0..self.env.settings.nodes {
             self.env.node_streams[node as usize] = Rng::named(turn.draws, node.into());
             self.set_clock(node, turn.clock);
-            for place in 0..self.nodes.list[node as usize].timers.len() {
-                let alarm = &mut self.nodes.list[node as usize].timers[place];
+            for index in 0..self.nodes.list[node as usize].timers.len() {
+                let alarm = &mut self.nodes.list[node as usize].timers[index];
                 alarm.queued = alarm.deadline;
                 let at = alarm.deadline;
                 let timer = alarm.timer;

@@ -43,12 +43,12 @@ fn an_equivocating_node_sends_one_of_two_messages_to_each_node() {
     let words: Vec<u32> = (1..=9).collect();
     let notes = Stage::new(6, &says(&words)).fault(1, 0, lie(Lie::Equivocate)).play();
     let all: Vec<Vec<String>> = (2..=6).map(|i| heard(&notes, &format!("n{i}"))).collect();
-    for (place, word) in words.iter().enumerate() {
-        let said: Vec<u32> = all.iter().map(|heard| heard[place].parse().unwrap()).collect();
+    for (index, word) in words.iter().enumerate() {
+        let said: Vec<u32> = all.iter().map(|heard| heard[index].parse().unwrap()).collect();
         assert!(said.iter().all(|said| *said == *word || *said == word + 100), "{said:?}");
     }
-    let split = |place: usize| all.iter().any(|heard| heard[place] != all[0][place]);
-    assert!((0..words.len()).filter(|place| split(*place)).count() > 4);
+    let split = |index: usize| all.iter().any(|heard| heard[index] != all[0][index]);
+    assert!((0..words.len()).filter(|index| split(*index)).count() > 4);
 }
 
 #[test]

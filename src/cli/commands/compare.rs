@@ -174,10 +174,10 @@ impl Host for Probes<'_> {
 
 /// Adds each contender to the JUnit report. As in `run`, the last one takes the expectations between them.
 fn add_suites(app: &App, compared: &Compared) {
-    for (place, contender) in compared.contenders.iter().enumerate() {
+    for (index, contender) in compared.contenders.iter().enumerate() {
         app.junit.add(|report| {
             let mut summary = contender.summary.clone();
-            if place + 1 == compared.contenders.len() {
+            if index + 1 == compared.contenders.len() {
                 summary.expectations.extend_from_slice(&compared.expected);
             }
             let reasons = summary.broken.iter().map(|violation| (violation, violation.why.clone()));

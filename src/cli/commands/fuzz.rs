@@ -128,10 +128,10 @@ fn search(
     watcher: &Watcher<'_>,
     unsaved: &mut Vec<String>,
 ) -> Result<(Vec<SearchResult>, usize), String> {
-    let mut save_corpus = |place: usize, result: &SearchResult| {
+    let mut save_corpus = |index: usize, result: &SearchResult| {
         let Some(folder) = &args.corpus else { return };
-        let Target { course: runner, portion, .. } = &targets[place];
-        let mut saved = corpora[place].write(&result.kept);
+        let Target { course: runner, portion, .. } = &targets[index];
+        let mut saved = corpora[index].write(&result.kept);
         if is_continued(args) {
             saved = saved.and(Ledger::save_progress(folder, runner, portion, result.next));
         }
@@ -295,9 +295,9 @@ impl Watch for Watcher<'_> {
 /// describe the host, which may differ between shards.
 fn identity(versions: &[(String, String)]) -> String {
     let mut own = Vec::new();
-    for (place, (name, version)) in versions.iter().enumerate() {
+    for (index, (name, version)) in versions.iter().enumerate() {
         let is_program = name.starts_with("the hash of ") && !name.starts_with("the hash of its ");
-        if place == 0 || is_program {
+        if index == 0 || is_program {
             own.push(version.as_str());
         }
     }

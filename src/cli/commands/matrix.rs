@@ -193,11 +193,11 @@ fn add_suites(app: &App, scenario: &str, matrix: &Matrix) {
 /// After an interruption, leaves out the classes of faults with missing runs. It still reports their violations.
 fn keep_complete(app: &App, matrix: &mut Matrix, runners: &[Runner<'_>]) {
     let Matrix { faults, rows, seeds, .. } = matrix;
-    let is_complete = |(place, class): &(usize, &FaultClass)| {
+    let is_complete = |(index, class): &(usize, &FaultClass)| {
         let is_of_class = |runner: &&Runner<'_>| {
             runner.scenario.variant.as_ref().is_some_and(|variant| variant.name == class.name)
         };
-        let runs: u64 = rows.iter().flat_map(|row| row.cells[*place].seeds).sum();
+        let runs: u64 = rows.iter().flat_map(|row| row.cells[*index].seeds).sum();
         runs == runners.iter().filter(is_of_class).count() as u64 * (seeds.1 - seeds.0)
     };
 

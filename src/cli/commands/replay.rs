@@ -33,7 +33,7 @@ use std::path::{Path, PathBuf};
 
 /// Replays each failure, or a seed of each scenario.
 pub(crate) fn run(app: &App, args: &Replay) -> Exit {
-    let tasks = Vec::from_iter((0..args.what.len()).map(|place| Task::new(args, place)));
+    let tasks = Vec::from_iter((0..args.what.len()).map(|index| Task::new(args, index)));
 
     // Check the names of all output files, and the period to list, before the first run.
     let mut names = tasks
@@ -67,13 +67,13 @@ struct Task<'a> {
 }
 
 impl<'a> Task<'a> {
-    fn new(args: &'a Replay, place: usize) -> Task<'a> {
+    fn new(args: &'a Replay, index: usize) -> Task<'a> {
         let stem = |what: &'a String| Path::new(what).file_stem().unwrap_or_default();
-        let what = &args.what[place];
+        let what = &args.what[index];
         let suffix = match args.what.iter().filter(|other| stem(other) == stem(what)).count() {
             _ if args.what.len() == 1 => String::new(),
             1 => format!("-{}", stem(what).display()),
-            _ => format!("-{}-{}", stem(what).display(), place + 1),
+            _ => format!("-{}-{}", stem(what).display(), index + 1),
         };
         Task { args, what, suffix }
     }

@@ -89,7 +89,7 @@ impl Inputs {
         while inputs.len() > MOST {
             // Remove the input with the fewest new states. Of several, remove the newest: later ones build on earlier
             // ones.
-            let least = (0..inputs.len()).rev().min_by_key(|place| inputs[*place].0);
+            let least = (0..inputs.len()).rev().min_by_key(|index| inputs[*index].0);
             inputs.remove(least.unwrap_or(0));
         }
 

@@ -48,8 +48,8 @@ impl Junit {
     /// Notes that one of these has a result.
     pub(crate) fn done(&self, name: &str) {
         let pending = &mut self.state().pending;
-        if let Some(place) = pending.iter().position(|waiting| waiting == name) {
-            pending.remove(place);
+        if let Some(index) = pending.iter().position(|waiting| waiting == name) {
+            pending.remove(index);
         }
     }
 

@@ -107,8 +107,8 @@ impl Outputs {
         self.all.iter().try_for_each(|output| self.check_one(output))?;
 
         let files = Vec::from_iter(self.files().filter(|output| !is_stream(&output.path)));
-        for (place, output) in files.iter().enumerate() {
-            if let Some(earlier) = files[..place]
+        for (index, output) in files.iter().enumerate() {
+            if let Some(earlier) = files[..index]
                 .iter()
                 .find(|earlier| resolved(&earlier.path) == resolved(&output.path))
             {

@@ -19,8 +19,8 @@ pub(crate) fn start(app: &App, command: &Command) -> Result<(), String> {
         all.push(format!("nodes={nodes}").parse()?);
     }
 
-    for (place, setting) in all.iter().enumerate() {
-        if let Some(later) = all[place + 1..].iter().find(|later| later.replaces(setting)) {
+    for (index, setting) in all.iter().enumerate() {
+        if let Some(later) = all[index + 1..].iter().find(|later| later.replaces(setting)) {
             app.warn(&format!("--set {} has no effect: {} replaces it", setting.text, later.text));
         }
     }

@@ -114,8 +114,8 @@ where
     S: SequentialSpec<Op = Op, Ret = Option<Vec<i64>>> + Clone + Default,
 {
     let mut tester = LinearizabilityTester::new(S::default());
-    for (place, event) in events.iter().enumerate() {
-        let mut later = events[place + 1..].iter().filter(|other| other.process == event.process);
+    for (index, event) in events.iter().enumerate() {
+        let mut later = events[index + 1..].iter().filter(|other| other.process == event.process);
         let fails = later.next().is_some_and(|end| end.is == "fail");
         let op = || (event.f.clone(), event.value.clone());
         let done = match event.is.as_str() {

@@ -127,7 +127,7 @@ fn primary(listener: &TcpListener, mistake: &str) -> io::Result<()> {
 }
 
 fn main() -> io::Result<()> {
-    let [name, mistake] = [1, 2].map(|place| std::env::args().nth(place).unwrap_or_default());
+    let [name, mistake] = [1, 2].map(|index| std::env::args().nth(index).unwrap_or_default());
     if name == "client" {
         return stdin()
             .lines()

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::node::Place;
+use super::node::Location;
 use super::reader::Reader;
 use super::variables::{self, Variables};
 
@@ -15,19 +15,19 @@ pub(super) fn read(
     found: &mut Variables,
 ) -> Result<(), String> {
     let text = reader.file(path)?;
-    let mut place = Place { file: reader.shown(path), line: 1 };
+    let mut location = Location { file: reader.shown(path), line: 1 };
     let mut rest = text.as_str();
 
     while !rest.is_empty() {
         let start = rest;
-        let placed = |error: String| format!("{place}: {error}");
+        let placed = |error: String| format!("{location}: {error}");
         if let Some((name, template)) = take_statement(&mut rest, is_raw).map_err(placed)? {
             // Expand the variables in the value. A name without a value takes that of the outer variable, if any.
             let value = match template {
                 Some(text) => {
                     let scopes = [outer, &[found]].concat();
                     reader.is_in_variables = true;
-                    let value = variables::expand(reader, &place, &scopes, &text);
+                    let value = variables::expand(reader, &location, &scopes, &text);
                     reader.is_in_variables = false;
                     Some(value.map_err(placed)?)
                 }
@@ -40,12 +40,12 @@ pub(super) fn read(
 
             // Remember where `COMPOSE_FILE` is set, for later messages about it.
             if name == super::files::LIST {
-                reader.list_place = Some(place.clone());
+                reader.list_location = Some(location.clone());
             }
         }
 
         // Count the lines that were taken, because a statement may span several.
-        place.line += start[..start.len() - rest.len()].matches('\n').count();
+        location.line += start[..start.len() - rest.len()].matches('\n').count();
     }
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::node::Place;
+use super::node::Location;
 use super::reader::{Reader, tidy};
 use super::variables::Variables;
 
@@ -34,18 +34,19 @@ pub(super) fn select(
     }
 
     // Use the list only without `-f`, and only if it starts with the named file.
-    let place = reader.list_place.clone().unwrap_or(Place { file: reader.shown(&first), line: 1 });
+    let location =
+        reader.list_location.clone().unwrap_or(Location { file: reader.shown(&first), line: 1 });
     if !is_default || listed[0] != first {
         let note = format!(
             "`{LIST}` is ignored, as with `docker compose -f`. To use its files, list them in `server.compose`"
         );
-        reader.note(&place, note);
+        reader.note(&location, note);
         return Ok(named);
     }
 
     if let Some(path) = listed[1..].iter().find(|path| !path.is_file()) {
         return Err(format!(
-            "{place}: `{LIST}` names `{}`, which is not a file. Create the file, or correct the list",
+            "{location}: `{LIST}` names `{}`, which is not a file. Create the file, or correct the list",
             reader.shown(path)
         ));
     }

@@ -173,10 +173,11 @@ fn to_map(node: &mut Node, keyed: &dyn Fn(&Node) -> Keyed) {
     for item in items.iter().filter(|item| item.tag != Tag::Reset) {
         let entry =
             if let Value::Invalid(error) = &item.value { Err(error.clone()) } else { keyed(item) };
-        entries
-            .push(entry.unwrap_or_else(|error| {
-                (item.place.to_string(), item.with(Value::Invalid(error)))
-            }));
+        entries.push(
+            entry.unwrap_or_else(|error| {
+                (item.location.to_string(), item.with(Value::Invalid(error)))
+            }),
+        );
     }
     node.value = Value::Map(node::unique(entries, |first, later| *first = later));
 }

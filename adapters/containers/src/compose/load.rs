@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::forms::{self, Scope};
-use super::node::{Node, Place, Tag, Value};
+use super::node::{Location, Node, Tag, Value};
 use super::reader::{DEPTH, Reader, tidy};
 use super::variables::{self, Variables};
 use super::{dotenv, keys, yaml};
@@ -76,7 +76,7 @@ fn parent(path: &Path) -> &Path {
 fn check_count(root: &Node) -> Result<(), String> {
     match root.entries_at("services").get(SERVICES) {
         Some((_, node)) => {
-            Err(format!("{}: there are too many services. Use at most {SERVICES}", node.place))
+            Err(format!("{}: there are too many services. Use at most {SERVICES}", node.location))
         }
         None => Ok(()),
     }
@@ -111,14 +111,14 @@ impl Loader<'_> {
             let documents = yaml::parse(&text, &file, &mut self.reader.budget)?;
             all.push(Node {
                 value: Value::Map(Vec::new()),
-                place: Place { file, line: 1 },
+                location: Location { file, line: 1 },
                 tag: Tag::Merge,
             });
             for document in documents.into_iter().filter(|document| !document.is_empty()) {
                 if document.entries().is_empty() {
                     return Err(format!(
                         "{}: this is not a compose file. Start it with `services:`",
-                        document.place
+                        document.location
                     ));
                 }
                 check_count(&document)?;
@@ -153,8 +153,8 @@ impl Loader<'_> {
         for document in documents.iter().rev() {
             if let (true, Some(node)) = (name.is_empty(), document.get("name")) {
                 let text = self.reader.text(document, "name").unwrap_or_default();
-                name = variables::expand(self.reader, &node.place, &[variables], &text)
-                    .map_err(|error| format!("{}: {error}", node.place))?;
+                name = variables::expand(self.reader, &node.location, &[variables], &text)
+                    .map_err(|error| format!("{}: {error}", node.location))?;
             }
         }
         if name.is_empty() {
@@ -175,13 +175,13 @@ impl Loader<'_> {
             section.visit(&mut |node| {
                 if let Some(written) = node.text() {
                     let text =
-                        variables::expand(self.reader, &node.place, &[scope.variables], written);
+                        variables::expand(self.reader, &node.location, &[scope.variables], written);
                     if let Ok(text) = &text
                         && text != written
                     {
                         self.reader
                             .written
-                            .insert((node.place.clone(), text.clone()), written.to_owned());
+                            .insert((node.location.clone(), text.clone()), written.to_owned());
                     }
                     node.value = text.map_or_else(Value::Invalid, Value::Text);
                 }
@@ -310,8 +310,8 @@ impl Loader<'_> {
     fn import(root: &mut Node, mut included: Node) {
         if let Some(Node { value: Value::Map(services), .. }) = included.find_mut("services") {
             // Two files can include the same third one.
-            let known = |name: &str| Some(&root.get("services")?.find(name)?.place);
-            services.retain(|(name, service)| known(name) != Some(&service.place));
+            let known = |name: &str| Some(&root.get("services")?.find(name)?.location);
+            services.retain(|(name, service)| known(name) != Some(&service.location));
         }
         root.merge(included);
     }
@@ -328,7 +328,7 @@ impl Loader<'_> {
                 extends.value = long.value;
                 base.prune();
                 base.merge(Node { tag: Tag::Merge, ..own });
-                Node { value: base.value, place: service.place.clone(), tag: service.tag }
+                Node { value: base.value, location: service.location.clone(), tag: service.tag }
             }
             Err(error) => {
                 extends.value = Value::Invalid(error);

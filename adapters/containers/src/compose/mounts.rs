@@ -161,8 +161,8 @@ impl<'a> Mounts<'a> {
                 Some((source, None))
             }
             ("bind", None) => {
-                let place = item.get("source").unwrap_or(item);
-                self.reader.expected(place, "source", "`source: PATH` in a bind mount");
+                let location = item.get("source").unwrap_or(item);
+                self.reader.expected(location, "source", "`source: PATH` in a bind mount");
                 None
             }
 
@@ -190,7 +190,7 @@ impl<'a> Mounts<'a> {
         }
         if keys::is_external(self.reader, volume) || device.is_some() {
             self.reader.note(
-                &volume.place,
+                &volume.location,
                 format!("the volume `{name}` starts without its external data"),
             );
         }

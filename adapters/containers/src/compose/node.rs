@@ -5,12 +5,12 @@ use std::fmt;
 use std::rc::Rc;
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Place {
+pub(super) struct Location {
     pub(super) file: Rc<str>,
     pub(super) line: usize,
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for Location {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{}:{}", self.file, self.line)
     }
@@ -39,14 +39,14 @@ pub(super) enum Tag {
 pub(super) struct Node {
     pub(super) value: Value,
     /// For a value in a mapping, the place of its key.
-    pub(super) place: Place,
+    pub(super) location: Location,
     pub(super) tag: Tag,
 }
 
 impl Node {
     /// Another value at the same place.
     pub(super) fn with(&self, value: Value) -> Node {
-        Node { value, place: self.place.clone(), tag: Tag::Merge }
+        Node { value, location: self.location.clone(), tag: Tag::Merge }
     }
 
     /// A mapping of texts at the same place.
@@ -151,7 +151,7 @@ impl Node {
                 entries.extend(more);
                 *entries = unique(std::mem::take(entries), Node::merge);
             }
-            (_, value) => *self = Node { value, place: later.place, tag: later.tag },
+            (_, value) => *self = Node { value, location: later.location, tag: later.tag },
         }
     }
 

@@ -5,7 +5,7 @@ use std::io::Read;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
-use super::node::{Node, Place, Value};
+use super::node::{Location, Node, Value};
 use super::{Project, Service, scalars};
 
 /// The deepest nesting of values, variables, `extends` and `include`.
@@ -34,21 +34,21 @@ pub(super) struct Reader {
     pub(super) budget: Budget,
     pub(super) ignored: Vec<String>,
     /// For each text with a variable, by its place and its value: how the file has it.
-    pub(super) written: BTreeMap<(Place, String), String>,
+    pub(super) written: BTreeMap<(Location, String), String>,
     /// Where a file of variables has last set `COMPOSE_FILE`.
-    pub(super) list_place: Option<Place>,
+    pub(super) list_location: Option<Location>,
     pub(super) files: Vec<PathBuf>,
     /// The names and values of the files of variables and of the secrets that were read.
     pub(super) secrets: Vec<(String, String)>,
     /// Whether it is expanding a value of such a file.
     pub(super) is_in_variables: bool,
-    errors: Vec<(Place, String)>,
-    notes: Vec<(Place, String)>,
+    errors: Vec<(Location, String)>,
+    notes: Vec<(Location, String)>,
 }
 
 impl Reader {
     pub(super) fn error(&mut self, node: &Node, message: &str) {
-        self.errors.push((node.place.clone(), message.to_owned()));
+        self.errors.push((node.location.clone(), message.to_owned()));
     }
 
     /// Reports what a simulation cannot do, with the ways around it.
@@ -61,9 +61,9 @@ impl Reader {
         self.error(node, &message);
     }
 
-    pub(super) fn note(&mut self, place: &Place, message: String) {
+    pub(super) fn note(&mut self, location: &Location, message: String) {
         if self.notes.len() < 1000 && !self.notes.iter().any(|(_, known)| *known == message) {
-            self.notes.push((place.clone(), message));
+            self.notes.push((location.clone(), message));
         }
     }
 
@@ -116,7 +116,7 @@ impl Reader {
             Value::Invalid(error) => return self.error(node, error),
             Value::Text(text) if !text.is_empty() => {
                 // The value of a variable may be a secret.
-                let text = self.written.get(&(node.place.clone(), text.clone())).unwrap_or(text);
+                let text = self.written.get(&(node.location.clone(), text.clone())).unwrap_or(text);
                 &format!("`{}`", text.replace('\n', "\\n"))
             }
             Value::Text(_) | Value::Null => "empty",
@@ -169,11 +169,11 @@ impl Reader {
         name: String,
         services: Vec<Service>,
     ) -> Result<Project, String> {
-        let lines = |mut list: Vec<(Place, String)>| {
+        let lines = |mut list: Vec<(Location, String)>| {
             list.sort();
             list.dedup();
             Vec::from_iter(
-                list.iter().map(|(place, message)| one_line(&format!("{place}: {message}"))),
+                list.iter().map(|(location, message)| one_line(&format!("{location}: {message}"))),
             )
         };
 

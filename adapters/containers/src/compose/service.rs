@@ -47,7 +47,7 @@ pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) 
 
     Service {
         name: name.to_owned(),
-        place: node.place.to_string(),
+        location: node.location.to_string(),
         image: reader.text(node, "image").unwrap_or_else(|| format!("{}-{name}", model.name)),
         is_built: node.get("build").is_some(),
         // How its program starts.
@@ -103,7 +103,7 @@ fn command(reader: &mut Reader, service: &Node, key: &str) -> Option<Vec<String>
         let note = format!(
             "`{key}` ends before `{operator}`, as in Docker Compose. Use `sh -c '…'` to run all of it"
         );
-        reader.note(&node.place, note);
+        reader.note(&node.location, note);
     }
     Some(words)
 }
@@ -115,7 +115,7 @@ fn written(reader: &Reader, service: &Node, key: &str) -> Option<String> {
         let text = item.text()?.to_owned();
         if !(words.is_empty() && ["CMD", "CMD-SHELL"].contains(&text.as_str())) {
             words.push(
-                reader.written.get(&(item.place.clone(), text.clone())).cloned().unwrap_or(text),
+                reader.written.get(&(item.location.clone(), text.clone())).cloned().unwrap_or(text),
             );
         }
     }
@@ -146,7 +146,7 @@ fn env(reader: &mut Reader, service: &Node, variables: &Variables) -> Vec<(Strin
                 env.remove(name);
                 let note =
                     format!("the variable `{name}` is not set, so it is left out. {WHERE_TO_SET}");
-                reader.note(&node.place, note);
+                reader.note(&node.location, note);
             }
             _ => reader.expected(node, name, "its value in quotes"),
         }
@@ -249,7 +249,7 @@ fn extra_hosts(reader: &mut Reader, service: &Node) -> Vec<(String, String)> {
             let pair = (host.to_owned(), address.to_owned());
             if address == "host-gateway" {
                 reader.note(
-                    &item.place,
+                    &item.location,
                     format!("`{host}` has no address, because services cannot reach the host"),
                 );
             } else if host.is_empty() || address.parse::<IpAddr>().is_err() {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::node::Place;
+use super::node::Location;
 use super::reader::{DEPTH, Reader};
 
 pub(super) type Variables = BTreeMap<String, String>;
@@ -12,16 +12,16 @@ pub(super) const WHERE_TO_SET: &str = "Set it in `server.values` or in `.env`";
 /// Fills in the variables. The first of `sources` that has a name decides.
 pub(super) fn expand(
     reader: &mut Reader,
-    place: &Place,
+    location: &Location,
     sources: &[&Variables],
     text: &str,
 ) -> Result<String, String> {
-    Expansion { reader, place, sources }.text(text, 0)
+    Expansion { reader, location, sources }.text(text, 0)
 }
 
 struct Expansion<'a> {
     reader: &'a mut Reader,
-    place: &'a Place,
+    location: &'a Location,
     sources: &'a [&'a Variables],
 }
 
@@ -77,7 +77,7 @@ impl Expansion<'_> {
                              value in single quotes".into(),
                     false => format!("the variable `{name}` is not set, so it is empty. {WHERE_TO_SET}"),
                 };
-                self.reader.note(self.place, note);
+                self.reader.note(self.location, note);
             }
             return Ok(value.cloned().unwrap_or_default());
         }

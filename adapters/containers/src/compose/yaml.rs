@@ -5,7 +5,7 @@ use std::rc::Rc;
 use yaml_rust2::parser::Event;
 use yaml_rust2::scanner::TScalarStyle;
 
-use super::node::{self, Node, Place, Tag, Value};
+use super::node::{self, Location, Node, Tag, Value};
 use super::reader::{Budget, DEPTH};
 
 /// The documents of a file.
@@ -30,20 +30,20 @@ impl Builder<'_> {
     /// Reads the next value. Returns `None` at the end of a list, a mapping or the file.
     fn node(&mut self, depth: usize, is_key: bool) -> Result<Option<Node>, String> {
         let Some((event, line)) = self.events.next() else { return Ok(None) };
-        let place = Place { file: self.file.clone(), line };
+        let location = Location { file: self.file.clone(), line };
 
         // Count the node towards the limits on size and depth, with a flat size and no children yet.
         let (bytes, height) = (64, 0);
-        self.charge(&place, (bytes, height), depth)?;
+        self.charge(&location, (bytes, height), depth)?;
 
         // Read the value. An alias is a copy of its anchor, which counts towards the limits again.
         let (value, anchor, tag) = match event {
             Event::Alias(anchor) => {
                 let node = self.anchors.get(anchor).cloned().flatten();
                 let node = node.ok_or_else(|| {
-                    format!("{place}: this alias is inside its own anchor. Remove it")
+                    format!("{location}: this alias is inside its own anchor. Remove it")
                 })?;
-                self.charge(&place, node.measure(), depth)?;
+                self.charge(&location, node.measure(), depth)?;
                 return Ok(Some(node));
             }
 
@@ -61,13 +61,13 @@ impl Builder<'_> {
 
         // Apply a tag of Compose, which starts with a single `!`.
         let node = match tag {
-            Some(tag) if tag.handle == "!" => Self::tagged(value, place, &tag.suffix),
-            _ => Node { value, place, tag: Tag::Merge },
+            Some(tag) if tag.handle == "!" => Self::tagged(value, location, &tag.suffix),
+            _ => Node { value, location, tag: Tag::Merge },
         };
 
         // Keep a copy for later aliases. Anchors are numbered from 1, and 0 means that the value has none.
         if anchor > 0 {
-            self.charge(&node.place, node.measure(), depth)?;
+            self.charge(&node.location, node.measure(), depth)?;
             self.anchors.resize(self.anchors.len().max(anchor + 1), None);
             self.anchors[anchor] = Some(node.clone());
         }
@@ -75,15 +75,15 @@ impl Builder<'_> {
     }
 
     /// Builds a node with a tag of Compose, which says how the value is merged with earlier files.
-    fn tagged(value: Value, place: Place, tag: &str) -> Node {
+    fn tagged(value: Value, location: Location, tag: &str) -> Node {
         match tag {
-            "override" => Node { value, place, tag: Tag::Override },
-            "reset" => Node { value: Value::Null, place, tag: Tag::Reset },
+            "override" => Node { value, location, tag: Tag::Override },
+            "reset" => Node { value: Value::Null, location, tag: Tag::Reset },
             unknown => {
                 let error = format!(
                     "unknown tag `!{unknown}`. Write `!reset` or `!override`, or quote the value"
                 );
-                Node { value: Value::Invalid(error), place, tag: Tag::Merge }
+                Node { value: Value::Invalid(error), location, tag: Tag::Merge }
             }
         }
     }
@@ -109,16 +109,16 @@ impl Builder<'_> {
 
     fn charge(
         &mut self,
-        place: &Place,
+        location: &Location,
         (bytes, height): (usize, usize),
         depth: usize,
     ) -> Result<(), String> {
         if depth + height > DEPTH {
             return Err(format!(
-                "{place}: the values are nested too deeply. Use at most {DEPTH} levels"
+                "{location}: the values are nested too deeply. Use at most {DEPTH} levels"
             ));
         }
-        self.budget.charge(bytes).map_err(|error| format!("{place}: {error}"))
+        self.budget.charge(bytes).map_err(|error| format!("{location}: {error}"))
     }
 
     /// Reads the entries up to the end of a mapping, with those that it inherits through `<<`.
@@ -126,14 +126,14 @@ impl Builder<'_> {
         let mut entries = Vec::new();
         let mut inherited = Vec::new();
 
-        while let Some(Node { value: key, place, .. }) = self.key(depth)? {
+        while let Some(Node { value: key, location, .. }) = self.key(depth)? {
             let (Value::Text(key), Some(node)) = (key, self.value(depth)?) else {
                 return Err(format!(
-                    "{place}: a key must be text. Quote values that start with a bracket"
+                    "{location}: a key must be text. Quote values that start with a bracket"
                 ));
             };
             if key != "<<" {
-                entries.push((key, Node { place, ..node }));
+                entries.push((key, Node { location, ..node }));
                 continue;
             }
 
@@ -141,7 +141,7 @@ impl Builder<'_> {
             for item in node.items() {
                 let Value::Map(more) = &item.value else {
                     return Err(format!(
-                        "{place}: `<<` needs mappings. Write `<<: *NAME` or `<<: [*ONE, *TWO]`"
+                        "{location}: `<<` needs mappings. Write `<<: *NAME` or `<<: [*ONE, *TWO]`"
                     ));
                 };
                 inherited.extend_from_slice(more);
@@ -151,7 +151,7 @@ impl Builder<'_> {
         // Turn a repeated key of the mapping itself into an error.
         let mut entries = node::unique(entries, |first, later| {
             let error =
-                format!("this key is already in line {}. Remove one of them", first.place.line);
+                format!("this key is already in line {}. Remove one of them", first.location.line);
             *first = later.with(Value::Invalid(error));
         });
 

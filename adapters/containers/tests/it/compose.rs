@@ -49,7 +49,7 @@ fn short_and_long_forms_are_read() {
     let project = folder.project(SHOP).unwrap();
     let [web, db] = &project.services[..] else { panic!() };
     assert_eq!(
-        [&web.place, &web.image, &env(web)],
+        [&web.location, &web.image, &env(web)],
         ["compose.yaml:5", "myshop-web", "A=1|B=v|SET=v"]
     );
     assert_eq!((web.user.as_deref(), web.restart, web.replicas), (Some("70"), Restart::Always, 2));

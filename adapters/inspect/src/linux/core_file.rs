@@ -92,15 +92,15 @@ impl Core<'_> {
 
     /// Lists where each file is mapped, because the debugger reads the code from the files.
     fn mapped_files(&self) -> Vec<u8> {
-        let mut places = Vec::new();
+        let mut indices = Vec::new();
         let mut names = Vec::new();
         for mapping in &self.process.mappings {
             let Some(real) = mapping.file() else { continue };
-            places.push([mapping.addresses.start, mapping.addresses.end, mapping.offset / PAGE]);
+            indices.push([mapping.addresses.start, mapping.addresses.end, mapping.offset / PAGE]);
             let path = std::path::absolute((self.path_of)(real)).unwrap_or_default();
             names.extend(path.as_os_str().as_encoded_bytes().iter().chain(&[0]));
         }
-        [bytes(&[places.len() as u64, PAGE]), bytes(places.as_flattened()), names].concat()
+        [bytes(&[indices.len() as u64, PAGE]), bytes(indices.as_flattened()), names].concat()
     }
 
     /// A `struct elf_prpsinfo`, with the id, the name and the command.
@@ -108,10 +108,10 @@ impl Core<'_> {
         let Process { id, executable, .. } = self.process;
         let mut summary = [0; 136];
         let name = executable.rsplit('/').next().unwrap_or_default().as_bytes();
-        for (place, value) in
+        for (index, value) in
             [(24..28, &id.to_le_bytes()[..]), (40..55, name), (56..135, executable.as_bytes())]
         {
-            summary[place].iter_mut().zip(value).for_each(|(to, byte)| *to = *byte);
+            summary[index].iter_mut().zip(value).for_each(|(to, byte)| *to = *byte);
         }
         summary
     }

@@ -110,25 +110,25 @@ impl Process {
 
     /// Its loader and its libraries: the path by which it knows each, and the real one.
     pub(crate) fn libraries(&self) -> Vec<(String, &str)> {
-        let mut places =
+        let mut indices =
             Vec::from_iter(self.segment(PT_INTERP).map(|name| (name, self.auxiliary(AT_BASE))));
         let mut entry = self.link_map().unwrap_or(0);
-        while places.len() < LONGEST as usize
+        while indices.len() < LONGEST as usize
             && let Ok([_, name, dynamic, next]) = self.memory.words(Address(entry))
         {
-            places.push((Address(name), dynamic));
+            indices.push((Address(name), dynamic));
             entry = next;
         }
         let library =
             |(name, inside)| Some((self.memory.path(name).ok()?, self.mapping_at(inside)?.file()?));
-        places.into_iter().filter_map(library).filter(|(name, _)| !name.is_empty()).collect()
+        indices.into_iter().filter_map(library).filter(|(name, _)| !name.is_empty()).collect()
     }
 }
 
 /// Keys with their values, up to the key 0.
 fn pairs(memory: Memory, start: Address) -> impl Iterator<Item = [u64; 2]> {
     (0..LONGEST)
-        .map_while(move |place| memory.words(start + 16 * place).ok().filter(|[key, _]| *key != 0))
+        .map_while(move |index| memory.words(start + 16 * index).ok().filter(|[key, _]| *key != 0))
 }
 
 pub(crate) fn bytes(words: &[u64]) -> Vec<u8> {

@@ -106,10 +106,10 @@ impl<'a> Caller<'a> {
     /// The arguments before the call. A pointer shows as a number if its target is invalid or not filled yet.
     pub fn arguments(&self) -> Vec<String> {
         let mut texts = Vec::new();
-        for (place, kind) in self.kinds().iter().enumerate() {
+        for (index, kind) in self.kinds().iter().enumerate() {
             let text =
-                if kind.is_filled() { Err(EFAULT) } else { self.argument(place, usize::MAX) };
-            texts.push(text.unwrap_or_else(|_| match self.request.arguments[place] {
+                if kind.is_filled() { Err(EFAULT) } else { self.argument(index, usize::MAX) };
+            texts.push(text.unwrap_or_else(|_| match self.request.arguments[index] {
                 0 => "NULL".into(),
                 word => hexadecimal(word),
             }));
@@ -119,24 +119,24 @@ impl<'a> Caller<'a> {
 
     /// Adds the bytes that the call has returned to its arguments.
     pub fn add_filled(&self, texts: &mut [String], count: usize) {
-        if let Some(place) = self.kinds().iter().position(|kind| kind.is_filled())
-            && let Ok(text) = self.argument(place, count)
+        if let Some(index) = self.kinds().iter().position(|kind| kind.is_filled())
+            && let Ok(text) = self.argument(index, count)
         {
-            texts[place] = text;
+            texts[index] = text;
         }
     }
 
-    /// Formats the argument at this place. Only the first `valid` bytes of a buffer are data.
-    fn argument(&self, place: usize, valid: usize) -> Result<String> {
-        let word = self.request.arguments[place];
+    /// Formats the argument at this index. Only the first `valid` bytes of a buffer are data.
+    fn argument(&self, index: usize, valid: usize) -> Result<String> {
+        let word = self.request.arguments[index];
         let at = Address(word);
         let int = word as c_int;
 
         // The length of a buffer is the argument behind it.
         let length =
-            self.request.arguments.get(place + 1).map_or(0, |next| u64::from(*next as u32));
+            self.request.arguments.get(index + 1).map_or(0, |next| u64::from(*next as u32));
 
-        Ok(match self.kinds()[place] {
+        Ok(match self.kinds()[index] {
             Kind::Fd => self.descriptor(Fd(int)),
             Kind::Address => hexadecimal(at.non_null().ok_or(EFAULT)?.0),
 

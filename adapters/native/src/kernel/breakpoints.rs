@@ -57,8 +57,8 @@ impl Code {
         let offset =
             self.addresses.contains(&at).then(|| at - self.addresses.start + self.offset)?;
         let sites = &self.atomics.sites;
-        let place = sites.binary_search_by_key(&offset, |site| site.at).ok()?;
-        Some(Site { at, ..sites[place] })
+        let index = sites.binary_search_by_key(&offset, |site| site.at).ok()?;
+        Some(Site { at, ..sites[index] })
     }
 }
 
@@ -102,12 +102,12 @@ impl Kernel {
         let rarity =
             RENEWAL.end.min(RENEWAL.start + self.breakpoints().renewals / RENEWALS_PER_STEP);
         if used > 0 && self.credit() >= LEAST_CREDIT && self.draw_switch(rarity) == 0 {
-            let [place, bits] = [used, 4].map(|limit| self.draw_switch(limit));
+            let [index, bits] = [used, 4].map(|limit| self.draw_switch(limit));
             let passes = self.draw_switch(1 << bits);
             let memory = self.memory();
             let all = self.breakpoints();
             all.renewals += 1;
-            let site = all.used.swap_remove(place as usize);
+            let site = all.used.swap_remove(index as usize);
             if site.set(memory, true) {
                 all.passes.insert(site.at, passes);
             }

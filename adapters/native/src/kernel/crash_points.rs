@@ -123,9 +123,9 @@ impl Kernel {
         use Sysno::*;
 
         // Each number below is the position of an argument. A path starts at a descriptor, or the working directory.
-        let fd = |place: usize| Fd(arguments[place] as c_int);
-        let path = |place: usize| (Fd::CWD, Address(arguments[place]));
-        let path_at = |place: usize| (fd(place), Address(arguments[place + 1]));
+        let fd = |index: usize| Fd(arguments[index] as c_int);
+        let path = |index: usize| (Fd::CWD, Address(arguments[index]));
+        let path_at = |index: usize| (fd(index), Address(arguments[index + 1]));
 
         match call {
             // These calls change or store the content of a file.

@@ -50,8 +50,8 @@ impl Network {
     fn owner_of_ephemeral(&self, port: u16) -> Option<NodeId> {
         let Host { nodes, clients, .. } =
             self.host.filter(|_| self.localhost.is_shared && port >= EPHEMERAL)?;
-        let place = u32::from(port) % (nodes + clients);
-        Some(if place < nodes { NodeId(place) } else { NodeId::client(place - nodes) })
+        let index = u32::from(port) % (nodes + clients);
+        Some(if index < nodes { NodeId(index) } else { NodeId::client(index - nodes) })
     }
 
     pub fn may_choose(&self, port: u16) -> bool {

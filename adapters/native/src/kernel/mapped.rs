@@ -86,9 +86,9 @@ impl Kernel {
         Some(mapped.start)
     }
 
-    /// The file whose copy contains this place of the shared memory.
-    pub fn mapped_at(&self, place: u64) -> Option<FileId> {
-        self.mapped.iter().find(|(_, copy)| copy.start == place / SLOT * SLOT).map(|(id, _)| *id)
+    /// The file whose copy contains this index of the shared memory.
+    pub fn mapped_at(&self, index: u64) -> Option<FileId> {
+        self.mapped.iter().find(|(_, copy)| copy.start == index / SLOT * SLOT).map(|(id, _)| *id)
     }
 
     pub(super) fn repeat_write(&mut self, id: FileId, offset: u64, bytes: &[u8]) {
@@ -138,7 +138,7 @@ impl Kernel {
             return Unwritten::default();
         };
         let used = self.shared.used(start + range.start..start + range.end).into_iter();
-        Unwritten(used.map(|(place, bytes)| (id, place - start, bytes)).collect())
+        Unwritten(used.map(|(index, bytes)| (id, index - start, bytes)).collect())
     }
 
     pub fn unwritten(&self) -> Unwritten {

@@ -164,12 +164,12 @@ impl Kernel {
         let wanted = self
             .pending_for(self.current)
             .filter(|(_, pending)| bit(pending.signal.number) & set != 0);
-        let (place, _) =
+        let (index, _) =
             wanted.min_by_key(|(_, pending)| (pending.thread.is_none(), pending.signal.number))?;
-        Some(self.process().pending.remove(place).signal)
+        Some(self.process().pending.remove(index).signal)
     }
 
-    /// The place of the signal that interrupts this thread next. One for the process goes to the first thread that
+    /// The index of the signal that interrupts this thread next. One for the process goes to the first thread that
     /// does not block it.
     pub fn next_signal(&self, id: Id) -> Option<usize> {
         let pid = self.threads[&id].pid;
@@ -183,14 +183,14 @@ impl Kernel {
         };
         let due = self.pending_for(id).filter(is_due);
         due.min_by_key(|(_, pending)| (pending.thread.is_none(), pending.signal.number))
-            .map(|(place, _)| place)
+            .map(|(index, _)| index)
     }
 
     /// Whether the handler of the next signal lets an interrupted call start again.
     pub(super) fn restarts(&mut self) -> bool {
-        self.next_signal(self.current).is_none_or(|place| {
+        self.next_signal(self.current).is_none_or(|index| {
             let process = self.process();
-            process.actions[process.pending[place].signal.number as usize].has(SA_RESTART)
+            process.actions[process.pending[index].signal.number as usize].has(SA_RESTART)
         })
     }
 
@@ -200,10 +200,10 @@ impl Kernel {
             return true;
         }
 
-        while let Some(place) = self.next_signal(self.current) {
+        while let Some(index) = self.next_signal(self.current) {
             let pid = self.pid();
             let process = self.process();
-            let signal = process.pending.remove(place).signal;
+            let signal = process.pending.remove(index).signal;
             let first_thread = process.real;
             self.log_signal(signal.number);
 

@@ -18,7 +18,7 @@ pub struct Caller(pub Tracee, pub Registers);
 impl Caller {
     /// None if the call fails.
     pub(super) fn call(&self, call: c_long, given: &[u64]) -> Option<u64> {
-        let args = std::array::from_fn(|place| given.get(place).copied().unwrap_or(0));
+        let args = std::array::from_fn(|index| given.get(index).copied().unwrap_or(0));
         u64::try_from(self.0.execute(&self.1, call, args)?).ok()
     }
 

@@ -59,8 +59,8 @@ impl Drop for Core {
     fn drop(&mut self) {
         let _ = sched_setaffinity(THIS_THREAD, &self.before);
         let mut taken = taken();
-        if let Some(place) = taken.iter().position(|core| *core == self.number) {
-            taken.swap_remove(place);
+        if let Some(index) = taken.iter().position(|core| *core == self.number) {
+            taken.swap_remove(index);
         }
     }
 }

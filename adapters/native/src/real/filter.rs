@@ -41,8 +41,8 @@ fn instruction(code: u32, k: u32, skipped_if_false: usize) -> sock_filter {
 /// Returns the action if all conditions hold, and otherwise goes on behind the rule.
 fn rule(conditions: &[Condition], action: u32) -> Vec<sock_filter> {
     let mut code = Vec::new();
-    for (place, &(offset, mask, value)) in conditions.iter().enumerate() {
-        let rest = 3 * (conditions.len() - place - 1) + 1;
+    for (index, &(offset, mask, value)) in conditions.iter().enumerate() {
+        let rest = 3 * (conditions.len() - index - 1) + 1;
         code.push(instruction(BPF_LD | BPF_W | BPF_ABS, offset, 0));
         code.push(instruction(BPF_ALU | BPF_AND | BPF_K, mask, 0));
         code.push(instruction(BPF_JMP | BPF_JEQ | BPF_K, value, rest));

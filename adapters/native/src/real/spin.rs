@@ -55,7 +55,7 @@ pub fn find_spin(tracee: Tracee, steps: usize, known: Option<&Spin>) -> Result<O
 
     // Go on to the least state, which does not depend on where the tick has interrupted the loop.
     let mut states = seen.split_off(start);
-    let least = (0..states.len()).min_by_key(|place| states[*place]).unwrap_or(0);
+    let least = (0..states.len()).min_by_key(|index| states[*index]).unwrap_or(0);
     if !follows(tracee, &states[1..=least])? {
         return Ok(None);
     }

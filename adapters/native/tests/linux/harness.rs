@@ -67,9 +67,9 @@ pub fn main() -> ExitCode {
             let same = sequences::all()
                 .into_iter()
                 .map(|(name, _)| trial(name, Box::new(move || compare(name))));
-            let copied = sequences::all().into_iter().enumerate().map(|(place, (name, _))| {
+            let copied = sequences::all().into_iter().enumerate().map(|(index, (name, _))| {
                 let test = move || assert_eq!(copies::compare(name), on_linux(name));
-                let mark = if place % 8 == 0 { "" } else { "long_" };
+                let mark = if index % 8 == 0 { "" } else { "long_" };
                 trial(&format!("{mark}copied::{name}"), Box::new(test))
             });
             let own = guests::TESTS

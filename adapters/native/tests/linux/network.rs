@@ -60,16 +60,16 @@ listed!(ALL:
         // This ends each call that waits.
         must!(SYS_setitimer, ITIMER_REAL, &[0_i64, 1_000, 0, 1_000], NULL);
         // Calls can overwrite these structures, so they lie apart from the stack and the heap.
-        let (places, scratch) = ([0, 1, 2, 3, 4, 5].map(|it| buffer + 128 * it), file(c"f", ""));
-        let values = [&numbers[..], &places, &places].concat();
+        let (indices, scratch) = ([0, 1, 2, 3, 4, 5].map(|it| buffer + 128 * it), file(c"f", ""));
+        let values = [&numbers[..], &indices, &indices].concat();
         for _ in 0..1_000 {
             raw!(SYS_getrandom, &mut random, 56, 0);
             let mut arguments = random.map(|it| values[it as usize % values.len()]);
             let [fd, passed] = [0, 1].map(|it| fds[(random[it] >> 32) as usize % fds.len()]);
-            let mut header = [places[0], 16, places[3], 1, places[4], 20, 0];
+            let mut header = [indices[0], 16, indices[3], 1, indices[4], 20, 0];
             header[(random[2] >> 32) as usize % 7] = arguments[0];
             let words = |words: &[i64]| Vec::from_iter(words.iter().flat_map(|it| it.to_le_bytes()));
-            let (parts, rights) = (words(&[places[5], 20]), words(&[20, 1 << 32 | 1, passed]));
+            let (parts, rights) = (words(&[indices[5], 20]), words(&[20, 1 << 32 | 1, passed]));
             let mut all = [address.into(), path("s").into(), words(&header), parts, rights, words(&arguments)];
             all.iter_mut().for_each(|bytes| bytes.resize(128, 0));
             raw!(SYS_pwrite64, scratch, &all.concat()[..], 768, 0);

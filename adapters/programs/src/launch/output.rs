@@ -81,13 +81,13 @@ impl Log {
         // Keep the line that best explains a crash. Python prints the reason last. Go, Java and Node.js print it
         // first, and then their stacks.
         let reason = if has_ended { lines.iter().rposition(|line| is_reason(line)) } else { None };
-        if let Some(line) = reason.map_or(lines.last(), |place| lines.get(place)) {
+        if let Some(line) = reason.map_or(lines.last(), |index| lines.get(index)) {
             self.telling = Some(quoted(line));
         }
 
         // Shorten the stacks after the reason, and leave out the middle of a long output.
-        if let Some(place) = reason {
-            lines.truncate(place + STACK_LINES);
+        if let Some(index) = reason {
+            lines.truncate(index + STACK_LINES);
         }
         if lines.len() > LOGGED {
             let left_out = format!("… {} more lines", lines.len() - LOGGED);

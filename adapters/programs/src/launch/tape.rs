@@ -72,8 +72,8 @@ struct Tape {
 }
 
 impl Tape {
-    fn has(&self, place: usize, hash: u64) -> bool {
-        self.entries.get(place).is_some_and(|entry| entry.0 == hash)
+    fn has(&self, index: usize, hash: u64) -> bool {
+        self.entries.get(index).is_some_and(|entry| entry.0 == hash)
     }
 }
 
@@ -89,7 +89,7 @@ enum State {
 struct Player {
     state: State,
     /// The number of inputs so far, and their hash.
-    place: usize,
+    index: usize,
     hash: Fold,
     last_copy: Option<Rc<Copied>>,
     /// It plays no input from this place on.
@@ -128,7 +128,7 @@ pub(crate) fn around<T>(key: &impl Hash, is_cold: bool, run: impl Fn() -> T) -> 
             State::Missed => {
                 // Another thread may have dropped the tape, so only a lower limit ensures an end.
                 limit =
-                    last_copy.map(|copy| copy.place()).filter(|place| *place < limit).unwrap_or(0);
+                    last_copy.map(|copy| copy.index()).filter(|index| *index < limit).unwrap_or(0);
                 continue;
             }
             // Other runs must not take the work of the host for that of the program.
@@ -186,7 +186,7 @@ pub(crate) fn copy(purpose: Purpose) {
 
 impl Player {
     fn new(state: State, limit: usize) -> Player {
-        Player { state, place: 0, hash: Fold::from(1), last_copy: None, limit }
+        Player { state, index: 0, hash: Fold::from(1), last_copy: None, limit }
     }
 
     /// The answer to an input: from a tape, or else from `execute`.
@@ -209,9 +209,9 @@ impl Player {
         execute: &mut dyn FnMut(&mut Machines) -> Option<Answer>,
     ) -> Option<Arc<Answer>> {
         self.choose_source(before);
-        self.place += 1;
+        self.index += 1;
         match &mut self.state {
-            State::Playing(tape, _) => tape.entries[self.place - 1].1.clone(),
+            State::Playing(tape, _) => tape.entries[self.index - 1].1.clone(),
             State::Missed => None,
             State::Live(machines, recording) => {
                 let answer = execute(machines).map(Arc::new);
@@ -223,13 +223,13 @@ impl Player {
 
     fn choose_source(&mut self, before: u64) {
         let State::Playing(tape, alive) = &mut self.state else { return };
-        let place = self.place;
+        let index = self.index;
         let hash = self.hash.finish();
-        let copy = copies::at(place, before);
+        let copy = copies::at(index, before);
         self.last_copy = copy.clone().or(self.last_copy.take());
 
-        if place < self.limit {
-            let fits = |tape: &Tape| tape.has(place, hash);
+        if index < self.limit {
+            let fits = |tape: &Tape| tape.has(index, hash);
             if fits(tape) {
                 return;
             } else if let Some(other) = store::find(&fits).or_else(|| copies::tape(&fits)) {
@@ -238,7 +238,7 @@ impl Player {
         }
 
         self.state = match copy {
-            _ if place == 0 => State::Live(Machines::new(), Some(Tape::default())),
+            _ if index == 0 => State::Live(Machines::new(), Some(Tape::default())),
             Some(copy) => copy
                 .restore(alive)
                 .map_or(State::Missed, |(all, tape)| State::Live(all, Some(tape))),

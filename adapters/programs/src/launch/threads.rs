@@ -115,9 +115,9 @@ fn lines(groups: &[Group<'_>], node: Option<NodeId>) -> Vec<String> {
 /// Groups the threads that have the same name, call and stack. Numbers do not count, so a pool is one group.
 fn group_similar<'a>(threads: &'a [ThreadReport], machine: &Machine) -> Vec<Group<'a>> {
     let mut groups = Vec::<Group<'_>>::new();
-    for (place, thread) in threads.iter().enumerate() {
+    for (index, thread) in threads.iter().enumerate() {
         // Leave out the stack of a busy thread: where it has reached its limit depends on the host.
-        let has_stack = place < STACKS && machine.busy_thread().is_none();
+        let has_stack = index < STACKS && machine.busy_thread().is_none();
         let stack = if has_stack { machine.stack(thread.id) } else { String::new() };
 
         let call = thread.activity.split("0x").next().unwrap_or_default();

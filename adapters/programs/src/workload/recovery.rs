@@ -282,14 +282,14 @@ impl Recovery {
         self.nodes = asked.len() as u32;
 
         // If no task is due, let the client wait for the next one. Without any task left, it is done.
-        let Some(place) = self.open.iter().position(|task| self.is_due(task, client, now)) else {
+        let Some(index) = self.open.iter().position(|task| self.is_due(task, client, now)) else {
             let own = self.remaining_tasks(client, now).filter(|task| task.is_for(client));
             return match own.map(|task| task.due).min() {
                 Some(due) => Next::Wait(due.since(now).max(Span::millis(20))),
                 None => Next::Nothing,
             };
         };
-        let mut task = self.open.remove(place).expect("it was found");
+        let mut task = self.open.remove(index).expect("it was found");
 
         // Ask the node that has served last, and after each failure another one. Only the leader, or only the owner of
         // a key, may serve.
@@ -449,8 +449,8 @@ impl Recovery {
         let task = Task { failures: task.failures + 1, was_refused: is_refusal, due, ..task };
 
         // Put a task of keys first. The timeouts of programs are long, so only a few tasks can get enough attempts.
-        let place = if self.scope == Scope::Keys { 0 } else { self.open.len() };
-        self.open.insert(place, task);
+        let index = if self.scope == Scope::Keys { 0 } else { self.open.len() };
+        self.open.insert(index, task);
     }
 
     /// Records the end of an operation that is no task. Each key with an acknowledged write must be read later.

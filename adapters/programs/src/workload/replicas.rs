@@ -46,7 +46,7 @@ pub(crate) fn correct(
 
     // Find the node that is behind. The checker cites the operation that made an element known, and a final read
     // without it.
-    let cited = |place: usize| operations.get(checked.conflict.get(place)?.line as usize - 1);
+    let cited = |index: usize| operations.get(checked.conflict.get(index)?.line as usize - 1);
     let (proof, read) = cited(0).zip(cited(1))?;
     let behind = replicas.iter().find(|replica| replica.read == read.id)?;
 

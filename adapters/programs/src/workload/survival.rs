@@ -73,9 +73,9 @@ impl Survival {
 
         for key in op.written_keys() {
             let mut read = Vec::new();
-            for (place, step) in steps.iter().enumerate() {
+            for (index, step) in steps.iter().enumerate() {
                 if *step == Step::Read(key) {
-                    read.extend(results[place][2].as_i64());
+                    read.extend(results[index][2].as_i64());
                 }
             }
 

@@ -43,10 +43,10 @@ impl Memory<'_> {
 
     /// Writes a structure whose fields are all aligned to 8 bytes.
     pub(crate) fn put_u64s(&mut self, at: u64, numbers: &[u64]) -> Result<(), Errno> {
-        let places = self.get_mut(at, 8 * numbers.len() as u64)?.chunks_exact_mut(8);
-        places
+        let indices = self.get_mut(at, 8 * numbers.len() as u64)?.chunks_exact_mut(8);
+        indices
             .zip(numbers)
-            .for_each(|(place, number)| place.copy_from_slice(&number.to_le_bytes()));
+            .for_each(|(index, number)| index.copy_from_slice(&number.to_le_bytes()));
         Ok(())
     }
 

@@ -51,7 +51,7 @@ pub(crate) struct Pairing<'t> {
     waiting: Vec<(Event<'t>, Name, usize)>,
     /// For each client: its unfinished operation.
     open: Vec<Option<usize>>,
-    place: u32,
+    index: u32,
     last_index: Option<i64>,
     last_time: Option<i64>,
     /// The first line with a time before that of its predecessor.
@@ -64,7 +64,7 @@ pub(crate) struct Pairing<'t> {
 impl<'t> Pairing<'t> {
     /// Adds the next event of the file to the history.
     pub(super) fn take(&mut self, event: Event<'t>, reader: &mut Reader<'t>) -> Result<(), Error> {
-        self.place += 1;
+        self.index += 1;
         if event.is_fault() {
             self.fault(&event, &mut reader.history);
             return Ok(());
@@ -89,7 +89,7 @@ impl<'t> Pairing<'t> {
             return Ok(());
         }
 
-        // Give a new client a place for its open operation.
+        // Give a new client an index for its open operation.
         let history = &mut reader.history;
         let client = history.clients.number(&event.process) as usize;
         if client == self.open.len() {
@@ -181,16 +181,16 @@ impl<'t> Pairing<'t> {
         let key = event.key.clone();
         let value = event.value.clone();
         self.call(Event { process, key, value, ..event }, name, client, history)?;
-        self.place += 1;
+        self.index += 1;
         self.end(event, name, client, history)?;
-        self.place += 1;
+        self.index += 1;
         Ok(())
     }
 
     fn fault(&self, event: &Event<'_>, history: &mut History) {
         let text = format!("{:.60} {}", event.f.trim_start_matches(':'), event.value);
         let time = event.time.or(self.last_time).unwrap_or(0);
-        history.faults.push(Fault { line: event.line, place: self.place, time, text });
+        history.faults.push(Fault { line: event.line, index: self.index, time, text });
         history.notes.add("ignored a nemesis event", event.line);
     }
 
@@ -225,7 +225,7 @@ impl<'t> Pairing<'t> {
             client: client as u32,
             key: history.keys.number(&event.key),
             value: event.value,
-            call: self.place,
+            call: self.index,
             end: NEVER,
             times: [event.time.unwrap_or(0); 2],
             line: event.line,
@@ -294,7 +294,7 @@ impl<'t> Pairing<'t> {
             Status::Mismatch if operation.verb != Verb::Cas => Status::Fail,
             status => status,
         };
-        operation.end = self.place;
+        operation.end = self.index;
         operation.end_line = event.line;
         operation.times[1] = event.time.unwrap_or(0);
         operation.is_final |= event.is_final;

@@ -135,15 +135,15 @@ pub(crate) fn order(history: &mut History) {
 
     // Merge the two lists: before each end, number all calls up to its time.
     let mut called = 0;
-    let mut place = 0;
+    let mut position = 0;
     for (end_time, index) in ends {
         while called < all.len() && all[called].times[0] <= end_time {
-            place += 1;
-            all[called].call = place;
+            position += 1;
+            all[called].call = position;
             called += 1;
         }
-        place += 1;
-        all[index].end = place;
+        position += 1;
+        all[index].end = position;
 
         let last_called = called - 1;
         if last_called != index && all[last_called].times[0] == end_time {
@@ -154,13 +154,13 @@ pub(crate) fn order(history: &mut History) {
 
     // Number the calls after the last end.
     for operation in &mut all[called..] {
-        place += 1;
-        operation.call = place;
+        position += 1;
+        operation.call = position;
     }
 
-    // A fault takes the place of the next call.
+    // A fault takes the index of the next call.
     for fault in &mut history.faults {
         let next = all.partition_point(|operation| operation.times[0] < fault.time);
-        fault.place = all.get(next).map_or(place, |operation| operation.call);
+        fault.index = all.get(next).map_or(position, |operation| operation.call);
     }
 }

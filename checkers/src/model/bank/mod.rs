@@ -215,18 +215,18 @@ impl BankOp {
 
     /// Its reply, from the results of its steps at each site, in the order of the steps there.
     pub fn reply(&self, sites: u32, found: &BTreeMap<u32, Vec<Found>>) -> BankReply {
-        let mut places = BTreeMap::<u32, usize>::new();
+        let mut indices = BTreeMap::<u32, usize>::new();
         let mut balances = Vec::new();
         let mut lists = Vec::new();
         for step in self.steps().iter().filter(|step| !step.writes()) {
             let site = step.item().site(sites);
-            let place = places.entry(site).or_default();
-            match found.get(&site).and_then(|found| found.get(*place)) {
+            let index = indices.entry(site).or_default();
+            match found.get(&site).and_then(|found| found.get(*index)) {
                 Some(Found::Balance(balance)) => balances.push(*balance),
                 Some(Found::List(list)) => lists.push(list.clone()),
                 None => {}
             }
-            *place += 1;
+            *index += 1;
         }
         match self {
             BankOp::Transfer { .. } => BankReply::Done,
@@ -399,7 +399,7 @@ impl Service for Bank {
 
     fn read_op(text: &str) -> Option<BankOp> {
         let words: Vec<&str> = text.split_whitespace().collect();
-        let number = |place: usize| words.get(place)?.parse().ok().filter(|number| *number > 0);
+        let number = |index: usize| words.get(index)?.parse().ok().filter(|number| *number > 0);
         match words.as_slice() {
             ["transfer", _, _, amount] => Some(BankOp::Transfer {
                 from: number(1)?,

@@ -89,7 +89,7 @@ pub(crate) fn solve(order: Order, spans: &[Span], meter: &Meter<'_>) -> Option<S
     let mut solver = Solver {
         spans,
         overlaps: Overlaps::new(spans, &order),
-        ranks: spans.iter().map(|span| order.place(span.starts[1])).collect(),
+        ranks: spans.iter().map(|span| order.index(span.starts[1])).collect(),
         order,
         variables: Vec::new(),
         pairs: FxHashMap::default(),
@@ -233,7 +233,7 @@ impl Solver<'_> {
         let mut parents = vec![conflict];
         let mut met = FxHashSet::default();
         let mut recent = 0;
-        let mut place = self.trail.len();
+        let mut index = self.trail.len();
         let mut resolving = conflict;
         let forced = loop {
             // Sort the new literals of the clause into recent and older ones. Skip those that need no decision.
@@ -252,12 +252,12 @@ impl Solver<'_> {
 
             // Replace the newest of the recent literals by the clause that forced it, unless it is the only one left.
             let newest =
-                self.trail[..place].iter().rposition(|literal| met.contains(&(literal / 2)));
-            place = newest.expect("the last decision caused the conflict");
+                self.trail[..index].iter().rposition(|literal| met.contains(&(literal / 2)));
+            index = newest.expect("the last decision caused the conflict");
             recent -= 1;
-            match self.variable(self.trail[place]).reason {
+            match self.variable(self.trail[index]).reason {
                 Some(reason) if recent > 0 => resolving = reason,
-                _ => break negated(self.trail[place]),
+                _ => break negated(self.trail[index]),
             }
             parents.push(resolving);
         };

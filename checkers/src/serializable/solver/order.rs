@@ -59,7 +59,7 @@ pub(crate) struct Path {
 
 pub(crate) struct Order {
     /// The position of each node.
-    pub places: Vec<u32>,
+    pub indices: Vec<u32>,
     /// How many edges the searches have followed.
     pub work: usize,
     /// The edges that cannot be removed, for each direction.
@@ -82,8 +82,8 @@ fn sort_topologically(after: &Lists, waits: &mut [u32]) -> Option<Vec<u32>> {
     let nodes = waits.len();
     let mut sorted: Vec<u32> =
         (0..nodes as u32).filter(|node| waits[*node as usize] == 0).collect();
-    for place in 0..nodes {
-        for next in after.of(*sorted.get(place)?) {
+    for index in 0..nodes {
+        for next in after.of(*sorted.get(index)?) {
             waits[*next as usize] -= 1;
             if waits[*next as usize] == 0 {
                 sorted.push(*next);
@@ -120,30 +120,30 @@ fn assign_times(hints: Vec<Hint>, after: &Lists, sorted: &[u32]) -> Vec<u64> {
 impl Order {
     /// The order that is closest to the hints. None if the edges have a cycle.
     pub(crate) fn new(hints: Vec<Hint>, edges: Edges<'_>) -> Option<Order> {
-        // `places` serves as the counters of the sort first, to save memory.
+        // `indices` serves as the counters of the sort first, to save memory.
         let after = Lists::new(hints.len(), edges);
-        let mut places = vec![0; hints.len()];
-        let mut sorted = sort_topologically(&after, &mut places)?;
+        let mut indices = vec![0; hints.len()];
+        let mut sorted = sort_topologically(&after, &mut indices)?;
 
         // No edge leads back in time, so a stable sort by time keeps the order topological.
         let times = assign_times(hints, &after, &sorted);
         sorted.sort_by_key(|node| times[*node as usize]);
-        for (node, place) in sorted.iter().zip(0..) {
-            places[*node as usize] = place;
+        for (node, index) in sorted.iter().zip(0..) {
+            indices[*node as usize] = index;
         }
 
         let (added, newest, reached) = Default::default();
-        Some(Order { places, work: 0, fixed: vec![after], added, newest, reached, searches: 0 })
+        Some(Order { indices, work: 0, fixed: vec![after], added, newest, reached, searches: 0 })
     }
 
-    pub(crate) fn place(&self, node: u32) -> u32 {
-        self.places[node as usize]
+    pub(crate) fn index(&self, node: u32) -> u32 {
+        self.indices[node as usize]
     }
 
     /// All nodes in their order.
     pub(crate) fn sorted(&self) -> Vec<u32> {
-        let mut nodes = vec![0; self.places.len()];
-        self.places.iter().zip(0..).for_each(|(place, node)| nodes[*place as usize] = node);
+        let mut nodes = vec![0; self.indices.len()];
+        self.indices.iter().zip(0..).for_each(|(index, node)| nodes[*index as usize] = node);
         nodes
     }
 
@@ -156,19 +156,22 @@ impl Order {
     pub(crate) fn add(&mut self, from: u32, to: u32, label: u32) -> Result<Vec<u32>, Path> {
         self.prepare();
 
-        // If the edge leads backwards, the nodes that lead to `from` and those that follow `to` share out their places
+        // If the edge leads backwards, the nodes that lead to `from` and those that follow `to` share out their indices
         // again.
         let mut moved = Vec::new();
-        if self.place(from) >= self.place(to) {
+        if self.index(from) >= self.index(to) {
             let mut later = self.search(to, from, FORWARD, usize::MAX)?;
             moved = self.search(from, to, BACKWARD, usize::MAX)?;
             for nodes in [&mut moved, &mut later] {
-                nodes.sort_unstable_by_key(|node| self.places[*node as usize]);
+                nodes.sort_unstable_by_key(|node| self.indices[*node as usize]);
             }
             moved.append(&mut later);
-            let mut free: Vec<u32> = moved.iter().map(|node| self.place(*node)).collect();
+            let mut free: Vec<u32> = moved.iter().map(|node| self.index(*node)).collect();
             free.sort_unstable();
-            moved.iter().zip(free).for_each(|(node, place)| self.places[*node as usize] = place);
+            moved
+                .iter()
+                .zip(free)
+                .for_each(|(node, position)| self.indices[*node as usize] = position);
         }
 
         // Link the edge into the lists of both its ends.
@@ -197,7 +200,7 @@ impl Order {
     /// Most large histories need no search, and so no memory for it.
     fn prepare(&mut self) {
         if let [after] = &self.fixed[..] {
-            let nodes = self.places.len();
+            let nodes = self.indices.len();
             let edges = |add: &mut dyn FnMut(u32, u32)| {
                 (0..nodes as u32)
                     .for_each(|from| after.of(from).iter().for_each(|to| add(*to, from)));
@@ -217,15 +220,15 @@ impl Order {
         most: usize,
     ) -> Result<Vec<u32>, Path> {
         self.searches += 1;
-        let bound = self.place(goal);
+        let bound = self.index(goal);
         let is_inside =
-            |place: u32| if direction == FORWARD { place <= bound } else { place >= bound };
+            |index: u32| if direction == FORWARD { index <= bound } else { index >= bound };
 
         // `visit` records a node, unless it is out of bounds or already visited, and says whether it is the goal.
         let mut found = Vec::new();
         let mut visit = |found: &mut Vec<u32>, node: u32, from: u32, label: u32| {
             let (last_search, ..) = self.reached[node as usize];
-            let is_new = is_inside(self.places[node as usize]) && last_search != self.searches;
+            let is_new = is_inside(self.indices[node as usize]) && last_search != self.searches;
             if is_new {
                 self.reached[node as usize] = (self.searches, from, label);
                 found.push(node);

@@ -21,7 +21,7 @@ pub(crate) struct Overlaps<'s> {
 
 impl<'s> Overlaps<'s> {
     pub(crate) fn new(spans: &'s [Span], order: &Order) -> Self {
-        let touching = Lists::new(order.places.len(), &|add| {
+        let touching = Lists::new(order.indices.len(), &|add| {
             for (span, index) in spans.iter().zip(0..) {
                 let events = BTreeSet::from_iter(span.starts.into_iter().chain(span.ends));
                 events.into_iter().for_each(|event| add(event, index));
@@ -30,13 +30,16 @@ impl<'s> Overlaps<'s> {
         let entries: Vec<Entry> = spans
             .iter()
             .zip(0..)
-            .map(|(span, index)| (span.group, order.place(span.starts[1]), index))
+            .map(|(span, index)| (span.group, order.index(span.starts[1]), index))
             .collect();
         Overlaps {
             spans,
             touching,
             sorted: entries.iter().copied().collect(),
-            suspects: entries.iter().map(|(_, place, index)| Reverse((*place, *index))).collect(),
+            suspects: entries
+                .iter()
+                .map(|(_, position, index)| Reverse((*position, *index)))
+                .collect(),
             is_suspect: vec![true; spans.len()],
             entries,
         }
@@ -58,7 +61,7 @@ impl<'s> Overlaps<'s> {
             let Reverse((_, span)) = *self.suspects.peek()?;
             if let Some(next) = self.successors(span).next() {
                 let mut edges = self.spans[span as usize].edges_to(&self.spans[next as usize]);
-                if edges.any(|(from, to)| order.place(from) > order.place(to)) {
+                if edges.any(|(from, to)| order.index(from) > order.index(to)) {
                     return Some([span, next]);
                 }
             }
@@ -73,7 +76,7 @@ impl<'s> Overlaps<'s> {
             events.iter().flat_map(|event| self.touching.of(*event)).copied().collect();
         for span in spans {
             let old = self.entries[span as usize];
-            let new = (old.0, order.place(self.spans[span as usize].starts[1]), span);
+            let new = (old.0, order.index(self.spans[span as usize].starts[1]), span);
             self.suspect_predecessor(old);
             if new != old {
                 self.sorted.remove(&old);
@@ -93,9 +96,9 @@ impl<'s> Overlaps<'s> {
         }
     }
 
-    fn suspect(&mut self, (_, place, span): Entry) {
+    fn suspect(&mut self, (_, index, span): Entry) {
         if !std::mem::replace(&mut self.is_suspect[span as usize], true) {
-            self.suspects.push(Reverse((place, span)));
+            self.suspects.push(Reverse((index, span)));
         }
     }
 }

@@ -45,14 +45,14 @@ struct Database {
     now: Store,
     locks: BTreeMap<String, usize>,
     history: Vec<Transaction>,
-    place: u64,
+    index: u64,
     value: i64,
 }
 
 impl Database {
     fn tick(&mut self) -> u64 {
-        self.place += 1;
-        self.place
+        self.index += 1;
+        self.index
     }
 
     fn begin(&mut self, process: u32, rng: &mut Rng) -> Open {
@@ -176,7 +176,7 @@ fn run(control: Control, seed: u64, transactions: usize) -> Vec<Transaction> {
         now: Store::new(),
         locks: BTreeMap::new(),
         history: Vec::new(),
-        place: 0,
+        index: 0,
         value: 0,
     };
     let mut clients: Vec<(u32, Option<Open>)> = (0..4).map(|client| (client, None)).collect();
@@ -192,13 +192,13 @@ fn run(control: Control, seed: u64, transactions: usize) -> Vec<Transaction> {
             _ => database.step(running),
         };
         let Some(status) = ended else { continue };
-        let place = database.tick();
+        let index = database.tick();
         let transaction = &mut database.history[running.history];
         if rng.below(20) == 0 {
             *process += 4;
         } else {
-            (transaction.status, transaction.ret) = (status, place);
-            transaction.returned = Some(Time(place));
+            (transaction.status, transaction.ret) = (status, index);
+            transaction.returned = Some(Time(index));
             transaction.micros = std::mem::take(&mut running.plan);
         }
         *open = None;

@@ -58,8 +58,8 @@ impl Path {
 
 impl fmt::Display for Path {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, node) in self.0.iter().enumerate() {
-            write!(f, "{}{node}", if place == 0 { "" } else { "-" })?;
+        for (index, node) in self.0.iter().enumerate() {
+            write!(f, "{}{node}", if index == 0 { "" } else { "-" })?;
         }
         Ok(())
     }

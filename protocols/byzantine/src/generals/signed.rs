@@ -65,12 +65,12 @@ impl Signed {
     pub fn is_valid(&self, reader: NodeId, commander: NodeId) -> bool {
         let by = Authentication::Signatures;
         let links = self.chain.iter().enumerate();
-        let sealed = links.clone().all(|(place, seal)| {
-            let content = (self.battle, self.order, &self.chain[..place]);
+        let sealed = links.clone().all(|(index, seal)| {
+            let content = (self.battle, self.order, &self.chain[..index]);
             seal.convinces(reader, by, seal.author(), &content)
         });
-        let distinct = links.clone().all(|(place, seal)| {
-            !self.chain[..place].iter().any(|before| before.author() == seal.author())
+        let distinct = links.clone().all(|(index, seal)| {
+            !self.chain[..index].iter().any(|before| before.author() == seal.author())
         });
         let first = self.chain.first().map(Seal::author);
         sealed && distinct && first == Some(commander) && !self.passed(reader)

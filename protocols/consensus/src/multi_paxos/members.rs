@@ -24,8 +24,8 @@ impl Memberships {
     /// The acceptors of a slot.
     #[inline]
     pub fn of(&self, slot: Slot) -> &NodeSet {
-        let place = self.0.iter().rposition(|(from, _)| *from <= slot).unwrap_or(0);
-        &self.0[place].1
+        let index = self.0.iter().rposition(|(from, _)| *from <= slot).unwrap_or(0);
+        &self.0[index].1
     }
 
     /// The newest acceptors, and the first slot that they decide.

@@ -140,8 +140,8 @@ impl<S: Service> MultiPaxos<S> {
         let executed = self.executed;
         let is_at_hand =
             |read: &Asked<S>| read.acceptors.has_majority_in(read.answers) && read.slot <= executed;
-        while let Some(place) = self.reads.asked.iter().position(is_at_hand) {
-            let read = self.reads.asked.remove(place);
+        while let Some(index) = self.reads.asked.iter().position(is_at_hand) {
+            let read = self.reads.asked.remove(index);
             let leads = self.role == Role::Leader;
             if *self.memberships.of(executed + 1) != read.acceptors {
                 return self.ask_quorum(read.request, ctx);

@@ -85,18 +85,18 @@ impl Members {
     }
     /// The configuration before the newest, if it is still known.
     pub fn before_newest(&self) -> Option<(Index, Membership)> {
-        self.0.len().checked_sub(2).map(|place| self.0[place])
+        self.0.len().checked_sub(2).map(|index| self.0[index])
     }
     /// The configuration that is active at an index.
     #[inline]
     pub fn at(&self, index: Index) -> Membership {
-        let place = self.0.iter().rposition(|(from, _)| *from <= index).unwrap_or(0);
-        self.0[place].1
+        let position = self.0.iter().rposition(|(from, _)| *from <= index).unwrap_or(0);
+        self.0[position].1
     }
     /// The configurations that are active at this index or later, each with its first index.
     pub(super) fn since(&self, index: Index) -> impl Iterator<Item = (Index, Membership)> + '_ {
-        let place = self.0.iter().rposition(|(from, _)| *from <= index).unwrap_or(0);
-        self.0[place..].iter().copied()
+        let position = self.0.iter().rposition(|(from, _)| *from <= index).unwrap_or(0);
+        self.0[position..].iter().copied()
     }
     pub(super) fn push(&mut self, index: Index, membership: Membership) {
         self.0.push((index, membership));
@@ -110,8 +110,8 @@ impl Members {
     }
     /// Forgets the configurations before the one that is active at this index.
     pub(super) fn compact_to(&mut self, index: Index) {
-        let place = self.0.iter().rposition(|(from, _)| *from <= index).unwrap_or(0);
-        self.0.drain(..place);
+        let position = self.0.iter().rposition(|(from, _)| *from <= index).unwrap_or(0);
+        self.0.drain(..position);
     }
 }
 

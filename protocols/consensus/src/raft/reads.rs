@@ -323,8 +323,8 @@ impl<S: Service> Raft<S> {
     pub(super) fn serve_reads_at_hand(&mut self, ctx: &mut Context<Self>) {
         let applied = self.last_applied;
         let is_at_hand = |read: &Asked<S>| read.index.is_some_and(|index| index <= applied);
-        while let Some(place) = self.reads.asked.iter().position(is_at_hand) {
-            let read = self.reads.asked.remove(place);
+        while let Some(position) = self.reads.asked.iter().position(is_at_hand) {
+            let read = self.reads.asked.remove(position);
             self.serve(&read.request, ReadPath::FollowerReadIndex, ctx);
         }
     }

@@ -101,12 +101,12 @@ impl Start {
     pub(super) fn committed(&self) -> Option<(Index, Term)> {
         let all = self.servers().ok()?;
         let entries = all.iter().flat_map(|server| server.log.iter().copied().enumerate());
-        let last = entries.filter(|&(place, term)| {
-            let has = |server: &&Server<'_>| server.log.get(place) == Some(&term);
+        let last = entries.filter(|&(index, term)| {
+            let has = |server: &&Server<'_>| server.log.get(index) == Some(&term);
             2 * all.iter().filter(has).count() > all.len()
                 && all.iter().all(|server| has(&server) || position(server.log).0 <= term)
         });
-        last.max().map(|(place, term)| (place as Index + 1, term))
+        last.max().map(|(index, term)| (index as Index + 1, term))
     }
 }
 
@@ -134,9 +134,9 @@ fn violation(server: &Server<'_>, all: &[Server<'_>]) -> Option<String> {
     }
 
     // Each entry needs exactly one leader that can have created it.
-    for (place, &term) in log.iter().enumerate() {
+    for (index, &term) in log.iter().enumerate() {
         let why =
-            second_leader(server, place, all).or_else(|| impossible_election(server, term, all));
+            second_leader(server, index, all).or_else(|| impossible_election(server, term, all));
         if why.is_some() {
             return why;
         }
@@ -149,16 +149,16 @@ fn log_before(log: &[Term], term: Term) -> Vec<Term> {
     Vec::from_iter(log.iter().copied().take_while(|earlier| *earlier < term))
 }
 
-/// Why the term of the entry at `place` would need two leaders: another log has other entries before that term.
-fn second_leader(server: &Server<'_>, place: usize, all: &[Server<'_>]) -> Option<String> {
+/// Why the term of the entry at `index` would need two leaders: another log has other entries before that term.
+fn second_leader(server: &Server<'_>, index: usize, all: &[Server<'_>]) -> Option<String> {
     let &Server { id, log, .. } = server;
-    let term = log[place];
+    let term = log[index];
     let own = log_before(log, term);
     let rival =
         all.iter().find(|rival| rival.log.contains(&term) && log_before(rival.log, term) != own)?;
 
     let shares_entry =
-        (place..log.len()).any(|at| log[at] == term && rival.log.get(at) == Some(&term));
+        (index..log.len()).any(|at| log[at] == term && rival.log.get(at) == Some(&term));
     let why = format!(
         "{id} and {} differ before their entries of term {term}; make both logs equal up to there",
         rival.id

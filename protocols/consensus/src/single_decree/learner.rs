@@ -167,12 +167,12 @@ impl<R: Copy + Ord> Learner<R> {
     pub fn count(&mut self, key: Key, ballot: R, value: Value, voter: NodeId) -> &NodeSet {
         let tallies = self.tallies.entry(key).or_default();
         let is_same = |tally: &Tally<R>| (tally.ballot, tally.value) == (ballot, value);
-        let place = tallies.iter().position(is_same).unwrap_or_else(|| {
+        let index = tallies.iter().position(is_same).unwrap_or_else(|| {
             tallies.push(Tally { ballot, value, voters: NodeSet::default() });
             tallies.len() - 1
         });
-        tallies[place].voters.insert(voter);
-        &tallies[place].voters
+        tallies[index].voters.insert(voter);
+        &tallies[index].voters
     }
 
     /// The votes for a key without a known decision.

@@ -113,8 +113,8 @@ impl<S: Service> Zab<S> {
     /// The answer to SYNC. It follows the COMMIT of all transactions that the read must see.
     pub(super) fn on_synced(&mut self, ticket: u64, ctx: &mut Context<Self>) {
         let asked = &mut self.reads.asked;
-        if let Some(place) = asked.iter().position(|(number, _)| *number == ticket) {
-            let (_, request) = asked.remove(place);
+        if let Some(index) = asked.iter().position(|(number, _)| *number == ticket) {
+            let (_, request) = asked.remove(index);
             self.serve(&request, ReadPath::FollowerReadIndex, ctx);
         }
     }

@@ -160,8 +160,8 @@ impl LockTable {
     pub(crate) fn waits_for(&self) -> Vec<(Age, Age)> {
         let mut edges = Vec::new();
         for lock in self.locks.values() {
-            for (place, &(age, mode)) in lock.queue.iter().enumerate() {
-                let before = lock.queue.range(..place).map(|(other, _)| *other);
+            for (index, &(age, mode)) in lock.queue.iter().enumerate() {
+                let before = lock.queue.range(..index).map(|(other, _)| *other);
                 edges.extend(lock.blockers(age, mode).chain(before).map(|other| (age, other)));
             }
         }

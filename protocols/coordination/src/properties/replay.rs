@@ -26,8 +26,8 @@ pub(crate) struct Replay<S: Service> {
     /// The properties that no other check judges.
     own: &'static [Property],
     watches: Vec<Watch<S>>,
-    /// By request: its place in `watches`.
-    places: BTreeMap<RequestId, usize>,
+    /// By request: its index in `watches`.
+    indices: BTreeMap<RequestId, usize>,
     /// By client: the replica of its newest watch, and how many in a row went there.
     newest: VecMap<NodeId, (NodeId, u32)>,
     nodes: u32,
@@ -83,7 +83,7 @@ impl<S: Service> Replay<S> {
             oracle,
             own,
             watches: Vec::new(),
-            places: BTreeMap::new(),
+            indices: BTreeMap::new(),
             newest: VecMap::new(),
             nodes: 0,
             moves: true,
@@ -111,7 +111,7 @@ impl<S: Service> Replay<S> {
     }
 
     fn judge_delivery(&mut self, oracle: &dyn Oracle<S>, watch: RequestId) {
-        let Watch { client, replica, op, answers } = &self.watches[self.places[&watch]];
+        let Watch { client, replica, op, answers } = &self.watches[self.indices[&watch]];
         let Some(is_served) = oracle.is_served(op, answers) else { return };
         let why = || {
             let op = S::show_op(op);
@@ -210,7 +210,7 @@ impl<S: Service> Replay<S> {
         }
 
         let op = request.op.clone();
-        self.places.insert(request.id, self.watches.len());
+        self.indices.insert(request.id, self.watches.len());
         self.watches.push(Watch { client, replica: to, op, answers: Vec::new() });
         self.delivery.watch(request.id, to, act.at);
     }
@@ -233,7 +233,7 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
 
         // Keep the answer to a watch.
         if let Some((_, id)) = act.answered
-            && let Some(&watch) = self.places.get(&id)
+            && let Some(&watch) = self.indices.get(&id)
         {
             if let ClientCause::Answer(Answer::Done(reply)) = act.cause {
                 let answers = &mut self.watches[watch].answers;

@@ -99,12 +99,12 @@ impl Editor {
     }
 
     /// Sends the first (0) or the second (1) request of this turn that bypasses the log.
-    fn ask_replica(&self, place: u32, op: TreeOp, ctx: &mut Context) {
+    fn ask_replica(&self, index: u32, op: TreeOp, ctx: &mut Context) {
         let nodes = u64::from(ctx.nodes());
         let replica = NodeId(ctx.rng().below(nodes) as u32);
         send_direct(
             replica,
-            FIRST_DIRECT + 2 * self.session.turns + place,
+            FIRST_DIRECT + 2 * self.session.turns + index,
             ZooKeeperOp::Tree(op),
             ctx,
         );

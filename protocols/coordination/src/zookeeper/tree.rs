@@ -361,7 +361,7 @@ impl Tree {
         let before = (edits.len() > 1).then(|| self.nodes.clone());
         self.next_zxid();
         let mut paths = Vec::new();
-        for (place, edit) in edits.iter().enumerate() {
+        for (index, edit) in edits.iter().enumerate() {
             match self.edit(session, edit) {
                 Ok(path) => paths.push(path),
                 Err(why) => {
@@ -369,7 +369,7 @@ impl Tree {
                     if let Some(before) = before.filter(|_| !self.bugs.on(Bug::MultiPartial)) {
                         self.nodes = before;
                     }
-                    return TreeResult::Refused { edit: place, why };
+                    return TreeResult::Refused { edit: index, why };
                 }
             }
         }

@@ -44,9 +44,9 @@ impl Config {
     /// All nodes in ring order, starting with the successor of this node and ending with the node itself.
     pub fn successors(&self, of: NodeId, nodes: u32) -> Vec<NodeId> {
         let named = self.order.iter().map(|number| number.wrapping_sub(1));
-        let mut ring: Vec<u32> = named.filter(|place| *place < nodes).collect();
-        ring.extend((0..nodes).filter(|place| !ring.contains(place)).collect::<Vec<_>>());
-        let mine = ring.iter().position(|place| *place == of.0).unwrap_or(0);
+        let mut ring: Vec<u32> = named.filter(|index| *index < nodes).collect();
+        ring.extend((0..nodes).filter(|index| !ring.contains(index)).collect::<Vec<_>>());
+        let mine = ring.iter().position(|index| *index == of.0).unwrap_or(0);
         ring.rotate_left(mine + 1);
         ring.into_iter().map(NodeId).collect()
     }

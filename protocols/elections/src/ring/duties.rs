@@ -204,19 +204,19 @@ impl Duties {
             Cause::Message { message: Message::Ack { number }, .. } => {
                 self.unacknowledged.retain(|_, (awaited, _)| awaited != number)
             }
-            Cause::Timer(Timer::Ack(place)) => self.try_next_successor(place, turn)?,
+            Cause::Timer(Timer::Ack(index)) => self.try_next_successor(index, turn)?,
             _ => {}
         }
 
-        // Record the messages that the step has sent. Each has a place in the outbox, and a timer for that place.
+        // Record the messages that the step has sent. Each has an index in the outbox, and a timer for that index.
         for (timer, after) in turn.timers() {
-            let Timer::Ack(place) = timer else { continue };
-            let Some(Some(passed)) = ring.outbox.open.get(place as usize) else { continue };
+            let Timer::Ack(index) = timer else { continue };
+            let Some(Some(passed)) = ring.outbox.open.get(index as usize) else { continue };
             if matches!(turn.cause, Cause::Boot) {
                 let is_fresh = passed.number > turn.now().0;
                 must("use numbers that differ from those before its restart", is_fresh)?;
             }
-            self.unacknowledged.entry(place).or_insert((passed.number, 1));
+            self.unacknowledged.entry(index).or_insert((passed.number, 1));
             must("wait for `answer` before it skips a neighbour", after == ring.config.answer)?;
         }
 
@@ -224,13 +224,13 @@ impl Duties {
         must("keep a message until it is acknowledged", kept == self.unacknowledged.len())
     }
 
-    /// Checks that a timeout sends the message at this place of the outbox to the next successor, if one is left.
-    fn try_next_successor(&mut self, place: u32, turn: &Turn<'_>) -> Due {
-        let Some((awaited, tried)) = self.unacknowledged.remove(&place) else {
+    /// Checks that a timeout sends the message at this index of the outbox to the next successor, if one is left.
+    fn try_next_successor(&mut self, index: u32, turn: &Turn<'_>) -> Due {
+        let Some((awaited, tried)) = self.unacknowledged.remove(&index) else {
             return Err("stop the timer of an acknowledged message");
         };
         let Some(&next) = turn.node.successors.get(tried) else { return Ok(()) };
-        self.unacknowledged.insert(place, (awaited, tried + 1));
+        self.unacknowledged.insert(index, (awaited, tried + 1));
 
         let is_same = |sent: &_| matches!(sent, Message::Pass { number, .. } if *number == awaited);
         turn.expects(

@@ -85,10 +85,10 @@ impl Invariant<Ring> for ListOnce {
             let Some(first) = list.first() else { continue };
 
             let order = ring.config().successors(*first, nodes.len() as u32);
-            let place = |node: &NodeId| order.iter().position(|other| other == node);
+            let index = |node: &NodeId| order.iter().position(|other| other == node);
             // The first node comes last in its own list of successors, so it is checked separately.
-            let places: Vec<Option<usize>> = list[1..].iter().map(place).collect();
-            let in_order = places.windows(2).all(|pair| pair[0] < pair[1]);
+            let indices: Vec<Option<usize>> = list[1..].iter().map(index).collect();
+            let in_order = indices.windows(2).all(|pair| pair[0] < pair[1]);
 
             if !in_order || list[1..].contains(first) {
                 let why = format!(

@@ -175,7 +175,7 @@ impl Process for Ring {
                 ctx.broadcast(Message::Heartbeat { epoch: self.epoch });
                 ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
             }
-            Timer::Ack(place) => self.try_next(place, ctx),
+            Timer::Ack(index) => self.try_next(index, ctx),
         }
     }
 

@@ -45,9 +45,9 @@ impl Outbox {
     fn acknowledged(&mut self, number: u64) -> Option<u32> {
         let has_number =
             |passed: &Option<Passed>| passed.as_ref().is_some_and(|p| p.number == number);
-        let place = self.open.iter().position(has_number)?;
-        self.open[place] = None;
-        Some(place as u32)
+        let index = self.open.iter().position(has_number)?;
+        self.open[index] = None;
+        Some(index as u32)
     }
 }
 
@@ -55,15 +55,15 @@ impl Ring {
     /// Sends a message to the next live node and counts one more hop.
     pub(super) fn pass(&mut self, mut token: Token, ctx: &mut Context<Self>) {
         token.hops += 1;
-        let place = self.outbox.put(token);
-        self.try_next(place, ctx);
+        let index = self.outbox.put(token);
+        self.try_next(index, ctx);
     }
 
     /// Tries the next successor. If none of the others has acknowledged, the node is its own successor. It
     /// then waits as long as for any other node; otherwise, a message that no node stops would circulate
     /// without taking any time.
-    pub(super) fn try_next(&mut self, place: u32, ctx: &mut Context<Self>) {
-        let slot = &mut self.outbox.open[place as usize];
+    pub(super) fn try_next(&mut self, index: u32, ctx: &mut Context<Self>) {
+        let slot = &mut self.outbox.open[index as usize];
         let Some(passed) = slot else { return };
         if passed.tried > 0 && self.bugs.on(Bug::RingDeadSuccessorNotSkipped) {
             *slot = None;
@@ -89,12 +89,12 @@ impl Ring {
         } else {
             narrate!(ctx, Routine, "is now its own successor");
         }
-        ctx.set_timer(Timer::Ack(place), self.config.answer);
+        ctx.set_timer(Timer::Ack(index), self.config.answer);
     }
 
     pub(super) fn on_ack(&mut self, number: u64, ctx: &mut Context<Self>) {
-        if let Some(place) = self.outbox.acknowledged(number) {
-            ctx.cancel_timer(Timer::Ack(place));
+        if let Some(index) = self.outbox.acknowledged(number) {
+            ctx.cancel_timer(Timer::Ack(index));
         }
     }
 

@@ -253,12 +253,12 @@ impl<R: Inspect> Spread<R> {
     }
 
     fn add(&mut self, data: R, step: &Step<'_, R>) {
-        let place = self.updates.len();
+        let index = self.updates.len();
         let key = data.marks().into_iter().next().map(|(key, _)| key);
-        let previous = self.latest.insert((step.machine, key), place);
+        let previous = self.latest.insert((step.machine, key), index);
         let previous = previous.filter(|previous| data.has(&self.updates[*previous].data));
         if let Some(previous) = previous {
-            self.updates[previous].next = Some(place);
+            self.updates[previous].next = Some(index);
         }
         self.updates.push(Update {
             data,
@@ -287,13 +287,13 @@ impl<R: Inspect> Spread<R> {
         let updates = &mut self.updates;
         let (known, first) = self.lacking.entry(step.machine).or_default();
         let new = std::mem::replace(known, updates.len())..updates.len();
-        first.extend(new.filter(|place| {
-            updates[*place].previous.is_none_or(|previous| !updates[previous].is_open(step.machine))
+        first.extend(new.filter(|index| {
+            updates[*index].previous.is_none_or(|previous| !updates[previous].is_open(step.machine))
         }));
-        first.retain_mut(|place| {
-            while !updates[*place].stays_open(replica, step) {
-                let Some(next) = updates[*place].next else { return false };
-                *place = next;
+        first.retain_mut(|index| {
+            while !updates[*index].stays_open(replica, step) {
+                let Some(next) = updates[*index].next else { return false };
+                *index = next;
             }
             true
         });
@@ -323,8 +323,8 @@ impl<R: Inspect> Spread<R> {
         }
 
         // An update that the crash lost before its answer never left this node, so it need not spread.
-        for (_, _, place) in self.unanswered.extract_if(.., |open| open.0 == step.machine) {
-            let update = &mut self.updates[place];
+        for (_, _, index) in self.unanswered.extract_if(.., |open| open.0 == step.machine) {
+            let update = &mut self.updates[index];
             update.is_void = !node.replica.has(&update.data);
         }
 

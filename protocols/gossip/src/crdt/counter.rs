@@ -14,8 +14,8 @@ pub(super) struct Counter {
 impl Counter {
     pub(crate) fn add(&mut self, node: NodeId, amount: i32, bugs: Bugs) {
         let sums = if amount < 0 { &mut self.down } else { &mut self.up };
-        let place = if bugs.on(Bug::CounterSharesSum) { NodeId(0) } else { node };
-        sums.set(place, sums.get(place) + u64::from(amount.unsigned_abs()));
+        let index = if bugs.on(Bug::CounterSharesSum) { NodeId(0) } else { node };
+        sums.set(index, sums.get(index) + u64::from(amount.unsigned_abs()));
     }
 
     pub(crate) fn merge(&mut self, other: &Counter, bugs: Bugs) {

@@ -38,8 +38,8 @@ pub(crate) struct HappenedBefore {
 impl HappenedBefore {
     /// The newest matching event and its causes, as the causes of the next event.
     fn through(&self, matches: impl Fn(&Seen) -> bool) -> u128 {
-        let place = self.window.iter().position(|seen| !seen.is_undone && matches(seen));
-        place.map_or(0, |place| (self.window[place].causes << 1 | 1) << place)
+        let index = self.window.iter().position(|seen| !seen.is_undone && matches(seen));
+        index.map_or(0, |index| (self.window[index].causes << 1 | 1) << index)
     }
 
     fn add(&mut self, event: &Event, step: &Step<'_, Clocks>) -> Result<(), Violation> {
@@ -55,8 +55,8 @@ impl HappenedBefore {
         let new = Seen { node, event, is_update, is_undone: false, is_public: false, causes };
 
         let mut verdict = Ok(());
-        for (place, old) in self.window.iter().enumerate().filter(|(_, old)| !old.is_undone) {
-            let is_cause = causes >> place & 1 == 1;
+        for (index, old) in self.window.iter().enumerate().filter(|(_, old)| !old.is_undone) {
+            let is_cause = causes >> index & 1 == 1;
             self.after_update += u64::from(old.is_update);
             self.ordered += u64::from(is_cause);
             self.concurrent += u64::from(!is_cause);

@@ -88,10 +88,10 @@ impl Value {
 
     /// Adds an item unless the total would exceed the limit. Returns whether the set now contains it.
     pub(crate) fn add(&mut self, item: Item, limit: Option<u32>) -> bool {
-        let Err(place) = self.0.binary_search(&item) else { return true };
+        let Err(index) = self.0.binary_search(&item) else { return true };
         let fits = limit.is_none_or(|limit| self.total() + u64::from(item.amount) <= limit.into());
         if fits {
-            self.0.insert(place, item);
+            self.0.insert(index, item);
         }
         fits
     }

@@ -120,8 +120,8 @@ impl Keys<Config> for Listed {
 
         let plan = Outline::of(self);
         let mut previous = Kind::Compensatable;
-        for (place, (step, Step { kind, .. })) in self.steps.iter().zip(&plan.steps).enumerate() {
-            let number = place as u32 + 1;
+        for (index, (step, Step { kind, .. })) in self.steps.iter().zip(&plan.steps).enumerate() {
+            let number = index as u32 + 1;
             let is_name_taken = plan.named(&step.name) != Some(number);
             if let Some(mistake) = step_mistake(step, is_name_taken, *kind, previous) {
                 return Some(format!("in `steps`, step {number} ({:?}) {mistake}", step.name));
@@ -201,7 +201,7 @@ impl Outline {
     pub(crate) fn named(&self, name: &str) -> Option<u32> {
         let has_name =
             |step: &OwnStep| step.name.trim().to_lowercase() == name.trim().to_lowercase();
-        self.listed.iter().position(has_name).map(|place| place as u32 + 1)
+        self.listed.iter().position(has_name).map(|index| index as u32 + 1)
     }
 
     pub(crate) fn is_weak(&self) -> bool {

@@ -22,7 +22,7 @@ impl<S: Sagas> Saga<S> {
         let Some(step) = self.design.step(step).filter(|step| step.duration.to > Span::ZERO) else {
             return self.finish_work(work, ctx);
         };
-        let free = (0..).zip(self.working.keys()).take_while(|(place, used)| place == *used).count()
+        let free = (0..).zip(self.working.keys()).take_while(|(index, used)| index == *used).count()
             as u32;
         let takes = step.duration.draw(ctx.rng());
         narrate!(ctx, Routine, "starts to work on \"{}\"", step.name);

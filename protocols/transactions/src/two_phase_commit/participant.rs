@@ -119,8 +119,8 @@ impl Participant {
     }
 
     pub(super) fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx) {
-        let Some(place) = TIMERS.iter().position(|other| *other == timer) else { return };
-        let now = self.alarms[place].rung(ctx);
+        let Some(index) = TIMERS.iter().position(|other| *other == timer) else { return };
+        let now = self.alarms[index].rung(ctx);
         let is_due = |branch: &Branch| branch.timer() == timer && branch.due <= now;
         let due: Vec<Tx> =
             self.branches.iter().filter(|(_, branch)| is_due(branch)).map(|(tx, _)| *tx).collect();
@@ -140,10 +140,10 @@ impl Participant {
     }
 
     pub(super) fn arm(&mut self, ctx: &mut Ctx) {
-        for (place, timer) in TIMERS.into_iter().enumerate() {
+        for (index, timer) in TIMERS.into_iter().enumerate() {
             let timed = self.branches.values().filter(|branch| branch.timer() == timer);
             let due = timed.map(|branch| branch.due).min();
-            self.alarms[place].set(timer, due, ctx);
+            self.alarms[index].set(timer, due, ctx);
         }
     }
 

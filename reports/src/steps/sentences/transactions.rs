@@ -8,7 +8,7 @@ use results::trace::Wording;
 pub(crate) fn transaction(fact: &Fact, wording: &Wording) -> Option<String> {
     let name = |number: &u64| format!("{} {}", wording.transaction, results::fact::Number(*number));
     let named = |step: &u32| {
-        let words = (*step as usize).checked_sub(1).and_then(|place| wording.steps.get(place));
+        let words = (*step as usize).checked_sub(1).and_then(|index| wording.steps.get(index));
         format!("step {step}{}", in_brackets(words.unwrap_or(&"")))
     };
 

@@ -22,7 +22,7 @@ impl Captions<'_> {
         let trace = self.acts.trace;
         let row = &self.rows[index];
         let step = &trace.steps[row.origin];
-        let sent = self.acts.received(row.places[0]);
+        let sent = self.acts.received(row.indices[0]);
 
         // Say what the network or a Byzantine sender has done to the message: "gets n2's late vote".
         let how = match &sent {
@@ -204,7 +204,7 @@ impl Captions<'_> {
             Fate::Lost if sent.loss.is_none() => "never arrives".to_owned(),
             Fate::Lost if late.is_some() => late? + ", and then lost",
             Fate::Lost => match sent.loss?.why {
-                "cut" if sent.loss?.at > self.acts.trace.steps[sent.place].at => {
+                "cut" if sent.loss?.at > self.acts.trace.steps[sent.index].at => {
                     "is cut off on its way".to_owned()
                 }
                 "cut" => "is cut off".to_owned(),
@@ -232,7 +232,7 @@ impl Captions<'_> {
             return None;
         };
 
-        let is_added = sent.receipts.iter().any(|place| sent.arrives_in(&trace.steps[*place]));
+        let is_added = sent.receipts.iter().any(|index| sent.arrives_in(&trace.steps[*index]));
         let how = if is_added { "comes with a false" } else { "is replaced by a false" };
         let what = if *kind == sent.kind { "one" } else { kind };
         let is_shown = self.rows.iter().any(|row| row.origin == forged);

@@ -31,7 +31,7 @@ impl Past<'_> {
             matches!(fact, Fact::Installs { .. } | Fact::Truncates { .. } | Fact::Compacts { .. })
         };
         let replacement =
-            self.before(node, self.end).find(|place| facts(self.step(*place)).any(replaces));
+            self.before(node, self.end).find(|index| facts(self.step(*index)).any(replaces));
         last.extend(replacement);
 
         for act in last {
@@ -67,32 +67,32 @@ impl Past<'_> {
     /// The changes that could influence the violation, at the nodes that the story is about. They fill the room that
     /// more important steps have left.
     pub(super) fn weigh_changes(&mut self) {
-        for place in 0..=self.end {
-            let is_about = self.step(place).node.is_some_and(|node| self.about.contains(&node));
-            let is_own = self.acts.peer(place) == self.step(place).node;
-            if is_about && !is_own && self.knows(place) && self.is_visible_change(place) {
-                self.weigh(place, Weight::Change);
+        for index in 0..=self.end {
+            let is_about = self.step(index).node.is_some_and(|node| self.about.contains(&node));
+            let is_own = self.acts.peer(index) == self.step(index).node;
+            if is_about && !is_own && self.knows(index) && self.is_visible_change(index) {
+                self.weigh(index, Weight::Change);
             }
         }
     }
 
     /// Whether a node changes its state or its disk in this step. Its first start is no change.
-    pub(super) fn is_change(&self, place: usize) -> bool {
-        let step = self.step(place);
+    pub(super) fn is_change(&self, index: usize) -> bool {
+        let step = self.step(index);
         let writes = step.effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
         step.at > Time::ZERO && (step.state.is_some() || writes)
     }
 
     /// Whether a caption has something to say about the change in this step. It has not if a node only updates what it
     /// knows of others, which is no part of the variables that its protocol names.
-    fn is_visible_change(&self, place: usize) -> bool {
-        let Some(node) = self.step(place).node.filter(|_| self.is_change(place)) else {
+    fn is_visible_change(&self, index: usize) -> bool {
+        let Some(node) = self.step(index).node.filter(|_| self.is_change(index)) else {
             return false;
         };
         !is_narrated(self.trace, node)
-            || self.trace.details.narration.deeds_of(place).count() > 0
-            || facts(&self.acts.whole(place)).next().is_some()
-            || !variables::changes(self.acts, node, place).is_empty()
+            || self.trace.details.narration.deeds_of(index).count() > 0
+            || facts(&self.acts.whole(index)).next().is_some()
+            || !variables::changes(self.acts, node, index).is_empty()
     }
 
     /// Whether two acts of a node have the same cause, the same kinds of effects, and the same result. Heartbeats

@@ -76,7 +76,7 @@ impl Past<'_> {
         }
 
         // Add the end of each chosen fault. Without it, a cut would seem to last until the violation.
-        let ends = Vec::from_iter(chosen.iter().filter_map(|place| self.end_of_fault(*place)));
+        let ends = Vec::from_iter(chosen.iter().filter_map(|index| self.end_of_fault(*index)));
         chosen.extend(ends);
 
         chosen.compact_sort_by(Ord::cmp);
@@ -175,10 +175,10 @@ impl Past<'_> {
 
     /// Counts how often a node has done the same since its last change, without a row of its own.
     fn count_repeats(&self, rows: &mut [Row]) {
-        let shown = Vec::from_iter(rows.iter().map(|row| row.places[0]));
+        let shown = Vec::from_iter(rows.iter().map(|row| row.indices[0]));
         for row in rows {
             let Some(node) = row.whole.node else { continue };
-            let act = row.places[0];
+            let act = row.indices[0];
 
             // A node can also go through the same states again and again.
             let is_cycle = self.is_change(act);

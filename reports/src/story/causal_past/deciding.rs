@@ -67,16 +67,16 @@ impl Past<'_> {
         restart: usize,
         lost: &variables::Change,
     ) -> Option<usize> {
-        self.before(node, restart).take(MAX_STEPS_BACK).find(|place| {
-            let changes = variables::changes(self.acts, node, *place);
+        self.before(node, restart).take(MAX_STEPS_BACK).find(|index| {
+            let changes = variables::changes(self.acts, node, *index);
             changes.iter().any(|change| change.name == lost.name && change.after == lost.before)
         })
     }
 
     /// Weighs what the nodes of the counterexample have lost in their last restarts.
     pub(super) fn weigh_restarts(&mut self) {
-        let is_restart = |place: &usize| {
-            let step = self.step(*place);
+        let is_restart = |index: &usize| {
+            let step = self.step(*index);
             let is_about = |node| self.about.contains(&node) && is_narrated(self.trace, node);
             step.cause == TraceCause::Boot && step.at.0 > 0 && step.node.is_some_and(is_about)
         };
@@ -90,14 +90,14 @@ impl Past<'_> {
     /// Weighs the step in which an internal invariant has failed before the violation. That is usually the mistake.
     pub(super) fn weigh_first_violation(&mut self) {
         let Some(number) = self.trace.details.first_violation else { return };
-        let place = self.trace.steps.partition_point(|step| step.number < number);
-        if place >= self.end {
+        let index = self.trace.steps.partition_point(|step| step.number < number);
+        if index >= self.end {
             return;
         }
 
-        self.weigh(place, Weight::Subject);
+        self.weigh(index, Weight::Subject);
         if let (Some((sender, kind)), Some(node)) =
-            (self.sender(self.origin(place)), self.step(place).node)
+            (self.sender(self.origin(index)), self.step(index).node)
         {
             self.point(sender, node, kind);
             self.weigh(sender, Weight::Chain);
@@ -113,19 +113,19 @@ impl Past<'_> {
         }
 
         let mut known = Vec::new();
-        for (place, deed) in trace.details.narration.deeds.iter().rev() {
-            let Some(node) = self.step(*place).node else { continue };
-            let is_past = *place <= self.end && self.knows(*place);
+        for (index, deed) in trace.details.narration.deeds.iter().rev() {
+            let Some(node) = self.step(*index).node else { continue };
+            let is_past = *index <= self.end && self.knows(*index);
             if deed.kind != DeedKind::Refusal || !is_past || known.contains(&&deed.words) {
                 continue;
             }
 
             // A node that gives up at a timeout has waited in vain, so show the last message that it has lost.
-            if matches!(self.step(*place).cause, TraceCause::Timer { .. }) {
-                self.weigh(*place, Weight::Subject);
-                self.weigh_last_loss(node, *place);
-            } else if self.refuses_main_line(*place) {
-                self.weigh(*place, Weight::Role);
+            if matches!(self.step(*index).cause, TraceCause::Timer { .. }) {
+                self.weigh(*index, Weight::Subject);
+                self.weigh_last_loss(node, *index);
+            } else if self.refuses_main_line(*index) {
+                self.weigh(*index, Weight::Role);
             } else {
                 continue;
             }
@@ -148,33 +148,33 @@ impl Past<'_> {
     /// Weighs the last step in which a node of the counterexample changes persistent state without a write. No correct
     /// step does that.
     pub(super) fn weigh_unwritten_change(&mut self) {
-        let is_unwritten = |node: NodeId, place: usize| {
-            let step = self.step(place);
+        let is_unwritten = |node: NodeId, index: usize| {
+            let step = self.step(index);
             let writes =
                 step.effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
-            let is_candidate = place <= self.end && step.cause != TraceCause::Boot && !writes;
+            let is_candidate = index <= self.end && step.cause != TraceCause::Boot && !writes;
             is_candidate
-                && variables::changes(self.acts, node, place)
+                && variables::changes(self.acts, node, index)
                     .iter()
                     .any(|change| change.is_persistent)
         };
 
         let mut last = None;
         for node in &self.about {
-            let places =
-                self.trace.details.narration.changes(*node).iter().map(|(place, _)| *place);
+            let indices =
+                self.trace.details.narration.changes(*node).iter().map(|(index, _)| *index);
             last = last
-                .max(places.rev().take(MAX_STEPS_BACK).find(|place| is_unwritten(*node, *place)));
+                .max(indices.rev().take(MAX_STEPS_BACK).find(|index| is_unwritten(*node, *index)));
         }
-        if let Some(place) = last {
-            self.weigh(place, Weight::Subject);
+        if let Some(index) = last {
+            self.weigh(index, Weight::Subject);
         }
     }
 
-    /// Weighs the last act of a node before this place whose message has not arrived, unless one of its later messages
+    /// Weighs the last act of a node before this index whose message has not arrived, unless one of its later messages
     /// has.
-    fn weigh_last_loss(&mut self, node: NodeId, place: usize) {
-        let mut acts = self.before(node, place).take(MAX_STEPS_BACK).map(|act| self.acts.sent(act));
+    fn weigh_last_loss(&mut self, node: NodeId, index: usize) {
+        let mut acts = self.before(node, index).take(MAX_STEPS_BACK).map(|act| self.acts.sent(act));
         let last = acts.find(|sent| sent.iter().any(|message| !message.to.is_client()));
         drop(acts);
 

@@ -25,17 +25,17 @@ impl Past<'_> {
     pub(super) fn needed(&self) -> Vec<usize> {
         let mut all = Vec::new();
         let mut injected = 0;
-        for (place, step) in self.trace.steps[..=self.end].iter().enumerate() {
+        for (index, step) in self.trace.steps[..=self.end].iter().enumerate() {
             match &step.cause {
                 // The end of a crash is left out, because the restart shows it.
                 TraceCause::Fault { kind, phase: FaultPhase::Heals, .. } if !kind.is_crash() => {
-                    all.push(place)
+                    all.push(index)
                 }
                 TraceCause::Fault { phase: FaultPhase::Starts, .. } => {
                     injected += 1;
-                    all.push(place);
+                    all.push(index);
                 }
-                TraceCause::Boot if step.at > Time::ZERO => all.push(place),
+                TraceCause::Boot if step.at > Time::ZERO => all.push(index),
                 _ => {}
             }
         }
@@ -47,7 +47,7 @@ impl Past<'_> {
 
         for sent in self.acts.listed() {
             all.push(sent.act);
-            all.extend(sent.receipts.last().filter(|place| **place <= self.end));
+            all.extend(sent.receipts.last().filter(|index| **index <= self.end));
         }
         all
     }
@@ -57,10 +57,10 @@ impl Past<'_> {
     pub(super) fn weigh_victims(&mut self) {
         // The harmed messages, in groups that are sorted by the name of the harm.
         let mut harmed: Vec<(&str, Vec<Delivery<'_>>)> = Vec::new();
-        for place in 0..=self.end {
-            self.weigh_changes_before_crash(place);
+        for index in 0..=self.end {
+            self.weigh_changes_before_crash(index);
 
-            for sent in self.acts.sent_in_step(place) {
+            for sent in self.acts.sent_in_step(index) {
                 let harm = match (sent.forged, sent.loss, sent.troubles.first()) {
                     // The messages that the scenario lists are shown anyway.
                     _ if sent.is_listed => continue,
@@ -81,10 +81,10 @@ impl Past<'_> {
         }
     }
 
-    /// If the step at this place is a crash, weighs the last change of each node that it hits.
-    fn weigh_changes_before_crash(&mut self, place: usize) {
+    /// If the step at this index is a crash, weighs the last change of each node that it hits.
+    fn weigh_changes_before_crash(&mut self, index: usize) {
         let TraceCause::Fault { kind, phase: FaultPhase::Starts, hit, .. } =
-            &self.step(place).cause
+            &self.step(index).cause
         else {
             return;
         };
@@ -92,7 +92,7 @@ impl Past<'_> {
             return;
         }
         for node in hit {
-            let last_change = self.before(*node, place).find(|act| self.is_change(*act));
+            let last_change = self.before(*node, index).find(|act| self.is_change(*act));
             if let Some(act) = last_change {
                 self.weigh(act, Weight::Role);
             }
@@ -144,8 +144,8 @@ impl Past<'_> {
 
     /// Gives the nodes of these steps a column.
     pub(super) fn add_needed_columns(&mut self) {
-        for place in self.needed() {
-            self.step(place).node.into_iter().for_each(|node| self.concerns(node));
+        for index in self.needed() {
+            self.step(index).node.into_iter().for_each(|node| self.concerns(node));
         }
     }
 
@@ -156,8 +156,8 @@ impl Past<'_> {
         let mut restarts = 0;
 
         // Walk backwards, so that the limits keep the latest faults and restarts.
-        for place in (0..=self.end).rev() {
-            let step = self.step(place);
+        for index in (0..=self.end).rev() {
+            let step = self.step(index);
             match &step.cause {
                 TraceCause::Fault { kind, phase, hit, .. } => {
                     // Skip a fault at other nodes. One that names no node hits the whole cluster.
@@ -166,27 +166,27 @@ impl Past<'_> {
                         continue;
                     }
                     if *phase != FaultPhase::Starts {
-                        self.weigh(place, Weight::Besides);
+                        self.weigh(index, Weight::Besides);
                         continue;
                     }
 
                     // The last major faults weigh most. Beyond its limit, a fault is only background.
                     if crate::steps::fault_sentences::is_major(*kind) && major < MAX_MAJOR {
                         major += 1;
-                        self.weigh(place, Weight::Loss);
+                        self.weigh(index, Weight::Loss);
                     }
                     injected += 1;
                     let counts = injected <= MAX_FAULTS;
-                    self.weigh(place, if counts { Weight::Struck } else { Weight::Besides });
+                    self.weigh(index, if counts { Weight::Struck } else { Weight::Besides });
                 }
 
                 TraceCause::Boot => {
                     let Some(node) = step.node else { continue };
                     // The first start of a node is no restart.
-                    if self.about.contains(&node) && self.before(node, place).next().is_some() {
+                    if self.about.contains(&node) && self.before(node, index).next().is_some() {
                         restarts += 1;
                         let counts = restarts <= MAX_BOOTS;
-                        self.weigh(place, if counts { Weight::Struck } else { Weight::Besides });
+                        self.weigh(index, if counts { Weight::Struck } else { Weight::Besides });
                     }
                 }
                 _ => {}
@@ -194,9 +194,9 @@ impl Past<'_> {
         }
     }
 
-    /// Where the major fault at this place heals. The diagram itself shows the end of a crash.
-    pub(super) fn end_of_fault(&self, place: usize) -> Option<usize> {
-        let TraceCause::Fault { id, kind, phase: FaultPhase::Starts, .. } = &self.step(place).cause
+    /// Where the major fault at this index heals. The diagram itself shows the end of a crash.
+    pub(super) fn end_of_fault(&self, index: usize) -> Option<usize> {
+        let TraceCause::Fault { id, kind, phase: FaultPhase::Starts, .. } = &self.step(index).cause
         else {
             return None;
         };
@@ -205,6 +205,6 @@ impl Past<'_> {
             _ => false,
         };
         let is_shown = crate::steps::fault_sentences::is_major(*kind) && !kind.is_crash();
-        (place..=self.end).find(heals).filter(|_| is_shown)
+        (index..=self.end).find(heals).filter(|_| is_shown)
     }
 }

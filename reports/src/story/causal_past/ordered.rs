@@ -21,9 +21,9 @@ pub(super) fn steps(trace: &Trace, until: Time) -> RelevantSteps {
     let mut rows = Vec::new();
     let mut number = 0;
     let mut later = Vec::new();
-    for (place, step) in trace.steps.iter().enumerate() {
+    for (index, step) in trace.steps.iter().enumerate() {
         // Steps at the same time belong to one numbered event, and so does a restart that follows at once.
-        let before = &trace.steps[place.saturating_sub(1)];
+        let before = &trace.steps[index.saturating_sub(1)];
         if step.at != before.at && !restarts_at_once(before, step) {
             number += 1_u32;
         }
@@ -39,7 +39,7 @@ pub(super) fn steps(trace: &Trace, until: Time) -> RelevantSteps {
             number.to_string()
         } else {
             // After the exact order, list only the first different steps in which a node does more than set timers.
-            let is_refusal = trace.details.refusals.contains(&place);
+            let is_refusal = trace.details.refusals.contains(&index);
             let only_sets_timers =
                 step.effects.iter().all(|effect| matches!(effect, TraceEffect::Timer { .. }));
             let signature = (step.node, &step.cause, &step.effects);
@@ -51,7 +51,7 @@ pub(super) fn steps(trace: &Trace, until: Time) -> RelevantSteps {
             "later".to_owned()
         };
 
-        rows.push(row(place, step, label));
+        rows.push(row(index, step, label));
     }
 
     // Each node that acts or has sent a shown message gets a column.
@@ -69,8 +69,8 @@ pub(super) fn steps(trace: &Trace, until: Time) -> RelevantSteps {
     RelevantSteps { rows, columns }
 }
 
-/// The row of the step at this place, as an event with this label.
-fn row(place: usize, step: &TraceStep, label: String) -> Row {
+/// The row of the step at this index, as an event with this label.
+fn row(index: usize, step: &TraceStep, label: String) -> Row {
     let received = match step.cause {
         TraceCause::Message { from, kind, .. } => Some((from, kind)),
         TraceCause::Request { client, .. } => Some((client, "request")),
@@ -78,10 +78,10 @@ fn row(place: usize, step: &TraceStep, label: String) -> Row {
         _ => None,
     };
     Row {
-        step: place,
-        origin: place,
+        step: index,
+        origin: index,
         arrow: None,
-        places: vec![place],
+        indices: vec![index],
         whole: step.clone(),
         repeats: 0,
         part: Part::Whole,

@@ -19,11 +19,11 @@ const MAX_CAUSES: usize = 3;
 impl Past<'_> {
     /// Weighs the last message from each voter of a new leader, if its protocol names them. For another step, it weighs
     /// the last messages of the kind that caused it, which the node may have counted. The story only quotes them.
-    pub(super) fn weigh_votes(&mut self, place: usize) {
-        let origin = self.origin(place);
-        let Some(node) = self.step(place).node else { return };
+    pub(super) fn weigh_votes(&mut self, index: usize) {
+        let origin = self.origin(index);
+        let Some(node) = self.step(index).node else { return };
         let TraceCause::Message { kind, .. } = &self.step(origin).cause else { return };
-        let voters = self.trace.details.voters.get(&place);
+        let voters = self.trace.details.voters.get(&index);
         let recent = Vec::from_iter(self.before(node, origin + 1).take(MAX_RECENT));
 
         // Without a list of voters, find out whether the node's state changes with each message that it counts.
@@ -90,9 +90,9 @@ impl Past<'_> {
         // Add the last turning point of each node, and the causes of its last steps.
         let most_causes = if has_clear_cause { 1 } else { MAX_CAUSES };
         for node in nodes.into_iter().take(MAX_SUSPECTS) {
-            let turn = self.before(node, self.end).find(|place| is_turn(self.step(*place)));
-            if let Some(place) = turn {
-                self.weigh(place, Weight::Chain);
+            let turn = self.before(node, self.end).find(|index| is_turn(self.step(*index)));
+            if let Some(index) = turn {
+                self.weigh(index, Weight::Chain);
             }
             self.weigh_last_causes(node, most_causes);
         }
@@ -103,13 +103,13 @@ impl Past<'_> {
         let mut nodes = Vec::new();
         let steps = self.trace.steps[..=self.end].iter().enumerate().rev();
         let asked = steps.filter(|(_, step)| matches!(step.cause, TraceCause::Request { .. }));
-        for (place, step) in asked.take(MAX_RECENT) {
+        for (index, step) in asked.take(MAX_RECENT) {
             if let Some(node) = step.node
                 && nodes.len() < MAX_SUSPECTS
                 && !nodes.contains(&node)
             {
                 nodes.push(node);
-                self.weigh(place, Weight::Chain);
+                self.weigh(index, Weight::Chain);
             }
         }
         nodes
@@ -118,8 +118,8 @@ impl Past<'_> {
     /// Adds the last act of a node for at most this many kinds of cause. They show the loop in which it is stuck.
     fn weigh_last_causes(&mut self, node: NodeId, most: usize) {
         let mut causes = Vec::new();
-        for place in Vec::from_iter(self.before(node, self.end).take(MAX_RECENT)) {
-            let cause = match &self.step(place).cause {
+        for index in Vec::from_iter(self.before(node, self.end).take(MAX_RECENT)) {
+            let cause = match &self.step(index).cause {
                 TraceCause::Message { kind, .. } => *kind,
                 TraceCause::Timer { text } => text,
                 TraceCause::Request { .. } => "",
@@ -130,11 +130,11 @@ impl Past<'_> {
             // If there is room for only one act, it must have sent something.
             if causes.len() < most
                 && !causes.contains(&cause)
-                && (most > 1 || has_sent(&self.acts.whole(place)))
+                && (most > 1 || has_sent(&self.acts.whole(index)))
             {
                 causes.push(cause);
                 self.concerns(node);
-                self.weigh(place, Weight::Struck);
+                self.weigh(index, Weight::Struck);
             }
         }
     }
@@ -147,9 +147,9 @@ impl Past<'_> {
         else {
             return;
         };
-        let is_news = |place: &usize| match (&self.step(*place).cause, named.get(1)) {
+        let is_news = |index: &usize| match (&self.step(*index).cause, named.get(1)) {
             (_, None) if end.cause == TraceCause::Boot => self
-                .step(*place)
+                .step(*index)
                 .effects
                 .iter()
                 .any(|effect| matches!(effect, TraceEffect::Write { .. })),
@@ -159,14 +159,14 @@ impl Past<'_> {
             _ => false,
         };
         let news = self.before(*node, self.end).take(MAX_RECENT).find(is_news);
-        if let Some(place) = news {
-            self.weigh(place, Weight::Chain);
+        if let Some(index) = news {
+            self.weigh(index, Weight::Chain);
         }
     }
 
     pub(super) fn weigh_next_crash(&mut self, node: NodeId, after: usize) {
-        let crashes = |place: &usize| {
-            matches!(&self.step(*place).cause, TraceCause::Fault { kind, phase: FaultPhase::Starts, hit, .. }
+        let crashes = |index: &usize| {
+            matches!(&self.step(*index).cause, TraceCause::Fault { kind, phase: FaultPhase::Starts, hit, .. }
                 if kind.is_crash() && hit.contains(&node))
         };
         if let Some(crash) = (after..=self.end).find(crashes) {
@@ -178,9 +178,9 @@ impl Past<'_> {
     pub(super) fn weigh_transactions(&mut self, involved: &Involved) {
         // List the facts about transactions. Skip restarts, in which a node claims its old work again.
         let mut claims = Vec::new();
-        for (place, step) in self.trace.steps[..=self.end].iter().enumerate() {
+        for (index, step) in self.trace.steps[..=self.end].iter().enumerate() {
             if step.cause != TraceCause::Boot {
-                claims.extend(facts(step).map(|fact| (place, fact)));
+                claims.extend(facts(step).map(|fact| (index, fact)));
             }
         }
 
@@ -191,8 +191,8 @@ impl Past<'_> {
         }
 
         // Add those that it names by the number that their node has given them.
-        for &(place, fact) in &claims {
-            let Some(node) = self.step(place).node else { continue };
+        for &(index, fact) in &claims {
+            let Some(node) = self.step(index).node else { continue };
             let (Fact::Does { transaction, local, .. }
             | Fact::Undoes { transaction, local, .. }
             | Fact::Declines { transaction, local, .. }) = fact
@@ -201,21 +201,21 @@ impl Past<'_> {
             };
             if involved.local_transactions.contains(&(node, *local)) {
                 wanted.insert(*transaction);
-                self.weigh_next_crash(node, place);
+                self.weigh_next_crash(node, index);
             }
         }
 
         // Fall back on the first transaction of the violating step.
         if wanted.is_empty() {
-            let mut last_claims = claims.iter().filter(|(place, _)| *place == self.end);
+            let mut last_claims = claims.iter().filter(|(index, _)| *index == self.end);
             wanted.extend(last_claims.find_map(|(_, fact)| fact.transaction()));
         }
 
         // Weigh each step of these transactions once.
         claims.retain(|(_, fact)| fact.transaction().is_some_and(|id| wanted.contains(&id)));
-        claims.dedup_by_key(|(place, _)| *place);
-        for (place, _) in claims {
-            self.weigh(place, Weight::Subject);
+        claims.dedup_by_key(|(index, _)| *index);
+        for (index, _) in claims {
+            self.weigh(index, Weight::Subject);
         }
     }
 }

@@ -58,22 +58,22 @@ pub(super) fn mark_key_facts(items: &mut [Item], subject: &Subject, end: Time) -
     // it repeats. The last repetition can be the violation.
     let is_election = subject.title.is_empty();
     let mut stated = VecMap::<NodeId, Vec<usize>>::new();
-    for (place, item) in items.iter().enumerate().filter(|(_, item)| item.is_fact) {
-        stated.entry(item.node).or_default().push(place);
+    for (index, item) in items.iter().enumerate().filter(|(_, item)| item.is_fact) {
+        stated.entry(item.node).or_default().push(index);
     }
-    for places in stated.values() {
-        for (count, place) in places.iter().enumerate() {
+    for indices in stated.values() {
+        for (count, index) in indices.iter().enumerate() {
             let is_new = || {
-                let own = &items[*place];
-                let alike = places[..count]
+                let own = &items[*index];
+                let alike = indices[..count]
                     .iter()
                     .map(|other| &items[*other])
                     .filter(|other| other.shape == own.shape);
                 let alike = Vec::from_iter(alike.take(MAX_ALIKE));
                 alike.len() < MAX_ALIKE && alike.iter().all(|other| other.text != own.text)
             };
-            let later = places.len() - count - 1;
-            items[*place].is_key = if is_election { later < ROLES } else { later == 0 || is_new() };
+            let later = indices.len() - count - 1;
+            items[*index].is_key = if is_election { later < ROLES } else { later == 0 || is_new() };
         }
     }
 
@@ -98,35 +98,35 @@ pub(super) fn choose(mut items: Vec<Item>, focus: &Focus<'_>, mut room: usize) -
         times = Vec::from_iter(times.into_iter().max());
     }
     times.extend(focus.turns.iter().filter(|_| focus.is_stall));
-    let distance = |place: usize| times.iter().map(|at| at.0.abs_diff(items[place].at.0)).min();
-    let mut order = Vec::from_iter((0..items.len()).filter(|place| ranks[*place] <= CONTEXT));
-    order.compact_sort_by_key(|place| (ranks[*place], distance(*place)));
+    let distance = |index: usize| times.iter().map(|at| at.0.abs_diff(items[index].at.0)).min();
+    let mut order = Vec::from_iter((0..items.len()).filter(|index| ranks[*index] <= CONTEXT));
+    order.compact_sort_by_key(|index| (ranks[*index], distance(*index)));
 
     // Prefer variety, because a further item of the same code says less than the first. But each message about a
     // transaction is a step of it, so show all if there is room.
     let mut seen = VecMap::<(NodeId, &Kind, &str), Rank>::new();
-    for &place in &order {
-        let Item { node, kind, shape, is_named, .. } = &items[place];
+    for &index in &order {
+        let Item { node, kind, shape, is_named, .. } = &items[index];
         let earlier = seen.entry((*node, kind, shape)).or_default();
-        if ranks[place] > CAUSE || ranks[place] == CAUSE && *kind == Kind::Line {
+        if ranks[index] > CAUSE || ranks[index] == CAUSE && *kind == Kind::Line {
             let worst = if focus.is_transaction() && *is_named { CONTEXT } else { UNRELATED };
-            ranks[place] = (ranks[place] + *earlier).min(worst);
+            ranks[index] = (ranks[index] + *earlier).min(worst);
         }
         *earlier = (*earlier + 1).min(MAX_PENALTY);
     }
-    order.compact_sort_by_key(|place| (ranks[*place], distance(*place)));
+    order.compact_sort_by_key(|index| (ranks[*index], distance(*index)));
 
-    let lines = |place: usize| items[place].row("n1").len().div_ceil(WIDTH);
+    let lines = |index: usize| items[index].row("n1").len().div_ceil(WIDTH);
     let mut is_chosen = vec![false; items.len()];
-    for &place in order.iter().take_while(|place| ranks[**place] <= CONTEXT) {
-        is_chosen[place] = ranks[place] == KEY || lines(place) <= room;
-        room = room.saturating_sub(lines(place));
+    for &index in order.iter().take_while(|index| ranks[**index] <= CONTEXT) {
+        is_chosen[index] = ranks[index] == KEY || lines(index) <= room;
+        room = room.saturating_sub(lines(index));
     }
 
     // Without its cause, a reaction looks like the start of something. So fill the rest with the causes of messages.
-    let reactions = order.iter().filter(|place| is_chosen[**place]);
-    let reactions = reactions.filter(|place| items[**place].kind == Kind::Message);
-    for cause in Vec::from_iter(reactions.filter_map(|place| cause_of(&items, *place, focus))) {
+    let reactions = order.iter().filter(|index| is_chosen[**index]);
+    let reactions = reactions.filter(|index| items[**index].kind == Kind::Message);
+    for cause in Vec::from_iter(reactions.filter_map(|index| cause_of(&items, *index, focus))) {
         if !is_chosen[cause] && lines(cause) <= room && order.contains(&cause) {
             is_chosen[cause] = true;
             room -= lines(cause);
@@ -161,9 +161,9 @@ impl Mentions {
     /// unless the next one follows at once and is nearer. None if it belongs to another subject.
     fn distance(&self, item: &Item) -> Option<Span> {
         let own = self.0.get(&item.node)?;
-        let place = own.partition_point(|(at, _)| *at <= item.at);
-        let last = own[..place].last().map(|(at, is_own)| (item.at.since(*at), *is_own));
-        let next = own.get(place).map(|(at, is_own)| (at.since(item.at), *is_own));
+        let index = own.partition_point(|(at, _)| *at <= item.at);
+        let last = own[..index].last().map(|(at, is_own)| (item.at.since(*at), *is_own));
+        let next = own.get(index).map(|(at, is_own)| (at.since(item.at), *is_own));
         let next = next.filter(|(distance, _)| *distance <= REACTION);
         let (distance, is_own) = last.into_iter().chain(next).min()?;
         is_own.then_some(distance)
@@ -220,7 +220,7 @@ fn rank_by_content(items: &[Item], focus: &Focus<'_>) -> Vec<Rank> {
 /// Raises the rank of the messages that have led to the key lines, and of the elections of the leaders at those times.
 fn rank_causes(items: &[Item], ranks: &mut [Rank], focus: &Focus<'_>) {
     let keys = Vec::from_iter(
-        (0..items.len()).filter(|place| items[*place].is_key && items[*place].is_fact),
+        (0..items.len()).filter(|index| items[*index].is_key && items[*index].is_fact),
     );
     for &key in &keys {
         // The last line is the violation, unless something has failed to happen after it.
@@ -243,23 +243,23 @@ fn rank_causes(items: &[Item], ranks: &mut [Rank], focus: &Focus<'_>) {
 fn follow_back(
     items: &[Item],
     ranks: &mut [Rank],
-    mut place: usize,
+    mut index: usize,
     rank: Rank,
     focus: &Focus<'_>,
 ) {
     for _ in 0..CHAIN {
-        let Some(cause) = cause_of(items, place, focus) else { return };
+        let Some(cause) = cause_of(items, index, focus) else { return };
         ranks[cause] = ranks[cause].min(rank);
-        place = cause;
+        index = cause;
     }
 }
 
 /// The message that a node has received just before an item.
-fn cause_of(items: &[Item], place: usize, focus: &Focus<'_>) -> Option<usize> {
-    let Item { at, node, .. } = items[place];
+fn cause_of(items: &[Item], index: usize, focus: &Focus<'_>) -> Option<usize> {
+    let Item { at, node, .. } = items[index];
     let is_possible = |(_, item): &(usize, &Item)| !(focus.is_transaction() && item.names_other);
-    let arrivals = items[..place].iter().enumerate().filter(is_possible);
-    let arrivals = arrivals.filter_map(|(place, item)| Some((item.arrival(node)?, place)));
+    let arrivals = items[..index].iter().enumerate().filter(is_possible);
+    let arrivals = arrivals.filter_map(|(index, item)| Some((item.arrival(node)?, index)));
     let recent = arrivals.filter(|(arrival, _)| *arrival <= at && at.since(*arrival) <= REACTION);
     Some(recent.max()?.1)
 }
@@ -272,30 +272,30 @@ fn rank_last_values(items: &[Item], ranks: &mut [Rank], subject: &Subject) {
     }
     for value in subject.values.iter().filter(|value| is_distinct(value)) {
         let mut last = VecMap::new();
-        for (place, item) in items.iter().enumerate() {
+        for (index, item) in items.iter().enumerate() {
             if item.kind == Kind::Message && item.is_named && logs::has_value(&item.text, value) {
-                last.insert(item.node, place);
+                last.insert(item.node, index);
             }
         }
-        last.into_values().for_each(|place| ranks[place] = ranks[place].min(CAUSE));
+        last.into_values().for_each(|index| ranks[index] = ranks[index].min(CAUSE));
     }
 }
 
 /// Makes one item of those that are equal, unless a fault or a key line is between them.
 fn fold(items: &mut [Item], ranks: &mut [Rank], focus: &Focus<'_>) {
     let mut first = VecMap::<(usize, NodeId, String), usize>::new();
-    for place in 0..items.len() {
-        if ranks[place] > CONTEXT || items[place].is_key {
+    for index in 0..items.len() {
+        if ranks[index] > CONTEXT || items[index].is_key {
             continue;
         }
-        let Item { at, node, .. } = items[place];
+        let Item { at, node, .. } = items[index];
         let period = focus.anchors.iter().chain(&focus.turns).filter(|time| **time <= at).count();
-        let known = *first.entry((period, node, items[place].row(""))).or_insert(place);
-        if known != place {
+        let known = *first.entry((period, node, items[index].row(""))).or_insert(index);
+        if known != index {
             let times = items[known].repeats.map_or(1, |(times, _)| times);
             items[known].repeats = Some((times + 1, at));
-            ranks[known] = ranks[known].min(ranks[place]);
-            ranks[place] = UNRELATED;
+            ranks[known] = ranks[known].min(ranks[index]);
+            ranks[index] = UNRELATED;
         }
     }
 }

@@ -13,13 +13,13 @@ use std::collections::BTreeSet;
 /// A number with this many digits is not there by chance.
 const DISTINCT: usize = 5;
 /// The numbers after these are the contents of a list.
-const MAX_PLACES: usize = 16;
+const MAX_INDICES: usize = 16;
 /// A place with this many different names surely holds names.
 const MIN_NAMES: usize = 4;
 
 /// The places among the numbers of a source that have the most different names, and how many these are.
 struct Places {
-    places: Vec<usize>,
+    indices: Vec<usize>,
     names: usize,
 }
 
@@ -72,7 +72,7 @@ fn find_names(items: &[Item], subject: &Subject) -> Vec<(bool, bool)> {
         let prefix = word.strip_suffix(&subject.name);
         prefixes.extend(prefix.filter(|prefix| prefix.chars().all(char::is_alphabetic)));
     }
-    let places = places_of_names(items, &names, &prefixes);
+    let indices = indices_of_names(items, &names, &prefixes);
 
     let mut all = Vec::new();
     for item in items {
@@ -81,12 +81,12 @@ fn find_names(items: &[Item], subject: &Subject) -> Vec<(bool, bool)> {
         );
         let mut has_any = !found.is_empty();
 
-        // A place with few names may also hold the numbers of nodes, so it does not prove another subject.
-        if let Some(Places { places, names: count }) =
-            places.get(&(item.node, &item.kind, &*item.shape))
+        // An index with few names may also hold the numbers of nodes, so it does not prove another subject.
+        if let Some(Places { indices, names: count }) =
+            indices.get(&(item.node, &item.kind, &*item.shape))
         {
             let numbers = numbers(&item.text, &prefixes);
-            found.extend(places.iter().filter_map(|place| numbers.get(*place).copied()));
+            found.extend(indices.iter().filter_map(|index| numbers.get(*index).copied()));
             has_any |= *count >= MIN_NAMES.min(names.len()).max(2)
                 && found.iter().any(|word| names.contains(word));
         }
@@ -134,37 +134,37 @@ fn numbers<'a>(text: &'a str, prefixes: &[&str]) -> Vec<&'a str> {
             }
         }
     }
-    all.truncate(MAX_PLACES);
+    all.truncate(MAX_INDICES);
     all
 }
 
-fn places_of_names<'a>(
+fn indices_of_names<'a>(
     items: &'a [Item],
     names: &VecSet<&str>,
     prefixes: &[&str],
 ) -> VecMap<Source<'a>, Places> {
-    // Collect the numbers at each place, for each source and for all that a node writes.
-    let mut of_sources = VecMap::<Source<'a>, [BTreeSet<&str>; MAX_PLACES]>::new();
-    let mut of_nodes = VecMap::<(NodeId, &Kind), [BTreeSet<&str>; MAX_PLACES]>::new();
+    // Collect the numbers at each index, for each source and for all that a node writes.
+    let mut of_sources = VecMap::<Source<'a>, [BTreeSet<&str>; MAX_INDICES]>::new();
+    let mut of_nodes = VecMap::<(NodeId, &Kind), [BTreeSet<&str>; MAX_INDICES]>::new();
     for item in items {
         let of_source = of_sources.entry((item.node, &item.kind, &item.shape)).or_default();
         let of_node = of_nodes.entry((item.node, &item.kind)).or_default();
-        for (place, number) in numbers(&item.text, prefixes).into_iter().enumerate() {
-            of_node[place].insert(number);
-            of_source[place].extend(Some(number).filter(|number| names.contains(number)));
+        for (index, number) in numbers(&item.text, prefixes).into_iter().enumerate() {
+            of_node[index].insert(number);
+            of_source[index].extend(Some(number).filter(|number| names.contains(number)));
         }
     }
 
     let mut all = VecMap::new();
     for (source, found) in of_sources {
-        // A number that a node has at the same place of everything is its own name.
+        // A number that a node has at the same index of everything is its own name.
         let of_node = &of_nodes[&(source.0, source.1)];
-        let count = |place: usize| {
-            if names.len() > 1 && of_node[place].len() == 1 { 0 } else { found[place].len() }
+        let count = |index: usize| {
+            if names.len() > 1 && of_node[index].len() == 1 { 0 } else { found[index].len() }
         };
-        let most = (0..MAX_PLACES).map(count).max().unwrap_or(0).max(1);
-        let places = (0..MAX_PLACES).filter(|place| count(*place) == most).collect();
-        all.insert(source, Places { places, names: most });
+        let most = (0..MAX_INDICES).map(count).max().unwrap_or(0).max(1);
+        let indices = (0..MAX_INDICES).filter(|index| count(*index) == most).collect();
+        all.insert(source, Places { indices, names: most });
     }
     all
 }

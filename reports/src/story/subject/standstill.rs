@@ -39,37 +39,37 @@ pub(super) fn silence(items: &mut [Item], node: NodeId, since: Time) -> Option<S
 /// Finds and marks what the nodes repeat after this time. Returns an example of each kind, with their number.
 pub(super) fn routines(items: &mut [Item], since: Time) -> Vec<(usize, Item)> {
     let mut kinds = VecMap::<(NodeId, Kind, String, String), Vec<usize>>::new();
-    for (place, item) in items.iter().enumerate() {
+    for (index, item) in items.iter().enumerate() {
         let is_progress = item.kind == Kind::Line && (item.is_fact || item.names_other);
         if item.at >= since && item.kind != Kind::Typed && !is_progress {
             let kind =
                 (item.node, item.kind.clone(), item.shape.clone(), item.receivers_in_words());
-            kinds.entry(kind).or_default().push(place);
+            kinds.entry(kind).or_default().push(index);
         }
     }
 
     // Let each node have its most frequent kind before any has its second one.
-    let mut kinds = Vec::from_iter(kinds.into_values().filter(|places| places.len() > 1));
-    kinds.compact_sort_by_key(|places| Reverse(places.len()));
+    let mut kinds = Vec::from_iter(kinds.into_values().filter(|indices| indices.len() > 1));
+    kinds.compact_sort_by_key(|indices| Reverse(indices.len()));
     let mut turns = VecMap::<NodeId, usize>::new();
     let mut ranked = Vec::new();
-    for places in kinds {
-        let turn = turns.entry(items[places[0]].node).or_default();
+    for indices in kinds {
+        let turn = turns.entry(items[indices[0]].node).or_default();
         *turn += 1;
-        ranked.extend((*turn <= MAX_OF_NODE).then_some((*turn, places)));
+        ranked.extend((*turn <= MAX_OF_NODE).then_some((*turn, indices)));
     }
     ranked.compact_sort_by_key(|(turn, _)| *turn);
     ranked.truncate(MAX_ROUTINES);
 
     // The example is the last but one, because the last may still be on its way.
-    let example = |places: &[usize]| places[places.len() - 2];
-    ranked.compact_sort_by_key(|(_, places)| example(places));
+    let example = |indices: &[usize]| indices[indices.len() - 2];
+    ranked.compact_sort_by_key(|(_, indices)| example(indices));
     let mut all = Vec::new();
-    for (_, places) in ranked {
-        let mut item = items[example(&places)].clone();
-        item.has_variants = places.iter().any(|place| items[*place].text != item.text);
-        all.push((places.len(), item));
-        places.iter().for_each(|place| items[*place].is_routine = true);
+    for (_, indices) in ranked {
+        let mut item = items[example(&indices)].clone();
+        item.has_variants = indices.iter().any(|index| items[*index].text != item.text);
+        all.push((indices.len(), item));
+        indices.iter().for_each(|index| items[*index].is_routine = true);
     }
     all
 }

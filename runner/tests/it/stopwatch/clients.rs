@@ -1,7 +1,7 @@
 //! `unavailable`, `start-up` and `recovery`.
 
 use super::Times;
-use super::log::{Event, Log, Place};
+use super::log::{Event, EventIndex, Log};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{Fact, NodeId};
 use std::collections::BTreeMap;
@@ -11,128 +11,132 @@ const READS: [&str; 5] = ["get", "read", "leader", "status", "stock"];
 
 struct Operation<'a> {
     text: &'a str,
-    called: Place,
-    sent: Vec<Place>,
+    called: EventIndex,
+    sent: Vec<EventIndex>,
     /// Where it ends, and whether it succeeds there. The crash of its client ends it without a result.
-    ended: Option<(Place, Option<bool>)>,
+    ended: Option<(EventIndex, Option<bool>)>,
 }
 
 struct Clients<'a> {
     log: &'a Log,
     operations: BTreeMap<(NodeId, u32), Operation<'a>>,
     /// By client: where its operations start and end, in order.
-    spans: BTreeMap<NodeId, [Vec<Place>; 2]>,
+    spans: BTreeMap<NodeId, [Vec<EventIndex>; 2]>,
 }
 
 /// A time without an answer.
 pub struct Gap {
-    pub from: Place,
+    pub from: EventIndex,
     /// The answer that ends it.
-    pub to: Option<Place>,
+    pub to: Option<EventIndex>,
 }
 
 impl<'a> Clients<'a> {
     fn of(log: &'a Log) -> Clients<'a> {
         let mut operations = BTreeMap::new();
-        for (place, (_, event)) in log.events.iter().enumerate() {
+        for (index, (_, event)) in log.events.iter().enumerate() {
             match *event {
                 Event::Calls { client, number, ref op } => {
-                    let crash = log.crashes(client).find(|crash| *crash > place);
+                    let crash = log.crashes(client).find(|crash| *crash > index);
                     let ended = crash.map(|crash| (crash, None));
-                    let new = Operation { text: op, called: place, sent: vec![place], ended };
+                    let new = Operation { text: op, called: index, sent: vec![index], ended };
                     operations.insert((client, number), new);
                 }
                 Event::Sends { client, number } | Event::Returns { client, number, .. } => {
                     let Some(it) = operations.get_mut(&(client, number)) else { continue };
                     match event {
-                        _ if it.ended.is_some_and(|(end, _)| end < place) => {}
-                        Event::Returns { is_ok, .. } => it.ended = Some((place, Some(*is_ok))),
-                        _ => it.sent.push(place),
+                        _ if it.ended.is_some_and(|(end, _)| end < index) => {}
+                        Event::Returns { is_ok, .. } => it.ended = Some((index, Some(*is_ok))),
+                        _ => it.sent.push(index),
                     }
                 }
                 _ => {}
             }
         }
-        let mut spans = BTreeMap::<NodeId, [Vec<Place>; 2]>::new();
+        let mut spans = BTreeMap::<NodeId, [Vec<EventIndex>; 2]>::new();
         for ((client, _), operation) in &operations {
             let [starts, ends] = spans.entry(*client).or_default();
             starts.push(operation.called);
             ends.extend(operation.ended.map(|(end, _)| end));
         }
-        spans.values_mut().flatten().for_each(|places| places.sort_unstable());
+        spans.values_mut().flatten().for_each(|indices| indices.sort_unstable());
         Clients { log, operations, spans }
     }
 
     /// The running clients that have an open operation after this event.
-    fn waiting(&self, place: Place) -> impl Iterator<Item = NodeId> {
-        let count = move |places: &[Place]| places.partition_point(|other| *other <= place);
+    fn waiting(&self, index: EventIndex) -> impl Iterator<Item = NodeId> {
+        let count = move |indices: &[EventIndex]| indices.partition_point(|other| *other <= index);
         let open = self.spans.iter().filter(move |(_, [starts, ends])| count(starts) > count(ends));
-        open.map(|(client, _)| *client).filter(move |client| self.log.runs(*client, place))
+        open.map(|(client, _)| *client).filter(move |client| self.log.runs(*client, index))
     }
 
     /// The operation that ends with this event, and whether it succeeds.
-    fn result(&self, place: Place) -> Option<(NodeId, &Operation<'a>, bool)> {
-        let Event::Returns { client, number, is_ok } = self.log.events[place].1 else {
+    fn result(&self, index: EventIndex) -> Option<(NodeId, &Operation<'a>, bool)> {
+        let Event::Returns { client, number, is_ok } = self.log.events[index].1 else {
             return None;
         };
         let operation = self.operations.get(&(client, number))?;
-        (operation.ended?.0 == place).then_some((client, operation, is_ok))
+        (operation.ended?.0 == index).then_some((client, operation, is_ok))
     }
 
-    /// The renewal that a client sent last before this place.
-    fn renewal_before(&self, client: NodeId, place: Place) -> Option<u32> {
-        self.log.events[..place].iter().rev().find_map(|(_, event)| match *event {
+    /// The renewal that a client sent last before this index.
+    fn renewal_before(&self, client: NodeId, index: EventIndex) -> Option<u32> {
+        self.log.events[..index].iter().rev().find_map(|(_, event)| match *event {
             Event::Renews { client: other, number } if other == client => Some(number),
             _ => None,
         })
     }
 
     /// Whether a client wants an answer at this event. True if it shows that an earlier attempt has failed.
-    fn attempt(&self, place: Place) -> Option<bool> {
-        match self.log.events[place].1 {
+    fn attempt(&self, index: EventIndex) -> Option<bool> {
+        match self.log.events[index].1 {
             Event::Calls { .. } => Some(false),
             Event::Sends { client, number } => {
                 let sent = &self.operations.get(&(client, number))?.sent;
-                let before = sent[sent.iter().position(|other| *other == place)? - 1];
+                let before = sent[sent.iter().position(|other| *other == index)? - 1];
                 Some(
-                    self.log.at(before) < self.log.at(place)
-                        && !self.log.redirected.contains(&place),
+                    self.log.at(before) < self.log.at(index)
+                        && !self.log.redirected.contains(&index),
                 )
             }
             Event::Renews { client, number } => {
-                let is_again = self.renewal_before(client, place) == Some(number);
-                Some(is_again && !self.log.redirected.contains(&place))
+                let is_again = self.renewal_before(client, index) == Some(number);
+                Some(is_again && !self.log.redirected.contains(&index))
             }
-            Event::Returns { .. } if matches!(self.result(place), Some((.., false))) => Some(true),
+            Event::Returns { .. } if matches!(self.result(index), Some((.., false))) => Some(true),
             _ => None,
         }
     }
 
     /// Whether this event is an answer, if clients have waited since `from`.
-    fn is_answer(&self, from: Option<Place>, place: Place) -> bool {
-        let Event::IsRenewed { client, number, by } = self.log.events[place].1 else {
-            return matches!(self.result(place), Some((.., true)));
+    fn is_answer(&self, from: Option<EventIndex>, index: EventIndex) -> bool {
+        let Event::IsRenewed { client, number, by } = self.log.events[index].1 else {
+            return matches!(self.result(index), Some((.., true)));
         };
-        let results = (from.unwrap_or(place)..place).filter_map(|place| self.result(place));
+        let results = (from.unwrap_or(index)..index).filter_map(|index| self.result(index));
         let gave_up = results.filter(|(.., is_ok)| !is_ok).map(|(client, ..)| client);
-        let is_cut_off = |node| self.log.is_cut_off(node, &self.log.cuts(place), place);
-        self.renewal_before(client, place) == Some(number)
-            && self.waiting(place).chain(gave_up).all(|one| is_cut_off(one) && !is_cut_off(by))
+        let is_cut_off = |node| self.log.is_cut_off(node, &self.log.cuts(index), index);
+        self.renewal_before(client, index) == Some(number)
+            && self.waiting(index).chain(gave_up).all(|one| is_cut_off(one) && !is_cut_off(by))
     }
 
     /// Whether a client wants an answer after this event: it asks, or it waits while a fault starts or ends.
-    fn asks(&self, place: Place) -> bool {
-        self.attempt(place).is_some()
-            || self.log.events[place].1 == Event::Fault && self.waiting(place).next().is_some()
+    fn asks(&self, index: EventIndex) -> bool {
+        self.attempt(index).is_some()
+            || self.log.events[index].1 == Event::Fault && self.waiting(index).next().is_some()
     }
 
-    /// Where faults stop the last waiting client, each with the place at which a client asks again.
-    fn interruptions(&self, from: Place, to: Place) -> Vec<(Place, Option<Place>)> {
+    /// Where faults stop the last waiting client, each with the index at which a client asks again.
+    fn interruptions(
+        &self,
+        from: EventIndex,
+        to: EventIndex,
+    ) -> Vec<(EventIndex, Option<EventIndex>)> {
         let log = self.log;
-        let stops = |place: &Place| {
-            log.events[*place].1 == Event::Fault
-                && !self.asks(*place)
-                && log.clients.iter().any(|it| log.runs(*it, place - 1) && !log.runs(*it, *place))
+        let stops = |index: &EventIndex| {
+            log.events[*index].1 == Event::Fault
+                && !self.asks(*index)
+                && log.clients.iter().any(|it| log.runs(*it, index - 1) && !log.runs(*it, *index))
         };
         let all = (from..to).filter(stops).map(|it| (it, (it..to).find(|later| self.asks(*later))));
         let mut all: Vec<_> = all.collect();
@@ -140,13 +144,13 @@ impl<'a> Clients<'a> {
         all
     }
 
-    fn has_failed(&self, from: Place, to: Place) -> bool {
-        (from..to).any(|place| self.attempt(place) == Some(true))
+    fn has_failed(&self, from: EventIndex, to: EventIndex) -> bool {
+        (from..to).any(|index| self.attempt(index) == Some(true))
             || self.interruptions(from, to).len() > 1
     }
 
     /// The length of a gap from the time `start` to the time `end`.
-    fn length(&self, (from, to): (Place, Place), start: u64, end: u64) -> u64 {
+    fn length(&self, (from, to): (EventIndex, EventIndex), start: u64, end: u64) -> u64 {
         let interrupted = self.interruptions(from, to).pop().filter(|_| !self.has_failed(from, to));
         let excused = interrupted.map_or(0, |(stop, again)| {
             again.map_or(end, |again| self.log.at(again)) - self.log.at(stop)
@@ -157,12 +161,12 @@ impl<'a> Clients<'a> {
     /// One for each answer, and one more if the run ends without the answer.
     fn gaps(&self) -> Vec<Gap> {
         let (mut gaps, mut from) = (Vec::new(), None);
-        for place in 0..self.log.events.len() {
-            if self.is_answer(from, place) {
-                gaps.push(Gap { from: from.unwrap_or(place), to: Some(place) });
-                from = self.waiting(place).next().map(|_| place);
-            } else if self.asks(place) {
-                from.get_or_insert(place);
+        for index in 0..self.log.events.len() {
+            if self.is_answer(from, index) {
+                gaps.push(Gap { from: from.unwrap_or(index), to: Some(index) });
+                from = self.waiting(index).next().map(|_| index);
+            } else if self.asks(index) {
+                from.get_or_insert(index);
             }
         }
         gaps.extend(from.map(|from| Gap { from, to: None }));
@@ -170,24 +174,24 @@ impl<'a> Clients<'a> {
     }
 
     /// Until when clients asked in vain at the end of the run.
-    fn last_attempt(&self, from: Place) -> Option<u64> {
+    fn last_attempt(&self, from: EventIndex) -> Option<u64> {
         let (log, last) = (self.log, self.log.events.len() - 1);
         if self.waiting(last).next().is_some() {
             return Some(log.end);
         }
-        let attempt = (from..=last).rfind(|place| self.asks(*place));
+        let attempt = (from..=last).rfind(|index| self.asks(*index));
         attempt.filter(|_| self.has_failed(from, last + 1)).map(|it| log.at(it))
     }
 
-    /// The place before which answers do not count, because they are reads before the first election.
-    fn ready(&self) -> Place {
+    /// The index before which answers do not count, because they are reads before the first election.
+    fn ready(&self) -> EventIndex {
         let mut claims = self.log.claims(0);
         let Some((elected, ..)) = claims.find(|one| matches!(one.2, Fact::Leads { .. })) else {
             return 0;
         };
         let is_write = |it: &Operation<'_>| !READS.iter().any(|word| it.text.starts_with(word));
         let has_written =
-            (0..elected).filter_map(|place| self.result(place)).any(|it| it.2 && is_write(it.1));
+            (0..elected).filter_map(|index| self.result(index)).any(|it| it.2 && is_write(it.1));
         let has_fault = self.log.faults.iter().any(|fault| fault.start < elected);
         if has_written || has_fault { 0 } else { elected }
     }
@@ -217,8 +221,8 @@ pub fn outages(log: &Log) -> (Times, Times) {
         Some(open) if open > longest.unwrap_or(0) => Times { ended: vec![], open: vec![open] },
         _ => Times { ended: vec![longest.unwrap_or(0)], open: vec![] },
     };
-    let asked = (0..log.events.len()).find(|place| clients.attempt(*place).is_some());
-    let since_asked = |time: u64| time - asked.map_or(0, |place| log.at(place));
+    let asked = (0..log.events.len()).find(|index| clients.attempt(*index).is_some());
+    let since_asked = |time: u64| time - asked.map_or(0, |index| log.at(index));
     let start_up = Times {
         ended: Vec::from_iter(first.map(|(_, to)| since_asked(log.at(to)))),
         open: Vec::from_iter(open.filter(|_| first.is_none()).map(|(_, to)| since_asked(to))),
@@ -236,7 +240,7 @@ pub fn write_outage(log: Log) -> Times {
 
 pub fn recovery(log: &Log, outcome: &Outcome) -> Times {
     let (clients, last_change) = (Clients::of(log), log.changes().pop());
-    let from = last_change.map_or(log.heal, |place| log.at(place));
+    let from = last_change.map_or(log.heal, |index| log.at(index));
     let last_start = log.faults.last().map_or(log.heal, |fault| log.at(fault.start));
     // The check of `live-again` decides whether a cluster serves at the end, but only if some request has failed.
     let is_lost = |it: &Operation<'_>| !matches!(it.ended, Some((_, Some(true))));
@@ -248,15 +252,15 @@ pub fn recovery(log: &Log, outcome: &Outcome) -> Times {
     }
     // The answer to an older operation counts only if no request fails before a new operation succeeds.
     let (mut answer, mut has_failed) = (None, true);
-    for place in last_change.unwrap_or(0)..log.events.len() {
-        has_failed |= clients.attempt(place) == Some(true);
-        let Some((_, operation, true)) = clients.result(place) else { continue };
+    for index in last_change.unwrap_or(0)..log.events.len() {
+        has_failed |= clients.attempt(index) == Some(true);
+        let Some((_, operation, true)) = clients.result(index) else { continue };
         if has_failed && operation.sent.iter().any(|sent| log.at(*sent) > last_start) {
-            (answer, has_failed) = (Some(place), false);
+            (answer, has_failed) = (Some(index), false);
         }
         if log.at(operation.called) > last_start {
             break;
         }
     }
-    Times { ended: Vec::from_iter(answer.map(|place| log.at(place) - from)), open: vec![] }
+    Times { ended: Vec::from_iter(answer.map(|index| log.at(index) - from)), open: vec![] }
 }

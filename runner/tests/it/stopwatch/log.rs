@@ -11,8 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Renewals that bypass the log have numbers from here on.
 const FIRST_RENEWAL: u32 = 3 << 30;
 
-/// The place of an event in the log.
-pub type Place = usize;
+/// The index of an event in the log.
+pub type EventIndex = usize;
 
 #[derive(Debug, PartialEq)]
 pub enum Event {
@@ -55,10 +55,10 @@ pub struct Fault {
     pub kind: FaultKind,
     pub hit: Vec<NodeId>,
     sides: Vec<Vec<NodeId>>,
-    pub start: Place,
-    pub end: Option<Place>,
-    /// When it heals, also if this changes nothing any more, and the place of the next event.
-    pub healed: Option<(u64, Place)>,
+    pub start: EventIndex,
+    pub end: Option<EventIndex>,
+    /// When it heals, also if this changes nothing any more, and the index of the next event.
+    pub healed: Option<(u64, EventIndex)>,
 }
 
 pub struct Log {
@@ -70,12 +70,12 @@ pub struct Log {
     pub nodes: Vec<NodeId>,
     pub clients: Vec<NodeId>,
     pub liars: BTreeSet<NodeId>,
-    /// For each message between two nodes: its sender, its arrival, and the place of the next event.
-    pub arrivals: Vec<(NodeId, u64, Place)>,
+    /// For each message between two nodes: its sender, its arrival, and the index of the next event.
+    pub arrivals: Vec<(NodeId, u64, EventIndex)>,
     /// The requests that are sent because of an answer.
-    pub redirected: BTreeSet<Place>,
+    pub redirected: BTreeSet<EventIndex>,
     /// Each node's first decision.
-    first_decisions: BTreeMap<NodeId, Place>,
+    first_decisions: BTreeMap<NodeId, EventIndex>,
 }
 
 /// The number of a request, from a text that starts like `c2#47`.
@@ -85,15 +85,16 @@ fn number(text: &str) -> Option<u32> {
 
 impl Fault {
     pub fn separates(&self, one: NodeId, other: NodeId) -> bool {
-        let places = |node| (0..self.sides.len()).filter(move |i| self.sides[*i].contains(&node));
-        let pairs: Vec<_> = places(one).flat_map(|i| places(other).map(move |j| (i, j))).collect();
+        let indices = |node| (0..self.sides.len()).filter(move |i| self.sides[*i].contains(&node));
+        let pairs: Vec<_> =
+            indices(one).flat_map(|i| indices(other).map(move |j| (i, j))).collect();
         let is_blocked =
             |(i, j): &(usize, usize)| self.kind == FaultKind::Cut || *i == 0 || *j == 0;
         pairs.iter().all(|(i, j)| i != j) && pairs.iter().any(is_blocked)
     }
 
-    pub fn lasts_after(&self, place: Place) -> bool {
-        self.start <= place && self.end.is_none_or(|end| place < end)
+    pub fn lasts_after(&self, index: EventIndex) -> bool {
+        self.start <= index && self.end.is_none_or(|end| index < end)
     }
 }
 
@@ -265,76 +266,76 @@ impl Log {
         }
     }
 
-    pub fn at(&self, place: Place) -> u64 {
-        self.events[place].0
+    pub fn at(&self, index: EventIndex) -> u64 {
+        self.events[index].0
     }
 
-    /// The claims from this place on.
-    pub fn claims(&self, from: Place) -> impl Iterator<Item = (Place, NodeId, Fact)> {
-        self.events.iter().enumerate().skip(from).filter_map(|(place, (_, event))| match event {
-            Event::Claims(node, fact) => Some((place, *node, *fact)),
+    /// The claims from this index on.
+    pub fn claims(&self, from: EventIndex) -> impl Iterator<Item = (EventIndex, NodeId, Fact)> {
+        self.events.iter().enumerate().skip(from).filter_map(|(index, (_, event))| match event {
+            Event::Claims(node, fact) => Some((index, *node, *fact)),
             _ => None,
         })
     }
 
-    /// The places at which a fault starts or ends, in order.
-    pub fn changes(&self) -> Vec<Place> {
+    /// The indices at which a fault starts or ends, in order.
+    pub fn changes(&self) -> Vec<EventIndex> {
         let ends = self.faults.iter().filter_map(|fault| fault.end);
-        let all: BTreeSet<Place> =
+        let all: BTreeSet<EventIndex> =
             self.faults.iter().map(|fault| fault.start).chain(ends).collect();
         all.into_iter().collect()
     }
 
-    pub fn crashes(&self, node: NodeId) -> impl Iterator<Item = Place> {
+    pub fn crashes(&self, node: NodeId) -> impl Iterator<Item = EventIndex> {
         let all = self.faults.iter().filter(move |it| it.kind.is_crash() && it.hit.contains(&node));
         all.map(|fault| fault.start)
     }
 
     /// Whether this crash or pause still stops a node after this event.
-    fn stops(&self, fault: &Fault, node: NodeId, place: Place) -> bool {
+    fn stops(&self, fault: &Fault, node: NodeId, index: EventIndex) -> bool {
         let replaces = |later: &Fault| {
             (later.kind.is_crash() || later.kind == FaultKind::Restart)
-                && (fault.start + 1..=place).contains(&later.start)
+                && (fault.start + 1..=index).contains(&later.start)
                 && later.hit.contains(&node)
         };
-        fault.lasts_after(place) && fault.hit.contains(&node) && !self.faults.iter().any(replaces)
+        fault.lasts_after(index) && fault.hit.contains(&node) && !self.faults.iter().any(replaces)
     }
 
-    fn is_down(&self, node: NodeId, place: Place) -> bool {
-        self.faults.iter().any(|it| it.kind.is_crash() && self.stops(it, node, place))
+    fn is_down(&self, node: NodeId, index: EventIndex) -> bool {
+        self.faults.iter().any(|it| it.kind.is_crash() && self.stops(it, node, index))
     }
 
-    pub fn is_paused(&self, node: NodeId, place: Place) -> bool {
-        self.faults.iter().any(|it| it.kind == FaultKind::Pause && self.stops(it, node, place))
-            && !self.is_down(node, place)
+    pub fn is_paused(&self, node: NodeId, index: EventIndex) -> bool {
+        self.faults.iter().any(|it| it.kind == FaultKind::Pause && self.stops(it, node, index))
+            && !self.is_down(node, index)
     }
 
-    pub fn runs(&self, node: NodeId, place: Place) -> bool {
-        !self.is_down(node, place) && !self.is_paused(node, place)
+    pub fn runs(&self, node: NodeId, index: EventIndex) -> bool {
+        !self.is_down(node, index) && !self.is_paused(node, index)
     }
 
     /// The cuts that last after this event, the oldest first.
-    pub fn cuts(&self, place: Place) -> Vec<&Fault> {
-        self.faults.iter().filter(|it| !it.sides.is_empty() && it.lasts_after(place)).collect()
+    pub fn cuts(&self, index: EventIndex) -> Vec<&Fault> {
+        self.faults.iter().filter(|it| !it.sides.is_empty() && it.lasts_after(index)).collect()
     }
 
-    /// The nodes that keep the log at this place.
-    pub fn servers(&self, place: Place) -> Vec<NodeId> {
-        let decided = self.first_decisions.iter().filter(|(_, first)| **first < place);
+    /// The nodes that keep the log at this index.
+    pub fn servers(&self, index: EventIndex) -> Vec<NodeId> {
+        let decided = self.first_decisions.iter().filter(|(_, first)| **first < index);
         let deciders: Vec<NodeId> = decided.map(|(node, _)| *node).collect();
         if deciders.len() < 3 { self.nodes.clone() } else { deciders }
     }
 
     /// Whether these cuts leave a node without a majority of the servers.
-    pub fn is_cut_off(&self, node: NodeId, cuts: &[&Fault], place: Place) -> bool {
-        let servers = self.servers(place);
+    pub fn is_cut_off(&self, node: NodeId, cuts: &[&Fault], index: EventIndex) -> bool {
+        let servers = self.servers(index);
         let is_reached = |server: &&NodeId| !cuts.iter().any(|cut| cut.separates(node, **server));
         servers.iter().filter(is_reached).count() <= servers.len() / 2
     }
 
-    /// The highest slot that any node has decided before this place.
-    pub fn decided(&self, place: Place) -> u64 {
-        let slots = self.events[..place].iter().filter_map(|(_, event)| match event {
+    /// The highest slot that any node has decided before this index.
+    pub fn decided(&self, index: EventIndex) -> u64 {
+        let slots = self.events[..index].iter().filter_map(|(_, event)| match event {
             Event::Claims(_, Fact::Decides { slot, .. }) => Some(*slot),
             _ => None,
         });

@@ -1,6 +1,6 @@
 //! `catch-up`, `takeover-time` and `in-doubt`.
 
-use super::log::{Log, Place};
+use super::log::{EventIndex, Log};
 use super::{Times, leaders};
 use sim_core::{Fact, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,32 +14,32 @@ pub fn catch_up(log: &Log, open: &[u64]) -> Times {
     }
     let changes_members = log.claims(0).any(|(.., fact)| matches!(fact, Fact::Reconfigures { .. }));
     for &node in &log.nodes {
-        let slots = log.claims(0).filter_map(|(place, who, fact)| match fact {
+        let slots = log.claims(0).filter_map(|(index, who, fact)| match fact {
             Fact::Decides { slot, .. }
             | Fact::Installs { slot, .. }
             | Fact::Recovers { slot, .. }
                 if who == node =>
             {
-                Some((place, slot))
+                Some((index, slot))
             }
             _ => None,
         });
-        let slots: Vec<(Place, u64)> = slots.collect();
+        let slots: Vec<(EventIndex, u64)> = slots.collect();
         let is_member = !slots.is_empty() && !changes_members && !log.liars.contains(&node);
         let is_present = |it| log.runs(node, it) && !log.is_cut_off(node, &log.cuts(it), it);
-        let returns = |place: Place| {
-            let cuts = log.cuts(place - 1);
-            let leader = reigns.iter().find(|reign| (reign.start..reign.end).contains(&place));
+        let returns = |index: EventIndex| {
+            let cuts = log.cuts(index - 1);
+            let leader = reigns.iter().find(|reign| (reign.start..reign.end).contains(&index));
             let was_apart = cuts.iter().any(|cut| {
                 let from_leader = leader.is_some_and(|leader| cut.separates(node, leader.node));
-                cut.end == Some(place)
+                cut.end == Some(index)
                     && cut.hit.contains(&node)
-                    && (from_leader || log.is_cut_off(node, &cuts, place))
+                    && (from_leader || log.is_cut_off(node, &cuts, index))
             });
-            is_present(place) && (was_apart || !log.runs(node, place - 1))
+            is_present(index) && (was_apart || !log.runs(node, index - 1))
         };
         let mut busy_until = 1;
-        for &back in changes.iter().filter(|place| **place > 0) {
+        for &back in changes.iter().filter(|index| **index > 0) {
             let crash = log.crashes(node).filter(|it| *it < back).last();
             let is_known = |goal: u64| {
                 let mut known = slots.iter().filter(|(it, _)| Some(*it) > crash && *it < back);
@@ -50,18 +50,18 @@ pub fn catch_up(log: &Log, open: &[u64]) -> Times {
             }
             // From one change of the faults to the next, until the node has what was decided at its latest return.
             let (mut spent, mut goal, mut was_present) = (0, 0, false);
-            busy_until = Place::MAX;
-            let later: Vec<Place> = changes.iter().copied().filter(|it| *it >= back).collect();
+            busy_until = EventIndex::MAX;
+            let later: Vec<EventIndex> = changes.iter().copied().filter(|it| *it >= back).collect();
             for (number, &from) in later.iter().enumerate() {
                 if is_present(from) && !was_present {
                     goal = log.decided(from);
                 }
                 was_present = is_present(from);
-                let next = later.get(number + 1).copied().unwrap_or(Place::MAX);
+                let next = later.get(number + 1).copied().unwrap_or(EventIndex::MAX);
                 let knows =
                     slots.iter().find(|(it, slot)| (from..next).contains(it) && *slot >= goal);
-                let until = knows.map_or(next, |(place, _)| *place);
-                let until_time = if until == Place::MAX { log.end } else { log.at(until) };
+                let until = knows.map_or(next, |(index, _)| *index);
+                let until_time = if until == EventIndex::MAX { log.end } else { log.at(until) };
                 spent += if was_present { until_time - log.at(from) } else { 0 };
                 if knows.is_some() {
                     times.ended.push(spent);
@@ -69,7 +69,8 @@ pub fn catch_up(log: &Log, open: &[u64]) -> Times {
                     break;
                 }
             }
-            if busy_until == Place::MAX && was_present && (is_member || open.contains(&spent)) {
+            if busy_until == EventIndex::MAX && was_present && (is_member || open.contains(&spent))
+            {
                 times.open.push(spent);
             }
         }
@@ -79,32 +80,32 @@ pub fn catch_up(log: &Log, open: &[u64]) -> Times {
 
 pub fn takeovers(log: &Log) -> Times {
     let (mut times, mut missed, changes) = (Times::default(), Vec::new(), log.changes());
-    let mut locks = BTreeMap::<u64, Vec<(Place, NodeId, bool)>>::new();
-    for (place, who, fact) in log.claims(0) {
+    let mut locks = BTreeMap::<u64, Vec<(EventIndex, NodeId, bool)>>::new();
+    for (index, who, fact) in log.claims(0) {
         if let Fact::Enters { lock, .. } | Fact::Leaves { lock, .. } = fact {
-            locks.entry(lock).or_default().push((place, who, matches!(fact, Fact::Enters { .. })));
+            locks.entry(lock).or_default().push((index, who, matches!(fact, Fact::Enters { .. })));
         }
     }
     for claims in locks.values() {
         let everyone: BTreeSet<NodeId> = claims.iter().map(|(_, who, _)| *who).collect();
-        let holds = |node: NodeId, before: Place| {
-            let last = claims.iter().rfind(|(place, who, _)| *place < before && *who == node);
+        let holds = |node: NodeId, before: EventIndex| {
+            let last = claims.iter().rfind(|(index, who, _)| *index < before && *who == node);
             let has_crashed = |since| log.crashes(node).any(|it| (since..before).contains(&it));
-            last.is_some_and(|(place, _, enters)| *enters && !has_crashed(*place))
+            last.is_some_and(|(index, _, enters)| *enters && !has_crashed(*index))
         };
         let mut busy_until = 1;
         for &stop in &changes {
             let stops = |it: &&NodeId| log.runs(**it, stop - 1) && !log.runs(**it, stop);
             let mut holders = everyone.iter().filter(|it| stop >= busy_until && holds(**it, stop));
             let Some(&holder) = holders.find(stops) else { continue };
-            let taken = claims.iter().find(|(place, _, enters)| *enters && *place > stop);
-            let taken = taken.map_or(Place::MAX, |(place, ..)| *place);
+            let taken = claims.iter().find(|(index, _, enters)| *enters && *index > stop);
+            let taken = taken.map_or(EventIndex::MAX, |(index, ..)| *index);
             let continues = changes
                 .iter()
                 .find(|it| **it > stop && log.runs(holder, **it) && holds(holder, **it));
-            busy_until = taken.min(continues.copied().unwrap_or(Place::MAX));
+            busy_until = taken.min(continues.copied().unwrap_or(EventIndex::MAX));
             match busy_until {
-                Place::MAX => times.open.push(log.end - log.at(stop)),
+                EventIndex::MAX => times.open.push(log.end - log.at(stop)),
                 end if end == taken => times.ended.push(log.at(end) - log.at(stop)),
                 end if log.at(end) >= log.heal => missed.push(log.at(end) - log.at(stop)),
                 _ => {}
@@ -117,10 +118,10 @@ pub fn takeovers(log: &Log) -> Times {
 
 pub fn doubts(log: &Log) -> Times {
     let mut parts = BTreeMap::<(NodeId, u64), Vec<(u64, bool)>>::new();
-    for (place, node, fact) in log.claims(0) {
+    for (index, node, fact) in log.claims(0) {
         if let Fact::Votes { transaction, yes: true } | Fact::Concludes { transaction, .. } = fact {
             let is_vote = matches!(fact, Fact::Votes { .. });
-            parts.entry((node, transaction)).or_default().push((log.at(place), is_vote));
+            parts.entry((node, transaction)).or_default().push((log.at(index), is_vote));
         }
     }
     let (mut ended, mut open) = (Vec::new(), Vec::new());

@@ -61,11 +61,11 @@ fn markdown(text: &str) -> Vec<Grid> {
     captions.truncate(2);
 
     let mut grids: Vec<Grid> = Vec::new();
-    for (place, line) in lines.iter().enumerate() {
+    for (index, line) in lines.iter().enumerate() {
         if !line.contains('|') || is_rule(line) {
             continue;
         }
-        if lines.get(place + 1).is_some_and(|next| is_rule(next)) {
+        if lines.get(index + 1).is_some_and(|next| is_rule(next)) {
             grids.push(Grid { captions: captions.clone(), ..Grid::default() });
         }
 
@@ -105,7 +105,7 @@ fn separated(text: &str, separator: u8) -> Grid {
 
 /// The number of cells without the empty ones at the end.
 fn width(row: &StringRecord) -> usize {
-    (0..row.len()).rfind(|place| !row[*place].is_empty()).map_or(0, |place| place + 1)
+    (0..row.len()).rfind(|index| !row[*index].is_empty()).map_or(0, |index| index + 1)
 }
 
 fn cell(row: &StringRecord, column: usize) -> &str {
@@ -202,7 +202,7 @@ impl Table {
     /// The names from which round trips start, and those to which they go.
     pub(crate) fn names(&self) -> [Vec<&str>; 2] {
         let column =
-            |place| Vec::from_iter(self.rows.values().flatten().map(|row| cell(row, place)));
+            |index| Vec::from_iter(self.rows.values().flatten().map(|row| cell(row, index)));
         let mut targets = match &self.layout {
             Layout::Pairs { target, .. } => column(*target),
             Layout::Matrix { headings } => {

@@ -45,12 +45,12 @@ pub(super) fn units_in(heading: &str) -> Vec<Span> {
     let words = words(heading);
     let bracketed = bracketed_words(heading);
     let mut units = Vec::new();
-    for (place, word) in words.iter().enumerate() {
+    for (index, word) in words.iter().enumerate() {
         let Some(unit) = unit_named(word) else { continue };
-        let is_announced = place == 0 || is_among(words[place - 1], BEFORE_UNIT);
-        let is_clear = word.len() > 2 || *word == "ms" || place + 1 == words.len();
+        let is_announced = index == 0 || is_among(words[index - 1], BEFORE_UNIT);
+        let is_clear = word.len() > 2 || *word == "ms" || index + 1 == words.len();
         let is_bracketed = bracketed.contains(word);
-        let is_ordinal = word.eq_ignore_ascii_case("second") && place + 1 < words.len();
+        let is_ordinal = word.eq_ignore_ascii_case("second") && index + 1 < words.len();
         if is_announced && is_clear && !is_ordinal || is_bracketed {
             units.push(unit);
         }

@@ -77,8 +77,8 @@ impl Content {
         }
 
         // A page that was written again during the sync stays dirty.
-        for place in 0..self.unsynced.len() {
-            if let (stamp, Edit::Write(at, bytes)) = &self.unsynced[place]
+        for index in 0..self.unsynced.len() {
+            if let (stamp, Edit::Write(at, bytes)) = &self.unsynced[index]
                 && stamp.number > until
             {
                 let last = self.unsynced[self.unsynced.len() - 1].0;
@@ -110,8 +110,8 @@ impl Content {
 
         // Store the edits one by one. No write reaches the disk at or behind the offset `lost_from`.
         let mut lost_from = usize::MAX;
-        for (place, (number, edit)) in edits.iter().enumerate().take(reached) {
-            let is_interrupted = is_in_order && place == scatter.whole;
+        for (index, (number, edit)) in edits.iter().enumerate().take(reached) {
+            let is_interrupted = is_in_order && index == scatter.whole;
             let can_grow = uncommitted.is_none_or(|first| *number < first);
 
             // Apply any other edit than a write completely or not at all. If it is lost, so is all that later writes
@@ -139,7 +139,7 @@ impl Content {
             let end = end.min(self.durable.len()).min(lost_from);
             while at < end {
                 let next = end.min((at + 1).next_multiple_of(SECTOR));
-                let has_arrived = is_in_order || place < scatter.edits_at(at);
+                let has_arrived = is_in_order || index < scatter.edits_at(at);
                 if has_arrived && (can_grow || self.durable.pages().contains(&(at / PAGE))) {
                     self.durable.write(at, &bytes[at - start..next - start]);
                 }
@@ -201,20 +201,20 @@ impl Content {
     }
 
     /// The offset of a random stored byte outside of the holes.
-    pub(crate) fn stored_place(&self, rng: &mut Rng) -> usize {
+    pub(crate) fn stored_index(&self, rng: &mut Rng) -> usize {
         let pages = self.durable.pages();
         let start = pages.iter().nth(rng.index(pages.len())).map_or(0, |page| page * PAGE);
         start + rng.index(PAGE.min(self.durable.len() - start))
     }
 
-    pub(crate) fn flip_stored(&mut self, place: usize, rng: &mut Rng) {
-        self.durable.write(place, &[self.durable[place] ^ 1 << rng.below(8)]);
+    pub(crate) fn flip_stored(&mut self, index: usize, rng: &mut Rng) {
+        self.durable.write(index, &[self.durable[index] ^ 1 << rng.below(8)]);
         self.is_damaged = true;
     }
 
     /// Returns the start of the sector.
-    pub(crate) fn zero_stored(&mut self, place: usize) -> usize {
-        let start = place - place % SECTOR;
+    pub(crate) fn zero_stored(&mut self, index: usize) -> usize {
+        let start = index - index % SECTOR;
         self.durable.punch(&(start..start + SECTOR));
         self.is_damaged = true;
         start

@@ -151,9 +151,9 @@ impl Kernel {
             let size = field!(head, cmsghdr.cmsg_len) as u64;
             let kind = (field!(head, cmsghdr.cmsg_level), field!(head, cmsghdr.cmsg_type));
             require((HEADER..=length - offset).contains(&size), EINVAL)?;
-            for place in (HEADER..size - 3).step_by(4).filter(|_| kind == (SOL_SOCKET, SCM_RIGHTS))
+            for index in (HEADER..size - 3).step_by(4).filter(|_| kind == (SOL_SOCKET, SCM_RIGHTS))
             {
-                let fd = Fd(self.memory().int(at + offset + place)? as c_int);
+                let fd = Fd(self.memory().int(at + offset + index)? as c_int);
                 passed.push(self.any_open_file(fd)?);
             }
             offset += size.next_multiple_of(8);

@@ -63,8 +63,10 @@ pub fn code(file: &[u8]) -> Option<Code<'_>> {
             b".eh_frame" => _ = add_frames(section, &mut all),
             // A linker for C puts the table among other data.
             b".gopclntab" | b".data.rel.ro.gopclntab" | b".data.rel.ro" if is_go => {
-                let mut places = (0..section.bytes.len()).step_by(8);
-                all.extend(places.find_map(|at| of_go(section, at, &sections)).unwrap_or_default());
+                let mut indices = (0..section.bytes.len()).step_by(8);
+                all.extend(
+                    indices.find_map(|at| of_go(section, at, &sections)).unwrap_or_default(),
+                );
             }
             _ => {}
         }

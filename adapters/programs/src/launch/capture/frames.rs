@@ -111,16 +111,16 @@ impl Frames {
             || if segment.from == 0 { 0 } else { Rng::named(segment.from, 0).bits() as u32 };
         let numbers = self.numbers.entry(from).or_insert_with(|| vec![first()]);
         let sent = numbers.len() - 1;
-        let place = segment.number as usize;
+        let index = segment.number as usize;
         let length = match &segment.body {
             Body::Ack | Body::Reset => return numbers[sent],
             Body::Window(_) => 0,
             Body::Connect { .. } | Body::Accept | Body::Close => 1,
             Body::Data(bytes) => bytes.0.len() as u32,
         };
-        if place >= sent {
+        if index >= sent {
             numbers.push(numbers[sent].wrapping_add(length));
         }
-        numbers[if length == 0 { sent } else { place.min(sent) }]
+        numbers[if length == 0 { sent } else { index.min(sent) }]
     }
 }

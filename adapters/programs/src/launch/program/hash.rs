@@ -48,8 +48,8 @@ fn of_tree(path: &Path, endings: &[&str]) -> String {
         false => (of_file(path), path.parent().unwrap_or(path)),
     };
     let mut entries = entries_of(root);
-    for place in 0..MOST_ENTRIES {
-        let Some(entry) = entries.get(place) else { break };
+    for index in 0..MOST_ENTRIES {
+        let Some(entry) = entries.get(index) else { break };
         if entry.is_file() && endings.contains(&ending(entry).as_str()) {
             hashes += &of_file(entry);
         } else if entries.len() < MOST_ENTRIES && !entry.is_symlink() {

@@ -42,7 +42,7 @@ pub(super) struct Copied {
 }
 
 impl Copied {
-    pub(crate) fn place(&self) -> usize {
+    pub(crate) fn index(&self) -> usize {
         self.tape.entries.len()
     }
 
@@ -85,10 +85,10 @@ pub(super) fn add(purpose: Purpose, machines: &mut Machines, tape: &Tape) {
 }
 
 /// The copy after this many inputs with this hash.
-pub(super) fn at(place: usize, hash: u64) -> Option<Rc<Copied>> {
+pub(super) fn at(index: usize, hash: u64) -> Option<Rc<Copied>> {
     with(|all| {
         let found =
-            all.iter().position(|copy| copy.place() == place && copy.tape.has(place - 1, hash))?;
+            all.iter().position(|copy| copy.index() == index && copy.tape.has(index - 1, hash))?;
         all[found..].rotate_left(1);
         all.last().cloned()
     })

@@ -23,7 +23,7 @@ impl Taped {
         create: impl FnOnce() -> Result<Machine, String>,
     ) -> Result<Taped, String> {
         PLAYER.with_borrow_mut(|player| {
-            let slot = player.place;
+            let slot = player.index;
             job(player.ask(input, |all| {
                 create()
                     .map(|machine| all.insert(slot, machine))
@@ -213,7 +213,7 @@ impl Taped {
     /// Where its threads wait.
     pub(crate) fn threads(&self, node: NodeId) -> threads::Threads {
         PLAYER.with_borrow_mut(|player| {
-            let key = (player.place, self.0);
+            let key = (player.index, self.0);
             let found = match &mut player.state {
                 State::Live(machines, tape) => {
                     let text = threads::Threads::of(&machines[&self.0], node);

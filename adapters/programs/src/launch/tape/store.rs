@@ -18,7 +18,7 @@ pub(super) fn add(tape: Arc<Tape>) {
     worker().tapes.last.replace(Arc::downgrade(&tape));
     with(|all| {
         let known = all.iter().position(|(other, _)| Arc::ptr_eq(other, &tape));
-        let entry = known.map_or((tape, false), |place| all.remove(place));
+        let entry = known.map_or((tape, false), |index| all.remove(index));
         all.push(entry);
         while all.iter().filter(|(_, is_kept)| !is_kept).count() > RECENT
             || all.iter().map(|(tape, _)| tape.bytes).sum::<usize>() > MOST

@@ -129,8 +129,8 @@ fn numbers(value: &Value, field: &str, visit: &mut dyn FnMut(&str, i64)) {
         Value::Array(items) => {
             for item in items {
                 match item.as_array().filter(|tuple| tuple.len() <= 3) {
-                    Some(tuple) => (tuple.iter().enumerate()).for_each(|(place, item)| {
-                        numbers(item, &format!("{field}.{place}"), visit)
+                    Some(tuple) => (tuple.iter().enumerate()).for_each(|(index, item)| {
+                        numbers(item, &format!("{field}.{index}"), visit)
                     }),
                     None => numbers(item, field, visit),
                 }
@@ -144,7 +144,7 @@ fn numbers(value: &Value, field: &str, visit: &mut dyn FnMut(&str, i64)) {
 fn dropped(sent: &Entry, trace: &Trace) -> Option<(Time, String)> {
     let Address::Id(to) = sent.message.dest else { return None };
     let lost = trace.lost.iter().find(|lost| {
-        let step = trace.maker(lost.event).map(|place| &trace.steps[place]);
+        let step = trace.maker(lost.event).map(|index| &trace.steps[index]);
         (lost.from, lost.to) == (sent.node, to) && step.is_some_and(|step| step.at == sent.at)
     })?;
     let ends = if lost.why == "cut" { vec![sent.node, to] } else { vec![to] };

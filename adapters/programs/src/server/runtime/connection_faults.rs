@@ -137,11 +137,11 @@ impl Connections {
             Awaited::SentOn(own) => trap.node == from && own == connection,
             Awaited::IncomingRequest => trap.node == to && !segment.is_reply,
         };
-        let place = self.traps.iter().position(|trap| at < trap.until && is_awaited(trap));
-        let Some(place) = place else { return Fate::Arrives };
+        let index = self.traps.iter().position(|trap| at < trap.until && is_awaited(trap));
+        let Some(index) = index else { return Fate::Arrives };
 
         // Use up the trap, and record that its fault has had an effect.
-        let Trap { fault, until, .. } = self.traps.remove(place);
+        let Trap { fault, until, .. } = self.traps.remove(index);
         self.unfelt.retain(|(id, _)| *id != fault.id);
         if fault.kind == FaultKind::Reset {
             return Fate::Reset(fault.id, Packet::Tcp(Segment { body: Body::Reset, ..*segment }));
@@ -191,8 +191,8 @@ impl Connections {
     }
 
     pub(crate) fn release(&mut self, machine: NodeId, at: Time) -> Option<Released> {
-        let place = self.holds.iter().position(|hold| hold.to == machine && hold.until <= at)?;
-        let Hold { fault, from, since, packets, .. } = self.holds.remove(place);
+        let index = self.holds.iter().position(|hold| hold.to == machine && hold.until <= at)?;
+        let Hold { fault, from, since, packets, .. } = self.holds.remove(index);
         Some(Released { id: fault.id, from, after: at.since(since), packets })
     }
 }

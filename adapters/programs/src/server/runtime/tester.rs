@@ -150,9 +150,9 @@ impl Tester {
     }
 
     fn commands(&self) -> impl Iterator<Item = usize> {
-        (0..self.steps.commands.len()).filter(|place| {
-            Some(self.steps.commands[*place].stage) == self.stage
-                && self.may_run(&self.steps.commands[*place])
+        (0..self.steps.commands.len()).filter(|index| {
+            Some(self.steps.commands[*index].stage) == self.stage
+                && self.may_run(&self.steps.commands[*index])
         })
     }
 
@@ -320,8 +320,8 @@ impl Tester {
 
     /// A last command of a template may destroy the data. So the seeds take turns at them.
     fn choose_last_command(&mut self, ctx: &Ctx<'_>) {
-        let is_last = |place: &usize| {
-            let command = &self.steps.commands[*place];
+        let is_last = |index: &usize| {
+            let command = &self.steps.commands[*index];
             command.stage == Stage::Finally && command.concurrency == Concurrency::Serial
         };
         let all = Vec::from_iter(self.pending.iter().copied().filter(is_last));
@@ -415,12 +415,12 @@ impl Tester {
     }
 
     fn next_driver(&mut self, ctx: &mut Ctx<'_>) -> Option<usize> {
-        let concurrency = |place: usize| self.steps.commands[place].concurrency;
+        let concurrency = |index: usize| self.steps.commands[index].concurrency;
         let has =
             |wanted| self.running.values().any(|running| concurrency(running.command) == wanted);
-        let is_left = |place: &usize| {
-            concurrency(*place) != Concurrency::Singleton
-                || self.pending.contains(place) && !has(Concurrency::Singleton)
+        let is_left = |index: &usize| {
+            concurrency(*index) != Concurrency::Singleton
+                || self.pending.contains(index) && !has(Concurrency::Singleton)
         };
 
         let next = self.drawn.or_else(|| {

@@ -62,7 +62,7 @@ pub(crate) fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
         if names.contains(&name) {
             return Err(format!(
                 "{}: two services would have the name {name:?}; rename one",
-                service.place
+                service.location
             ));
         }
         names.push(name.clone());

@@ -127,7 +127,7 @@ pub(crate) fn describe(options: &Options) -> String {
     let Ok(Some(project)) = compose::project(options) else { return String::new() };
     let mut lines = Vec::new();
     for (name, service) in compose::services(&project) {
-        lines.push(format!("{name} ({}) runs the image {}", service.place, service.image));
+        lines.push(format!("{name} ({}) runs the image {}", service.location, service.image));
         let Written { entrypoint, command, health, .. } = &service.written;
         for (part, text) in
             [("entry point", entrypoint), ("command", command), ("health check", health)]
@@ -234,7 +234,7 @@ impl Containers {
                     self.notes.push(format!(
                         "{}: Docker would not start `{}`, because `{name}` has no health check. Add one, or write \
                          `service_started`",
-                        service.place, service.name
+                        service.location, service.name
                     ));
                 }
             }
@@ -279,7 +279,7 @@ impl Containers {
             config.apply(service.clone());
             let is_replaced = group.bin.is_some() || options.bin.is_some() || group.args.is_some();
             if config.entrypoint.is_empty() && config.command.is_empty() && !is_replaced {
-                let Service { place, name, .. } = service;
+                let Service { location: place, name, .. } = service;
                 return Err(format!("{place}: no command specified for `{name}`. Add `command`"));
             }
         }

@@ -99,10 +99,10 @@ pub(crate) fn swaps(options: &Options) -> Vec<[NodeId; 2]> {
     all.compact_sort_by_key(|replica| (depth(replica.service), replica.node));
 
     let (mut pairs, mut harmless) = (Vec::new(), Vec::new());
-    for (place, own) in all.iter().enumerate() {
+    for (index, own) in all.iter().enumerate() {
         let is_near =
             |other: &&Replica<'_>| other.service.network_names == own.service.network_names;
-        let mut later = all[place + 1..].iter().filter(is_near);
+        let mut later = all[index + 1..].iter().filter(is_near);
         let next = later.clone().find(|other| !depends(other, own)).or(later.next());
         let Some(other) = next else { continue };
 

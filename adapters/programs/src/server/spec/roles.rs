@@ -248,8 +248,8 @@ impl Role {
             if in_key("on", nodes_named(command.on.as_deref().unwrap_or("n1"), options, count))?
                 .contains(&own)
             {
-                let place = commands.partition_point(|(at, _)| *at <= command.at);
-                commands.insert(place, (command.at, in_key("run", names.fill(&command.run))?));
+                let index = commands.partition_point(|(at, _)| *at <= command.at);
+                commands.insert(index, (command.at, in_key("run", names.fill(&command.run))?));
             }
         }
         Ok(commands)

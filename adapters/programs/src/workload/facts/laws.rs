@@ -48,16 +48,16 @@ fn an_order_survives_restarts_and_no_ops_but_not_a_gap() {
         }
 
         let skipped = format!("v{}", rng.below(11));
-        let mut places = [0; 3];
-        while places.iter().any(|place| *place < log.len()) {
+        let mut indices = [0; 3];
+        while indices.iter().any(|index| *index < log.len()) {
             let node = NODES[rng.index(3)];
-            let place = &mut places[node.index()];
-            let Some(value) = log.get(*place) else { continue };
-            *place += 1;
+            let index = &mut indices[node.index()];
+            let Some(value) = log.get(*index) else { continue };
+            *index += 1;
 
             // One other node must show the whole order.
             if node == NODES[0] && !facts.acts(node, rng) {
-                *place = rng.index(*place + 1);
+                *index = rng.index(*index + 1);
             } else if !(is_wrong && node == NODES[2] && *value == skipped) {
                 facts.applies(node, Decided { value, rest: "" });
             }
@@ -127,8 +127,8 @@ fn a_term_has_a_leader_while_any_of_its_leaders_is_live() {
             facts.leaders.has_terms = true;
             facts.leaders.election = Election::OnlyLeaders;
             facts.leaders.leads(NODES[2], "", "1", Source::Pattern);
-            for place in order {
-                facts.leaders.leads(NODES[place], "", "2", Source::Pattern);
+            for index in order {
+                facts.leaders.leads(NODES[index], "", "2", Source::Pattern);
             }
             assert_eq!(facts.leaders.disagreement(&[NODES[survivor], NODES[2]]), None);
             assert!(facts.leaders.disagreement(&[NODES[2]]).is_some());

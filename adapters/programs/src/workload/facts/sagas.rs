@@ -91,8 +91,8 @@ impl Facts {
     pub(crate) fn does(&mut self, node: NodeId, saga: &str, step: Option<&str>) {
         self.transactions.takes_part(node, saga);
         self.sagas.steps += 1;
-        let place = self.sagas.begins(node, saga, self.lives.now);
-        let saga = &mut self.sagas.all[place];
+        let index = self.sagas.begins(node, saga, self.lives.now);
+        let saga = &mut self.sagas.all[index];
         let name = step_name(node, step);
         if !self.sagas.step_names.contains(&name) {
             self.sagas.step_names.push(name.clone());
@@ -115,8 +115,8 @@ impl Facts {
     pub(crate) fn undoes(&mut self, node: NodeId, saga: &str, step: Option<&str>) {
         let Facts { sagas, lives, .. } = self;
         sagas.compensations += 1;
-        let place = sagas.begins(node, saga, lives.now);
-        let saga = &mut sagas.all[place];
+        let index = sagas.begins(node, saga, lives.now);
+        let saga = &mut sagas.all[index];
         let name = step_name(node, step);
 
         let mut mistake = None;
@@ -150,7 +150,7 @@ impl Facts {
 
         let event = format!("in saga {}, {name} was undone", saga.name);
         self.report(mistake.map(|(property, how)| property.violation(format!("{event} {how}"))));
-        self.check_atomicity(place);
+        self.check_atomicity(index);
     }
 
     /// Describes a compensation of this saga whose step no line has ever shown, neither here nor without faults.
@@ -175,13 +175,13 @@ impl Facts {
     }
 
     pub(crate) fn ends_saga(&mut self, node: NodeId, saga: &str, commits: bool) {
-        let place = self.sagas.begins(node, saga, self.lives.now);
-        self.sagas.all[place].commits = Some(commits);
-        self.check_atomicity(place);
+        let index = self.sagas.begins(node, saga, self.lives.now);
+        self.sagas.all[index].commits = Some(commits);
+        self.check_atomicity(index);
     }
 
-    fn check_atomicity(&mut self, place: usize) {
-        let saga = &self.sagas.all[place];
+    fn check_atomicity(&mut self, index: usize) {
+        let saga = &self.sagas.all[index];
         if saga.commits == Some(true)
             && let Some(step) = saga.steps.iter().find(|step| step.is_undone)
         {

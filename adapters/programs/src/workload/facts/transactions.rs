@@ -281,7 +281,7 @@ mod tests {
         let coordinator = NodeId(0);
         let voter = NodeId(1);
         for (number, commits) in (0..4096).flat_map(|number| [(number, true), (number, false)]) {
-            let event = |place: usize| ['v', 'r', 'o', 'c'][(number >> (2 * place)) & 3];
+            let event = |index: usize| ['v', 'r', 'o', 'c'][(number >> (2 * index)) & 3];
             let events = String::from_iter((0..6).map(event));
             let mut all = Transactions::default();
             for event in events.chars() {

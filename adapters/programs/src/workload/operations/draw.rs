@@ -184,7 +184,7 @@ impl Drawn {
 
     /// The first keys are used most, so that operations conflict even if there are many keys. In Elle, each key is used
     /// half as often as the one before.
-    fn place(&self, load: &Load, rng: &mut Rng) -> usize {
+    fn index(&self, load: &Load, rng: &mut Rng) -> usize {
         match load.workload {
             Workload::LinKv => rng.index(self.keys.len()).min(rng.index(self.keys.len())),
             _ => rng.bits().trailing_zeros() as usize % self.keys.len(),
@@ -192,17 +192,17 @@ impl Drawn {
     }
 
     fn key(&self, load: &Load, rng: &mut Rng) -> i64 {
-        self.keys[self.place(load, rng)].name
+        self.keys[self.index(load, rng)].name
     }
 
     /// A key that takes another write.
     fn writable(&mut self, load: &Load, rng: &mut Rng) -> &mut Key {
-        let place = self.place(load, rng);
-        if self.keys[place].writes_left == 0 || self.keys[place].unknown >= UNKNOWN {
-            self.keys[place] = self.new_key(load);
+        let index = self.index(load, rng);
+        if self.keys[index].writes_left == 0 || self.keys[index].unknown >= UNKNOWN {
+            self.keys[index] = self.new_key(load);
         }
-        self.keys[place].writes_left -= 1;
-        &mut self.keys[place]
+        self.keys[index].writes_left -= 1;
+        &mut self.keys[index]
     }
 }
 

@@ -101,10 +101,10 @@ pub enum Consistency {
 /// Each one is less than those that it implies. A greater one need not be implied.
 impl Ord for Consistency {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        let place = |consistency: &Self| {
+        let index = |consistency: &Self| {
             Model::ListAppend.levels().iter().position(|level| *level == consistency.level())
         };
-        place(self).cmp(&place(other))
+        index(self).cmp(&index(other))
     }
 }
 

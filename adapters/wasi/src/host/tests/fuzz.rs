@@ -30,8 +30,8 @@ fn run(seed: u64, succeeded: &mut BTreeSet<&str>) -> (Vec<i32>, Vec<Turn>, Vec<u
     guest.open("tmp/a", CREATE).unwrap();
     for _ in 0..2000 {
         guest.put(0, PATHS);
-        for place in 0..24 {
-            guest.put(LIST + 4 * place, &argument(&mut rng, b'i').to_le_bytes()[..4]);
+        for index in 0..24 {
+            guest.put(LIST + 4 * index, &argument(&mut rng, b'i').to_le_bytes()[..4]);
         }
         let function = &FUNCTIONS[rng.index(FUNCTIONS.len())];
         let arguments: Vec<_> =

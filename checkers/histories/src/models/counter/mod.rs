@@ -27,7 +27,7 @@ impl Counter<'_> {
     fn events(self, indices: &[usize]) -> Vec<(u32, usize)> {
         let events =
             indices.iter().flat_map(|at| [(self.all[*at].call, *at), (self.all[*at].ret(), *at)]);
-        let mut events: Vec<(u32, usize)> = events.filter(|(place, _)| *place != NEVER).collect();
+        let mut events: Vec<(u32, usize)> = events.filter(|(index, _)| *index != NEVER).collect();
         events.sort_unstable();
         events
     }
@@ -117,10 +117,10 @@ fn out_of_bounds(history: &History, counter: Counter<'_>, indices: &[usize]) -> 
     let mut running_reads = rustc_hash::FxHashMap::default();
     let mut last_read = None;
 
-    for (place, index) in counter.events(indices) {
+    for (position, index) in counter.events(indices) {
         let operation = &counter.all[index];
         let number = counter.number(index);
-        let is_call = place == operation.call;
+        let is_call = position == operation.call;
         match operation.verb {
             // An addition may take effect from its call on, and must have taken effect at its end.
             Verb::Add if is_call => called.add(number),

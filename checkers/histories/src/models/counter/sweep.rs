@@ -110,7 +110,7 @@ impl<'s> Sweep<'s> {
         let mut front =
             vec![Configuration { value: initial, used: self.called.clone(), ..Default::default() }];
 
-        for (place, index) in self.counter.events(indices) {
+        for (position, index) in self.counter.events(indices) {
             let number = self.counter.number(index);
             if !all[index].is_ok() {
                 // An addition with an unknown result is available from its call on.
@@ -118,7 +118,7 @@ impl<'s> Sweep<'s> {
                 if let Some(class) = self.amounts.iter().position(|other| *other == amount) {
                     self.called[class] += number / amount;
                 }
-            } else if place == all[index].call {
+            } else if position == all[index].call {
                 // Keep the running operations in the order of their ends.
                 let at = self.running.partition_point(|other| all[*other].end < all[index].end);
                 self.running.insert(at, index);

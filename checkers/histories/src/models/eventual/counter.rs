@@ -74,9 +74,9 @@ fn converges(
     }
 
     // Count the stale reads: those of any other value that start after the last addition has ended.
-    let (quiet_place, quiet_time) = phases.quiet;
+    let (quiet_index, quiet_time) = phases.quiet;
     let is_stale = |read: &&usize| {
-        all[**read].call > quiet_place && !final_values.contains(counter.number(**read))
+        all[**read].call > quiet_index && !final_values.contains(counter.number(**read))
     };
     for &read in phases.reads.iter().filter(is_stale) {
         let [call_time, _] = all[read].times;

@@ -57,11 +57,11 @@ impl Phases {
         history: &History,
         indices: &[usize],
         reads: &[usize],
-        (quiet_place, quiet_time): (u32, i64),
+        (quiet_index, quiet_time): (u32, i64),
     ) -> Vec<usize> {
         let all = &history.operations;
         let mut finals =
-            Vec::from_iter(reads.iter().copied().filter(|at| all[*at].call > quiet_place));
+            Vec::from_iter(reads.iter().copied().filter(|at| all[*at].call > quiet_index));
         if finals.iter().any(|at| all[*at].is_final) {
             finals.retain(|at| all[*at].is_final);
         } else if let Some(&last) = finals.last() {

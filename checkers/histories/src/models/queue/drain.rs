@@ -42,20 +42,20 @@ pub(crate) fn expand(history: &History) -> (History, Vec<usize>) {
     (history.with_operations(operations), origins)
 }
 
-/// Numbers all calls and ends again, so that the parts of a drain no longer share their places.
+/// Numbers all calls and ends again, so that the parts of a drain no longer share their indices.
 fn renumber(operations: &mut [Operation]) {
     let events = operations
         .iter()
         .enumerate()
         .flat_map(|(at, operation)| [(operation.call, at, false), (operation.end, at, true)]);
-    let mut events: Vec<_> = events.filter(|(place, ..)| *place != NEVER).collect();
+    let mut events: Vec<_> = events.filter(|(index, ..)| *index != NEVER).collect();
     events.sort_unstable();
 
-    for ((_, at, is_end), place) in events.into_iter().zip(1..) {
+    for ((_, at, is_end), index) in events.into_iter().zip(1..) {
         if is_end {
-            operations[at].end = place;
+            operations[at].end = index;
         } else {
-            operations[at].call = place;
+            operations[at].call = index;
         }
     }
 }

@@ -210,9 +210,9 @@ fn stays(
 }
 
 /// Of the values that are certainly in the queue at this position, the one that stays longest.
-fn present<'s>(longest: &[&'s Stay], place: u32) -> Option<&'s Stay> {
-    let entered = &longest[..longest.partition_point(|stay| stay.from < place)];
-    entered.last().copied().filter(|stay| stay.until > place)
+fn present<'s>(longest: &[&'s Stay], index: u32) -> Option<&'s Stay> {
+    let entered = &longest[..longest.partition_point(|stay| stay.from < index)];
+    entered.last().copied().filter(|stay| stay.until > index)
 }
 
 fn overtakes(history: &History, stay: &Stay, longest: &[&Stay]) -> Option<Finding> {
@@ -229,12 +229,12 @@ fn overtakes(history: &History, stay: &Stay, longest: &[&Stay]) -> Option<Findin
 
 fn never_empty(history: &History, dequeue: usize, longest: &[&Stay]) -> Option<Finding> {
     let operation = &history.operations[dequeue];
-    let mut place = operation.call;
+    let mut index = operation.call;
     let mut conflict = vec![dequeue];
-    while place < operation.end {
-        let stay = present(longest, place)?;
+    while index < operation.end {
+        let stay = present(longest, index)?;
         conflict.extend(stay.operations());
-        place = stay.until;
+        index = stay.until;
     }
     let why =
         format!("{} found the queue empty, but it had a value all the time", history.cite(dequeue));

@@ -19,11 +19,11 @@ type Log = [Option<u64>; OFFSETS];
 /// Tries each offset, and no offset, for each send.
 fn has_log(all: &[Op], log: Log, sends: &[&Op]) -> bool {
     let Some((send, rest)) = sends.split_first() else { return explains(all, log) };
-    let place = |offset: usize| {
+    let index = |offset: usize| {
         let mut log = log;
         log[offset].replace(send.records[0].1).is_none() && has_log(all, log, rest)
     };
-    has_log(all, log, rest) || (send.status != "fail" && (0..OFFSETS).any(place))
+    has_log(all, log, rest) || (send.status != "fail" && (0..OFFSETS).any(index))
 }
 
 fn explains(all: &[Op], log: Log) -> bool {

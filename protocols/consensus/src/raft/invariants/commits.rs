@@ -105,14 +105,14 @@ const COMMIT_TERMS: usize = 64;
 impl Commits {
     /// Records that the log up to `index`, with the hash `chain`, was committed in this term.
     fn commit(&mut self, term: Term, index: Index, chain: u64) {
-        let place = self.committed.partition_point(|(of, ..)| *of < term);
-        match self.committed.get_mut(place) {
+        let position = self.committed.partition_point(|(of, ..)| *of < term);
+        match self.committed.get_mut(position) {
             Some(known) if known.0 == term => {
                 if index > known.1 {
                     *known = (term, index, chain);
                 }
             }
-            _ => self.committed.insert(place, (term, index, chain)),
+            _ => self.committed.insert(position, (term, index, chain)),
         }
 
         // Bound the memory: merge the oldest term into the next one.

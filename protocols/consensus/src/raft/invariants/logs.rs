@@ -95,8 +95,8 @@ impl LogMatching {
         }
 
         // At one index, equal terms must have equal hashes, and different terms different ones.
-        let place = index.checked_sub(self.base)?;
-        let known = &mut self.written[place as usize];
+        let position = index.checked_sub(self.base)?;
+        let known = &mut self.written[position as usize];
         match known.iter().find(|old| old.term == new.term || old.chain == new.chain) {
             Some(old) => ((old.term, old.chain) != (new.term, new.chain)).then_some(*old),
             None => {

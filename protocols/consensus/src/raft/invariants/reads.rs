@@ -133,16 +133,16 @@ impl Leading {
 
     /// Removes a read that was refused or answered in another way.
     fn forget(&mut self, reader: Reader) {
-        if let Some(place) = self.waiting.iter().rposition(|(waiting, _)| *waiting == reader) {
-            self.waiting.remove(place);
+        if let Some(index) = self.waiting.iter().rposition(|(waiting, _)| *waiting == reader) {
+            self.waiting.remove(index);
         }
     }
 
     /// Why a read was served too early.
     fn serve(&mut self, reader: Reader, me: NodeId) -> Option<String> {
         // A repeated request is served once per arrival, the oldest arrival first.
-        let place = self.waiting.iter().position(|(waiting, _)| *waiting == reader)?;
-        let (_, begun) = self.waiting.remove(place);
+        let index = self.waiting.iter().position(|(waiting, _)| *waiting == reader)?;
+        let (_, begun) = self.waiting.remove(index);
         (self.confirmed <= begun).then(|| {
             format!(
                 "{me} served a read that arrived after the start of round {begun}, but only round {} was confirmed",

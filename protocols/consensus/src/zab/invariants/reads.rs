@@ -109,8 +109,8 @@ impl Leading {
 
     /// The last position when this read arrived, for the first time if it is repeated. It no longer waits.
     fn end(&mut self, reader: Reader) -> Option<Index> {
-        let place = self.waiting.iter().position(|(waiting, _)| *waiting == reader)?;
-        Some(self.waiting.remove(place).1)
+        let index = self.waiting.iter().position(|(waiting, _)| *waiting == reader)?;
+        Some(self.waiting.remove(index).1)
     }
 }
 

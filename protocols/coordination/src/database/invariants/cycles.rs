@@ -22,8 +22,8 @@ impl Graph {
         self.waiters.clear();
         self.edges.clear();
         for lock in database.locks.locks.values() {
-            for (place, &(age, mode)) in lock.queue.iter().enumerate() {
-                let ahead = lock.queue.iter().take(place).map(|(other, _)| *other);
+            for (index, &(age, mode)) in lock.queue.iter().enumerate() {
+                let ahead = lock.queue.iter().take(index).map(|(other, _)| *other);
                 self.edges
                     .extend(ahead.chain(in_the_way(lock, age, mode)).map(|other| (age, other)));
                 self.waiters.insert(age, database.open.get(&age).map_or(0, |open| open.attempt));

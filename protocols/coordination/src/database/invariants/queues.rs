@@ -42,13 +42,13 @@ fn is_needed(database: &Database, age: Age, resource: Resource, mode: Mode) -> b
 
 /// A transaction that is ahead of one that was in the queue before it.
 fn overtaker(before: &Lock, lock: &Lock) -> Option<Age> {
-    let place =
+    let index =
         |age: Age| before.queue.iter().position(|(other, _)| *other == age).unwrap_or(usize::MAX);
     let is_new = |age: &Age| !before.holders.contains_key(age);
-    let last_granted = lock.holders.keys().copied().filter(is_new).max_by_key(|age| place(*age));
+    let last_granted = lock.holders.keys().copied().filter(is_new).max_by_key(|age| index(*age));
     let waiters = lock.queue.iter().map(|(age, _)| *age).filter(is_new);
     let order: Vec<Age> = last_granted.into_iter().chain(waiters).collect();
-    order.windows(2).find(|pair| place(pair[0]) > place(pair[1])).map(|pair| pair[0])
+    order.windows(2).find(|pair| index(pair[0]) > index(pair[1])).map(|pair| pair[0])
 }
 
 impl Queues {

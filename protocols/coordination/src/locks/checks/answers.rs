@@ -141,8 +141,8 @@ impl Server {
             Answer::Expired => matches!(withheld, Answer::Done(Reply::Yes(_))),
             Answer::Refused(_) => matches!(withheld, Answer::Refused(_)),
         };
-        let place = self.unsent.iter().position(|(known, withheld)| *known == id && fits(withheld));
-        let sent = place.map(|place| self.unsent.remove(place));
+        let index = self.unsent.iter().position(|(known, withheld)| *known == id && fits(withheld));
+        let sent = index.map(|index| self.unsent.remove(index));
         sent.is_none().then(|| {
             format!("sent {} an answer that differs from the result of its command", id.client)
         })

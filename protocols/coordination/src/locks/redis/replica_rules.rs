@@ -78,11 +78,11 @@ impl ReplicaRules {
                 Answer::Expired => false,
                 _ => continue,
             };
-            let Some(place) = unconfirmed.iter().position(|change| change.id == *id) else {
+            let Some(index) = unconfirmed.iter().position(|change| change.id == *id) else {
                 continue;
             };
 
-            let copies = unconfirmed.remove(place).copies.len();
+            let copies = unconfirmed.remove(index).copies.len();
             self.confirmed += u64::from(confirms);
             if confirms && copies < layout.wait_replicas as usize {
                 let why = format!(

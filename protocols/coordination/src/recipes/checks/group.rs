@@ -94,14 +94,14 @@ impl Group {
         report.judge(TRUE_VIEWS, (!is_true).then(why));
     }
 
-    /// Compares what a member delivers with the same place of the common sequence.
+    /// Compares what a member delivers with the same index of the common sequence.
     fn deliver(&mut self, client: NodeId, text: &String, report: &mut Report) {
         let delivered = self.delivered.entry(client).or_default();
-        let place = *delivered;
+        let index = *delivered;
         *delivered += 1;
 
-        // The first member that reaches a place extends the sequence. All others must deliver the same text.
-        let wrong = match self.sequence.get(place) {
+        // The first member that reaches an index extends the sequence. All others must deliver the same text.
+        let wrong = match self.sequence.get(index) {
             None => self.extend_sequence(client, text, report),
             Some((first, _)) if first == text => None,
             Some((first, member)) => Some(format!(

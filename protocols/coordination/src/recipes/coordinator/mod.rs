@@ -91,9 +91,9 @@ impl Entry {
         Edit::Check(self.key.clone(), self.version)
     }
 
-    /// The number at this place among the words of the value; 0 if there is none.
-    pub fn number(&self, place: usize) -> u64 {
-        self.value.split(' ').nth(place).and_then(|word| word.parse().ok()).unwrap_or(0)
+    /// The number at this index among the words of the value; 0 if there is none.
+    pub fn number(&self, index: usize) -> u64 {
+        self.value.split(' ').nth(index).and_then(|word| word.parse().ok()).unwrap_or(0)
     }
 }
 

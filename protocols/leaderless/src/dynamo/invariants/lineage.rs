@@ -33,12 +33,12 @@ pub(crate) fn rank(version: &Version) -> Option<(u64, VersionId)> {
 impl Lineage {
     pub(crate) fn note(&mut self, nodes: &Nodes<Dynamo>, step: &Step<'_, Dynamo>) {
         for (_, version) in written(nodes, step) {
-            let place = self.versions.len();
+            let index = self.versions.len();
             self.versions.entry(version.id).or_insert_with(|| {
                 if rank(version).is_some() {
                     self.first.entry(version.request).or_insert(version.id);
                 }
-                (place, version.clone())
+                (index, version.clone())
             });
         }
 
@@ -71,7 +71,7 @@ impl Lineage {
 
     /// Whether the first version was created after the second, and replaces it.
     pub(crate) fn replaces(&self, new: &Version, old: &Version) -> bool {
-        self.place(new.id) > self.place(old.id)
+        self.index(new.id) > self.index(old.id)
             && match rank(new) {
                 Some(_) => rank(new) > rank(old),
                 None => self.missing(&[old.id], &[new.id]).is_empty(),
@@ -83,8 +83,8 @@ impl Lineage {
         self.versions.get(&id).map(|(_, version)| &**version)
     }
 
-    pub(crate) fn place(&self, id: VersionId) -> Option<usize> {
-        self.versions.get(&id).map(|(place, _)| *place)
+    pub(crate) fn index(&self, id: VersionId) -> Option<usize> {
+        self.versions.get(&id).map(|(index, _)| *index)
     }
 
     /// The version that stands for the write of this request.
@@ -123,13 +123,13 @@ impl Lineage {
         self.versions.len()
     }
 
-    /// These versions and their ancestors, back to a place.
+    /// These versions and their ancestors, back to an index.
     pub(crate) fn ancestry(&self, heads: &[VersionId], oldest: usize) -> BTreeSet<VersionId> {
         let mut found = BTreeSet::new();
         let mut next = heads.to_vec();
         while let Some(id) = next.pop() {
-            if let Some((place, version)) = self.versions.get(&id)
-                && *place >= oldest
+            if let Some((index, version)) = self.versions.get(&id)
+                && *index >= oldest
                 && found.insert(id)
             {
                 next.extend(&version.parents);
@@ -142,7 +142,7 @@ impl Lineage {
     /// Those of the wanted versions that are neither among the heads nor among their ancestors.
     pub(crate) fn missing(&self, wanted: &[VersionId], heads: &[VersionId]) -> Vec<VersionId> {
         let mut missing: Vec<_> = wanted.iter().copied().filter(|id| !heads.contains(id)).collect();
-        if let Some(oldest) = missing.iter().filter_map(|id| self.place(self.original(*id))).min() {
+        if let Some(oldest) = missing.iter().filter_map(|id| self.index(self.original(*id))).min() {
             let mut ancestry = self.ancestry(heads, oldest);
             if self.first.is_empty() {
                 missing.retain(|id| !ancestry.contains(id));

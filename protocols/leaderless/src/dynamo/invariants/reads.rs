@@ -40,8 +40,8 @@ const EVIDENCE: [&str; 3] = [
 #[derive(Clone, Copy)]
 struct Due {
     id: VersionId,
-    /// Its place in the order of creation.
-    place: usize,
+    /// Its index in the order of creation.
+    index: usize,
     since: Time,
 }
 
@@ -73,8 +73,8 @@ impl<const GUARANTEE: usize> Reads<GUARANTEE> {
     /// A version reflects itself and its ancestors. With last write wins, it reflects all that were created before it.
     fn unreflected(&self, mut due: Vec<Due>, found: &[VersionId]) -> Vec<Due> {
         if self.last_write_wins {
-            let newest = found.iter().filter_map(|id| self.lineage.place(*id)).max();
-            due.retain(|write| Some(write.place) > newest);
+            let newest = found.iter().filter_map(|id| self.lineage.index(*id)).max();
+            due.retain(|write| Some(write.index) > newest);
         } else {
             let wanted: Vec<VersionId> = due.iter().map(|write| write.id).collect();
             let missing = self.lineage.missing(&wanted, found);
@@ -99,8 +99,8 @@ impl<const GUARANTEE: usize> Reads<GUARANTEE> {
         let mut due = self.unreflected(earlier, versions);
         for &id in versions {
             let place =
-                self.lineage.place(self.lineage.original(id)).unwrap_or(self.lineage.count());
-            due.push(Due { id, place, since: step.at });
+                self.lineage.index(self.lineage.original(id)).unwrap_or(self.lineage.count());
+            due.push(Due { id, index: place, since: step.at });
         }
         *self.due(key, step.client) = due;
     }

@@ -69,7 +69,7 @@ impl Aim {
             .series
             .iter()
             .position(|series| (series.stage, series.pick, series.fault) == (stage, pick, fault));
-        let place = known.unwrap_or(self.series.len());
+        let index = known.unwrap_or(self.series.len());
         if known.is_none() {
             self.series.push(Series {
                 stage,
@@ -83,9 +83,9 @@ impl Aim {
                 asked: None,
             });
         }
-        self.series[place].planned += 1;
-        self.series[place].left += 1;
-        place
+        self.series[index].planned += 1;
+        self.series[index].left += 1;
+        index
     }
 
     pub(crate) fn has_faults(&self) -> bool {
@@ -113,17 +113,17 @@ impl Aim {
         }
     }
 
-    /// Decides whether the fault `id` occurs at this request. If it returns true, the fault must occur. `place` is that
+    /// Decides whether the fault `id` occurs at this request. If it returns true, the fault must occur. `index` is that
     /// of its series: the faults that do the same at the same stage of a request.
     pub(crate) fn takes(
         &mut self,
-        (id, place): (FaultId, usize),
+        (id, index): (FaultId, usize),
         request: &Request,
         kinds: &Kinds,
         at: Time,
     ) -> bool {
         let node = if request.stage.is_at_sender() { request.sender } else { request.peer };
-        let series = &mut self.series[place];
+        let series = &mut self.series[index];
 
         // Require the stage of the series. If only tests and clients send requests, a service that is about to answer
         // stands in for the sender.
@@ -147,12 +147,12 @@ impl Aim {
         let lane = series.lane(kind);
         let state = *self.lanes.entry(lane).or_insert(State::FreeSince(at));
         let is_rare = self.is_rare(kind, request.stage, at);
-        if !self.is_due(place, request, kinds, state, at) {
+        if !self.is_due(index, request, kinds, state, at) {
             return false;
         }
 
         // Count the try. The lane is busy until this fault is over.
-        let series = &mut self.series[place];
+        let series = &mut self.series[index];
         let tries = series.tries_of(request.kind);
         series.tries.insert(request.kind, tries + 1);
         series.passed.clear();
@@ -162,20 +162,20 @@ impl Aim {
         true
     }
 
-    /// Whether the series at `place` should have its next fault at this request. `state` is that of its lane.
+    /// Whether the series at `index` should have its next fault at this request. `state` is that of its lane.
     fn is_due(
         &mut self,
-        place: usize,
+        index: usize,
         request: &Request,
         kinds: &Kinds,
         state: State,
         at: Time,
     ) -> bool {
-        let series = &self.series[place];
+        let series = &self.series[index];
         let kind = &kinds.all[&request.kind];
         let is_rare = self.is_rare(kind, request.stage, at);
         let tries = series.tries_of(request.kind);
-        let rng = &mut Rng::named(self.seed, at.0 + place as u64);
+        let rng = &mut Rng::named(self.seed, at.0 + index as u64);
 
         // A fault needs a free lane, and a sender that still waits.
         let is_free = !matches!(state, State::Busy(..)) && !request.is_abandoned;
@@ -215,7 +215,7 @@ impl Aim {
                     return true;
                 }
                 let State::FreeSince(since) = state else { return false };
-                self.wait_for_turn(place, (round, times), request, kinds, since, at)
+                self.wait_for_turn(index, (round, times), request, kinds, since, at)
             }
             _ => false,
         }
@@ -225,14 +225,14 @@ impl Aim {
     /// come, it gets the fault after all. Its lane has been free `since` that time.
     fn wait_for_turn(
         &mut self,
-        place: usize,
+        index: usize,
         turn: (u32, u32),
         request: &Request,
         kinds: &Kinds,
         since: Time,
         at: Time,
     ) -> bool {
-        let series = &self.series[place];
+        let series = &self.series[index];
         let lane = series.lane(&kinds.all[&request.kind]);
         let pause = if lane == Lane::Processes { PAUSE } else { 0 };
 
@@ -243,7 +243,7 @@ impl Aim {
             return at.since(since) >= self.hundredth * pause;
         }
 
-        let passed = self.series[place].passed.entry(request.kind).or_default();
+        let passed = self.series[index].passed.entry(request.kind).or_default();
         *passed += 1;
         *passed > PASSES && at.since(since) >= self.hundredth * (pause + PATIENCE)
     }
@@ -251,11 +251,11 @@ impl Aim {
     /// Like [`Aim::takes`], for a change of a file that is this write of a periodic job. `name` is its hash.
     pub(crate) fn takes_change(
         &mut self,
-        (id, place): (FaultId, usize),
+        (id, index): (FaultId, usize),
         (name, number): (u64, u32),
         node: NodeId,
     ) -> bool {
-        let series = &mut self.series[place];
+        let series = &mut self.series[index];
         let is_due = matches!(series.pick, Pick::Late { write } if number >= write)
             && series.stage == Stage::AnswerRead
             && series.tries_of(name) == 0

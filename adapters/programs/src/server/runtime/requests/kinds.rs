@@ -191,8 +191,8 @@ impl Kinds {
         let known = self.shapes.entry(title).or_insert_with(|| vec![(shape, true)]);
         let has_room = known.iter().filter(|(_, is_kind)| *is_kind).count() < MOST_FORMS;
         match known.iter().position(|(known_shape, _)| *known_shape == shape) {
-            Some(place) if known[place].1 || has_room => {
-                known[place].1 = true;
+            Some(index) if known[index].1 || has_room => {
+                known[index].1 = true;
                 return shape;
             }
             None if known.len() < MOST_SHAPES => known.push((shape, false)),

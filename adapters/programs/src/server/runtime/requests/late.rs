@@ -77,6 +77,6 @@ impl LateWork {
         if !job.writes.contains(&write) {
             job.writes.push(write);
         }
-        job.writes.iter().position(|known| *known == write).map(|place| place as u32 + 1)
+        job.writes.iter().position(|known| *known == write).map(|index| index as u32 + 1)
     }
 }

@@ -408,8 +408,8 @@ mod tests {
                 Some((bytes, _)) => (Protocol::Unknown, bytes.to_vec()),
                 None => (Protocol::Postgres(Prepared::new()), query.clone()),
             };
-            let place = rng.index(bytes.len());
-            bytes[place] = rng.bits() as u8;
+            let index = rng.index(bytes.len());
+            bytes[index] = rng.bits() as u8;
             bytes.truncate(rng.index(2 * bytes.len()));
             let name = name(&mut protocol, &bytes);
             assert!(

@@ -112,11 +112,11 @@ fn statement(text: &[u8], dialect: Dialect) -> String {
 /// Returns the position of the first verb that writes, or else of the first that reads.
 fn find_verb(words: &[String]) -> Option<usize> {
     let (reads, writes) = VERBS.split_at(1);
-    for (place, word) in words.iter().enumerate() {
+    for (index, word) in words.iter().enumerate() {
         // A clause such as `FOR UPDATE` is no write.
-        let is_clause = place > 0 && ["FOR", "KEY", "ON", "OR"].contains(&&*words[place - 1]);
+        let is_clause = index > 0 && ["FOR", "KEY", "ON", "OR"].contains(&&*words[index - 1]);
         if writes.contains(&&**word) && !is_clause {
-            return Some(place);
+            return Some(index);
         }
     }
     words.iter().position(|word| reads.contains(&&**word))
@@ -124,13 +124,13 @@ fn find_verb(words: &[String]) -> Option<usize> {
 
 /// Returns the first table after the verb at this position.
 fn find_table(words: &[String], verb: usize) -> Option<&String> {
-    let is_one_of = |place: usize, these: &[&str]| these.contains(&&*words[place]);
-    for (place, word) in words.iter().enumerate().skip(verb + 1) {
+    let is_one_of = |index: usize, these: &[&str]| these.contains(&&*words[index]);
+    for (index, word) in words.iter().enumerate().skip(verb + 1) {
         // The table follows a keyword, unless that belongs to a function, as in `EXTRACT(YEAR FROM …)`.
-        let follows_keyword = is_one_of(place - 1, &["FROM", "INTO", "UPDATE"]);
+        let follows_keyword = is_one_of(index - 1, &["FROM", "INTO", "UPDATE"]);
         let is_argument =
-            is_one_of(place.saturating_sub(3), &["EXTRACT", "SUBSTRING", "EXTRACT(", "SUBSTRING("]);
-        if follows_keyword && !is_one_of(place, &VERBS) && !is_argument {
+            is_one_of(index.saturating_sub(3), &["EXTRACT", "SUBSTRING", "EXTRACT(", "SUBSTRING("]);
+        if follows_keyword && !is_one_of(index, &VERBS) && !is_argument {
             return Some(word);
         }
     }

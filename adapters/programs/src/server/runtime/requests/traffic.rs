@@ -150,7 +150,7 @@ impl Traffic {
 
 fn limited(known: &mut Vec<(u16, String)>, port: u16, name: String) -> String {
     fn start(name: &str) -> &str {
-        &name[..name.rfind([' ', '/']).map_or(0, |place| place + 1)]
+        &name[..name.rfind([' ', '/']).map_or(0, |index| index + 1)]
     }
     let of_port = || known.iter().filter(|(own, _)| *own == port).map(|(_, name)| name);
     if of_port().any(|other| *other == name) {

@@ -46,12 +46,12 @@ fn without_details(text: &str) -> Option<String> {
     let mut depth = 0;
     let mut is_in_text = false;
     let after = loop {
-        let Some((place, byte)) = bytes.next() else { break "}}" };
+        let Some((index, byte)) = bytes.next() else { break "}}" };
         match byte {
             b'\\' => _ = bytes.next(),
             b'"' => is_in_text = !is_in_text,
             _ if is_in_text => {}
-            b',' | b'}' if depth == 0 => break &rest[place..],
+            b',' | b'}' if depth == 0 => break &rest[index..],
             b'{' | b'[' => depth += 1,
             b'}' | b']' => depth -= 1,
             _ => {}

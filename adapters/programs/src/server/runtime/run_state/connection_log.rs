@@ -381,10 +381,10 @@ impl Connection {
 impl Exchange {
     fn describe(&self, value: &str) -> Option<String> {
         let Exchange { ends: [caller, called], name, bytes, answer, .. } = self;
-        let place =
+        let index =
             bytes.iter().position(|bytes| has_value(&String::from_utf8_lossy(bytes), value))?;
         let [in_request, in_answer] = [CALLER, CALLED]
-            .map(|end| if end == place { format!(" with {value}") } else { String::new() });
+            .map(|end| if end == index { format!(" with {value}") } else { String::new() });
         let result = match answer {
             Answer::Arrived => format!("and gets an answer{in_answer}"),
             Answer::Late => {
@@ -421,8 +421,8 @@ mod tests {
             for one in &sent {
                 log.see_sent([NodeId(0), NodeId(1)], one, Time::ZERO);
             }
-            for place in arrivals {
-                log.see_arrived(&sent[*place], Time::ZERO);
+            for index in arrivals {
+                log.see_arrived(&sent[*index], Time::ZERO);
             }
             let has_arrived = log.exchange(1).unwrap().answer == Answer::Arrived;
             assert_eq!(has_arrived, arrivals.contains(&3), "{arrivals:?}");

@@ -209,7 +209,7 @@ impl CrashPoints {
     pub(crate) fn new(job: &Job<'_>, traffic: Traffic) -> CrashPoints {
         let mut all =
             CrashPoints { seed: job.seed, until: job.plan.heal, traffic, ..CrashPoints::default() };
-        for (place, planned) in (0..).zip(&job.plan.strikes) {
+        for (index, planned) in (0..).zip(&job.plan.strikes) {
             let Some(on) = &planned.on else { continue };
             let Some(text) = on.event.strip_prefix(CRASH_POINT).map(str::trim) else { continue };
             let id = planned.id;
@@ -228,7 +228,7 @@ impl CrashPoints {
             let by = on.by.clone();
             let waiting =
                 Waiting { id, kind, wanted, by, hit: Vec::new(), after: on.after, found: None };
-            all.faults.insert(place, waiting);
+            all.faults.insert(index, waiting);
         }
 
         // Note whether each fault whose point the seed chooses is a failed call, and no crash.
@@ -341,9 +341,9 @@ impl CrashPoints {
         point.first
     }
 
-    /// Whether the fault at this place of the plan takes the current point.
-    pub(crate) fn is_due(&mut self, place: u32) -> bool {
-        let (Some(pass), Some(fault)) = (&self.current, self.faults.get(&place)) else {
+    /// Whether the fault at this index of the plan takes the current point.
+    pub(crate) fn is_due(&mut self, index: u32) -> bool {
+        let (Some(pass), Some(fault)) = (&self.current, self.faults.get(&index)) else {
             return false;
         };
         let is_other = |target: &Target| matches!(target, Target::Node(node) if *node != pass.node);
@@ -365,7 +365,7 @@ impl CrashPoints {
             }),
         };
 
-        if is_due && let Some(fault) = self.faults.get_mut(&place) {
+        if is_due && let Some(fault) = self.faults.get_mut(&index) {
             let is_named = matches!(fault.wanted, Wanted::Named(_));
             fault.found = if is_named { self.current.clone() } else { self.current.take() };
         }

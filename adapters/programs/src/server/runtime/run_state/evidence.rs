@@ -148,8 +148,8 @@ impl RunState {
             if *choice == Choice::MovingAddresses {
                 let moves = &self.addresses.moves;
                 let last = &moves[moves.len().saturating_sub(SHOWN_MOVES)..];
-                for (place, (node, [old, new])) in last.iter().enumerate() {
-                    let start = if place == 0 { ":" } else { "," };
+                for (index, (node, [old, new])) in last.iter().enumerate() {
+                    let start = if index == 0 { ":" } else { "," };
                     text += &format!("{start} {node} moved from {old} to {new}");
                 }
             }

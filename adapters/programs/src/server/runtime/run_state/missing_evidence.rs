@@ -134,10 +134,10 @@ impl RunState {
     fn unanswered_prompts(&self) -> Vec<Claim> {
         let mut is_typed = VecMap::new();
         for (role, past) in self.settings.roles.nodes.iter().zip(&self.nodes) {
-            for (place, typed) in role.typed.iter().enumerate() {
+            for (index, typed) in role.typed.iter().enumerate() {
                 if let When::After(pattern) = &typed.when {
                     *is_typed.entry(pattern.as_str()).or_default() |=
-                        past.typed.contains_key(&place);
+                        past.typed.contains_key(&index);
                 }
             }
         }

@@ -36,7 +36,7 @@ pub(crate) struct Order {
 struct Numbers {
     plain: Vec<u64>,
     /// Those of folders and ports, which say where a node is, and need not say who it is.
-    places: Vec<u64>,
+    indices: Vec<u64>,
 }
 
 pub(super) fn numbers_in(text: &str) -> Vec<u64> {
@@ -54,10 +54,10 @@ impl Numbers {
             };
             previous = word;
 
-            numbers.places.extend(numbers_in(folder));
+            numbers.indices.extend(numbers_in(folder));
             for number in numbers_in(name) {
                 let is_port = ports.contains(&number);
-                if is_port { &mut numbers.places } else { &mut numbers.plain }.push(number);
+                if is_port { &mut numbers.indices } else { &mut numbers.plain }.push(number);
             }
         }
         numbers
@@ -118,7 +118,7 @@ impl Order {
     ) -> Option<Order> {
         let numbers = |node| Numbers::of(&command(node), &baseline.ports);
         let plain = columns(members, &|node| numbers(node).plain);
-        let mut places = columns(members, &|node| numbers(node).places);
+        let mut indices = columns(members, &|node| numbers(node).indices);
         let names = &baseline.names;
 
         // If two plain numbers give different orders, either may be the priority of a node.
@@ -128,11 +128,11 @@ impl Order {
         }
 
         // Names that are nowhere in the commands, such as random ids, leave no reason for a guess.
-        places.retain(|column| fits(column, names));
-        if !names.is_empty() && places.is_empty() {
+        indices.retain(|column| fits(column, names));
+        if !names.is_empty() && indices.is_empty() {
             return None;
         }
-        let column = agreed(if plain.is_empty() { &places } else { &plain })?.clone();
+        let column = agreed(if plain.is_empty() { &indices } else { &plain })?.clone();
         Some(Order { column, origin: Origin::Guess })
     }
 

@@ -178,7 +178,7 @@ impl Settings {
 
 fn awaited_lines(plan: &[PlannedFault], roles: &Roles) -> Result<VecMap<u32, Vec<Regex>>, String> {
     let mut all = VecMap::new();
-    for (place, fault) in (0..).zip(plan) {
+    for (index, fault) in (0..).zip(plan) {
         if let Some(text) = fault.on.as_ref().and_then(|on| on.event.strip_prefix("logs ")) {
             let wrong = |why| {
                 format!("in fault {}, {text:?} is not a valid regular expression: {why}", fault.id)
@@ -190,7 +190,7 @@ fn awaited_lines(plan: &[PlannedFault], roles: &Roles) -> Result<VecMap<u32, Vec
             if lines.is_empty() {
                 lines.push(Regex::new(text).map_err(wrong)?);
             }
-            all.insert(place, lines);
+            all.insert(index, lines);
         }
     }
     Ok(all)

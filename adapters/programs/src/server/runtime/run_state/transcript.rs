@@ -33,7 +33,7 @@ pub(crate) struct Transcript {
     pub programs: Programs,
     sent: Vec<Sent>,
     /// The latest entry of `sent` for each packet, and for each direction of a connection.
-    places: BTreeMap<([NodeId; 2], Key), usize>,
+    indices: BTreeMap<([NodeId; 2], Key), usize>,
     latest: BTreeMap<(NodeId, SocketId), usize>,
     /// The time of the last step.
     pub now: Time,
@@ -86,23 +86,23 @@ impl Transcript {
     pub(crate) fn see_sent(&mut self, ends: [NodeId; 2], packet: &Packet, at: Time) {
         let Some((key, bytes)) = key_and_bytes(packet) else { return };
         let key = (ends, key);
-        let mut place = self.sent.len();
+        let mut index = self.sent.len();
 
         // TCP repeats a segment by itself, and a program may write one message in several parts.
         if let Packet::Tcp(segment) = packet {
-            if self.places.contains_key(&key) {
+            if self.indices.contains_key(&key) {
                 return;
             }
             if bytes.is_some() {
-                let latest = self.latest.entry((ends[0], segment.from)).or_insert(place);
+                let latest = self.latest.entry((ends[0], segment.from)).or_insert(index);
                 let is_same_write = |sent: &Sent| at.since(sent.message.at) <= ONE_WRITE;
-                place =
-                    if self.sent.get(*latest).is_some_and(is_same_write) { *latest } else { place };
-                *latest = place;
+                index =
+                    if self.sent.get(*latest).is_some_and(is_same_write) { *latest } else { index };
+                *latest = index;
             }
         }
 
-        if place == self.sent.len() {
+        if index == self.sent.len() {
             let connection = match packet {
                 Packet::Tcp(segment) => {
                     Some(if segment.is_reply { segment.to } else { segment.from })
@@ -115,8 +115,8 @@ impl Transcript {
                 connection,
             });
         }
-        self.sent[place].parts.extend(bytes.cloned());
-        self.places.insert(key, place);
+        self.sent[index].parts.extend(bytes.cloned());
+        self.indices.insert(key, index);
     }
 
     /// Records that a packet from `ends[0]` has reached `ends[1]`. A `connect` has succeeded only with its answer.
@@ -134,8 +134,8 @@ impl Transcript {
             _ => return,
         };
 
-        let Some(place) = self.places.get(&key) else { return };
-        let message = &mut self.sent[*place].message;
+        let Some(index) = self.indices.get(&key) else { return };
+        let message = &mut self.sent[*index].message;
         if message.fate == Fate::Missing {
             message.fate = fate;
         }
@@ -143,7 +143,7 @@ impl Transcript {
 
     /// The sockets of a machine that starts again can have the numbers of its earlier ones.
     pub(crate) fn see_boot(&mut self, node: NodeId) {
-        self.places.retain(|([from, _], key), _| *from != node || matches!(key, Key::Datagram(_)));
+        self.indices.retain(|([from, _], key), _| *from != node || matches!(key, Key::Datagram(_)));
     }
 
     /// Describes the operations that are blamed, with the keys and values that the client of `put` and `get` sends.

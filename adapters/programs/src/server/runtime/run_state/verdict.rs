@@ -178,8 +178,8 @@ impl RunState {
 
         // Keep the highlights in the order of their times.
         for highlight in &self.evidence.highlights {
-            let place = trace.highlights.partition_point(|earlier| earlier.at <= highlight.at);
-            trace.highlights.insert(place, highlight.clone());
+            let index = trace.highlights.partition_point(|earlier| earlier.at <= highlight.at);
+            trace.highlights.insert(index, highlight.clone());
         }
     }
 

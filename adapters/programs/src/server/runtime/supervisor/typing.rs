@@ -10,14 +10,14 @@ impl Supervisor {
     pub(super) fn type_at_start(&mut self) {
         let typed = &self.role.typed;
         self.to_type = (0..typed.len())
-            .filter(|place| matches!(typed[*place].when, When::AtEachStart))
+            .filter(|index| matches!(typed[*index].when, When::AtEachStart))
             .collect();
     }
 
     pub(super) fn answer_line(&mut self, line: &str) {
-        for (place, typed) in self.role.typed.iter().enumerate() {
+        for (index, typed) in self.role.typed.iter().enumerate() {
             if typed.answers(line) {
-                self.to_type.push(place);
+                self.to_type.push(index);
             }
         }
     }
@@ -30,7 +30,7 @@ impl Supervisor {
         if prompt.trim().is_empty() || !self.role.policy.is_terminal {
             return;
         }
-        let Some(place) = self.role.typed.iter().position(|typed| typed.answers(&prompt)) else {
+        let Some(index) = self.role.typed.iter().position(|typed| typed.answers(&prompt)) else {
             prompts.insert(self.id, prompt);
             return;
         };
@@ -39,8 +39,8 @@ impl Supervisor {
         for line in self.service.log.add(b"\n", ctx) {
             self.read(&line, ctx);
         }
-        if !self.to_type.contains(&place) {
-            self.to_type.push(place);
+        if !self.to_type.contains(&index) {
+            self.to_type.push(index);
         }
     }
 
@@ -53,8 +53,8 @@ impl Supervisor {
         }
 
         // Queue the lines whose time has come. Periodic ones wait until the cluster is open.
-        for (place, typed) in self.role.typed.iter().enumerate() {
-            let last_typed = self.past(ctx.shared).typed.get(&place);
+        for (index, typed) in self.role.typed.iter().enumerate() {
+            let last_typed = self.past(ctx.shared).typed.get(&index);
             let due = match (&typed.when, last_typed) {
                 (When::Every(..), _) if ctx.shared.has_typing_ended => continue,
                 (When::Every(..), _) if !ctx.shared.is_open() => now + POLL,
@@ -63,26 +63,26 @@ impl Supervisor {
                 _ => continue,
             };
             if due <= now {
-                self.to_type.push(place);
+                self.to_type.push(index);
             }
             // Wake up when it is due. `now` is the true time, but timers use the clock of the node.
             next = next.min(ctx.now() + due.since(now).max(Span::micros(1)));
         }
 
         // A user would start the other terminals before answering a node that has opened its port.
-        let is_answer = |place: &usize| matches!(self.role.typed[*place].when, When::After(_));
+        let is_answer = |index: &usize| matches!(self.role.typed[*index].when, When::After(_));
         let is_early = self.past(ctx.shared).listens() && !ctx.shared.is_open();
         if is_early && self.to_type.first().is_some_and(is_answer) {
             return next.min(ctx.now() + POLL);
         }
 
         // Type the queued lines. The checks learn each as a value that the nodes may decide.
-        for place in std::mem::take(&mut self.to_type) {
+        for index in std::mem::take(&mut self.to_type) {
             ctx.shared.typed += 1;
-            let line = self.role.typed[place].line.replace("{n}", &ctx.shared.typed.to_string());
-            self.past_mut(ctx.shared).typed.insert(place, now);
-            ctx.run.facts.decisions.proposals.add(&self.role.typed[place].line, &line);
-            match self.role.typed[place].when {
+            let line = self.role.typed[index].line.replace("{n}", &ctx.shared.typed.to_string());
+            self.past_mut(ctx.shared).typed.insert(index, now);
+            ctx.run.facts.decisions.proposals.add(&self.role.typed[index].line, &line);
+            match self.role.typed[index].when {
                 When::AtEachStart => ctx.run.facts.lives.see_input(self.id),
                 _ => ctx.run.facts.see_work(self.id),
             }

@@ -44,8 +44,8 @@ impl Elector {
 
 /// The nodes that are higher than this one.
 fn above(node: NodeId, terms: &Terms) -> &[NodeId] {
-    let place = terms.ranking.iter().position(|other| *other == node);
-    place.map_or(&[], |place| &terms.ranking[place + 1..])
+    let index = terms.ranking.iter().position(|other| *other == node);
+    index.map_or(&[], |index| &terms.ranking[index + 1..])
 }
 
 impl Tenure {
@@ -59,8 +59,8 @@ impl Tenure {
     }
 
     pub(super) fn forget(&mut self, node: NodeId) {
-        for (place, elector) in self.nodes.iter_mut().enumerate() {
-            if place == node.index() {
+        for (index, elector) in self.nodes.iter_mut().enumerate() {
+            if index == node.index() {
                 *elector = Elector::default();
             } else if elector.ignores == Some(node) {
                 elector.ignores = None;

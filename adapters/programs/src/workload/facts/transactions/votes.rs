@@ -34,8 +34,8 @@ impl Transactions {
     /// Takes a vote of one of these nodes that came too late for its commit. Returns the name of the transaction, and a
     /// description.
     pub(crate) fn take_late_vote(&mut self, nodes: &[NodeId]) -> Option<(String, String)> {
-        let place = self.late_votes.iter().position(|(node, _)| nodes.contains(node))?;
-        let vote = self.late_votes.remove(place);
+        let index = self.late_votes.iter().position(|(node, _)| nodes.contains(node))?;
+        let vote = self.late_votes.remove(index);
         let why = self.describe_late(vote, "had received any message about it")?;
         Some((self.numbers.name(vote.1).to_owned(), why))
     }

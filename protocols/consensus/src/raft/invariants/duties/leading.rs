@@ -287,7 +287,7 @@ impl Leading {
         (0..)
             .zip(&self.followers)
             .filter(|(_, follower)| condition(follower))
-            .map(|(place, _)| NodeId(place))
+            .map(|(index, _)| NodeId(index))
             .collect()
     }
 }
