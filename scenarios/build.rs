@@ -12,13 +12,13 @@ fn main() -> io::Result<()> {
     collect(&root, &mut files)?;
     files.sort();
     let mut code = String::from(
-        "/// Every scenario that ships, by name.\npub static LIBRARY: &[Shipped] = &[\n",
+        "/// Every scenario that ships, by name.\npub static LIBRARY: &[BuiltIn] = &[\n",
     );
     for file in files {
         let name = file.strip_prefix(&root).unwrap_or(&file).with_extension("");
         let name = name.to_string_lossy().replace('\\', "/");
         let path = file.to_string_lossy().into_owned();
-        let _ = writeln!(code, "    Shipped {{ name: {name:?}, text: include_str!({path:?}) }},");
+        let _ = writeln!(code, "    BuiltIn {{ name: {name:?}, text: include_str!({path:?}) }},");
     }
     code.push_str("];\n");
     let out = env::var_os("OUT_DIR").map(PathBuf::from).unwrap_or_default();

@@ -4,7 +4,7 @@
 //! | type | what it remembers |
 //! |---|---|
 //! | [`Ledger`] | how often each property was checked, and its first violation |
-//! | [`Highlights`] | the first events that the story of a run should show |
+//! | [`Highlights`] | the first events that the timeline of a run should show |
 //! | [`Outages`] | which nodes and clients are down or paused, and since when |
 //! | [`DamagedDisks`] | whether a node has restarted from a damaged disk |
 //!

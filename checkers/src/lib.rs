@@ -13,6 +13,8 @@
 //! | [`liveness`] | whether the cluster recovered after all faults had healed |
 //! | [`model`] | services as sequential specifications, such as the key-value store of most scenarios |
 //! | [`client`] | client sessions: timeouts, retries, redirection |
+//!
+//! A checker shares no code with what it checks. It ignores the reports of Byzantine nodes.
 
 #[doc(hidden)]
 pub mod balances;

@@ -162,7 +162,7 @@ pub fn live<P: Process>(nodes: &Nodes<P>, members: Option<NodeSet>) -> Vec<NodeI
     let mut live = Vec::new();
     for node in 0..nodes.len() as Machine {
         let is_member = members.is_none_or(|members| members.contains(NodeId(node)));
-        if is_member && nodes.process(node).is_some() && !nodes.is_liar(node) {
+        if is_member && nodes.process(node).is_some() && !nodes.is_byzantine(node) {
             live.push(NodeId(node));
         }
     }
@@ -172,7 +172,7 @@ pub fn live<P: Process>(nodes: &Nodes<P>, members: Option<NodeSet>) -> Vec<NodeI
 impl<P: Process> Observer<P> for CatchUp {
     #[inline]
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
-        if nodes.is_liar(step.machine) {
+        if nodes.is_byzantine(step.machine) {
             return;
         }
         if let Cause::Boot = step.cause {
@@ -273,7 +273,7 @@ impl AllEnd {
 impl<P: Process> Observer<P> for AllEnd {
     #[inline]
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
-        if nodes.is_liar(step.machine) {
+        if nodes.is_byzantine(step.machine) {
             return;
         }
         if let Cause::Boot = step.cause {

@@ -120,10 +120,10 @@ impl Catalogue {
     /// The measures of all protocols.
     pub fn all_measures(&self) -> Vec<&'static Measure> {
         measure::with_own(
-            &self.iter().flat_map(|entry| entry.info().measures.clone()).collect::<Vec<_>>(),
+            &self.iter().flat_map(|protocol| protocol.info().measures.clone()).collect::<Vec<_>>(),
         )
     }
-    /// This catalogue, followed by another one. Each name occurs once: your own protocol replaces a shipped one, and
+    /// This catalogue, followed by another one. Each name occurs once: your own protocol replaces a built-in one, and
     /// otherwise the first stays.
     pub fn and(self, other: Catalogue) -> Catalogue {
         let mut all = self.0.to_vec();

@@ -26,9 +26,9 @@ pub trait Check<P: Process> {
 
 /// The part of a long text that starts at this character.
 fn excerpt(text: &str, from: usize) -> String {
-    const MOST: usize = 280;
+    const MAX: usize = 280;
     let mut rest = text.chars().skip(from);
     let mut out = String::from(if from > 0 { "…" } else { "" });
-    out.extend(rest.by_ref().take(MOST));
+    out.extend(rest.by_ref().take(MAX));
     out + rest.next().map_or("", |_| "…")
 }

@@ -14,7 +14,7 @@ pub fn complaint<P: Protocol>(config: &P::Config) -> Option<String> {
 }
 
 /// How many of these nodes may be Byzantine.
-pub fn liars<P: Protocol>(config: &P::Config, nodes: u32) -> u32 {
+pub fn byzantine_nodes<P: Protocol>(config: &P::Config, nodes: u32) -> u32 {
     (P::describe(Configured::new(config)).contract.byzantine_nodes)(nodes)
 }
 

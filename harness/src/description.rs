@@ -5,6 +5,8 @@
 //! | `promises` `conduct` `cluster` `clients` `bugs` `adapter` | the methods that build it, by topic |
 //! | `info` | the parts that do not depend on options; they are computed once |
 //! | `contract` | the parts that depend on options |
+//!
+//! To let protocols declare something new, add a method to [`Description`], not to the trait `Protocol`.
 
 mod adapter;
 mod bugs;

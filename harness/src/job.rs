@@ -233,7 +233,8 @@ pub struct Recorded {
 #[serde(rename_all = "kebab-case", default)]
 pub struct OtherRuns {
     /// The questions of rehearsals, with their answers.
-    pub rehearsals: Vec<(String, bool)>,
+    #[serde(rename = "rehearsals")]
+    pub fault_free_runs: Vec<(String, bool)>,
 }
 
 /// The result of a run, and the records that its job has asked for.

@@ -1,6 +1,9 @@
 //! What a protocol promises, and under which faults.
 //!
 //! A *promise* is a property that the protocol guarantees under named faults.
+//!
+//! A violation under another fault is reported as "not promised", and counts only if the scenario requires the
+//! property. A promise that no run exercised is not judged.
 
 use sim_core::CompactSort;
 use sim_core::fault::FaultKind;
@@ -111,7 +114,7 @@ mod tests {
     #[test]
     fn crash_recovery_needs_honest_nodes_and_disks_that_keep_synced_data() {
         for kind in FaultKind::BASIC {
-            let is_outside = kind.hurts_disks() || kind.is_lie();
+            let is_outside = kind.loses_synced_data() || kind.is_lie();
             assert_eq!(CRASH_RECOVERY.contains(&kind), !is_outside, "{kind}");
         }
     }

@@ -32,7 +32,7 @@
 //! | `fatal_crashes` | the crashes from which it could never recover |
 //! | `panics` | where and why the code has panicked |
 //! | `again` | the further runs that confirm a failure of a user's code |
-//! | `highlights` `warnings` | events for the story of the run; settings without an effect |
+//! | `highlights` `warnings` | events for the timeline of the run; settings without an effect |
 
 mod again;
 mod build;
@@ -55,13 +55,12 @@ mod quorums;
 mod simulation;
 mod warnings;
 
-pub use {
-    again::repeat,
-    build::{Build, BuildRequest, build},
-    causes::median_round_trip,
-    panics::{does_panic, place_of_panic, text_of_panic},
-};
-pub(crate) use {fatal_crashes::fatal_crashes, quorums::quorums};
+pub use again::repeat;
+pub use build::{Build, BuildRequest, build};
+pub use causes::median_round_trip;
+pub(crate) use fatal_crashes::fatal_crashes;
+pub use panics::{does_panic, place_of_panic, text_of_panic};
+pub(crate) use quorums::quorums;
 
 use crate::{Job, Monitor, ProtocolInfo, RunOutput, TraceDetail};
 use checkers::model::HistoryVerdict;

@@ -19,7 +19,7 @@ pub use protocols::{ballot, front, lease, quorum, session};
 pub use sim_core::context::Target;
 #[doc(inline)]
 pub use sim_core::{
-    Abilities, Authentication, Byzantine, Chance, Claim, Config, Context, Data, Fact, Liar,
-    NoOptions, NodeId, NodeSet, Op, Process, Purpose, ReadPath, Reply, Reporting, Rng, Seal, Span,
-    SpanRange, Status, Time, Wording,
+    Abilities, Authentication, Byzantine, ByzantineNode, Chance, Claim, Config, Context, Data,
+    Fact, NoOptions, NodeId, NodeSet, Op, Process, Purpose, ReadPath, Reply, Reporting, Rng, Seal,
+    Span, SpanRange, Status, Time, Wording,
 };

@@ -6,10 +6,10 @@
 #[doc(inline)]
 pub use sim_core::measure::{MEASURES, Measure, Unit};
 #[doc(inline)]
-pub use sim_core::outcome::{Finding, Outcome, Rhythm, Samples, Verdict};
+pub use sim_core::outcome::{Finding, Outcome, Samples, TimeSeries, Verdict};
 #[doc(inline)]
 pub use sim_core::summary::{
-    Expectation, MeasureSummary, PropertyTally, SeedViolation, Summary, Tally,
+    Expectation, MeasureSummary, PropertyCounts, RunCounts, SeedViolation, Summary,
 };
 #[doc(inline)]
 pub use sim_core::trace::{Trace, TraceCause, TraceEffect, TraceOperation, TraceStep};

@@ -3,7 +3,7 @@
 use runner::explore::Exploration;
 use runner::run::Runner;
 use sim_core::fault::FaultKind;
-use sim_core::judge::{Claim, Source, State};
+use sim_core::judge::{Check, Source, State};
 use sim_core::summary::{Expectation, Summary};
 use sim_core::words::join;
 use std::ops::Range;
@@ -11,11 +11,14 @@ use std::ops::Range;
 /// Adds what `--strict` requires to the expectations of a summary, so that every format shows it.
 pub fn require(summary: &mut Summary, runner: &Runner<'_>) {
     // Real servers get few seeds. Whether a short fault meets one of their messages is then a matter of chance.
-    let has_servers = runner.entry().info().adapter.runs_servers();
+    let has_servers = runner.protocol().info().adapter.runs_servers();
     let is_sample =
         has_servers && runner.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm);
-    let never =
-        if is_sample && !summary.fired.is_empty() { Vec::new() } else { summary.never.clone() };
+    let never = if is_sample && !summary.fault_counts.is_empty() {
+        Vec::new()
+    } else {
+        summary.never.clone()
+    };
     require_with(summary, &never);
 }
 
@@ -40,10 +43,10 @@ fn require_with(summary: &mut Summary, never: &[FaultKind]) {
     let never = Vec::from_iter(never.iter().map(ToString::to_string));
     let faults =
         if never.is_empty() { String::new() } else { format!("never occurred: {}", join(&never)) };
-    let is_unnamed = |claim: &&Claim| matches!(claim.source, Source::Promise | Source::Coverage);
+    let is_unnamed = |check: &&Check| matches!(check.source, Source::Promise | Source::Coverage);
     let judgement = summary.judgement();
     let promises = judgement.with(State::Open).filter(is_unnamed);
-    let promises = Vec::from_iter(promises.map(|claim| format!("{}: {}", claim.name, claim.why)));
+    let promises = Vec::from_iter(promises.map(|check| format!("{}: {}", check.name, check.why)));
 
     summary.expectations.push(requirement("every fault has an effect", faults));
     summary.expectations.push(requirement("every promise is judged", promises.join("; ")));

@@ -2,8 +2,7 @@
 
 use scenarios::format::Scenario;
 use serde::{Deserialize, Serialize};
-use sim_core::fault::FaultId;
-use sim_core::fault::FaultPhase;
+use sim_core::fault::{FaultId, FaultPhase};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use sim_core::{Fact, NodeId, Time, VecSet};
@@ -70,7 +69,7 @@ pub(crate) fn of<'a>(
     waiting.iter().map(&mut caption).collect()
 }
 
-/// Returns the place of the step in which an event happens, from the step at `from` on.
+/// Returns the index of the step in which an event happens, from the step at `from` on.
 fn find(
     on: &On,
     from: usize,

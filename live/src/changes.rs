@@ -20,12 +20,12 @@ pub(crate) struct Act {
     /// When the user ended it.
     until: Option<u64>,
     #[serde(flatten)]
-    deed: Deed,
+    action: Action,
 }
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(tag = "verb", rename_all = "kebab-case")]
-enum Deed {
+enum Action {
     Crash {
         nodes: Vec<NodeId>,
     },
@@ -91,43 +91,43 @@ pub(crate) fn apply(scenario: &mut Scenario, without: &[String], acts: &[Act]) -
     // Each act becomes a fault, a disturbed message or a request.
     let own_client = scenario.clients.count;
     let mut asks = Vec::new();
-    for Act { id, at, until, deed } in acts {
+    for Act { id, at, until, action } in acts {
         let id = last.saturating_add(*id);
         let at = Time(*at);
         // A restart happens at one moment, so it has no end.
-        let until = if matches!(deed, Deed::Restart { .. }) { None } else { until.map(Time) };
+        let until = if matches!(action, Action::Restart { .. }) { None } else { until.map(Time) };
         let mut fault = |fault| scenario.faults.push(line(id, at, until, fault));
         let message = |message: &Single, what| {
             let Single { from, to, nth } = *message;
             Disturbance { from, to, at, nth, what }
         };
 
-        match deed {
+        match action {
             // These acts are faults of nodes and links.
-            Deed::Crash { nodes } => fault(crash(nodes, DiskLoss::default())),
-            Deed::Wipe { nodes } => fault(crash(nodes, DiskLoss::Wiped)),
-            Deed::Restart { nodes } => fault(Fault::Restart { nodes: targets(nodes) }),
-            Deed::Pause { nodes } => fault(Fault::Pause { nodes: targets(nodes) }),
-            Deed::Lie { nodes, how } => {
+            Action::Crash { nodes } => fault(crash(nodes, DiskLoss::default())),
+            Action::Wipe { nodes } => fault(crash(nodes, DiskLoss::Wiped)),
+            Action::Restart { nodes } => fault(Fault::Restart { nodes: targets(nodes) }),
+            Action::Pause { nodes } => fault(Fault::Pause { nodes: targets(nodes) }),
+            Action::Lie { nodes, how } => {
                 let line = line(id, at, None, lie(nodes, how.clone()));
                 scenario.faults.push(FaultLine { lasts: LineLasts::Forever, ..line });
             }
-            Deed::Cut { sides } => fault(Fault::Cut { sides: groups(sides) }),
-            Deed::Slow { sides, by } => fault(Fault::Delay {
+            Action::Cut { sides } => fault(Fault::Cut { sides: groups(sides) }),
+            Action::Slow { sides, by } => fault(Fault::Delay {
                 of: Links::Between(groups(sides)).into(),
                 by: SpanRange::exactly(*by),
             }),
 
             // These disturb a single message.
-            Deed::Lose(single) => scenario.messages.push(message(single, Trouble::Lost)),
-            Deed::Delay { message: single, by } => {
+            Action::Lose(single) => scenario.messages.push(message(single, Trouble::Lost)),
+            Action::Delay { message: single, by } => {
                 scenario.messages.push(message(single, Trouble::Late(*by)));
             }
-            Deed::Repeat { message: single, by } => {
+            Action::Repeat { message: single, by } => {
                 scenario.messages.push(message(single, Trouble::Again(*by)));
             }
 
-            Deed::Ask { request } => {
+            Action::Ask { request } => {
                 asks.push(ScriptedOperation {
                     at,
                     client: own_client,

@@ -38,14 +38,14 @@ pub struct Example {
     text: &'static str,
 }
 
-/// The first examples, and then all shipped scenarios that the protocols of a catalogue can run.
+/// The first examples, and then all built-in scenarios that the protocols of a catalogue can run.
 pub fn examples(catalogue: Catalogue) -> Vec<Example> {
     let mut all = Vec::from_iter(FIRST.map(|(name, text)| ("Start here", name, text)));
     for group in TOPICS.iter().map(|topic| topic.question) {
         let own = LIBRARY
             .iter()
-            .filter(|shipped| topic(shipped.name).is_some_and(|topic| topic.question == group));
-        all.extend(own.map(|shipped| (group, shipped.name, shipped.text)));
+            .filter(|built_in| topic(built_in.name).is_some_and(|topic| topic.question == group));
+        all.extend(own.map(|built_in| (group, built_in.name, built_in.text)));
     }
 
     let read = |(group, name, text): (_, _, &'static str)| {

@@ -7,16 +7,16 @@ use harness::Catalogue;
 use serde::{Deserialize, Serialize};
 
 /// A lesson that ships.
-pub struct Shipped {
+pub struct BuiltIn {
     /// Its name, as in the address of the page.
     pub name: &'static str,
     scenario: &'static str,
     text: &'static str,
 }
 
-macro_rules! shipped {
+macro_rules! built_in {
     ($($name:literal)*) => {
-        [$(Shipped {
+        [$(BuiltIn {
             name: $name,
             scenario: include_str!(concat!("../lessons/", $name, ".toml")),
             text: include_str!(concat!("../lessons/", $name, ".lesson.toml")),
@@ -25,19 +25,19 @@ macro_rules! shipped {
 }
 
 /// The first lessons. [`all`] also has the others.
-pub static SHIPPED: [Shipped; 14] = shipped! {
+pub static BUILT_IN: [BuiltIn; 14] = built_in! {
     "elect" "kill-leader" "minority" "two-then-three" "split-votes" "random-timeouts" "log-repair" "add-server"
     "forgotten-vote" "pbft-liar" "two-phase-blocks" "saga-undo" "bully" "ring"
 };
 
-/// The other lessons. They stand apart because the length of `SHIPPED` is part of its type.
-static OTHERS: [Shipped; 6] = shipped! {
+/// The other lessons. They stand apart because the length of `BUILT_IN` is part of its type.
+static OTHERS: [BuiltIn; 6] = built_in! {
     "rival-proposers" "chosen-stays" "one-prepare" "expired-lock" "stale-read" "false-suspicion"
 };
 
 /// All lessons, in the order in which the page lists them.
-pub fn all() -> impl Iterator<Item = &'static Shipped> {
-    SHIPPED.iter().chain(&OTHERS)
+pub fn all() -> impl Iterator<Item = &'static BuiltIn> {
+    BUILT_IN.iter().chain(&OTHERS)
 }
 
 /// The text of a lesson.
@@ -61,7 +61,7 @@ struct Next {
 
 /// A lesson with its text.
 pub struct Lesson {
-    shipped: &'static Shipped,
+    built_in: &'static BuiltIn,
     text: Text,
 }
 
@@ -81,18 +81,18 @@ pub struct Listed {
 
 /// The lesson with this name.
 pub fn named(name: &str) -> Option<Lesson> {
-    all().find(|lesson| lesson.name == name).and_then(Shipped::read)
+    all().find(|lesson| lesson.name == name).and_then(BuiltIn::read)
 }
 
 /// The lessons whose protocols a catalogue has.
 pub fn listed(catalogue: Catalogue) -> Vec<Listed> {
     let mut listed = Vec::new();
-    for lesson in all().filter_map(Shipped::read) {
+    for lesson in all().filter_map(BuiltIn::read) {
         let protocol = lesson.top("protocol").unwrap_or_default();
         let Some(entry) = catalogue.get(&protocol) else { continue };
 
         listed.push(Listed {
-            name: lesson.shipped.name,
+            name: lesson.built_in.name,
             protocol,
             title: lesson.top("title").unwrap_or_default(),
             scenarios: [lesson.scenario(false), lesson.scenario(true)],
@@ -106,18 +106,18 @@ pub fn listed(catalogue: Catalogue) -> Vec<Listed> {
 
 /// The first lesson about a protocol.
 pub fn first_of(protocol: &str) -> Option<&'static str> {
-    let mut lessons = all().filter_map(Shipped::read);
+    let mut lessons = all().filter_map(BuiltIn::read);
     lessons
         .find(|lesson| lesson.top("protocol").as_deref() == Some(protocol))
-        .map(|lesson| lesson.shipped.name)
+        .map(|lesson| lesson.built_in.name)
 }
 
-impl Shipped {
+impl BuiltIn {
     fn read(&'static self) -> Option<Lesson> {
         // By way of a table, the parser is not compiled again for each type.
         let table: toml::Table = self.text.parse().ok()?;
         let text = table.try_into().ok()?;
-        Some(Lesson { shipped: self, text })
+        Some(Lesson { built_in: self, text })
     }
 }
 
@@ -126,8 +126,8 @@ impl Lesson {
     pub fn scenario(&self, next: bool) -> String {
         let Next { replace, with, .. } = &self.text.next;
         match next {
-            true => self.shipped.scenario.replacen(replace, with, 1),
-            false => self.shipped.scenario.to_owned(),
+            true => self.built_in.scenario.replacen(replace, with, 1),
+            false => self.built_in.scenario.to_owned(),
         }
     }
 
@@ -137,7 +137,7 @@ impl Lesson {
 
     /// The value of a key at the top of its scenario.
     fn top(&self, key: &str) -> Option<String> {
-        let scenario: toml::Table = self.shipped.scenario.parse().ok()?;
+        let scenario: toml::Table = self.built_in.scenario.parse().ok()?;
         Some(scenario.get(key)?.as_str()?.to_owned())
     }
 }

@@ -13,8 +13,7 @@ pub mod offers;
 use captions::Caption;
 use changes::Act;
 use harness::{Catalogue, DynProtocol, Monitor};
-use reports::page::About;
-use reports::page::live;
+use reports::page::{About, live};
 use runner::explicit::as_it_ran;
 use runner::run::{Case, Extras, Runner, TraceDetail};
 use scenarios::format::{self, Scenario};
@@ -118,7 +117,7 @@ pub fn answer(
     let mut job = case.job(Extras::traced(TraceDetail::States));
     job.limits.steps = STEPS;
     let until = asked.until.map_or(Time::NEVER, Time);
-    let mut ran = runner.entry().run(&job, &|now| now >= until || monitor.is_cancelled(now));
+    let mut ran = runner.protocol().run(&job, &|now| now >= until || monitor.is_cancelled(now));
     let trace = ran.trace.take().unwrap_or_default();
 
     // As in `run`, a control run decides whether a fault excuses a failure. Only a whole run is judged in this way.
@@ -132,21 +131,21 @@ pub fn answer(
     let about = About {
         scenario: "scenario.toml",
         title: &scenario.title,
-        protocol: runner.entry().name(),
+        protocol: runner.protocol().name(),
         planted: &runner.bugs(),
         clients: scenario.clients.count,
         heal: case.plan.heal,
         reproduce: &format!("{program} run scenario.toml"),
         settings: &[],
-        story: "",
+        counterexample: "",
         property: &|_| String::new(),
     };
     let beside = Beside {
         scenario: &text,
         last_id,
-        bugs: runner.entry().bugs().iter().map(|bug| (bug.id, bug.about)).collect(),
-        lies: runner.entry().info().lies,
-        requests: requests(runner.entry(), &runner),
+        bugs: runner.protocol().bugs().iter().map(|bug| (bug.id, bug.about)).collect(),
+        lies: runner.protocol().info().lies,
+        requests: requests(runner.protocol(), &runner),
         captions: lesson.as_ref().map_or_else(Vec::new, |lesson| {
             captions::of(lesson.captions(), &scenario, &trace, &outcome)
         }),
@@ -180,10 +179,10 @@ fn requirements(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> Vec<
     if expect.holds.is_empty() && expect.each.is_empty() {
         return Vec::new();
     }
-    let claims = runner.sum_up_one(case, outcome).judgement().claims;
-    let own = claims.into_iter().filter(|claim| claim.source == Source::Expectation);
+    let checks = runner.sum_up_one(case, outcome).judgement().checks;
+    let own = checks.into_iter().filter(|check| check.source == Source::Expectation);
     let met = |state| matches!(state, State::Met | State::Failed).then_some(state == State::Met);
-    own.map(|claim| Requirement { name: claim.name, met: met(claim.state), why: claim.why })
+    own.map(|check| Requirement { name: check.name, met: met(check.state), why: check.why })
         .collect()
 }
 
@@ -196,17 +195,17 @@ fn not_promised(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> Opti
 }
 
 /// A scenario without faults, for users who name none.
-pub fn example(entry: &dyn DynProtocol) -> String {
-    let least = *entry.info().sizes.start();
-    let most = *entry.info().sizes.end();
-    let clients = match entry.info().loads.is_empty() {
+pub fn example(protocol: &dyn DynProtocol) -> String {
+    let min = *protocol.info().sizes.start();
+    let max = *protocol.info().sizes.end();
+    let clients = match protocol.info().loads.is_empty() {
         true => "",
         false => "\n[clients]\ncount = 3\nthink = \"50ms..150ms\"\n",
     };
 
     // Messages are slow, so that users can follow them. But they stay well within the delay that the protocol assumes.
-    let bound = entry
-        .contract(&entry.format().default_options())
+    let bound = protocol
+        .contract(&protocol.format().default_options())
         .max_delay
         .map_or(u64::MAX, |(bound, _)| bound.0);
     let longest = (bound / 4 * 3 / Span::millis(1).0).clamp(1, 18);
@@ -215,8 +214,8 @@ pub fn example(entry: &dyn DynProtocol) -> String {
     format!(
         "title    = \"A cluster for your own faults\"\nprotocol = {:?}\nnodes    = {}\nduration = \"10s\"\n\
          seed     = 1\n\n[network]\ndelay = \"{shortest}ms..{longest}ms\"\n{clients}",
-        entry.name(),
-        5.clamp(least, most)
+        protocol.name(),
+        5.clamp(min, max)
     )
 }
 
@@ -262,7 +261,7 @@ fn check_size(case: &Case<'_>) -> Result<(), String> {
 }
 
 /// Examples of what a client can ask.
-fn requests(entry: &dyn DynProtocol, runner: &Runner<'_>) -> Vec<String> {
-    let load = runner.load().or_else(|| entry.info().loads.first().copied());
-    load.map_or_else(Vec::new, |load| entry.format().example_ops(load))
+fn requests(protocol: &dyn DynProtocol, runner: &Runner<'_>) -> Vec<String> {
+    let load = runner.load().or_else(|| protocol.info().loads.first().copied());
+    load.map_or_else(Vec::new, |load| protocol.format().example_ops(load))
 }

@@ -14,7 +14,8 @@ pub struct Offer {
     pub examples: &'static [(&'static str, &'static str)],
     /// The example with random faults, in which the page searches for bugs.
     pub search: &'static str,
-    /// Planted bugs that this search finds within seconds, and whose stories fit a screen. Each has a short title.
+    /// Planted bugs that this search finds within seconds, and whose counterexamples fit a screen. Each has a short
+    /// title.
     pub bugs: [(&'static str, &'static str); 3],
     /// The algorithms that do the same job.
     pub rivals: &'static [&'static str],

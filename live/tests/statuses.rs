@@ -58,7 +58,7 @@ fn digest(text: &str) -> String {
     let runner = Runner::new(catalogue, "test", one, subject, &[]).expect("a runner");
     let case = runner.case(1);
     let job = case.job(Extras::default());
-    format!("{:016x}", runner.entry().run(&job, &()).outcome.digest)
+    format!("{:016x}", runner.protocol().run(&job, &()).outcome.digest)
 }
 
 #[test]

@@ -11,9 +11,8 @@ mod setup;
 
 use checkers::model::kv::Kv;
 use cpu_time::ProcessTime;
-use protocols::Extras;
 use protocols::raft::Raft;
-use protocols::{DynProtocol, Job, Options};
+use protocols::{DynProtocol, Extras, Job, Options};
 use sim_core::fault::Plan;
 use sim_core::settings::{Costs, Delay, NetworkSettings};
 use sim_core::{Client, ClientSettings, Service, Settings, Span, SpanRange, Time, World};
@@ -62,7 +61,7 @@ fn checked(entry: &dyn DynProtocol, clients: u32, digest: bool) -> Rates {
     let load: Options = Options::new(load());
     let job = Job {
         clients: Some(client_settings(load)),
-        plan: Plan { strikes: Vec::new(), messages: Vec::new(), heal: Time::ZERO + VIRTUAL },
+        plan: Plan { faults: Vec::new(), messages: Vec::new(), heal: Time::ZERO + VIRTUAL },
         recovery_time: Some(Span::secs(1)),
         limits: protocols::RunLimits { steps: u64::MAX, checker_states: 2_000_000 },
         extras: if digest { Extras::default() } else { Extras::attempt() },

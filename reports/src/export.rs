@@ -1,7 +1,7 @@
 //! A run in the formats of other tools: one module for each format, and the table of all formats.
 //!
 //! Formats for tools that can search and zoom contain the whole run. Sequence diagrams show a small run whole, and of
-//! other runs the important steps, like the story of a failure.
+//! other runs the important steps, like the counterexample of a failure.
 
 mod diagram_steps;
 mod graphviz;
@@ -34,7 +34,7 @@ pub struct Shown<'a> {
     /// The run.
     pub trace: &'a Trace,
     /// The violation. Its fields are empty when nothing failed.
-    pub breach: &'a SeedViolation,
+    pub violation: &'a SeedViolation,
 }
 
 /// All formats.
@@ -42,7 +42,7 @@ pub const FORMS: [Form; 8] = [
     Form {
         name: "story",
         about: "the counterexample of the first violation, as text with a diagram",
-        write: story,
+        write: counterexample,
     },
     Form {
         name: "jepsen-edn",
@@ -90,10 +90,15 @@ pub fn all() -> impl Iterator<Item = (&'static str, &'static str)> + Clone {
     FORMS.iter().map(|form| (form.name, form.about)).chain([pcap])
 }
 
-fn story(shown: &Shown<'_>) -> String {
-    match shown.breach.property.is_empty() {
+fn counterexample(shown: &Shown<'_>) -> String {
+    match shown.violation.property.is_empty() {
         true => format!("{}: no property failed\n", shown.title),
-        false => crate::story::tale(shown.breach, "", shown.trace, crate::Colour::Never),
+        false => crate::counterexample::without_replay(
+            shown.violation,
+            "",
+            shown.trace,
+            crate::Colour::Never,
+        ),
     }
 }
 

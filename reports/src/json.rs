@@ -99,15 +99,15 @@ fn whole(summary: &Summary) -> Run {
         verdict,
         headline,
         caveats,
-        claims: summary.judgement().claims,
+        claims: summary.judgement().checks,
 
         // The setting and the size of the runs.
         seeds: summary.seeds,
         first_seed: summary.first_seed,
         nodes: summary.nodes.clone(),
         duration: summary.duration,
-        settle: summary.settle,
-        clients: summary.most_clients(),
+        settle: summary.recovery_time,
+        clients: summary.max_clients(),
         load: summary.load.clone(),
         listed: summary.listed,
         operations: summary.operations,
@@ -134,7 +134,10 @@ fn whole(summary: &Summary) -> Run {
         latencies: summary.latencies.clone(),
         measures: measured(summary),
         fired: map_of(
-            summary.fired.iter().map(|fired| (fired.kind.name().to_owned(), fired.times)),
+            summary
+                .fault_counts
+                .iter()
+                .map(|fault_counts| (fault_counts.kind.name().to_owned(), fault_counts.times)),
         ),
         idle: summary.idle.clone(),
         no_effect: summary.no_effect.clone(),
@@ -144,20 +147,20 @@ fn whole(summary: &Summary) -> Run {
 }
 
 pub(crate) fn properties(summary: &Summary) -> Vec<Property> {
-    let tallies = summary.properties.iter();
-    tallies
-        .map(|tally| Property {
-            property: tally.property.clone(),
-            promised: tally.promised,
-            held: tally.held,
-            broken: tally.broken,
-            unpromised: tally.unpromised,
-            unknown: tally.unknown,
-            not_judged: tally.not_judged,
-            why_not: Some(tally.why_not.clone())
-                .filter(|why| !why.is_empty() && tally.not_judged > 0),
-            evidence: tally.evidence.clone(),
-            rule: tally.rule.clone(),
+    let counts = summary.properties.iter();
+    counts
+        .map(|counts| Property {
+            property: counts.property.clone(),
+            promised: counts.promised,
+            held: counts.held,
+            broken: counts.broken,
+            unpromised: counts.unpromised,
+            unknown: counts.unknown,
+            not_judged: counts.not_judged,
+            why_not: Some(counts.why_not.clone())
+                .filter(|why| !why.is_empty() && counts.not_judged > 0),
+            evidence: counts.evidence.clone(),
+            rule: counts.rule.clone(),
         })
         .collect()
 }
@@ -172,7 +175,7 @@ fn broken(all: &[SeedViolation]) -> Vec<Broken> {
             at_ns: violation.at.map(|at| at.0),
             step: violation.step,
             promised: violation.promised,
-            beyond: violation.beyond.clone(),
+            beyond: violation.uncovered_faults.clone(),
             digest: hex(violation.digest),
             fingerprint: violation.fingerprint.clone(),
             replay: violation.replay.clone(),

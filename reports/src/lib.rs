@@ -1,4 +1,4 @@
-//! Reports about runs: text for people, stories of failures, diagrams in characters, and JSON for machines.
+//! Reports about runs: text for people, counterexamples of failures, diagrams in characters, and JSON for machines.
 //!
 //! This crate turns plain data of the crate `results` ([`Summary`](results::summary::Summary),
 //! [`Outcome`](results::outcome::Outcome), [`Trace`](results::trace::Trace)) into text. It does not know the types of
@@ -24,14 +24,18 @@
 //! | [`json`] [`trace`] | the formats for machines, and their schemas |
 //! | [`layout`] [`colour`] [`columns`] | the width, the colours and the columns of a report |
 //! | [`words`] | numbers, times and lists in the form that people write them |
+//!
+//! All formats share their wording, so that the terminal and the HTML report cannot disagree. The words come from
+//! `verdict` for a verdict, `compared/overview` for a comparison, `small` for a small run, and `counterexample/outline`
+//! for steps and captions.
 
 pub mod compared;
+pub mod counterexample;
 pub mod export;
 pub mod json;
 pub mod page;
 pub mod small;
 pub mod steps;
-pub mod story;
 pub mod text;
 pub mod typical;
 pub mod verdict;

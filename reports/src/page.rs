@@ -8,11 +8,13 @@
 //! |---|---|
 //! | `texts` | every text once, as a template and its numbers |
 //! | `columns` | steps, lost messages, roles and states of nodes, operations of clients |
-//! | `failure` `logs` | the story of a violation, with the states and the logs at each of its steps |
+//! | `failure` `logs` | the counterexample of a violation, with the states and the logs at each of its steps |
 //! | `moments` | what happened, in sentences |
 //! | `replicas` | which node has which value of a key |
 //! | `requests` | the faults that were tried at each kind of request |
 //! | `live` | the same data for the page on which users change a run |
+//!
+//! The page derives no state. The states, logs and disks that it shows were recorded by the simulator.
 
 mod columns;
 mod failure;
@@ -24,19 +26,19 @@ mod request_coverage;
 mod statuses;
 mod text_table;
 
-use self::columns::{Columns, Disks, Faults, Lanes, Lives};
+use self::columns::{Columns, Disks, Faults, Incarnations, Lanes};
 use self::failure::Failure;
 use self::moments::Moments;
 use self::replicas::Replicas;
+use crate::counterexample::lead;
+use crate::counterexample::properties::first_invariant;
 use crate::small::tables::{self, Table};
 use crate::steps::senders::Senders;
-use crate::story::lead;
-use crate::story::properties::first_invariant;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use results::judge::{Judgement, Source, State};
 use results::outcome::{Finding, Outcome, Verdict};
-use results::summary::{PropertyTally, SeedViolation};
+use results::summary::{PropertyCounts, SeedViolation};
 use results::trace::{Trace, Wording};
 use results::{CompactSort, NodeId, Time};
 use serde::Serialize;
@@ -53,7 +55,7 @@ const BARE: usize = 700_000;
 /// The factor of both for real servers, whose logs would not fit otherwise.
 const WITH_LOGS: usize = 10;
 /// Maximum number of steps in a page.
-const MOST: usize = 200_000;
+const MAX: usize = 200_000;
 /// Compression level, at most 10. Higher levels take seconds longer and save little.
 const EFFORT: u8 = 6;
 
@@ -76,7 +78,7 @@ pub struct About<'a> {
     /// The scenario in TOML, line by line.
     pub settings: &'a [String],
     /// The explanation of the failure; empty if nothing failed.
-    pub story: &'a str,
+    pub counterexample: &'a str,
     /// Describes a property.
     pub property: &'a dyn Fn(&str) -> String,
 }
@@ -97,18 +99,18 @@ pub fn judged(
     in_context(about, outcome, trace, judgement, &Context::new("", &[]))
 }
 
-/// What the story of a failure needs to know about its scenario.
+/// What the counterexample of a failure needs to know about its scenario.
 #[non_exhaustive]
 pub struct Context<'a> {
     setup: &'a str,
     algorithm: &'a str,
     search: &'a str,
-    properties: &'a [PropertyTally],
+    properties: &'a [PropertyCounts],
 }
 
 impl<'a> Context<'a> {
     /// `setup` has the size and the options of the run. The `properties` say what clients can see.
-    pub fn new(setup: &'a str, properties: &'a [PropertyTally]) -> Self {
+    pub fn new(setup: &'a str, properties: &'a [PropertyCounts]) -> Self {
         Context { setup, algorithm: "", search: "", properties }
     }
 
@@ -119,7 +121,7 @@ impl<'a> Context<'a> {
     }
 }
 
-/// Returns the page of a run, like [`judged`], with the `context` that its story shows.
+/// Returns the page of a run, like [`judged`], with the `context` that its counterexample shows.
 pub fn in_context(
     about: &About<'_>,
     outcome: &Outcome,
@@ -127,8 +129,8 @@ pub fn in_context(
     judgement: &Judgement,
     context: &Context<'_>,
 ) -> String {
-    // The page has one story: that of the leading violation.
-    let outcome = &with_failed_claims(outcome, judgement);
+    // The page has one counterexample: that of the leading violation.
+    let outcome = &with_failed_checks(outcome, judgement);
     let violation = lead(outcome, trace).map(|finding| SeedViolation::of(outcome, finding));
     let violation = violation.as_ref();
     let around = violation.map_or(0, |violation| place_of(violation, trace));
@@ -137,7 +139,7 @@ pub fn in_context(
     let lanes = Lanes::new(outcome.nodes, about.clients, trace);
     let moments = Moments::of(trace, outcome, violation);
 
-    // Add the story only if the violation has a time or a step. A missed limit has neither.
+    // Add the counterexample only if the violation has a time or a step. A missed limit has neither.
     let failure = match violation {
         Some(violation) if violation.at.is_some() || violation.step.is_some() => {
             Failure::of(violation, outcome, trace, context, &lanes)
@@ -186,13 +188,13 @@ fn pack_to_fit(trace: &Trace, pack: &dyn Fn(usize, usize) -> Vec<u8>) -> Vec<u8>
     let size = |packed: &[u8]| TEMPLATE.len() + packed.len().div_ceil(3) * 4;
     let factor = if trace.is_of_servers { WITH_LOGS } else { 1 };
     let largest = LARGEST * factor;
-    let most_bare = BARE * factor;
+    let max_bare = BARE * factor;
     let scale = |count: usize, part: usize, whole: usize| {
         (count as u128 * part as u128 / whole as u128) as usize
     };
 
     // Try all steps with all their texts first.
-    let mut steps = trace.steps.len().min(MOST);
+    let mut steps = trace.steps.len().min(MAX);
     let mut words = steps;
     let whole = pack(steps, words);
     let all = size(&whole);
@@ -202,10 +204,10 @@ fn pack_to_fit(trace: &Trace, pack: &dyn Fn(usize, usize) -> Vec<u8>) -> Vec<u8>
 
     // Estimate how many steps fit without any texts ("bare"). All steps need about the same space.
     let mut bare = size(&pack(steps, 0));
-    if bare > most_bare {
-        steps = scale(steps, most_bare, bare);
+    if bare > max_bare {
+        steps = scale(steps, max_bare, bare);
         words = steps;
-        bare = most_bare;
+        bare = max_bare;
     }
 
     // Estimate for how many texts that leaves room.
@@ -300,7 +302,8 @@ struct Small<'a> {
 struct Run<'a> {
     schema: &'static str,
     head: Head<'a>,
-    story: &'a str,
+    #[serde(rename = "story")]
+    counterexample: &'a str,
     wording: Wording,
     findings: Vec<ShownFinding<'a>>,
     faults: Faults,
@@ -312,7 +315,8 @@ struct Run<'a> {
     sites: Vec<(&'a str, Vec<String>)>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     ring: Vec<NodeId>,
-    lives: Lives,
+    #[serde(rename = "lives")]
+    incarnations: Incarnations,
     disks: Disks,
     /// Only the live page shows them.
     holds: Vec<live::Hold>,
@@ -404,7 +408,7 @@ impl<'a> Run<'a> {
             },
 
             // What was found, and the words to describe it.
-            story: about.story,
+            counterexample: about.counterexample,
             wording: trace.details.wording,
             findings: findings(outcome, trace, about.property),
             holds: Vec::new(),
@@ -420,7 +424,7 @@ impl<'a> Run<'a> {
             ring: ring(trace),
 
             // What happened in the course of the run.
-            lives: Lives::of(trace, &lanes),
+            incarnations: Incarnations::of(trace, &lanes),
             disks: Disks::of(trace, &lanes, &part.steps),
             replicas: Replicas::of(trace, &lanes),
             faults,
@@ -432,26 +436,26 @@ impl<'a> Run<'a> {
 }
 
 /// The page lists findings, and puts the promised ones first. So each failed requirement becomes one of these.
-fn with_failed_claims(outcome: &Outcome, judgement: &Judgement) -> Outcome {
+fn with_failed_checks(outcome: &Outcome, judgement: &Judgement) -> Outcome {
     let mut outcome = outcome.clone();
-    for claim in judgement
+    for check in judgement
         .with(State::Failed)
-        .filter(|claim| matches!(claim.source, Source::Expectation | Source::Regression))
+        .filter(|check| matches!(check.source, Source::Expectation | Source::Regression))
     {
         let is_same = |finding: &&mut Finding| {
-            finding.property == claim.name && finding.verdict == Verdict::Broken
+            finding.property == check.name && finding.verdict == Verdict::Broken
         };
         if let Some(finding) = outcome.findings.iter_mut().find(is_same) {
             finding.promised = true;
             continue;
         }
 
-        let why = match claim.source {
-            Source::Regression => format!("{} fails: {}", claim.name, claim.why),
-            _ => format!("expectation not met: {} ({})", claim.name, claim.why),
+        let why = match check.source {
+            Source::Regression => format!("{} fails: {}", check.name, check.why),
+            _ => format!("expectation not met: {} ({})", check.name, check.why),
         };
         outcome.findings.push(Finding::new(
-            format!("expected {}", claim.name),
+            format!("expected {}", check.name),
             Verdict::Broken,
             why,
         ));
@@ -475,7 +479,7 @@ fn ring(trace: &Trace) -> Vec<NodeId> {
     if ring.len() == successors.len() { ring } else { Vec::new() }
 }
 
-/// Sorted: the violation with the story first, then other failures, and promises before other properties.
+/// Sorted: the violation with the counterexample first, then other failures, and promises before other properties.
 fn findings<'a>(
     outcome: &'a Outcome,
     trace: &Trace,

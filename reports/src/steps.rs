@@ -67,16 +67,16 @@ fn one_step(trace: &Trace, index: usize, with_state: bool, layout: Layout) -> St
     if let Some(state) = step.state.as_ref().filter(|_| with_state) {
         let _ = write!(text, "\nstate: {}", plain(state));
     }
-    line(&before, (&who, style), &text, layout)
+    line(&before, &who, style, &text, layout)
 }
 
 /// Returns the states of the nodes before the step at this index of the trace, and then that step.
 pub fn states_before(trace: &Trace, index: usize, nodes: u32, layout: Layout) -> String {
     // Replay the earlier steps to find the last state of each node.
-    let mut lives = crate::steps::node_states::Lives::default();
+    let mut incarnations = crate::steps::node_states::Incarnations::default();
     let mut states = vec![None; nodes as usize];
     for step in &trace.steps[..index] {
-        lives.advance(step);
+        incarnations.advance(step);
         if let Some(node) = step.node
             && let Some(state) = &step.state
             && node.0 < nodes
@@ -90,8 +90,8 @@ pub fn states_before(trace: &Trace, index: usize, nodes: u32, layout: Layout) ->
     let mut out = layout.colour.paint(NAME, &heading) + "\n";
     for (node, state) in (0..).map(NodeId).zip(states) {
         let text = match state {
-            _ if !lives.knows(node) => "has not started".to_owned(),
-            _ if lives.of(node).is_down => "is down".to_owned(),
+            _ if !incarnations.knows(node) => "has not started".to_owned(),
+            _ if incarnations.of(node).is_down => "is down".to_owned(),
             Some(state) => plain(state).to_string(),
             None => "runs, and shows no state".to_owned(),
         };
@@ -147,7 +147,7 @@ pub fn log(trace: &Trace, logged: Logged) -> impl Iterator<Item = String> {
 }
 
 /// One step. A long text continues on the next lines, below where it started.
-fn line(before: &str, (who, style): (&str, Style), text: &str, layout: Layout) -> String {
+fn line(before: &str, who: &str, style: Style, text: &str, layout: Layout) -> String {
     let lines = wrap(text, layout.width - LEFT);
     let colour = layout.colour;
     let who = format!("{who:<LABEL$}", LABEL = LEFT - width(before));
@@ -188,7 +188,7 @@ pub(crate) fn describe(step: &TraceStep, timers: &[(usize, String, Option<Span>)
 fn gone(lost: &results::trace::TraceLost, layout: Layout) -> String {
     let before = format!("{:>13} {:>7}  ", clock(lost.at), "");
     let text = format!("✗ message to {} lost: {}", lost.to, lost.why);
-    line(&before, (&lost.from.to_string(), DIM), &text, layout)
+    line(&before, &lost.from.to_string(), DIM, &text, layout)
 }
 
 /// The time in microseconds, because many steps happen within a millisecond.

@@ -26,9 +26,9 @@ use results::summary::{Expectation, Summary, WarningSummary};
 /// What a report shows beside the summary.
 #[derive(Clone, Copy)]
 pub struct Details<'a> {
-    /// How the violations happened, as [`story::tale`](crate::story::tale) describes them. A report with a story leaves
-    /// out the measures unless it is `verbose`.
-    pub stories: &'a [String],
+    /// How the violations happened, as [`counterexample::tale`](crate::counterexample::tale) describes them. A report
+    /// with a counterexample leaves out the measures unless it is `verbose`.
+    pub counterexamples: &'a [String],
     /// What happened in a typical run, as [`typical::text`](crate::typical::text) describes it; empty for nothing.
     pub typical: &'a str,
     /// Bugs that the scenario itself plants, by id.
@@ -41,18 +41,18 @@ pub struct Details<'a> {
 
 impl Default for Details<'_> {
     fn default() -> Self {
-        Details { stories: &[], typical: "", planted: &[], about: &|_| "", verbose: false }
+        Details { counterexamples: &[], typical: "", planted: &[], about: &|_| "", verbose: false }
     }
 }
 
-/// The report of a summary, with the stories of its violations.
+/// The report of a summary, with the counterexamples of its violations.
 pub fn run(
     summary: &Summary,
-    stories: &[String],
+    counterexamples: &[String],
     verbose: bool,
     layout: impl Into<Layout>,
 ) -> String {
-    report(summary, &Details { stories, verbose, ..Details::default() }, layout)
+    report(summary, &Details { counterexamples, verbose, ..Details::default() }, layout)
 }
 
 /// The report of a summary, with everything that is known about its runs.
@@ -60,7 +60,7 @@ pub fn report(summary: &Summary, details: &Details<'_>, layout: impl Into<Layout
     write(Report { summary, details, layout: layout.into(), is_brief: false, out: String::new() })
 }
 
-/// The report on one screen, for a shipped test of a protocol that has passed. Its requirements only show that the
+/// The report on one screen, for a built-in test of a protocol that has passed. Its requirements only show that the
 /// scenario is hard enough, so they are left out.
 pub fn brief(summary: &Summary, details: &Details<'_>, layout: Layout) -> String {
     write(Report { summary, details, layout, is_brief: true, out: String::new() })
@@ -69,7 +69,7 @@ pub fn brief(summary: &Summary, details: &Details<'_>, layout: Layout) -> String
 /// Writes the parts of a report in their order.
 fn write(mut report: Report<'_>) -> String {
     let Report { summary, details, .. } = report;
-    if !details.stories.is_empty() && summary.seeds.run > 0 {
+    if !details.counterexamples.is_empty() && summary.seeds.run > 0 {
         report.write_failure();
         return report.out;
     }
@@ -103,8 +103,8 @@ fn write(mut report: Report<'_>) -> String {
     report.write_checked(Sections::All);
     report.write_untested_faults();
     report.write_measures();
-    let has_story = false;
-    report.write_other_violations(has_story);
+    let has_counterexample = false;
+    report.write_other_violations(has_counterexample);
     report.write_undecided();
     report.write_replay();
     report.write_pending_expectations();
@@ -188,12 +188,13 @@ struct Report<'a> {
 }
 
 impl Report<'_> {
-    /// Writes a report with a story: the violation, how it happened, what else has failed, and the next commands.
+    /// Writes a report with a counterexample: the violation, how it happened, what else has failed, and the next
+    /// commands.
     fn write_failure(&mut self) {
         let Report { summary, details, layout, .. } = *self;
         self.out += &headline::short(summary, layout);
-        for story in details.stories {
-            self.write_part(story);
+        for counterexample in details.counterexamples {
+            self.write_part(counterexample);
         }
 
         self.write_part(details.typical);
@@ -213,8 +214,8 @@ impl Report<'_> {
         // List the other violations. A short report gives each one line, except for servers, whose causes show which
         // failure to look at.
         if details.verbose || summary.protocol == "server" {
-            let has_story = true;
-            self.write_other_violations(has_story);
+            let has_counterexample = true;
+            self.write_other_violations(has_counterexample);
         } else {
             self.out += &violations::in_lines(summary, layout);
         }
@@ -371,7 +372,7 @@ impl Report<'_> {
 
     /// What no run of real servers has shown, and what they have shown instead.
     fn write_missing_evidence(&mut self) {
-        for claim in self.summary.open_claims.iter().filter(|claim| !claim.seen.is_empty()) {
+        for claim in self.summary.untested.iter().filter(|claim| !claim.seen.is_empty()) {
             // Only the headline of a passed run lists the open claims.
             let why = if self.summary.broken.is_empty() {
                 String::new()
@@ -386,12 +387,12 @@ impl Report<'_> {
         }
     }
 
-    /// Other violations than the one that has a story, and what held in spite of them.
-    fn write_other_violations(&mut self, has_story: bool) {
+    /// Other violations than the one that has a counterexample, and what held in spite of them.
+    fn write_other_violations(&mut self, has_counterexample: bool) {
         self.out += &causes::text(self.summary, self.layout);
-        let others = violations::others(self.summary, has_story);
-        let held = violations::held(self.summary).filter(|_| has_story);
-        let seen = violations::seen(self.summary).filter(|_| has_story);
+        let others = violations::others(self.summary, has_counterexample);
+        let held = violations::held(self.summary).filter(|_| has_counterexample);
+        let seen = violations::seen(self.summary).filter(|_| has_counterexample);
         if others.is_empty() && held.is_none() && seen.is_none() {
             return;
         }
@@ -411,11 +412,11 @@ impl Report<'_> {
 
         self.out.push('\n');
         let colour = self.layout.colour;
-        let shown = self.summary.reduced.as_ref().unwrap_or(violation);
+        let shown = self.summary.shrunk.as_ref().unwrap_or(violation);
         self.line(&format!("Replay it:  {}", colour.paint(NAME, &shown.replay)));
 
         // A reduced run also offers its original. Any other run from a file can be shrunk, unless it ran in real time.
-        if self.summary.reduced.is_some() {
+        if self.summary.shrunk.is_some() {
             let command = colour.paint(NAME, &violation.replay);
             self.line(&format!("First failing run (seed {}):  {command}", violation.seed));
         } else if !self.summary.is_real_time

@@ -16,10 +16,10 @@ use results::{CompactSort, Fact, Time};
 use serde::Serialize;
 
 /// The most events in the timeline of a replay or a verbose report, of a default report, and of a brief one.
-const MOST: usize = 12;
-const MOST_IN_SUMMARY: usize = 8;
-const MOST_IN_BRIEF: usize = 6;
-/// An event after the centre of the story counts like one that is this many times as far before it.
+const MAX: usize = 12;
+const MAX_IN_SUMMARY: usize = 8;
+const MAX_IN_BRIEF: usize = 6;
+/// An event after the centre of the timeline counts like one that is this many times as far before it.
 const AFTER: u64 = 4;
 /// Where the words start, behind the time.
 const LEFT: usize = 13;
@@ -80,22 +80,22 @@ pub fn text(
     (runs, replay): (u64, &str),
     layout: impl Into<Layout>,
 ) -> String {
-    with_events(MOST, outcome, trace, (runs, replay), layout.into())
+    with_events(MAX, outcome, trace, (runs, replay), layout.into())
 }
 
 /// Describes a typical run for the default report of many runs, which must also have room for the checks.
 pub fn short(outcome: &Outcome, trace: &Trace, source: (u64, &str), layout: Layout) -> String {
-    with_events(MOST_IN_SUMMARY, outcome, trace, source, layout)
+    with_events(MAX_IN_SUMMARY, outcome, trace, source, layout)
 }
 
 /// Describes a typical run with half as many events as usual.
 pub fn brief(outcome: &Outcome, trace: &Trace, source: (u64, &str), layout: Layout) -> String {
-    with_events(MOST_IN_BRIEF, outcome, trace, source, layout)
+    with_events(MAX_IN_BRIEF, outcome, trace, source, layout)
 }
 
 /// Describes a run with at most this many events, its totals, and the command for its page.
 fn with_events(
-    most: usize,
+    max: usize,
     outcome: &Outcome,
     trace: &Trace,
     (runs, replay): (u64, &str),
@@ -105,7 +105,7 @@ fn with_events(
     let with_details = false;
     let events = events(trace, outcome, with_details);
     let in_all = in_all(outcome, &events, trace);
-    let (shown, left_out) = pick(events, most);
+    let (shown, left_out) = pick(events, max);
 
     // The heading says if events are left out.
     let seed = outcome.seed;
@@ -165,10 +165,10 @@ fn pick(events: Vec<Event>, lines: usize) -> (Vec<Event>, usize) {
     let all = events.len();
     let (subjects, mut events): (Vec<_>, Vec<_>) =
         events.into_iter().partition(|event| event.subject.is_some());
-    let most = lines - subjects.len().min(lines / 2);
+    let max = lines - subjects.len().min(lines / 2);
 
     // Keep the other events that are nearest to the most important one.
-    if events.len() > most {
+    if events.len() > max {
         let first = events.iter().min_by_key(|event| (event.weight, event.at));
         let centre = first.map(|event| event.at).unwrap_or_default();
         let distance = |event: &Event| match event.at <= centre {
@@ -176,7 +176,7 @@ fn pick(events: Vec<Event>, lines: usize) -> (Vec<Event>, usize) {
             false => (event.at - centre).0.saturating_mul(AFTER),
         };
         events.compact_sort_by_key(|event| (event.rank(), distance(event)));
-        events.truncate(most);
+        events.truncate(max);
     }
 
     // Fill the remaining lines with events about the subject, around the most important trouble.
@@ -192,7 +192,7 @@ fn pick(events: Vec<Event>, lines: usize) -> (Vec<Event>, usize) {
 }
 
 /// Of each kind in turn: the first event from `centre` on, the last one before it, and then later ones.
-fn around(events: Vec<Event>, centre: Time, most: usize) -> Vec<Event> {
+fn around(events: Vec<Event>, centre: Time, max: usize) -> Vec<Event> {
     let mut kinds = VecMap::<_, Vec<Event>>::new();
     events.into_iter().for_each(|event| kinds.entry(event.subject).or_default().push(event));
     let mut ranked = Vec::new();
@@ -202,15 +202,15 @@ fn around(events: Vec<Event>, centre: Time, most: usize) -> Vec<Event> {
         ranked.extend(events.into_iter().enumerate().map(|(index, event)| (rank(index), event)));
     }
     ranked.compact_sort_by_key(|(rank, event)| (*rank, event.at));
-    ranked.into_iter().take(most).map(|(_, event)| event).collect()
+    ranked.into_iter().take(max).map(|(_, event)| event).collect()
 }
 
 /// How many nodes have led. One node can take over several times.
 fn leaders(trace: &Trace, takeovers: u64) -> String {
     let mut nodes = Vec::new();
     for step in &trace.steps {
-        let leads =
-            crate::story::causal_past::facts(step).any(|fact| matches!(fact, Fact::Leads { .. }));
+        let leads = crate::counterexample::causal_past::facts(step)
+            .any(|fact| matches!(fact, Fact::Leads { .. }));
         if leads && !nodes.contains(&step.node) {
             nodes.push(step.node);
         }

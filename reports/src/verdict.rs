@@ -13,10 +13,10 @@ use crate::words::{counted, join};
 use harm::harm;
 use results::CompactSort;
 use results::json::compared::{Standing, State};
-use results::judge::{self, Claim, Excuse, Judgement, Source};
+use results::judge::{self, Check, Excuse, Judgement, Source};
 use results::outcome::{Finding, Outcome, RuleKind, Verdict};
 use results::sorted::VecSet;
-use results::summary::{Expectation, PropertyTally, Summary};
+use results::summary::{Expectation, PropertyCounts, Summary};
 use std::cmp::Reverse;
 
 /// The most names in a list of a headline. Only the caveat on failures without a promise lists all of its properties.
@@ -80,11 +80,12 @@ impl Headline {
         let room = LONGEST.min(LONGEST_WITH_NAME.saturating_sub(summary.scenario.len()));
         let as_caveat = |part: &str| part.trim_start_matches([',', ';', ' ']).to_owned();
         let is_untested = verdict == Verdict::NotJudged;
-        let has_idle_bug = summary.open_claims.iter().any(|claim| claim.source == Source::Bug);
+        let has_bug_without_effect =
+            summary.untested.iter().any(|check| check.source == Source::Bug);
         // A stored failure and an extra run have other faults than these runs.
         let fails_elsewhere = summary.seeds.broken == 0
-            && summary.open_claims.iter().any(|claim| claim.state == judge::State::Failed);
-        let is_misleading = has_idle_bug && (is_untested || fails_elsewhere);
+            && summary.untested.iter().any(|check| check.state == judge::State::Failed);
+        let is_misleading = has_bug_without_effect && (is_untested || fails_elsewhere);
         let bugs = if is_misleading { String::new() } else { bugs };
         let circumstances = if is_untested || fails_elsewhere {
             vec![]
@@ -133,8 +134,8 @@ fn caveats_of_failures(summary: &Summary, judgement: &Judgement) -> Vec<String> 
     let mut caveats = Vec::new();
     if summary.seeds.broken == 0 {
         let failed = judgement.with(judge::State::Failed);
-        let missed = failed.filter(|claim| claim.source == Source::Expectation);
-        let missed = Vec::from_iter(missed.map(|claim| named(&claim.name)));
+        let missed = failed.filter(|check| check.source == Source::Expectation);
+        let missed = Vec::from_iter(missed.map(|check| named(&check.name)));
         if missed.len() > 1 || !missed.is_empty() && only_missed(summary).is_none() {
             caveats.push(format!("not met: {}", listed(&missed)));
         }
@@ -145,7 +146,7 @@ fn caveats_of_failures(summary: &Summary, judgement: &Judgement) -> Vec<String> 
         caveats.extend(summary.nothing_promised());
     }
 
-    let required = with(summary, |tally| tally.unpromised > 0 && is_required(summary, tally));
+    let required = with(summary, |counts| counts.unpromised > 0 && is_required(summary, counts));
     if !required.is_empty() {
         caveats.push(format!("{} failed, which `expect.holds` requires", join(&required)));
     }
@@ -185,7 +186,7 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
         Some(also) if sentence.len() + also.len() < LONGEST => format!("{sentence}; {also}"),
         _ => sentence,
     };
-    let stored = |state| judgement.with(state).find(|claim| claim.source == Source::Regression);
+    let stored = |state| judgement.with(state).find(|check| check.source == Source::Regression);
 
     match judgement.verdict {
         _ if seeds.run == 0 => "no run was completed".to_owned(),
@@ -198,20 +199,20 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
             format!("{} failed{}", runs(seeds.broken), harm(summary))
         }
         Verdict::Broken => {
-            match summary.open_claims.iter().find(|it| it.state == judge::State::Failed) {
-                Some(claim) if claim.source == Source::Regression => {
+            match summary.untested.iter().find(|it| it.state == judge::State::Failed) {
+                Some(check) if check.source == Source::Regression => {
                     match crate::bugs::in_headline(summary).filter(|_| summary.hunt.is_some()) {
                         Some(bugs) => format!("a stored failure still fails ({bugs})"),
-                        None => format!("a stored failure still fails: {}", claim.name),
+                        None => format!("a stored failure still fails: {}", check.name),
                     }
                 }
-                Some(claim) => format!("{} failed in an extra run with one more fault", claim.name),
+                Some(check) => format!("{} failed in an extra run with one more fault", check.name),
                 None => with_unpromised(missed(summary)),
             }
         }
 
         Verdict::Unknown => match stored(judge::State::Undecided).filter(|_| seeds.unknown == 0) {
-            Some(claim) => format!("a stored failure is undecided: {}", claim.name),
+            Some(check) => format!("a stored failure is undecided: {}", check.name),
             None => {
                 with_unpromised(format!("in {}, {}", runs(seeds.unknown), why_undecided(summary)))
             }
@@ -281,7 +282,7 @@ fn known_properties(summary: &Summary) -> String {
 fn why_undecided(summary: &Summary) -> String {
     let why = if has_not_started(summary) {
         "a server, command or client did not work"
-    } else if summary.open_claims.iter().any(|claim| claim.source == Source::Evidence) {
+    } else if summary.untested.iter().any(|check| check.source == Source::Evidence) {
         "a check got no response; the scenario may be wrong"
     } else if summary.undecided.iter().all(|violation| violation.property != "no-panic") {
         "a checker reached its limit"
@@ -296,19 +297,19 @@ fn has_unjudged_promise(summary: &Summary) -> bool {
     if !summary.notes.unobservable_promises().is_empty() {
         return true;
     }
-    summary.properties.iter().any(|tally| {
+    summary.properties.iter().any(|counts| {
         // One run is enough for these kinds of rules.
-        let is_met =
-            tally.held > 0 && tally.rule.as_ref().is_some_and(|rule| rule.kind > RuleKind::Always);
-        tally.promised && tally.not_judged > 0 && !is_met && summary.applies(tally)
+        let is_met = counts.held > 0
+            && counts.rule.as_ref().is_some_and(|rule| rule.kind > RuleKind::Always);
+        counts.promised && counts.not_judged > 0 && !is_met && summary.applies(counts)
     })
 }
 
 /// A line for each known failure.
 fn known_failures(judgement: &Judgement) -> Vec<String> {
     let mut lines = Vec::new();
-    for claim in judgement.claims.iter().filter(|claim| claim.source == Source::KnownFailure) {
-        lines.push(format!("{}: {}", claim.name, claim.why));
+    for check in judgement.checks.iter().filter(|check| check.source == Source::KnownFailure) {
+        lines.push(format!("{}: {}", check.name, check.why));
     }
     lines
 }
@@ -332,7 +333,7 @@ fn without_success(summary: &Summary) -> String {
 
 /// The operations that a program did not answer although no fault can explain it.
 fn unanswered(summary: &Summary) -> String {
-    let has_faults = summary.fired.iter().any(|fired| fired.times > 0);
+    let has_faults = summary.fault_counts.iter().any(|fault_counts| fault_counts.times > 0);
     match summary.measure("unanswered").filter(|measure| measure.total > 0 && !has_faults) {
         Some(measure) => format!("{} got no response", counted(measure.total, "operation")),
         None => String::new(),
@@ -380,33 +381,33 @@ fn never_ended(summary: &Summary) -> String {
     if names.is_empty() { String::new() } else { format!("{} never ended", listed(&names)) }
 }
 
-/// The claims that no run judged. The most important one is first, with the reason.
+/// The checks that no run judged. The most important one is first, with the reason.
 pub(crate) fn not_judged(summary: &Summary) -> Option<String> {
     open_promises(summary, &summary.judgement(), true)
 }
 
 fn open_promises(summary: &Summary, judgement: &Judgement, with_others: bool) -> Option<String> {
     let mut open = never_judged(summary, judgement);
-    open.retain(|claim| with_others || !claim.withholds());
-    let mut names: Vec<String> = open.iter().map(|claim| untested::name_of(claim)).collect();
+    open.retain(|check| with_others || !check.withholds());
+    let mut names: Vec<String> = open.iter().map(|check| untested::name_of(check)).collect();
     *names.first_mut()? += &format!(" ({})", open.first()?.why);
     Some(format!("not judged: {}", listed(&names)))
 }
 
-fn never_judged<'a>(summary: &Summary, judgement: &'a Judgement) -> Vec<&'a Claim> {
+fn never_judged<'a>(summary: &Summary, judgement: &'a Judgement) -> Vec<&'a Check> {
     let mut open = Vec::from_iter(judgement.with(judge::State::Open));
-    open.retain(|claim| {
-        summary.seeds.run > 0 && (claim.source, &*claim.name) != (Source::Runs, Claim::PROMISES)
+    open.retain(|check| {
+        summary.seeds.run > 0 && (check.source, &*check.name) != (Source::Runs, Check::PROMISES)
     });
-    open.compact_sort_by_key(|claim| {
+    open.compact_sort_by_key(|check| {
         let is_internal = summary
             .properties
             .iter()
-            .any(|tally| tally.is_internal && tally.property == claim.name);
+            .any(|counts| counts.is_internal && counts.property == check.name);
         (
-            !claim.withholds(),
-            claim.name != "mutual-exclusion",
-            !is_general(&claim.name),
+            !check.withholds(),
+            check.name != "mutual-exclusion",
+            !is_general(&check.name),
             is_internal,
         )
     });
@@ -425,7 +426,7 @@ pub fn caveats_under(outcome: &Outcome, judgement: &Judgement) -> String {
     for finding in &outcome.findings {
         let name = named(&finding.property);
         let is_failure =
-            judgement.with(judge::State::Failed).any(|claim| named(&claim.name) == name);
+            judgement.with(judge::State::Failed).any(|check| named(&check.name) == name);
         if finding.verdict == Verdict::Broken && !finding.promised && !is_failure {
             unpromised.push(name);
         }
@@ -460,7 +461,7 @@ pub fn caveats_under(outcome: &Outcome, judgement: &Judgement) -> String {
         parts.insert(0, format!("nothing is promised{why}"));
     }
 
-    // What was not judged comes last. The claims that withhold the verdict have lines of their own.
+    // What was not judged comes last. The checks that withhold the verdict have lines of their own.
     parts.append(&mut withheld(judgement));
     let open = unjudged_promises(outcome, judgement);
     if !open.is_empty() {
@@ -475,7 +476,7 @@ fn unjudged_promises(outcome: &Outcome, judgement: &Judgement) -> Vec<String> {
     let open = outcome.findings.iter().filter(is_open);
     let mut names = Vec::from_iter(open.map(|finding| named(&finding.property)));
     names.retain(|name| {
-        judgement.claims.iter().any(|claim| named(&claim.name) == *name && !claim.withholds())
+        judgement.checks.iter().any(|check| named(&check.name) == *name && !check.withholds())
     });
     names
 }
@@ -484,30 +485,30 @@ fn unjudged_promises(outcome: &Outcome, judgement: &Judgement) -> Vec<String> {
 pub(crate) fn standing(summary: &Summary) -> Standing {
     let seeds = summary.seeds;
     let unserved = unserved(summary);
-    let runs = summary.properties.iter().map(|tally| Runs::of(summary, tally));
+    let runs = summary.properties.iter().map(|counts| Runs::of(summary, counts));
     let failed = runs.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
     let judgement = summary.judgement();
     let open =
-        Vec::from_iter(never_judged(summary, &judgement).iter().map(|claim| claim.name.clone()));
+        Vec::from_iter(never_judged(summary, &judgement).iter().map(|check| check.name.clone()));
 
     // The states are ordered from the worst to the best.
     let (state, seeds, properties) = if seeds.broken > 0 {
-        let is_broken = |tally: &PropertyTally| {
-            let misses_requirement = tally.unpromised > 0 && is_required(summary, tally);
-            tally.broken > 0 || misses_requirement
+        let is_broken = |counts: &PropertyCounts| {
+            let misses_requirement = counts.unpromised > 0 && is_required(summary, counts);
+            counts.broken > 0 || misses_requirement
         };
         (State::Broken, seeds.broken, with(summary, is_broken))
     } else if judgement.verdict == Verdict::Broken {
         // None of its own runs has failed, so an expectation or an extra run has.
         let failed = judgement.with(judge::State::Failed);
-        (State::Missed, seeds.run, failed.map(|claim| claim.name.clone()).collect())
+        (State::Missed, seeds.run, failed.map(|check| check.name.clone()).collect())
     } else if failed > 0 {
         // Only what was not promised has failed.
-        (State::Failed, failed, with(summary, |tally| tally.unpromised + tally.broken > 0))
+        (State::Failed, failed, with(summary, |counts| counts.unpromised + counts.broken > 0))
     } else if unserved > 0 {
         (State::Unserved, unserved, Vec::new())
     } else if seeds.unknown > 0 {
-        (State::Unknown, seeds.unknown, with(summary, |tally| tally.unknown > 0))
+        (State::Unknown, seeds.unknown, with(summary, |counts| counts.unknown > 0))
     } else if seeds.run == 0 || !open.is_empty() || judgement.verdict == Verdict::NotJudged {
         (State::NotJudged, seeds.run, open)
     } else {
@@ -531,7 +532,8 @@ impl Caveats {
     fn of(summary: &Summary) -> Caveats {
         // List the properties that failed without a promise, unless the first line has named them all.
         let properties = unpromised::properties(summary);
-        let mut unpromised = Vec::from_iter(properties.iter().map(|tally| tally.property.clone()));
+        let mut unpromised =
+            Vec::from_iter(properties.iter().map(|counts| counts.property.clone()));
         if names_unpromised(summary) && unpromised.len() <= LEADING {
             unpromised.clear();
         }
@@ -567,16 +569,16 @@ impl Caveats {
     }
 }
 
-fn is_required(summary: &Summary, tally: &PropertyTally) -> bool {
-    summary.expects("holds", &tally.property)
+fn is_required(summary: &Summary, counts: &PropertyCounts) -> bool {
+    summary.expects("holds", &counts.property)
 }
 
 /// The names of such properties. Those that failed most often are first.
-fn with(summary: &Summary, is_wanted: impl Fn(&PropertyTally) -> bool) -> Vec<String> {
-    let mut all: Vec<&PropertyTally> =
-        summary.properties.iter().filter(|tally| is_wanted(tally)).collect();
-    all.compact_sort_by_key(|tally| Reverse(tally.broken.saturating_add(tally.unpromised)));
-    all.into_iter().map(|tally| tally.property.clone()).collect()
+fn with(summary: &Summary, is_wanted: impl Fn(&PropertyCounts) -> bool) -> Vec<String> {
+    let mut all: Vec<&PropertyCounts> =
+        summary.properties.iter().filter(|counts| is_wanted(counts)).collect();
+    all.compact_sort_by_key(|counts| Reverse(counts.broken.saturating_add(counts.unpromised)));
+    all.into_iter().map(|counts| counts.property.clone()).collect()
 }
 
 /// A few names, and the number of the others.
@@ -608,7 +610,7 @@ fn only_missed(summary: &Summary) -> Option<&Expectation> {
 fn requests(summary: &Summary) -> String {
     let invoked = summary.measure("operations");
     let invoked = invoked.map_or(summary.operations, |measure| measure.total);
-    match summary.most_clients() {
+    match summary.max_clients() {
         _ if summary.seeds.run == 0 => String::new(),
         _ if invoked > 0 => match summary.listed {
             Some(listed) => {
@@ -616,7 +618,7 @@ fn requests(summary: &Summary) -> String {
             }
             None => String::new(),
         },
-        0 if summary.properties.iter().any(|tally| tally.rule.is_some()) => String::new(),
+        0 if summary.properties.iter().any(|counts| counts.rule.is_some()) => String::new(),
         0 if summary.seeds.broken > 0 || !summary.algorithm.is_empty() => String::new(),
         0 if !summary.notes.set_up().is_empty() => String::new(),
         0 => "; there were no clients".to_owned(),
@@ -626,7 +628,7 @@ fn requests(summary: &Summary) -> String {
 
 /// That no fault had an effect, or that a named one never occurred: the run then shows little.
 fn faults(summary: &Summary) -> String {
-    let has_struck = summary.fired.iter().any(|fired| fired.times > 0);
+    let has_struck = summary.fault_counts.iter().any(|fault_counts| fault_counts.times > 0);
     // A run that fails may end before a fault.
     let missing = summary.missing_faults.iter().filter(|_| summary.seeds.broken == 0);
     let missing: Vec<String> = missing.map(ToString::to_string).collect();
@@ -648,7 +650,7 @@ fn faults(summary: &Summary) -> String {
 /// The planted bugs. One that never acted explains neither a failure nor a success.
 fn bugs(summary: &Summary, planted: &[String]) -> String {
     let (idle, active): (Vec<String>, Vec<String>) =
-        planted.iter().cloned().partition(|bug| summary.idle_bugs.contains(bug));
+        planted.iter().cloned().partition(|bug| summary.bugs_without_effect.contains(bug));
     let named = |bugs: &[String]| {
         let word = if bugs.len() == 1 { "bug" } else { "bugs" };
         (!bugs.is_empty()).then(|| format!("the planted {word} {}", join(bugs)))

@@ -1,6 +1,6 @@
 //! The result of `explore`.
 
-use crate::judge::{Claim, Source, State, judge};
+use crate::judge::{Check, Source, State, judge};
 use crate::outcome::Verdict;
 use crate::summary::Summary;
 use schemars::JsonSchema;
@@ -146,7 +146,8 @@ pub struct Exploration {
     pub idle_bounds: Vec<String>,
     /// The planted bugs that never changed anything.
     #[serde(default)]
-    pub idle_bugs: Vec<String>,
+    #[serde(rename = "idle-bugs")]
+    pub bugs_without_effect: Vec<String>,
     /// The kinds of fault in the scenario that the search did not try.
     #[serde(default)]
     pub untried: Vec<String>,
@@ -187,21 +188,21 @@ impl Exploration {
             })
             .collect();
 
-        let mut claims = self.summary.judgement().claims;
+        let mut checks = self.summary.judgement().checks;
         // A search measures nothing.
-        claims.retain(|claim| {
-            !self.summary.expects("each", &claim.name) && !self.summary.expects("all", &claim.name)
+        checks.retain(|check| {
+            !self.summary.expects("each", &check.name) && !self.summary.expects("all", &check.name)
         });
 
-        // The search is a claim of its own. It is met only if it was complete and has checked something.
-        let mut search = Claim::open(Source::Runs, "search", "");
+        // The search is a check of its own. It is met only if it was complete and has checked something.
+        let mut search = Check::open(Source::Runs, "search", "");
         if self.stopped.is_some() {
             search.state = State::Undecided;
         } else if self.fails_beyond.is_empty() && !self.is_empty() {
             search.state = State::Met;
         }
-        claims.push(search);
-        self.verdict = judge(claims).verdict;
+        checks.push(search);
+        self.verdict = judge(checks).verdict;
     }
 }
 

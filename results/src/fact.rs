@@ -428,7 +428,7 @@ impl fmt::Display for Number {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.0 >> 32, self.0 & u64::from(u32::MAX)) {
             (0, number) => write!(f, "{number}"),
-            (life, number) => write!(f, "{life}.{number}"),
+            (incarnation, number) => write!(f, "{incarnation}.{number}"),
         }
     }
 }

@@ -24,7 +24,7 @@ mod verb;
 
 pub use arguments::{Argument, ArgumentValue};
 pub use disturbance::{Disturbance, Trouble};
-pub use kind::{Disturbs, Fired, Random};
+pub use kind::{Disturbs, FaultCounts, Random};
 pub use table::FaultKind;
 pub use text::words;
 #[doc(hidden)]
@@ -513,7 +513,8 @@ pub enum FaultPhase {
     /// It heals.
     Heals,
     /// It has no effect, for example because it never found a target.
-    Idle,
+    #[serde(rename = "idle")]
+    NoEffect,
 }
 
 impl FaultPhase {
@@ -522,7 +523,7 @@ impl FaultPhase {
         match self {
             FaultPhase::Starts => "strikes",
             FaultPhase::Heals => "heals",
-            FaultPhase::Idle => "idle",
+            FaultPhase::NoEffect => "idle",
         }
     }
 }
@@ -576,7 +577,8 @@ pub struct Moment {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Plan {
     /// The faults, in any order.
-    pub strikes: Vec<PlannedFault>,
+    #[serde(rename = "strikes")]
+    pub faults: Vec<PlannedFault>,
     /// What happens to single messages, in addition to the effects of `strikes` and of the network's probabilities.
     /// In any order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -37,7 +37,7 @@ pub use output::Output;
 
 use crate::fault::FaultKind;
 use crate::outcome::{Evidence, Verdict};
-use crate::summary::{Hunt, NoEffectSummary, OpenWaits, ProductSummary, Tally, WarningSummary};
+use crate::summary::{Hunt, NoEffectSummary, OpenWaits, ProductSummary, RunCounts, WarningSummary};
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -65,11 +65,11 @@ pub struct Run {
     /// The lines below the headline: what limits the worth of the verdict.
     #[serde(default)]
     pub caveats: Vec<String>,
-    /// The claims on which the verdict rests.
+    /// The checks on which the verdict rests.
     #[serde(default)]
-    pub claims: Vec<crate::judge::Claim>,
+    pub claims: Vec<crate::judge::Check>,
     /// How many seeds ran, and their results.
-    pub seeds: Tally,
+    pub seeds: RunCounts,
     /// The first seed.
     pub first_seed: u64,
     /// The numbers of nodes that the seeds chose.

@@ -1,21 +1,21 @@
-//! The claims of a result, and the one function that turns them into a verdict.
+//! The checks of a result, and the one function that turns them into a verdict.
 //!
-//! A claim starts open, and only evidence meets it. Reports and exit codes only show the [`Judgement`].
+//! A check starts open, and only evidence meets it. Reports and exit codes only show the [`Judgement`].
 //!
-//! Read this file first: it has the states of a claim, and [`judge`]. `claims` then derives the claims from the results
+//! Read this file first: it has the states of a check, and [`judge`]. `checks` then derives the checks from the results
 //! of runs, and `excuse` lists the reasons why a promise may fail without a bug.
 
-mod claims;
+mod checks;
 mod excuse;
 
-pub use claims::counts;
+pub use checks::counts;
 pub use excuse::Excuse;
 
 use crate::outcome::Verdict;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Where a claim comes from.
+/// Where a check comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -48,7 +48,7 @@ pub enum Source {
     Regression,
 }
 
-/// What the runs have shown about a claim.
+/// What the runs have shown about a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -70,7 +70,7 @@ pub enum State {
 /// Something that the runs must show.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
-pub struct Claim {
+pub struct Check {
     /// The property, or the expectation as in the file.
     pub name: String,
     /// Where it comes from.
@@ -91,11 +91,11 @@ pub struct Claim {
     pub seen: Vec<String>,
 }
 
-impl Claim {
-    pub fn open(source: Source, name: &str, why: &str) -> Claim {
+impl Check {
+    pub fn open(source: Source, name: &str, why: &str) -> Check {
         let name = name.to_owned();
         let why = why.to_owned();
-        Claim {
+        Check {
             name,
             source,
             state: State::Open,
@@ -108,17 +108,17 @@ impl Claim {
     }
 
     /// Adds the advice.
-    pub fn advising(self, advice: &str) -> Claim {
-        Claim { advice: advice.to_owned(), ..self }
+    pub fn advising(self, advice: &str) -> Check {
+        Check { advice: advice.to_owned(), ..self }
     }
 
-    /// Whether this claim is open and keeps the verdict from being "holds". A scenario need not test every promise or
+    /// Whether this check is open and keeps the verdict from being "holds". A scenario need not test every promise or
     /// reach every place, but it must test all else that its user has written.
     pub fn withholds(&self) -> bool {
         self.state == State::Open && !matches!(self.source, Source::Promise | Source::Coverage)
     }
 
-    /// Whether this claim gives a reason for the verdict "holds". Without any such claim, nothing was tested.
+    /// Whether this check gives a reason for the verdict "holds". Without any such check, nothing was tested.
     fn supports(&self) -> bool {
         match self.source {
             // `--strict` checks only how the runs went, so meeting it says nothing about the protocol.
@@ -136,28 +136,28 @@ impl Claim {
 #[non_exhaustive]
 pub struct Judgement {
     pub verdict: Verdict,
-    pub claims: Vec<Claim>,
+    pub checks: Vec<Check>,
 }
 
 impl Judgement {
-    /// The claims in this state.
-    pub fn with(&self, state: State) -> impl Iterator<Item = &Claim> {
-        self.claims.iter().filter(move |claim| claim.state == state)
+    /// The checks in this state.
+    pub fn with(&self, state: State) -> impl Iterator<Item = &Check> {
+        self.checks.iter().filter(move |check| check.state == state)
     }
 }
 
-/// Turns claims into a verdict. A failed claim outweighs an undecided one, and that outweighs a lack of evidence.
-pub fn judge(claims: Vec<Claim>) -> Judgement {
-    let has = |state| claims.iter().any(|claim| claim.state == state);
+/// Turns checks into a verdict. A failed check outweighs an undecided one, and that outweighs a lack of evidence.
+pub fn judge(checks: Vec<Check>) -> Judgement {
+    let has = |state| checks.iter().any(|check| check.state == state);
 
     let verdict = if has(State::Failed) {
         Verdict::Broken
     } else if has(State::Undecided) {
         Verdict::Unknown
-    } else if claims.iter().any(Claim::withholds) || !claims.iter().any(Claim::supports) {
+    } else if checks.iter().any(Check::withholds) || !checks.iter().any(Check::supports) {
         Verdict::NotJudged
     } else {
         Verdict::Holds
     };
-    Judgement { verdict, claims }
+    Judgement { verdict, checks }
 }

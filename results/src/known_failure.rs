@@ -1,6 +1,6 @@
 //! The failures that a scenario accepts.
 
-use crate::judge::{Claim, Source, State};
+use crate::judge::{Check, Source, State};
 use crate::words::count;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -24,7 +24,7 @@ pub struct KnownFailure {
 
 impl KnownFailure {
     /// It neither fails nor is evidence. To miss it does not prove a fix.
-    pub(crate) fn claim(&self, all_runs: u64) -> Claim {
+    pub(crate) fn check(&self, all_runs: u64) -> Check {
         let KnownFailure { name, property, reason, runs, first_seed } = self;
         let (state, why) = match first_seed {
             None => (State::Pending, "it did not occur in these runs".to_owned()),
@@ -37,6 +37,6 @@ impl KnownFailure {
         };
 
         let name = format!("known failure {name}");
-        Claim { state, seed: *first_seed, ..Claim::open(Source::KnownFailure, &name, &why) }
+        Check { state, seed: *first_seed, ..Check::open(Source::KnownFailure, &name, &why) }
     }
 }

@@ -53,7 +53,6 @@ mod notes;
 #[doc(hidden)]
 pub mod outage;
 pub mod outcome;
-pub mod reached;
 #[doc(hidden)]
 pub mod reason;
 #[doc(hidden)]
@@ -63,6 +62,7 @@ pub mod small;
 mod sort;
 #[doc(hidden)]
 pub mod sorted;
+pub mod state_coverage;
 #[doc(hidden)]
 pub mod stored_text;
 pub mod summary;

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The most notes, and the most nodes that one of them names.
-const MOST_NOTES: usize = 10;
-const MOST_NODES: usize = 3;
+const MAX_NOTES: usize = 10;
+const MAX_NODES: usize = 3;
 /// These entries have lists in the place of nodes. Their spaces put them before all sentences.
 const REACHED: &str = " reached crash points";
 const TRIED: &str = " tried crash points";
@@ -40,7 +40,7 @@ impl Notes {
     /// Adds a sentence without its full stop. With nodes, it continues a sentence that starts with their names.
     pub fn add(&mut self, text: &str, nodes: impl IntoIterator<Item = String>) {
         self.0.entry(text.to_owned()).or_default().extend(nodes);
-        if self.0.len() > MOST_NOTES + self.0.keys().filter(|text| is_list(text)).count() {
+        if self.0.len() > MAX_NOTES + self.0.keys().filter(|text| is_list(text)).count() {
             self.0.pop_last();
         }
     }
@@ -58,8 +58,8 @@ impl Notes {
                 continue;
             }
             let mut names = Vec::from_iter(kinds.iter().map(|name| format!("`{name}`")));
-            if names.len() > MOST_NODES + 1 {
-                names.splice(MOST_NODES.., [format!("{} more", kinds.len() - MOST_NODES)]);
+            if names.len() > MAX_NODES + 1 {
+                names.splice(MAX_NODES.., [format!("{} more", kinds.len() - MAX_NODES)]);
             }
             sentences.push(format!(
                 "no fault hit these requests, because they were sent only {when} the faults: {}",
@@ -83,10 +83,10 @@ impl Notes {
     pub fn sentences(&self) -> Vec<String> {
         let sentence = |(text, nodes): (&String, &BTreeSet<String>)| {
             let mut names = Vec::from_iter(nodes.iter().cloned());
-            if names.len() > MOST_NODES {
+            if names.len() > MAX_NODES {
                 names.splice(
-                    MOST_NODES - 1..,
-                    [format!("{} more nodes", nodes.len() + 1 - MOST_NODES)],
+                    MAX_NODES - 1..,
+                    [format!("{} more nodes", nodes.len() + 1 - MAX_NODES)],
                 );
             }
             format!("{} {text}", join(&names)).trim_start().to_owned()
@@ -250,10 +250,10 @@ impl Notes {
         let reached = self.0.get(REACHED)?;
         let tried = self.0.get(TRIED)?;
         let left = reached.iter().filter(|point| !tried.contains(*point));
-        let left = Vec::from_iter(left.take(MOST_NODES).map(|name| format!("`{name}`")));
+        let left = Vec::from_iter(left.take(MAX_NODES).map(|name| format!("`{name}`")));
         let reached = reached.len();
         let tried = tried.len();
-        let such = if reached > tried + MOST_NODES { "ones include" } else { "so far:" };
+        let such = if reached > tried + MAX_NODES { "ones include" } else { "so far:" };
         Some(match left.is_empty() {
             true => format!(
                 "crashes were tried at all {reached} crash points that the programs reached during the faults"

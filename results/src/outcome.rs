@@ -1,12 +1,12 @@
 //! The result of one run, as plain data without the types of a protocol.
 
-use crate::fault::{FaultId, FaultKind, Fired};
+use crate::fault::{FaultCounts, FaultId, FaultKind};
 pub use crate::finding::{Evidence, Finding, KnownAs, Verdict};
 use crate::judge::Excuse;
 use crate::measure::OwnMeasure;
 pub use crate::notes::Notes;
-use crate::reached::Reached;
 pub use crate::rule::{Rule, RuleKind};
+use crate::state_coverage::StateCoverage;
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -36,16 +36,16 @@ impl SettingWarning {
         SettingWarning { key: key.to_owned(), used: Some(used.to_string()), why: why.to_owned() }
     }
 
-    /// A number of nodes that the run lowers to `most`, in a cluster of `nodes`. None if it is small enough.
-    pub fn lowered(key: &str, value: u32, most: u32, nodes: u32) -> Option<SettingWarning> {
+    /// A number of nodes that the run lowers to `max`, in a cluster of `nodes`. None if it is small enough.
+    pub fn lowered(key: &str, value: u32, max: u32, nodes: u32) -> Option<SettingWarning> {
         let why =
             || format!("the cluster has only {nodes} node{}", if nodes == 1 { "" } else { "s" });
-        (value > most).then(|| SettingWarning::changed(key, most, &why()))
+        (value > max).then(|| SettingWarning::changed(key, max, &why()))
     }
 
-    /// A number that the run raises to `least`. None if it is large enough.
-    pub fn raised(key: &str, value: u64, least: u64) -> Option<SettingWarning> {
-        (value < least).then(|| SettingWarning::changed(key, least, "this is the minimum"))
+    /// A number that the run raises to `min`. None if it is large enough.
+    pub fn raised(key: &str, value: u64, min: u64) -> Option<SettingWarning> {
+        (value < min).then(|| SettingWarning::changed(key, min, "this is the minimum"))
     }
 
     /// A table of keys without an effect. Each row has a condition, keys with spaces between them, and the reason.
@@ -81,7 +81,7 @@ pub struct Samples(pub Vec<u64>);
 
 /// The course of a run over time, in bins of virtual time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Rhythm {
+pub struct TimeSeries {
     /// The length of a bin.
     pub bin: Span,
     /// When all faults heal.
@@ -119,7 +119,7 @@ pub struct Outcome {
     pub findings: Vec<Finding>,
     /// What the run has left untested, besides properties.
     #[doc(hidden)]
-    pub untested: Vec<crate::judge::Claim>,
+    pub untested: Vec<crate::judge::Check>,
     /// Whether `leader-again` is promised but has no finding, because no client could ask who leads.
     #[doc(hidden)]
     pub has_unasked_leader: bool,
@@ -135,7 +135,7 @@ pub struct Outcome {
     /// The faults that occurred, and those that had no effect.
     pub faults: FaultLog,
     /// The coarse states that the run reached, if they were recorded.
-    pub coverage: Option<Reached>,
+    pub coverage: Option<StateCoverage>,
 
     /// The settings that the run did not use as they are written.
     pub warnings: Vec<SettingWarning>,
@@ -150,7 +150,7 @@ pub struct Outcome {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FaultLog {
     /// How often each kind of fault occurred.
-    pub counts: Fired,
+    pub counts: FaultCounts,
     /// The faults without an effect.
     pub no_effect: Vec<NoEffect>,
     /// The faults whose crash points the seed has chosen, each with the time, the node and the name of its point.
@@ -171,7 +171,7 @@ pub struct MetricDetails {
     /// The number of keys of the operations that were checked.
     pub keys: u64,
     /// The course of the run over time.
-    pub time_series: Rhythm,
+    pub time_series: TimeSeries,
 
     /// By measure: those of its samples that are waits which had not ended when the run did.
     pub open_waits: BTreeMap<String, Samples>,
@@ -203,7 +203,7 @@ pub struct ProgramRun {
     /// When real servers had started, so that random faults could occur.
     pub started_at: Option<Time>,
     /// The questions that rehearsals of real servers have answered for this run.
-    pub rehearsals: Vec<(String, bool)>,
+    pub fault_free_runs: Vec<(String, bool)>,
     /// Whether a test cannot pass even without faults, so that other seeds would show nothing new.
     pub has_unfit_test: bool,
     /// Whether the host has killed or refused a process, so that a second run of the seed may differ.

@@ -33,7 +33,7 @@ pub struct Reason {
     pub threads: Vec<String>,
     /// Whether they were seen only after the violation.
     pub are_threads_later: bool,
-    /// The ids that it is about, each with its key. A story follows them through the logs.
+    /// The ids that it is about, each with its key. A counterexample follows them through the logs.
     pub values: Vec<(String, String)>,
     /// The nodes, requests and transactions that it is about. They are no part of its text.
     pub involved: Involved,

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 /// A run with more steps is not small.
 #[doc(hidden)]
-pub const MOST_STEPS: usize = 200_000;
+pub const MAX_STEPS: usize = 200_000;
 
 /// One small run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -49,8 +49,8 @@ pub fn is_title_of_saved_test(line: &str) -> bool {
     line.contains("\"A program serves the workload ")
 }
 
-/// Whether a story starts with this line.
-pub fn starts_story(line: &str) -> bool {
+/// Whether a counterexample starts with this line.
+pub fn starts_counterexample(line: &str) -> bool {
     line.contains(" failed in seed ") || line.ends_with(": no property failed")
 }
 

@@ -3,8 +3,7 @@
 use crate::fault::FaultKind;
 use crate::involved::Involved;
 use crate::measure::OwnMeasure;
-use crate::outcome::{Evidence, Notes, SettingWarning, Verdict};
-use crate::outcome::{Finding, Outcome};
+use crate::outcome::{Evidence, Finding, Notes, Outcome, SettingWarning, Verdict};
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -25,7 +24,8 @@ pub struct Summary {
     pub own_bugs: Vec<String>,
     /// The planted bugs that acted in no run, by id.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub idle_bugs: Vec<String>,
+    #[serde(rename = "idle_bugs")]
+    pub bugs_without_effect: Vec<String>,
     /// The measures that depend on the length of a run: the sums of their values at the end of `duration`.
     #[serde(skip)]
     #[doc(hidden)]
@@ -38,10 +38,11 @@ pub struct Summary {
     #[serde(skip)]
     #[doc(hidden)]
     pub lower_bounds: Vec<(String, &'static str, u64)>,
-    /// The claims that are not met, besides those of properties and expectations.
+    /// The checks that are not met, besides those of properties and expectations.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[doc(hidden)]
-    pub open_claims: Vec<crate::judge::Claim>,
+    #[serde(rename = "open_claims")]
+    pub untested: Vec<crate::judge::Check>,
     /// By property: why it did not count in some runs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[doc(hidden)]
@@ -65,7 +66,7 @@ pub struct Summary {
     /// The report tells this violation of a reduced scenario, and not the first one of the seeds.
     #[serde(skip)]
     #[doc(hidden)]
-    pub reduced: Option<SeedViolation>,
+    pub shrunk: Option<SeedViolation>,
     /// Why a run is no failure although its cluster never served again.
     #[serde(skip)]
     #[doc(hidden)]
@@ -87,7 +88,8 @@ pub struct Summary {
     /// How long faults could occur.
     pub duration: Span,
     /// The recovery time: how long the cluster had to recover after all faults had healed.
-    pub settle: Span,
+    #[serde(rename = "settle")]
+    pub recovery_time: Span,
     /// The numbers of clients that were drawn, smallest first.
     pub clients: Vec<u32>,
     /// The load of the clients.
@@ -98,10 +100,10 @@ pub struct Summary {
     /// The first seed.
     pub first_seed: u64,
     /// The number of runs, by result.
-    pub seeds: Tally,
+    pub seeds: RunCounts,
     /// The results for each property. Promised properties are first.
-    pub properties: Vec<PropertyTally>,
-    /// The violations, by seed; at most [`MAX_BREACHES`](Summary::MAX_BREACHES).
+    pub properties: Vec<PropertyCounts>,
+    /// The violations, by seed; at most [`MAX_VIOLATIONS`](Summary::MAX_VIOLATIONS).
     pub broken: Vec<SeedViolation>,
     /// The failed runs grouped into bugs, and the bugs of the corpus.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -127,7 +129,8 @@ pub struct Summary {
     #[doc(hidden)]
     pub latencies: Vec<crate::latency::SiteLatency>,
     /// The kinds of fault that occurred.
-    pub fired: Vec<FiredSummary>,
+    #[serde(rename = "fired")]
+    pub fault_counts: Vec<FaultSummary>,
     /// Faults without an effect in any run, by id.
     pub idle: Vec<String>,
     /// Faults that had no effect in some runs, with the reasons. Those of the scenario are first.
@@ -208,10 +211,10 @@ impl Summary {
     }
 
     /// Maximum number of violations that are kept.
-    pub const MAX_BREACHES: usize = 1_000;
+    pub const MAX_VIOLATIONS: usize = 1_000;
 
     /// The largest number of clients.
-    pub fn most_clients(&self) -> u32 {
+    pub fn max_clients(&self) -> u32 {
         self.clients.last().copied().unwrap_or_default()
     }
 
@@ -290,7 +293,7 @@ impl OpenWaits {
 
 /// The number of runs, by result.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct Tally {
+pub struct RunCounts {
     /// All runs. Those with only known failures are in none of the other numbers.
     pub run: u64,
     /// Runs in which all promises held.
@@ -303,7 +306,7 @@ pub struct Tally {
 
 /// The results for one property over all seeds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PropertyTally {
+pub struct PropertyCounts {
     /// The name of the property.
     pub property: String,
     /// Whether the protocol promises it under the faults that occurred.
@@ -355,7 +358,8 @@ pub struct SeedViolation {
     /// Whether it was promised.
     pub promised: bool,
     /// The kinds of fault that had occurred by then and that the promise does not cover.
-    pub beyond: Vec<FaultKind>,
+    #[serde(rename = "beyond")]
+    pub uncovered_faults: Vec<FaultKind>,
     /// The digest of the run.
     pub digest: u64,
     /// Identifies similar failures: they have the same fingerprint.
@@ -377,7 +381,7 @@ impl SeedViolation {
             at: finding.at,
             step: finding.step,
             promised: finding.promised,
-            beyond: finding.uncovered_faults.clone(),
+            uncovered_faults: finding.uncovered_faults.clone(),
             digest: outcome.digest,
             fingerprint: String::new(),
             replay: String::new(),
@@ -493,7 +497,7 @@ pub struct NoEffectSummary {
 
 /// A kind of fault over all seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FiredSummary {
+pub struct FaultSummary {
     /// The kind.
     pub kind: FaultKind,
     /// How often it occurred.

@@ -1,4 +1,4 @@
-//! The record of a run, for stories, diagrams and replays. It is plain data without the types of a protocol.
+//! The record of a run, for counterexamples, diagrams and replays. It is plain data without the types of a protocol.
 
 mod causes;
 mod details;
@@ -19,7 +19,7 @@ use crate::fault::{FaultKind, FaultPhase};
 pub use {
     self::causes::{Arrow, Sequence},
     self::label::{Label, Tone},
-    self::narration::{Deed, DeedKind, Narration, Topic, Variable},
+    self::narration::{Action, DeedKind, Narration, Topic, Variable},
     self::stores::{DiskState, LogEntry},
     details::Recorded,
 };
@@ -49,7 +49,7 @@ pub struct Trace {
     #[serde(skip)]
     #[doc(hidden)]
     pub clues: Vec<Highlight>,
-    /// Whether the nodes are real servers. Their packets explain little, so a story shows their logs.
+    /// Whether the nodes are real servers. Their packets explain little, so a counterexample shows their logs.
     #[serde(skip)]
     #[doc(hidden)]
     pub is_of_servers: bool,
@@ -63,7 +63,7 @@ pub struct Trace {
     /// The changes of the statuses of nodes and clients.
     #[serde(skip)]
     statuses: Vec<StatusChange>,
-    /// The place of the latest status of each node and client.
+    /// The index of the latest status of each node and client.
     #[serde(skip)]
     latest: BTreeMap<NodeId, usize>,
     /// In an outline: how many messages of each kind have their text.
@@ -71,14 +71,15 @@ pub struct Trace {
     quoted: Option<Vec<u8>>,
 }
 
-/// An event that the story of a run should show.
+/// An event that the timeline of a run should show.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Highlight {
     /// When it occurred.
     pub at: Time,
     /// What happened, in the present tense: `n2 declares n1 dead, although n1 is up`.
     pub text: String,
-    /// Events of the same kind, in the plural: `false deaths`. A story shows a few of each kind and counts the others.
+    /// Events of the same kind, in the plural: `false deaths`. A counterexample shows a few of each kind and counts the
+    /// others.
     pub kind: &'static str,
 }
 

@@ -29,7 +29,7 @@ fn joined_by(things: &[String], word: &str) -> String {
     match things {
         [] => String::new(),
         [one] => one.clone(),
-        [most @ .., last] => format!("{} {word} {last}", most.join(", ")),
+        [max @ .., last] => format!("{} {word} {last}", max.join(", ")),
     }
 }
 

@@ -16,9 +16,10 @@ const ROUNDS: usize = 7;
 
 fn main() {
     let catalogue = protocols::all();
-    let shipped = library::named("raft/soak").expect("it ships");
-    let scenario = format::read(shipped.text.as_bytes(), shipped.name, &catalogue).expect("valid");
-    let runner = Runner::new(catalogue, shipped.name, &scenario, &scenario.subjects[0], &[]);
+    let built_in = library::named("raft/soak").expect("it ships");
+    let scenario =
+        format::read(built_in.text.as_bytes(), built_in.name, &catalogue).expect("valid");
+    let runner = Runner::new(catalogue, built_in.name, &scenario, &scenario.subjects[0], &[]);
     let runner = runner.expect("it plants no bugs");
     let run = || {
         let begun = ProcessTime::now();

@@ -1,4 +1,4 @@
-//! Plants every bug of the catalogue, or of some protocols, detects it with the shipped scenarios (`PROTOCOL/swarm`
+//! Plants every bug of the catalogue, or of some protocols, detects it with the built-in scenarios (`PROTOCOL/swarm`
 //! first), shrinks the failure, and prints a table of the sizes: `cargo run --release -p scenarios --example
 //! shrink_mutants -- [PROTOCOL…]`. For single bugs, named as `PROTOCOL/BUG`, it also prints the resulting scenario.
 //! Times are seconds of one processor core.
@@ -66,8 +66,8 @@ impl Row {
 fn main() {
     let catalogue = protocols::all();
     let words = catalogue;
-    let of = |shipped: &scenarios::library::Shipped| {
-        Some((shipped.name, read(shipped.text.as_bytes(), shipped.name, &words).ok()?))
+    let of = |built_in: &scenarios::library::BuiltIn| {
+        Some((built_in.name, read(built_in.text.as_bytes(), built_in.name, &words).ok()?))
     };
     let library: Vec<(&str, Scenario)> = LIBRARY.iter().filter_map(of).collect();
     let wanted: Vec<String> = std::env::args().skip(1).collect();
@@ -89,28 +89,28 @@ fn main() {
 /// Plants and shrinks every bug of a protocol.
 fn shrink_all(
     catalogue: Catalogue,
-    entry: &'static dyn DynProtocol,
+    protocol: &'static dyn DynProtocol,
     is_wanted: &dyn Fn(&str) -> bool,
     library: &[(&str, Scenario)],
     rows: &mut Vec<Row>,
 ) {
-    let swarm = format!("{}/swarm", entry.name());
-    let serving = library.iter().filter(|(_, scenario)| serves(entry, scenario));
+    let swarm = format!("{}/swarm", protocol.name());
+    let serving = library.iter().filter(|(_, scenario)| serves(protocol, scenario));
     let (swarms, others): (Vec<_>, Vec<_>) = serving.partition(|(name, _)| *name == swarm);
     let stop = AtomicBool::new(false);
-    for bug in entry.bugs().into_iter().filter(|bug| is_wanted(bug.id)) {
+    for bug in protocol.bugs().into_iter().filter(|bug| is_wanted(bug.id)) {
         let caught = [&swarms, &others].into_iter().find_map(|stages| {
             let stages = stages.iter().map(|(name, scenario)| Stage { name, scenario });
             let stages: Vec<Stage<'_>> = stages.collect();
-            hunt(catalogue, entry, &bug, &stages, SEEDS, &stop).expect("its own bug")
+            hunt(catalogue, protocol, &bug, &stages, SEEDS, &stop).expect("its own bug")
         });
         let Some(caught) = caught else {
-            eprintln!("{}/{}  not caught in {SEEDS} seeds", entry.name(), bug.id);
+            eprintln!("{}/{}  not caught in {SEEDS} seeds", protocol.name(), bug.id);
             continue;
         };
         let scenario = &library.iter().find(|(name, _)| *name == caught.scenario).expect("it").1;
-        match shrink_one(catalogue, entry, bug.id, &caught, scenario) {
-            Err(why) => eprintln!("{}/{}  {why}", entry.name(), bug.id),
+        match shrink_one(catalogue, protocol, bug.id, &caught, scenario) {
+            Err(why) => eprintln!("{}/{}  {why}", protocol.name(), bug.id),
             Ok(row) => {
                 eprintln!("{}", row.told());
                 rows.push(row);
@@ -163,8 +163,8 @@ fn summed_up(name: &str, rows: &[&Row]) -> String {
         let mut all: Vec<f64> = rows.iter().map(|row| of(row)).collect();
         all.sort_by(f64::total_cmp);
         let at = |index: usize| all.get(index).copied().unwrap_or(0.0);
-        let (median, most) = (at(all.len() / 2), at(all.len().saturating_sub(1)));
-        format!("{median:.digits$}, {most:.digits$}")
+        let (median, max) = (at(all.len() / 2), at(all.len().saturating_sub(1)));
+        format!("{median:.digits$}, {max:.digits$}")
     };
     format!(
         "| {name} | {} | {} | {} | {} | {} % | {} | {} |",

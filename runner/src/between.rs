@@ -1,7 +1,7 @@
 //! Judges `[expect.between]`: comparisons between the protocols or variants of a scenario.
 
 use crate::judge::limits::{Reading, STARTED};
-use crate::tally::{TOO_CLOSE, mark_open, show, too_few, unit};
+use crate::summarize::{TOO_CLOSE, mark_open, show, too_few, unit};
 use scenarios::format::{Comparison, Scenario, Statistic};
 use sim_core::Span;
 use sim_core::measure::Unit;
@@ -65,8 +65,8 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
             if has_unstarted_run(left) || has_unstarted_run(right) {
                 judged.met = None;
             } else if !has_all_runs {
-                let is_shipped = scenarios::library::is_shipped(&left.scenario);
-                leave_open(&mut judged, left.seeds.run.min(right.seeds.run), seeds, is_shipped);
+                let is_built_in = scenarios::library::is_built_in(&left.scenario);
+                leave_open(&mut judged, left.seeds.run.min(right.seeds.run), seeds, is_built_in);
             }
             all.push(judged);
         }
@@ -75,7 +75,7 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
 }
 
 fn has_unstarted_run(summary: &Summary) -> bool {
-    summary.properties.iter().any(|tally| tally.property == STARTED && tally.unknown > 0)
+    summary.properties.iter().any(|counts| counts.property == STARTED && counts.unknown > 0)
 }
 
 /// Returns the summaries of the sides that `name` means, each with the other part of its name.
@@ -99,9 +99,9 @@ fn pair_up<'a>(
 }
 
 /// Withdraws the result of a comparison that has had only `runs` of its `seeds` runs. It waits for the others if it
-/// holds so far, or if it is shipped, and so is known to hold with all of them.
-fn leave_open(judged: &mut Expectation, runs: u64, seeds: u64, is_shipped: bool) {
-    if judged.met == Some(true) || is_shipped {
+/// holds so far, or if it is built-in, and so is known to hold with all of them.
+fn leave_open(judged: &mut Expectation, runs: u64, seeds: u64, is_built_in: bool) {
+    if judged.met == Some(true) || is_built_in {
         judged.needs = Some(seeds);
     } else {
         judged.measured += &too_few(runs, seeds);
@@ -228,7 +228,7 @@ fn reading(summary: &Summary, comparison: &Comparison, runs: u64) -> Option<Read
 mod tests {
     use super::*;
     use scenarios::format::Op;
-    use sim_core::summary::{MeasureSummary, Tally};
+    use sim_core::summary::{MeasureSummary, RunCounts};
 
     fn summary(protocol: &str, messages: u64) -> Summary {
         let measure = MeasureSummary {
@@ -239,7 +239,7 @@ mod tests {
         };
         Summary {
             protocol: protocol.into(),
-            seeds: Tally { run: 2, held: 2, ..Tally::default() },
+            seeds: RunCounts { run: 2, held: 2, ..RunCounts::default() },
             measures: vec![measure],
             ..Summary::default()
         }

@@ -17,14 +17,14 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     let mut scenario = case.scenario.clone().into_owned();
 
     // Keep one protocol, with the options that the run has had.
-    let protocol = runner.entry().name().to_owned();
+    let protocol = runner.protocol().name().to_owned();
     let mut options = case.options.clone();
     let load = case.load.clone();
     if runner.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm) {
-        options = runner.entry().info().adapter.under_swarm(&options);
+        options = runner.protocol().info().adapter.under_swarm(&options);
     }
     if let Some(span) = case.foreign.warm_up {
-        options = runner.entry().info().adapter.with_warm_up(&options, span);
+        options = runner.protocol().info().adapter.with_warm_up(&options, span);
     }
     scenario.subjects = vec![Subject { protocol, options, load }];
     scenario.clients.load = runner.load().map(str::to_owned).or(scenario.clients.load.take());
@@ -36,7 +36,7 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     scenario.duration = Span(case.plan.heal.0);
     scenario.seeds = 1;
     scenario.seed = Some(case.seed);
-    scenario.faults = case.plan.strikes.iter().map(line).collect();
+    scenario.faults = case.plan.faults.iter().map(line).collect();
     scenario.messages = case.plan.messages.clone();
 
     // Remove all that would draw again.
@@ -53,7 +53,7 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
 /// Like [`explicit`], without the random faults that a run leaves out while servers start. Written faults would occur.
 /// For servers, this needs a run.
 pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
-    let adapter = runner.entry().info().adapter;
+    let adapter = runner.protocol().info().adapter;
     let has_random_faults = adapter.runs_servers() && case.scenario.nemesis.is_some();
     if !has_random_faults && case.foreign.other_seeds.is_empty() {
         return explicit(runner, case);
@@ -62,13 +62,13 @@ pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     let mut case = case.clone();
     let outcome = runner.run_case(&case, Default::default(), &()).outcome;
     if has_random_faults {
-        let idle = &outcome.faults.no_effect;
-        case.plan.strikes.retain(|fault| {
-            !idle
+        let no_effect = &outcome.faults.no_effect;
+        case.plan.faults.retain(|fault| {
+            !no_effect
                 .iter()
                 .any(|report| report.id == fault.id && report.why == sim_core::foreign::TOO_EARLY)
         });
-        scenarios::nemesis::crash_points::name(&mut case.plan.strikes, &outcome);
+        scenarios::nemesis::crash_points::name(&mut case.plan.faults, &outcome);
     }
 
     // The new scenario has no other seeds, so it must say what they have proved.
@@ -79,8 +79,8 @@ pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
 }
 
 /// The fault line that gives this repetition for every seed.
-fn line(strike: &PlannedFault) -> FaultLine {
-    let on = strike.on.as_ref().map(|on| Wait {
+fn line(fault: &PlannedFault) -> FaultLine {
+    let on = fault.on.as_ref().map(|on| Wait {
         event: on.event.clone(),
         by: on.by.clone(),
         nth: on.nth,
@@ -88,19 +88,19 @@ fn line(strike: &PlannedFault) -> FaultLine {
         before: on.before,
     });
     FaultLine {
-        id: strike.id.fault,
-        nth: strike.id.nth,
-        at: SpanRange::exactly(Span(strike.at.0)),
+        id: fault.id.fault,
+        nth: fault.id.nth,
+        at: SpanRange::exactly(Span(fault.at.0)),
         on,
-        what: what(&strike.fault),
-        lasts: match strike.lasts {
+        what: what(&fault.fault),
+        lasts: match fault.lasts {
             // A line cannot have zero length; a nanosecond has the same effect.
             Lasts::For(span) => LineLasts::For(SpanRange::exactly(span.max(Span(1)))),
             Lasts::UntilHealed => LineLasts::UntilHealed,
             Lasts::Forever => LineLasts::Forever,
         },
         repeat: None,
-        name: strike.name.clone(),
+        name: fault.name.clone(),
     }
 }
 

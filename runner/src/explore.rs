@@ -140,7 +140,7 @@ fn witnesses<'f>(
     let mut broken = Vec::from_iter(
         found.worst.values().filter(|(finding, ..)| finding.verdict == Verdict::Broken),
     );
-    let listed = &judge.runner.entry().info().properties;
+    let listed = &judge.runner.protocol().info().properties;
     broken.sort_by_key(|(finding, order, _)| {
         let is_missed_goal = order.continuation().is_some();
         let index = listed.iter().position(|name| *name == finding.property);
@@ -173,28 +173,28 @@ fn started(runner: &Runner<'_>, setup: &Setup<'_>) -> Exploration {
     let mut result = Exploration::default();
     result.schema = "splitbrain.explore/1".into();
     (result.scenario, result.title) = (runner.name.clone(), runner.scenario.title.clone());
-    (result.protocol, result.bugs) = (runner.entry().name().into(), runner.bugs());
+    (result.protocol, result.bugs) = (runner.protocol().name().into(), runner.bugs());
     (result.nodes, result.bounds) = (setup.model.nodes, setup.bounds);
     (result.requests, result.unchecked) =
         (setup.requests.clone(), setup.properties.unchecked.clone());
     result.fewer_nodes =
-        Some(smallest_cluster(runner.entry())).filter(|nodes| *nodes < result.nodes);
+        Some(smallest_cluster(runner.protocol())).filter(|nodes| *nodes < result.nodes);
     result.assumptions = assumptions(runner, setup);
     result
 }
 
 /// The smallest number of nodes that is worth a search.
 #[doc(hidden)]
-pub fn smallest_cluster(entry: &dyn harness::DynProtocol) -> u32 {
-    let nodes = Some(entry.info().tolerating(1))
-        .filter(|nodes| *nodes <= explorer::MOST.into())
+pub fn smallest_cluster(protocol: &dyn harness::DynProtocol) -> u32 {
+    let nodes = Some(protocol.info().tolerating(1))
+        .filter(|nodes| *nodes <= explorer::MAX.into())
         .unwrap_or(3);
-    nodes.clamp(*entry.info().sizes.start(), *entry.info().sizes.end())
+    nodes.clamp(*protocol.info().sizes.start(), *protocol.info().sizes.end())
 }
 
 /// Returns the assumptions of a search, as sentences for its report. The first one is about the messages.
 fn assumptions(runner: &Runner<'_>, setup: &Setup<'_>) -> Vec<String> {
-    let Model { has_streams, liars, judges_combinations, .. } = &setup.model;
+    let Model { has_streams, byzantine_nodes, judges_combinations, .. } = &setup.model;
     let Scope { is_timely, stays_down, spared, .. } = &setup.scope;
     let scenario = runner.scenario;
     let has_faults =
@@ -218,7 +218,10 @@ fn assumptions(runner: &Runner<'_>, setup: &Setup<'_>) -> Vec<String> {
         (true, "The search can miss a bug that depends on a particular clock value."),
         (*stays_down, "A node that crashes never restarts."),
         (!spared.is_empty(), &format!("These nodes never crash: {}.", names(spared))),
-        (!liars.is_empty(), &format!("These nodes are Byzantine: {}.", names(liars))),
+        (
+            !byzantine_nodes.is_empty(),
+            &format!("These nodes are Byzantine: {}.", names(byzantine_nodes)),
+        ),
         (
             *judges_combinations,
             "The protocol's own invariants are checked on each combination of node states, but \

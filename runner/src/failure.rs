@@ -66,7 +66,7 @@ pub struct Failure {
     #[doc(hidden)]
     pub order: Option<Order>,
     /// The violation.
-    pub verdict: Broke,
+    pub verdict: StoredViolation,
     /// The digest of the run, in hexadecimal: two runs with the same digest are identical.
     pub digest: String,
     /// The number of steps.
@@ -115,7 +115,7 @@ pub struct Overrides {
 /// The violation, with its time and reason.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-pub struct Broke {
+pub struct StoredViolation {
     /// The violated property.
     pub property: String,
     /// The reason, as a sentence for people.
@@ -165,7 +165,7 @@ impl Failure {
             written_by: "splitbrain".into(),
 
             // What is needed to run it again.
-            protocol: runner.entry().name().into(),
+            protocol: runner.protocol().name().into(),
             rust_type: runner.rust_type(),
             seed: case.seed,
             name: runner.name.clone(),
@@ -175,7 +175,7 @@ impl Failure {
             order: case.mode.order().cloned(),
 
             // What the replay must show.
-            verdict: Broke {
+            verdict: StoredViolation {
                 property: finding.property.clone(),
                 why: finding.why(),
                 at: finding.at,
@@ -191,12 +191,12 @@ impl Failure {
         };
 
         failure.asked = Some(failure.asks());
-        if !outcome.program.rehearsals.is_empty() {
+        if !outcome.program.fault_free_runs.is_empty() {
             failure
                 .other_runs
                 .get_or_insert_default()
-                .rehearsals
-                .clone_from(&outcome.program.rehearsals);
+                .fault_free_runs
+                .clone_from(&outcome.program.fault_free_runs);
         }
         failure
     }
@@ -235,7 +235,7 @@ impl Failure {
 
     /// The name of its file, without the extension.
     pub fn file_stem(&self) -> String {
-        let Broke { property, fingerprint, .. } = &self.verdict;
+        let StoredViolation { property, fingerprint, .. } = &self.verdict;
         file_stem(&self.protocol, &self.name, property, fingerprint)
     }
 
@@ -259,9 +259,9 @@ impl Failure {
         }
 
         // The file may have been edited, so check what a replay relies on.
-        let strikes = failure.plan.strikes.len();
-        if strikes as u64 > limits::STRIKES {
-            return Err(format!("it has {strikes} faults; the maximum is {}", limits::STRIKES));
+        let faults = failure.plan.faults.len();
+        if faults as u64 > limits::STRIKES {
+            return Err(format!("it has {faults} faults; the maximum is {}", limits::STRIKES));
         }
         let digests = failure.waypoints.iter().map(|(_, digest)| digest);
         if let Some(digest) = digests.chain([&failure.digest]).find(|d| from_hex(d).is_none()) {
@@ -314,8 +314,8 @@ impl Failure {
     }
 
     /// [`why_it_departs`](Failure::why_it_departs), or the versions of other software that have changed since.
-    pub fn why_it_departs_in(&self, entry: &dyn DynProtocol) -> String {
-        self.changed_versions(&entry.info().adapter.versions())
+    pub fn why_it_departs_in(&self, protocol: &dyn DynProtocol) -> String {
+        self.changed_versions(&protocol.info().adapter.versions())
             .unwrap_or_else(|| self.why_it_departs())
     }
 
@@ -471,7 +471,7 @@ pub fn schema() -> serde_json::Value {
     let number = || serde_json::json!({ "type": "integer", "minimum": 0 });
     let digest = || serde_json::json!({ "type": "string", "pattern": "^[0-9a-f]{16}$" });
     let overrides = part::<Overrides>();
-    let verdict = part::<Broke>();
+    let verdict = part::<StoredViolation>();
     let asked = part::<Asked>();
 
     serde_json::json!({

@@ -14,11 +14,11 @@ pub(crate) mod limits;
 pub(crate) mod witness;
 
 use crate::run::{Case, Runner};
-use crate::tally::counts;
+use crate::summarize::counts;
 use harness::{Monitor, RunOutput};
 use scenarios::format::{Expect, Scenario};
 use sim_core::Time;
-use sim_core::judge::{Claim, Judgement, Source, State, judge};
+use sim_core::judge::{Check, Judgement, Source, State, judge};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 
 /// The findings of a run that count and have failed or are undecided. If no property has failed, each limit that the
@@ -99,26 +99,26 @@ impl crate::failure::Failure {
     /// written for all seeds, and for faults that a search may have changed.
     #[doc(hidden)]
     pub fn judge_replay(&self, runner: &Runner<'_>, of_seed: Judgement) -> Judgement {
-        let mut claims = of_seed.claims;
+        let mut checks = of_seed.checks;
         let name = &self.verdict.property;
         let is_limit = !runner.scenario.expect.holds.contains(name);
-        claims
-            .retain(|claim| claim.source != Source::Expectation || claim.name == *name && is_limit);
+        checks
+            .retain(|check| check.source != Source::Expectation || check.name == *name && is_limit);
 
         // A fix can change which faults have an effect, but the run must still test the property that has failed.
-        claims
-            .retain(|claim| !matches!(claim.source, Source::Fault | Source::Bug | Source::Setting));
-        for claim in claims.iter_mut().filter(|claim| claim.name == *name) {
-            if claim.state == State::Open && claim.source == Source::Promise {
-                claim.source = Source::Runs;
+        checks
+            .retain(|check| !matches!(check.source, Source::Fault | Source::Bug | Source::Setting));
+        for check in checks.iter_mut().filter(|check| check.name == *name) {
+            if check.state == State::Open && check.source == Source::Promise {
+                check.source = Source::Runs;
             }
         }
 
         if let Some(why) = &self.lacking(runner) {
-            let mut claim = Claim::open(Source::Runs, "the failure is fixed", why);
-            claim.state = State::Undecided;
-            claims.push(claim);
+            let mut check = Check::open(Source::Runs, "the failure is fixed", why);
+            check.state = State::Undecided;
+            checks.push(check);
         }
-        judge(claims)
+        judge(checks)
     }
 }

@@ -1,9 +1,10 @@
-//! Runs a scenario over many seeds, and does all else that needs several runs: judging, comparing, searching, shrinking.
+//! Runs a scenario over many seeds, and does all else that needs several runs: judging, comparing, searching,
+//! shrinking.
 //!
 //! | module | content |
 //! |---|---|
 //! | [`run`] | runs a scenario over many seeds |
-//! | [`tally`] | merges the outcomes of all seeds into a summary |
+//! | [`summarize`] | merges the outcomes of all seeds into a summary |
 //! | `judge` | which failures of a run count, its limits, and the control runs that test its excuses |
 //! | [`measured`] | the measures of one run as single numbers |
 //! | `benchmark` | speed and availability as a load generator measures them |
@@ -33,6 +34,6 @@ pub mod nearby;
 pub mod run;
 pub mod shrink;
 mod small;
-pub mod tally;
+pub mod summarize;
 
 pub use judge::{earliest, witness::read_witnesses_with};

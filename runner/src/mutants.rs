@@ -1,8 +1,8 @@
-//! Planted bugs, and the shipped scenarios that must detect them.
+//! Planted bugs, and the built-in scenarios that must detect them.
 //!
-//! A checker that has never failed proves nothing. So each known bug is planted alone, and the shipped scenarios of the
-//! protocol run, seed by seed, until a checker reports a property that the bug violates, directly or through another
-//! one. A run counts only if the correct protocol passes with the same seed, faults and configuration.
+//! A checker that has never failed proves nothing. So each known bug is planted alone, and the built-in scenarios of
+//! the protocol run, seed by seed, until a checker reports a property that the bug violates, directly or through
+//! another one. A run counts only if the correct protocol passes with the same seed, faults and configuration.
 
 use crate::campaign::corpus::Input;
 use crate::campaign::{self, Portion, Search, Target, Watch};
@@ -40,9 +40,9 @@ pub struct Catch {
 
 /// Whether a scenario can be used to detect bugs: it runs this protocol, expects no violation, and plants no bug
 /// itself.
-pub fn serves(entry: &dyn DynProtocol, scenario: &Scenario) -> bool {
-    let subject = scenario.subjects.iter().find(|subject| subject.protocol == entry.name());
-    subject.is_some_and(|subject| !entry.has_planted_bug(&subject.options))
+pub fn serves(protocol: &dyn DynProtocol, scenario: &Scenario) -> bool {
+    let subject = scenario.subjects.iter().find(|subject| subject.protocol == protocol.name());
+    subject.is_some_and(|subject| !protocol.has_planted_bug(&subject.options))
         && scenario.expect.breaks.is_empty()
 }
 
@@ -54,7 +54,7 @@ pub fn serves(entry: &dyn DynProtocol, scenario: &Scenario) -> bool {
 /// If the protocol has no such bug.
 pub fn hunt(
     catalogue: Catalogue,
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     bug: &BugAbout,
     stages: &[Stage<'_>],
     seeds: u64,
@@ -64,7 +64,7 @@ pub fn hunt(
     let id = [bug.id.to_owned()];
     let mut runners = Vec::new();
     for stage in stages {
-        let subject = stage.scenario.subjects.iter().find(|s| s.protocol == entry.name());
+        let subject = stage.scenario.subjects.iter().find(|s| s.protocol == protocol.name());
         let Some(subject) = subject else { continue };
         let with_bug = Runner::new(catalogue, stage.name, stage.scenario, subject, &id)?;
         let without_bug = Runner::unmasked(catalogue, stage.name, stage.scenario, subject, bug.id)?;
@@ -86,7 +86,7 @@ pub fn hunt(
         let seed = run / scenarios;
         let output =
             with_bug.run_case(&with_bug.case(seed), Extras::confirmed(), stop).if_complete()?;
-        let (by, why) = convicts(entry, bug, &output.outcome)?;
+        let (by, why) = convicts(protocol, bug, &output.outcome)?;
 
         // Count the violation only if the same run passes without the bug.
         let baseline = without_bug
@@ -102,7 +102,7 @@ pub fn hunt(
 
 /// The property that a run violates because of the bug, and the reason.
 fn convicts(
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     bug: &BugAbout,
     outcome: &Outcome,
 ) -> Option<(String, String)> {
@@ -111,7 +111,7 @@ fn convicts(
         (finding.verdict == Verdict::Broken && finding.promised)
             .then(|| (finding.property.clone(), finding.why()))
     };
-    let implying = bug.breaks.iter().flat_map(|property| entry.info().implied_by(property));
+    let implying = bug.breaks.iter().flat_map(|property| protocol.info().implied_by(property));
     bug.breaks.iter().chain(implying).find_map(|property| broken(property))
 }
 
@@ -122,20 +122,21 @@ fn convicts(
 /// If the scenario does not run the protocol, or the protocol has no such bug.
 pub fn chase(
     catalogue: Catalogue,
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     bug: &BugAbout,
     stage: &Stage<'_>,
     search: Search,
     seeds: Range<u64>,
     stop: &AtomicBool,
 ) -> Result<Option<Catch>, String> {
-    let subject = stage.scenario.subjects.iter().find(|s| s.protocol == entry.name());
-    let subject = subject.ok_or_else(|| format!("{} does not run {}", stage.name, entry.name()))?;
+    let subject = stage.scenario.subjects.iter().find(|s| s.protocol == protocol.name());
+    let subject =
+        subject.ok_or_else(|| format!("{} does not run {}", stage.name, protocol.name()))?;
     let id = [bug.id.to_owned()];
     let runner = Runner::new(catalogue, stage.name, stage.scenario, subject, &id)?;
-    let sound = Runner::unmasked(catalogue, stage.name, stage.scenario, subject, bug.id)?;
+    let without_bug = Runner::unmasked(catalogue, stage.name, stage.scenario, subject, bug.id)?;
     let first = seeds.start;
-    let chase = Chase { entry, bug, sound, first, stop, caught: Mutex::new(None) };
+    let chase = Chase { protocol, bug, without_bug, first, stop, caught: Mutex::new(None) };
     let targets = [Target { course: runner, portion: Portion::whole(seeds), known: Vec::new() }];
     campaign::run(&targets, search, &chase, &mut |_, _| ());
     Ok(chase.caught.into_inner().unwrap_or_default())
@@ -143,9 +144,9 @@ pub fn chase(
 
 /// A campaign that ends when a bug is detected.
 struct Chase<'a> {
-    entry: &'a dyn DynProtocol,
+    protocol: &'a dyn DynProtocol,
     bug: &'a BugAbout,
-    sound: Runner<'a>,
+    without_bug: Runner<'a>,
     first: u64,
     stop: &'a AtomicBool,
     caught: Mutex<Option<Catch>>,
@@ -153,15 +154,15 @@ struct Chase<'a> {
 
 impl Watch for Chase<'_> {
     fn seen(&self, run: &campaign::Run<'_>) {
-        let Some((by, why)) = convicts(self.entry, self.bug, run.outcome) else { return };
-        let same = self.sound.case_of(&Input::of(run.case.clone()));
-        let baseline = self.sound.run_case(&same, Extras::default(), &()).outcome;
+        let Some((by, why)) = convicts(self.protocol, self.bug, run.outcome) else { return };
+        let same = self.without_bug.case_of(&Input::of(run.case.clone()));
+        let baseline = self.without_bug.run_case(&same, Extras::default(), &()).outcome;
         let Ok(mut caught) = self.caught.lock() else { return };
         let runs = run.number - self.first + 1;
         if baseline.verdict() == Verdict::Holds
             && caught.as_ref().is_none_or(|known| known.runs > runs)
         {
-            let scenario = self.sound.name.to_owned();
+            let scenario = self.without_bug.name.to_owned();
             *caught = Some(Catch { by, why, scenario, seed: run.number, runs });
         }
     }

@@ -3,16 +3,15 @@
 //! A *nearby run* has the same faults, with another seed or with slightly other times. Each has a number, from which it
 //! follows, so the same ones run before and after the fix.
 
-use crate::failure::{Broke, Failure};
+use crate::failure::{Failure, StoredViolation};
 use crate::run::{Extras, Runner};
 use harness::{Catalogue, DynProtocol};
 use rayon::prelude::*;
 use scenarios::format::{self, FaultLine, LineLasts, Regression, Scenario};
 use sim_core::foreign::CRASH_POINT;
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::stored_text;
 use sim_core::summary::Summary;
-use sim_core::{Rng, Span, SpanRange};
+use sim_core::{Rng, Span, SpanRange, stored_text};
 use std::cmp::Reverse;
 
 /// The usual numbers of runs. Rust code gets fewer if they would take more than these steps together.
@@ -23,7 +22,7 @@ const STEPS: u64 = 2_000_000;
 /// With this many failures before a fix, a wrong fix that halves their rate passes in about 1 of 50 cases. `shrink`
 /// takes up to this many times the usual runs to get them.
 const ENOUGH: u16 = 8;
-const MOST_ROUNDS: u16 = 4;
+const MAX_ROUNDS: u16 = 4;
 
 /// A reduced scenario ends just after its violation. This time gives it a second chance.
 const MORE_TIME: Span = Span::secs(2);
@@ -90,7 +89,7 @@ impl Runner<'_> {
         property_of(self.scenario).filter(|name| {
             regression.property.is_some()
                 || stored_text::tested_property(title) != Some(name)
-                || self.entry().info().properties.contains(name)
+                || self.protocol().info().properties.contains(name)
         })
     }
 }
@@ -116,7 +115,7 @@ impl<'a> Search<'a> {
             catalogue,
             name,
             scenario,
-            base: with_same_machines(runner.entry(), scenario),
+            base: with_same_machines(runner.protocol(), scenario),
             bugs,
             property,
             usual,
@@ -130,7 +129,7 @@ impl<'a> Search<'a> {
     pub fn measure(&self, runs: Option<u16>) -> Regression {
         let mut found = Found::default();
         self.extend(&mut found, runs.unwrap_or(self.usual));
-        for round in 2..=MOST_ROUNDS {
+        for round in 2..=MAX_ROUNDS {
             if runs.is_none() && found.failed < ENOUGH {
                 self.extend(&mut found, round * self.usual);
             }
@@ -149,7 +148,7 @@ impl<'a> Search<'a> {
     }
 
     /// Whether any of the runs has such a failure. It uses only this thread, and stops at the first.
-    pub(crate) fn has_failure(&self, is_wanted: &dyn Fn(&Broke) -> bool) -> bool {
+    pub(crate) fn has_failure(&self, is_wanted: &dyn Fn(&StoredViolation) -> bool) -> bool {
         let runs = self.scenario.regression.nearby.unwrap_or(self.usual);
         let mut runs = (0..runs).filter_map(|number| self.run(number));
         runs.any(|run| matches!(run, Run::Fails(failure) if is_wanted(&failure.verdict)))
@@ -222,10 +221,11 @@ impl<'a> Search<'a> {
             Vec::from_iter(outcome.notes.reached_crash_points().into_iter().flatten().cloned());
         let has_missed = |line: &FaultLine| missed_point(line, &reached).is_some();
 
-        let mut idle =
+        let mut no_effect =
             Vec::from_iter(outcome.faults.no_effect.iter().map(|report| report.id.fault));
-        idle.retain(|id| scenario.faults.iter().any(|line| line.id == *id && has_missed(line)));
-        if idle.is_empty() { None } else { Some(Run::MissesPoint(idle, reached)) }
+        no_effect
+            .retain(|id| scenario.faults.iter().any(|line| line.id == *id && has_missed(line)));
+        if no_effect.is_empty() { None } else { Some(Run::MissesPoint(no_effect, reached)) }
     }
 }
 
@@ -264,11 +264,11 @@ impl Found {
             return None;
         }
 
-        let tally = own.properties.iter().find(|tally| tally.property == property);
+        let counts = own.properties.iter().find(|counts| counts.property == property);
         let used_to_fail = scenario.regression.failed.is_some_and(|failed| failed > 0);
-        if let Some(tally) = tally.filter(|tally| tally.held == 0) {
-            Some(format!("no run tested {property}: {}", tally.why_not))
-        } else if !scenario.faults.is_empty() && own.fired.is_empty() {
+        if let Some(counts) = counts.filter(|counts| counts.held == 0) {
+            Some(format!("no run tested {property}: {}", counts.why_not))
+        } else if !scenario.faults.is_empty() && own.fault_counts.is_empty() {
             Some("none of its faults has an effect any more".to_owned())
         } else if used_to_fail && self.runs > 0 {
             Some("none of its reruns with perturbed timing has a verdict".to_owned())
@@ -376,13 +376,13 @@ fn lengthen(scenario: &mut Scenario) {
 
 /// Moves each fault, and the operations of each client.
 fn shift(scenario: &mut Scenario, rng: &mut Rng) {
-    let most = Span::micros([100, 1_000, 10_000, 100_000][rng.index(4)]).0;
+    let max = Span::micros([100, 1_000, 10_000, 100_000][rng.index(4)]).0;
     for line in &mut scenario.faults {
-        let at = Span((line.at.from.0 + rng.below(2 * most)).saturating_sub(most));
+        let at = Span((line.at.from.0 + rng.below(2 * max)).saturating_sub(max));
         line.at = SpanRange::exactly(at.min(scenario.duration));
     }
     let key = rng.bits();
     for operation in scenario.operations.iter_mut().flatten() {
-        operation.at = operation.at + Span(Rng::named(key, operation.client.into()).below(most));
+        operation.at = operation.at + Span(Rng::named(key, operation.client.into()).below(max));
     }
 }

@@ -8,13 +8,13 @@ mod assumptions;
 mod avoid;
 pub(crate) mod bugs;
 mod case;
+mod counterexample;
 pub(crate) mod foreign;
 mod other_seeds;
 mod own_protocol;
 mod pipeline;
 mod seeds;
 mod start;
-mod story;
 mod written;
 
 pub use case::Case;
@@ -24,7 +24,7 @@ use crate::benchmark;
 use crate::campaign::corpus::Input;
 use harness::{Catalogue, DynProtocol, External, ForeignInputs, Monitor, Options, RunMode};
 use scenarios::format::known_failures::Accepted;
-use scenarios::format::{self, Bound, Choices, Expect, Scenario, Subject, Wanted};
+use scenarios::format::{self, Bound, Choices, Expect, MetricBound, Scenario, Subject};
 use scenarios::nemesis::{self, ClusterInfo};
 use scenarios::plan;
 use sim_core::fault::{FaultKind, Plan};
@@ -41,12 +41,12 @@ pub struct Runner<'a> {
     pub subject: &'a Subject,
     /// Bugs that were planted in addition to those of the scenario.
     pub planted: Vec<String>,
-    entry: &'static dyn DynProtocol,
+    protocol: &'static dyn DynProtocol,
     change: Change,
     options: Options,
     pub(crate) catalogue: Catalogue,
     external: Option<External>,
-    idle_bugs: bugs::Idle,
+    bugs_without_effect: bugs::WithoutEffect,
     message_types: std::sync::OnceLock<Vec<String>>,
     /// How long real servers need to start.
     start_time: std::sync::OnceLock<sim_core::Span>,
@@ -66,31 +66,31 @@ enum Change {
 }
 
 impl Change {
-    fn apply(&self, entry: &dyn DynProtocol, options: &Options) -> Result<Options, String> {
-        let unknown = |bug: &str| format!("{} has no bug `{bug}`", entry.name());
+    fn apply(&self, protocol: &dyn DynProtocol, options: &Options) -> Result<Options, String> {
+        let unknown = |bug: &str| format!("{} has no bug `{bug}`", protocol.name());
         match self {
             Change::Plant(bugs) => bugs.iter().try_fold(options.clone(), |options, bug| {
-                entry.plant(&options, bug).ok_or_else(|| unknown(bug))
+                protocol.plant(&options, bug).ok_or_else(|| unknown(bug))
             }),
-            Change::Unmask(bug) => entry.unmask(options, bug).ok_or_else(|| unknown(bug)),
+            Change::Unmask(bug) => protocol.unmask(options, bug).ok_or_else(|| unknown(bug)),
         }
     }
 
     /// The options without settings that would hide the bugs, and without the bugs.
-    fn without_bugs(&self, entry: &dyn DynProtocol, options: &Options) -> Options {
+    fn without_bugs(&self, protocol: &dyn DynProtocol, options: &Options) -> Options {
         let bugs = match self {
             Change::Plant(bugs) => bugs.as_slice(),
             Change::Unmask(bug) => std::slice::from_ref(bug),
         };
         let unmask =
-            |options: Options, bug: &String| entry.unmask(&options, bug).unwrap_or(options);
+            |options: Options, bug: &String| protocol.unmask(&options, bug).unwrap_or(options);
         bugs.iter().fold(options.clone(), unmask)
     }
 }
 
 /// A seed whose two runs differ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Unsteady {
+pub struct Divergence {
     /// The seed.
     pub seed: u64,
     /// The first step that differs; none if only the end differs.
@@ -138,11 +138,11 @@ impl<'a> Runner<'a> {
         change: Change,
     ) -> Result<Self, String> {
         // Work out the options: those of the file, with the change, fitted to the faults of the scenario.
-        let entry = catalogue
+        let protocol = catalogue
             .get(&subject.protocol)
             .ok_or_else(|| format!("there is no protocol `{}`", subject.protocol))?;
-        let options = change.apply(entry, &subject.options)?;
-        let options = foreign::fitted(options, entry, scenario, &catalogue);
+        let options = change.apply(protocol, &subject.options)?;
+        let options = foreign::fitted(options, protocol, scenario, &catalogue);
 
         let planted = match &change {
             Change::Plant(bugs) => bugs.clone(),
@@ -152,35 +152,35 @@ impl<'a> Runner<'a> {
             Some(variant) => format!("{name}@{}", variant.name),
             None => name.to_owned(),
         };
-        scenario.name_nodes(entry, &options);
+        scenario.name_nodes(protocol, &options);
 
         // Refuse faults that the program or the protocol cannot take, before any seed runs.
-        let external = entry.contract(&options).external().transpose()?;
+        let external = protocol.contract(&options).external().transpose()?;
         if let Some(external) = &external
-            && let Some(why) = foreign::refusal(scenario, entry, &options, external)
+            && let Some(why) = foreign::refusal(scenario, protocol, &options, external)
         {
             return Err(why);
         }
-        if let Some(why) = entry.info().refuses(FaultKind::Duplicate)
+        if let Some(why) = protocol.info().refuses(FaultKind::Duplicate)
             && scenario.network.duplicate != sim_core::Chance::NEVER
         {
-            return Err(format!("{} does not support `network.duplicate`: {why}", entry.name()));
+            return Err(format!("{} does not support `network.duplicate`: {why}", protocol.name()));
         }
 
-        avoid::check(scenario, (entry, &options), &catalogue)?;
+        avoid::check(scenario, protocol, &options, &catalogue)?;
 
-        let idle_bugs = bugs::Idle::of(entry.planted(&options));
+        let bugs_without_effect = bugs::WithoutEffect::of(protocol.planted(&options));
         Ok(Runner {
             name,
             scenario,
             subject,
             planted,
-            entry,
+            protocol,
             change,
             options,
             catalogue,
             external,
-            idle_bugs,
+            bugs_without_effect,
             message_types: Default::default(),
             start_time: Default::default(),
             other_seeds: Default::default(),
@@ -214,19 +214,19 @@ impl<'a> Runner<'a> {
     /// The versions of other software on which its runs depend, by name.
     pub fn versions(&self) -> Vec<(String, String)> {
         self.external().map_or_else(
-            || self.entry.info().adapter.versions(),
+            || self.protocol.info().adapter.versions(),
             |external| external.versions.clone(),
         )
     }
 
     /// Lets this thread print the names of nodes as the protocol has them. Drawing a case does this, too.
     pub fn name_nodes(&self) {
-        self.scenario.name_nodes(self.entry, &self.options);
+        self.scenario.name_nodes(self.protocol, &self.options);
     }
 
     /// The protocol.
-    pub fn entry(&self) -> &'static dyn DynProtocol {
-        self.entry
+    pub fn protocol(&self) -> &'static dyn DynProtocol {
+        self.protocol
     }
 
     /// The options of the protocol with the planted bugs, before a seed draws any.
@@ -243,7 +243,7 @@ impl<'a> Runner<'a> {
 
     /// The bugs that the scenario itself plants in the protocol, by id.
     pub fn own_bugs(&self) -> Vec<String> {
-        self.entry.planted(&self.subject.options)
+        self.protocol.planted(&self.subject.options)
     }
 
     /// All planted bugs, by id.
@@ -257,7 +257,7 @@ impl<'a> Runner<'a> {
     /// The load of its clients; none if there are no clients.
     pub fn load(&self) -> Option<&str> {
         let clients = &self.scenario.clients;
-        let own = self.entry.info().loads.first().copied().filter(|_| clients.count > 0);
+        let own = self.protocol.info().loads.first().copied().filter(|_| clients.count > 0);
         clients.load.as_deref().or(own)
     }
 
@@ -310,24 +310,24 @@ impl<'a> Runner<'a> {
     /// The case with these values for the keys of `[swarm]`. It has no nodes and no faults yet.
     fn case_without_plan(&self, seed: u64, choices: Choices) -> Case<'a> {
         let (scenario, choices) = self.apply_choices(choices);
-        let protocol = self.entry.name();
+        let protocol = self.protocol.name();
         let subject = scenario.subjects.iter().find(|subject| subject.protocol == protocol);
         let subject = subject.unwrap_or(self.subject);
 
-        let options = self.change.apply(self.entry, &subject.options);
+        let options = self.change.apply(self.protocol, &subject.options);
         let options = options.expect("`Runner::changed` has checked that these bugs exist");
         let options = self.with_own_starts(options);
-        let options_without_bugs = self.change.without_bugs(self.entry, &subject.options);
+        let options_without_bugs = self.change.without_bugs(self.protocol, &subject.options);
 
         // Random faults wait until servers have started, so the run must know which ones are random.
-        let runs_servers = self.entry.info().adapter.runs_servers();
+        let runs_servers = self.protocol.info().adapter.runs_servers();
         let first_random_fault = runs_servers.then(|| plan::first_random(self.scenario));
 
         Case {
             seed,
             choices,
-            options: foreign::fitted(options, self.entry, self.scenario, &self.catalogue),
-            options_without_bugs: self.entry.with_model(options_without_bugs, &self.catalogue),
+            options: foreign::fitted(options, self.protocol, self.scenario, &self.catalogue),
+            options_without_bugs: self.protocol.with_model(options_without_bugs, &self.catalogue),
             load: subject.load.clone(),
             nodes: 0,
             plan: Plan::default(),
@@ -340,14 +340,14 @@ impl<'a> Runner<'a> {
     /// The expected results of a run with this number of nodes, which gives the formulas their values.
     pub fn expect(&self, nodes: u32) -> Cow<'_, Expect> {
         let expect = &self.scenario.expect;
-        let is_open = |wanted: &Wanted| matches!(wanted.bound, Bound::ClosedForm { .. });
+        let is_open = |wanted: &MetricBound| matches!(wanted.bound, Bound::ClosedForm { .. });
         if !expect.each.iter().chain(&expect.all).any(is_open) {
             return Cow::Borrowed(expect);
         }
 
         let mut expect = expect.clone();
         for wanted in expect.each.iter_mut().chain(&mut expect.all) {
-            let forms = self.entry.info().closed_forms;
+            let forms = self.protocol.info().closed_forms;
             if let Bound::ClosedForm { gives, .. } = &mut wanted.bound {
                 let form = forms.iter().find(|form| form.measure == wanted.measure);
                 *gives = form.map(|form| (form.of)(u64::from(nodes)));
@@ -373,13 +373,13 @@ impl<'a> Runner<'a> {
 
     /// The cluster that the nemesis of a case works on.
     pub(crate) fn cluster<'b>(&'b self, case: &'b Case<'_>) -> ClusterInfo<'b> {
-        ClusterInfo::of(&case.scenario, self.entry, &case.options_without_bugs, case.nodes)
+        ClusterInfo::of(&case.scenario, self.protocol, &case.options_without_bugs, case.nodes)
     }
 
     /// The events that a search can aim faults at.
     pub fn moments(&self) -> Vec<String> {
         let nemesis = self.scenario.nemesis.as_ref();
-        nemesis.map_or_else(Vec::new, |nemesis| nemesis::moments(nemesis, self.entry))
+        nemesis.map_or_else(Vec::new, |nemesis| nemesis::moments(nemesis, self.protocol))
     }
 }
 
@@ -398,14 +398,14 @@ impl<'a> Runner<'a> {
     /// The path of the Rust type of a user's protocol. Stored files have it, because a test and a command can have
     /// different names for the protocol.
     pub fn rust_type(&self) -> Option<String> {
-        let is_own = !self.entry.info().is_built_in && self.external.is_none();
-        is_own.then(|| self.entry.info().type_name.to_owned())
+        let is_own = !self.protocol.info().is_built_in && self.external.is_none();
+        is_own.then(|| self.protocol.info().type_name.to_owned())
     }
 
     /// Like [`case`](Self::case), but without the changes to the faults for which a program must run first.
     pub fn sample_case(&self, seed: u64) -> Case<'a> {
         let mut case = self.case_without_plan(seed, self.scenario.swarm.draw(seed));
-        case.nodes = plan::nodes(&case.scenario.nodes, self.entry, &case.options, seed);
+        case.nodes = plan::nodes(&case.scenario.nodes, self.protocol, &case.options, seed);
         let cluster = self.cluster(&case);
         case.plan = plan::with_patterns(&case.scenario, cluster, &case.options, seed, None).0;
         self.with_warm_up(case)

@@ -28,7 +28,7 @@
 //! |---|---|
 //! | [`ddmin`](mod@ddmin) | delta debugging: the smallest part of a list that still has an effect |
 //! | `bench` | runs candidates, and keeps the best one |
-//! | this file | the input, the result, and the order of the steps; start at `Bench::rounds` |
+//! | this file | the input, the result, and the order of the steps; start at `Shrinker::rounds` |
 //! | `lists` | fewer faults, operations and messages, alone and together |
 //! | `fewer` | fewer nodes and clients, and other seeds |
 //! | `simpler` | rounder numbers, fewer keys |
@@ -39,7 +39,6 @@
 
 pub mod ddmin;
 
-mod bench;
 mod crash_points;
 mod fewer;
 mod lists;
@@ -47,21 +46,20 @@ mod neighbours;
 mod requests;
 mod search;
 mod servers;
+mod shrinker;
 mod simpler;
 mod work;
 
-pub use bench::Breaks;
 use scenarios::edit::chances;
+pub use shrinker::Breaks;
 
 use crate::judge::{control, limits};
 use crate::run::{Case, Extras, Runner};
-use bench::{Bench, Code};
-use harness::RandomEvents;
-use harness::{Catalogue, RunMode};
+use harness::{Catalogue, RandomEvents, RunMode};
 use rayon::prelude::*;
 use scenarios::format::{Scenario, What};
-use sim_core::fault::Fault;
-use sim_core::fault::FaultId;
+use shrinker::{Code, Shrinker};
+use sim_core::fault::{Fault, FaultId};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{Chance, Span};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -84,7 +82,7 @@ const HUNT: u64 = 240;
 const ALIKE: u64 = 200;
 const TWINS: usize = 3;
 /// The maximum number of faults that the result explains one by one.
-const MOST_EXPLAINED: usize = 64;
+const MAX_EXPLAINED: usize = 64;
 
 /// The size of a scenario.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -240,13 +238,13 @@ pub fn shrink_within(
         ..Size::of(&first)
     };
 
-    let mut shrunk = shrink_one(task, steps, first, (&wanted, effort), (stop, seen))?;
+    let mut shrunk = shrink_one(task, steps, first, &wanted, effort, stop, seen)?;
 
     // If much is left, the same failure of another seed may be easier to reduce.
     let is_worth_it = shrunk.after.elements() > MANY && shrunk.runs + ALIKE < task.budget;
     let can_try_seeds = !is_limit && steps.is_none() && !runs_servers;
     if is_worth_it && can_try_seeds && !stop.load(Ordering::Relaxed) {
-        shrunk = shrink_other_seeds(task, shrunk, (&wanted, effort), (stop, seen));
+        shrunk = shrink_other_seeds(task, shrunk, &wanted, effort, stop, seen);
     }
     let regression = &mut shrunk.scenario.regression;
     regression.fingerprint = Some(shrunk.breaks.fingerprint.clone());
@@ -256,7 +254,7 @@ pub fn shrink_within(
 
 /// Returns the case without the causes of its excuse, if the property fails there too.
 fn refuting_control<'a>(runner: &Runner<'_>, case: &Case<'a>, property: &str) -> Option<Case<'a>> {
-    let outcome = runner.entry().run(&case.job(Extras::default()), &()).outcome;
+    let outcome = runner.protocol().run(&case.job(Extras::default()), &()).outcome;
     let refutations = control::refutations(runner, case, &outcome, &());
     refutations.into_iter().find(|run| run.finding.property == property).map(|run| run.case)
 }
@@ -273,11 +271,11 @@ struct Reproduction {
 /// Runs the failure with more and more effort for the history checker, until the violation shows.
 fn reproduce(task: &Task<'_>, mode: RunMode) -> Option<Reproduction> {
     let Task { course: runner, case, property, .. } = *task;
-    bench::EFFORTS.into_iter().find_map(|effort| {
+    shrinker::EFFORTS.into_iter().find_map(|effort| {
         let mut job = case.job(Extras { random_events: true, ..Extras::default() });
         job.mode = mode.clone();
         job.limits.checker_states = effort;
-        let mut output = runner.entry().run(&job, &());
+        let mut output = runner.protocol().run(&job, &());
         runner.add_missed_limits(&mut output.outcome);
 
         let wanted = Breaks::of(&output.outcome, property)?;
@@ -289,11 +287,13 @@ fn reproduce(task: &Task<'_>, mode: RunMode) -> Option<Reproduction> {
 fn shrink_other_seeds(
     task: &Task<'_>,
     mut best: Shrunk,
-    (wanted, effort): (&Breaks, u64),
-    (stop, seen): (&AtomicBool, ProgressCallback<'_>),
+    wanted: &Breaks,
+    effort: u64,
+    stop: &AtomicBool,
+    seen: ProgressCallback<'_>,
 ) -> Shrunk {
     let Task { course: runner, property, .. } = *task;
-    let seeds = seeds_with_same_failure(task, (wanted, effort), stop);
+    let seeds = seeds_with_same_failure(task, wanted, effort, stop);
     best.runs += ALIKE;
 
     for seed in seeds {
@@ -303,7 +303,7 @@ fn shrink_other_seeds(
         let first = starting_scenario(runner, &runner.case(seed), property);
         let seen = |scenario: &Scenario, more: u64| seen(scenario, runs + more);
 
-        if let Ok(shrunk) = shrink_one(&rest, None, first, (wanted, effort), (stop, &seen)) {
+        if let Ok(shrunk) = shrink_one(&rest, None, first, wanted, effort, stop, &seen) {
             best.runs += shrunk.runs;
             if shrunk.after.elements() < best.after.elements() {
                 best = Shrunk { runs: best.runs, ..shrunk };
@@ -335,7 +335,8 @@ fn starting_scenario(runner: &Runner<'_>, case: &Case<'_>, property: &str) -> Sc
 /// Finds a few other seeds of the runner with the same violation. Some failures are easier to reduce than others.
 fn seeds_with_same_failure(
     task: &Task<'_>,
-    (wanted, effort): (&Breaks, u64),
+    wanted: &Breaks,
+    effort: u64,
     stop: &AtomicBool,
 ) -> Vec<u64> {
     let Task { course: runner, case, property, .. } = *task;
@@ -344,7 +345,8 @@ fn seeds_with_same_failure(
         let mut job = case.job(Extras::attempt());
         job.limits.checker_states = effort;
         !stop.load(Ordering::Relaxed)
-            && Breaks::of(&runner.entry().run(&job, &()).outcome, property).as_ref() == Some(wanted)
+            && Breaks::of(&runner.protocol().run(&job, &()).outcome, property).as_ref()
+                == Some(wanted)
     };
 
     let seeds = (0..ALIKE).into_par_iter().filter(|seed| *seed != case.seed);
@@ -361,12 +363,14 @@ fn shrink_one(
     task: &Task<'_>,
     steps: Option<u64>,
     first: Scenario,
-    (wanted, effort): (&Breaks, u64),
-    (stop, seen): (&AtomicBool, ProgressCallback<'_>),
+    wanted: &Breaks,
+    effort: u64,
+    stop: &AtomicBool,
+    seen: ProgressCallback<'_>,
 ) -> Result<Shrunk, String> {
     let Task { catalogue, property, budget, .. } = *task;
     let before = Size::of(&first);
-    let mut bench = Bench::new(
+    let mut shrinker = Shrinker::new(
         catalogue,
         Code::of(task.course),
         first.clone(),
@@ -375,35 +379,35 @@ fn shrink_one(
         stop,
         seen,
     );
-    bench.work = steps.map(work::Work::of);
+    shrinker.work = steps.map(work::Work::of);
 
     // The result is a file, so the failure must survive being written as one.
-    bench::write_and_read(&first, &catalogue)?;
-    let fails_alike = bench.begin(effort);
+    shrinker::write_and_read(&first, &catalogue)?;
+    let fails_alike = shrinker.begin(effort);
     if !fails_alike {
         return Err(format!(
             "the run violates {property} in another way when it is written as a scenario"
         ));
     }
 
-    let (end, without) = bench.reduce_and_confirm(task.course, &first, property)?;
+    let (end, without) = shrinker.reduce_and_confirm(task.course, &first, property)?;
 
     // The result keeps no expectation about other properties.
-    let property = &bench.rig.wanted.property;
-    bench.best.expect.holds.retain(|held| held == property);
+    let property = &shrinker.rig.wanted.property;
+    shrinker.best.expect.holds.retain(|held| held == property);
     Ok(Shrunk {
         before,
-        after: Size::of(&bench.best),
-        runs: bench.runs,
+        after: Size::of(&shrinker.best),
+        runs: shrinker.runs,
         end,
         without,
-        breaks: bench.rig.wanted,
-        outcome: bench.outcome,
-        scenario: bench.best,
+        breaks: shrinker.rig.wanted,
+        outcome: shrinker.outcome,
+        scenario: shrinker.best,
     })
 }
 
-impl Bench<'_> {
+impl Shrinker<'_> {
     /// Reduces the failure until full runs confirm the result. Returns why the reduction ended, and what happens
     /// without each remaining fault.
     fn reduce_and_confirm(
@@ -593,7 +597,7 @@ impl Bench<'_> {
             return (results, false);
         }
 
-        for index in 0..self.best.faults.len().min(MOST_EXPLAINED) {
+        for index in 0..self.best.faults.len().min(MAX_EXPLAINED) {
             if self.is_stopped() || self.work.is_some() && self.is_spent() {
                 break;
             }

@@ -25,9 +25,9 @@ impl Scenario {
         self.duration = end;
         self.faults.retain(|line| line.at.from <= end);
         if let Some(operations) = &mut self.operations
-            && let Some(settle) = self.settle
+            && let Some(recovery_time) = self.recovery_time
         {
-            operations.retain(|written| written.at.0 <= (end + settle).0);
+            operations.retain(|written| written.at.0 <= (end + recovery_time).0);
         }
     }
 

@@ -1,4 +1,4 @@
-//! The shipped scenarios: the files under `library/`, which are part of the binary.
+//! The built-in scenarios: the files under `library/`, which are part of the binary.
 
 mod family;
 mod forms;
@@ -10,9 +10,9 @@ pub use forms::fitting_forms;
 pub use forms::is_form;
 pub use topics::{TOPICS, Topic, topic};
 
-/// A shipped scenario.
+/// A built-in scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Shipped {
+pub struct BuiltIn {
     /// Its name: the path under `library/` without the extension.
     pub name: &'static str,
     /// The text of the file.
@@ -21,17 +21,17 @@ pub struct Shipped {
 
 include!(concat!(env!("OUT_DIR"), "/library.rs"));
 
-/// The shipped scenario with this name.
-pub fn named(name: &str) -> Option<&'static Shipped> {
-    LIBRARY.iter().find(|shipped| shipped.name == name)
+/// The built-in scenario with this name.
+pub fn named(name: &str) -> Option<&'static BuiltIn> {
+    LIBRARY.iter().find(|built_in| built_in.name == name)
 }
 
 /// The swarm tests of a protocol: `NAME/swarm` first, and then each `NAME/…-swarm`.
-pub fn swarms(protocol: &str) -> impl Iterator<Item = &'static Shipped> {
+pub fn swarms(protocol: &str) -> impl Iterator<Item = &'static BuiltIn> {
     let folder = format!("{protocol}/");
     let first = named(&format!("{folder}swarm"));
-    let is_further = move |shipped: &&Shipped| {
-        shipped.name.starts_with(&folder) && shipped.name.ends_with("-swarm")
+    let is_further = move |built_in: &&BuiltIn| {
+        built_in.name.starts_with(&folder) && built_in.name.ends_with("-swarm")
     };
 
     first.into_iter().chain(LIBRARY.iter().filter(is_further))
@@ -40,7 +40,7 @@ pub fn swarms(protocol: &str) -> impl Iterator<Item = &'static Shipped> {
 /// Advice for a protocol that is missing from a catalogue, if splitbrain ships it.
 pub fn left_out(protocol: &str) -> Option<String> {
     let quoted = format!("\"{protocol}\"");
-    let mut lines = LIBRARY.iter().flat_map(|shipped| shipped.text.lines());
+    let mut lines = LIBRARY.iter().flat_map(|built_in| built_in.text.lines());
     lines.any(|line| line.starts_with("protocol") && line.contains(&quoted)).then(|| {
         format!(
             "this build does not include `{protocol}`; it needs the installed splitbrain, with \
@@ -49,8 +49,8 @@ pub fn left_out(protocol: &str) -> Option<String> {
     })
 }
 
-/// Whether a name, which may have a variant, is that of a shipped scenario.
-pub fn is_shipped(name: &str) -> bool {
+/// Whether a name, which may have a variant, is that of a built-in scenario.
+pub fn is_built_in(name: &str) -> bool {
     name.split('@').next().and_then(named).is_some()
 }
 

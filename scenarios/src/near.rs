@@ -1,7 +1,7 @@
 //! Names that a user may have meant: the same name in another spelling, and the nearest ones to a typing error.
 
 /// The maximum number of suggestions.
-const MOST: usize = 3;
+const MAX: usize = 3;
 
 /// The abbreviation of a protocol, and its name.
 pub(crate) const ABBREVIATED: (&str, &str) = ("2pc", "two-phase-commit");
@@ -46,7 +46,7 @@ fn nearest<'a>(bad: &str, known: impl IntoIterator<Item = &'a str>) -> Vec<&'a s
         names.sort_unstable_by_key(|name| (name.len(), *name));
         names.dedup();
     }
-    names.truncate(MOST);
+    names.truncate(MAX);
     names
 }
 

@@ -12,10 +12,10 @@ use sim_core::random::{Rng, Stream, key};
 use sim_core::{Span, Time};
 
 /// The number of nodes on which a seed runs a protocol.
-pub fn nodes(count: &Count, entry: &dyn DynProtocol, _: &Options, seed: u64) -> u32 {
+pub fn nodes(count: &Count, protocol: &dyn DynProtocol, _: &Options, seed: u64) -> u32 {
     match count {
         Count::N(nodes) => *nodes,
-        Count::Tolerate(faults) => entry.info().tolerating(*faults),
+        Count::Tolerate(faults) => protocol.info().tolerating(*faults),
         Count::Any(counts) => {
             let mut rng = Rng::named(key(seed, Stream::Scenario), 0);
             counts.get(rng.index(counts.len())).copied().unwrap_or(1)
@@ -27,12 +27,19 @@ pub fn nodes(count: &Count, entry: &dyn DynProtocol, _: &Options, seed: u64) -> 
 /// nemesis.
 pub fn draw(
     scenario: &Scenario,
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     options: &Options,
     seed: u64,
     nodes: u32,
 ) -> Plan {
-    with_patterns(scenario, ClusterInfo::of(scenario, entry, options, nodes), options, seed, None).0
+    with_patterns(
+        scenario,
+        ClusterInfo::of(scenario, protocol, options, nodes),
+        options,
+        seed,
+        None,
+    )
+    .0
 }
 
 /// Returns the faults of one seed, with the name and the description of each pattern that its nemesis has drawn.
@@ -47,10 +54,10 @@ pub fn with_patterns(
     // The written faults come first, with nodes in place of the names of services.
     let stream = key(seed, Stream::Plan);
     let mut heal = Time(scenario.duration.0);
-    let mut strikes: Vec<PlannedFault> =
+    let mut faults: Vec<PlannedFault> =
         scenario.faults.iter().flat_map(|line| repeated(line, stream, heal)).collect();
     let hosts = Hosts::of(scenario, cluster.words, with_bugs, cluster.nodes);
-    hosts.resolve(&mut strikes);
+    hosts.resolve(&mut faults);
 
     let mut patterns = Vec::new();
     if let Some(settings) = &scenario.nemesis
@@ -76,9 +83,9 @@ pub fn with_patterns(
         }
         nemesis::spare::apply(&mut random, &hosts.spared(scenario), &cluster, seed);
         nemesis::no_disk::apply(&mut random, scenario, &cluster, seed);
-        strikes.append(&mut random);
+        faults.append(&mut random);
     }
-    (Plan { strikes, messages: scenario.messages.clone(), heal }, patterns)
+    (Plan { faults, messages: scenario.messages.clone(), heal }, patterns)
 }
 
 /// Lets the nodes that would stay down for ever restart when all faults heal.
@@ -115,20 +122,20 @@ fn repeated(line: &FaultLine, stream: u64, heal: Time) -> Vec<PlannedFault> {
     // The times between repetitions come from another generator than the repetitions themselves.
     let mut steps = Rng::named(stream, fault);
     let mut at = Time::ZERO + line.at.draw(&mut steps);
-    let mut strikes = Vec::new();
+    let mut faults = Vec::new();
     for nth in line.nth.. {
         let mut rng = Rng::named(stream, fault | u64::from(nth));
-        strikes.push(strike(line, nth, at, &mut rng));
+        faults.push(planned_fault(line, nth, at, &mut rng));
         let Some(repeat) = line.repeat else { break };
         at = at + repeat.every.draw(&mut steps).max(Span(1));
         if at >= repeat.until || at >= heal {
             break;
         }
     }
-    strikes
+    faults
 }
 
-fn strike(line: &FaultLine, nth: u32, at: Time, rng: &mut Rng) -> PlannedFault {
+fn planned_fault(line: &FaultLine, nth: u32, at: Time, rng: &mut Rng) -> PlannedFault {
     let lasts = match line.lasts {
         LineLasts::For(range) => Lasts::For(range.draw(rng)),
         LineLasts::UntilHealed => Lasts::UntilHealed,

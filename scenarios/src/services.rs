@@ -11,11 +11,11 @@ use sim_core::sites::Sites;
 
 /// Each service with its node. Spaces and signs separate targets, so faults call `Book hotel` `book-hotel`.
 pub(crate) fn hosts(
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     options: &Options,
     nodes: u32,
 ) -> Vec<(String, NodeId)> {
-    let mut hosts = entry.contract(options).hosts(nodes);
+    let mut hosts = protocol.contract(options).hosts(nodes);
     for (name, _) in &mut hosts {
         let words = name.split(|sign: char| sign.is_whitespace() || ",|>".contains(sign));
         let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
@@ -31,11 +31,11 @@ impl Hosts {
     /// `options` include the planted bugs, which can choose the style of a saga.
     pub fn of(
         scenario: &Scenario,
-        entry: &dyn DynProtocol,
+        protocol: &dyn DynProtocol,
         options: &Options,
         nodes: u32,
     ) -> Hosts {
-        let mut hosts = hosts(entry, options, nodes);
+        let mut hosts = hosts(protocol, options, nodes);
         // A site keeps its name.
         if !hosts.is_empty()
             && let Some(sites) = Sites::of(&scenario.network)

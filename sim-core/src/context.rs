@@ -2,6 +2,15 @@
 //!
 //! The world collects the effects in order and carries them out after the handler has returned. Traces, sync
 //! barriers, scripts and all drivers therefore see the same steps.
+//!
+//! A node can rely on three things:
+//!
+//! - An fsync is a barrier. The node's later messages, responses and reported events wait until all its earlier writes
+//!   are on disk. There is no callback, so a node that must know when its vote is on disk sends itself a message after
+//!   the fsync.
+//! - A crash erases memory. When the node restarts, `boot` receives only what the disk kept.
+//! - A Byzantine node runs the normal code, and the world changes its messages. It cannot use another node's name or
+//!   forge its signature.
 
 use crate::drive::replay::Fold;
 use crate::drive::stable::add;
@@ -13,7 +22,7 @@ use crate::random::Rng;
 use crate::seal::{Seal, Spoiled};
 use crate::service::{Answer, RequestId};
 use crate::time::{Span, Time};
-use crate::trace::Deed;
+use crate::trace::Action;
 use serde::Serialize;
 use std::hash::{Hash, Hasher};
 
@@ -291,7 +300,7 @@ pub struct Context<P: Process> {
     pub(crate) true_now: Time,
     pub(crate) epoch: Span,
     /// What the node has said about this step. None unless a trace records it.
-    pub(crate) deeds: Option<Vec<Deed>>,
+    pub(crate) actions: Option<Vec<Action>>,
 }
 
 /// Says what a node does, for the captions of counterexamples: `narrate!(ctx, Refusal, "ignores {from}, because …")`.
@@ -301,8 +310,8 @@ pub struct Context<P: Process> {
 macro_rules! narrate {
     ($ctx:expr, $kind:ident, $($words:tt)+) => {
         if $ctx.is_narrating() {
-            let deed = $crate::trace::Deed::new($crate::trace::DeedKind::$kind, format_args!($($words)+));
-            $ctx.add_deed(deed);
+            let action = $crate::trace::Action::new($crate::trace::DeedKind::$kind, format_args!($($words)+));
+            $ctx.add_action(action);
         }
     };
 }
@@ -321,7 +330,7 @@ impl<P: Process> Context<P> {
             files: None,
             true_now: Time::ZERO,
             epoch: Span::ZERO,
-            deeds: None,
+            actions: None,
         })
     }
     /// The node's own address.
@@ -427,16 +436,16 @@ impl<P: Process> Context<P> {
     #[inline(always)]
     #[doc(hidden)]
     pub fn is_narrating(&self) -> bool {
-        self.deeds.is_some()
+        self.actions.is_some()
     }
     /// Use [`narrate`] instead.
     #[cold]
     #[inline(never)]
     #[doc(hidden)]
-    pub fn add_deed(&mut self, mut deed: Deed) {
-        deed.facts_before =
+    pub fn add_action(&mut self, mut action: Action) {
+        action.facts_before =
             self.effects.iter().filter(|effect| matches!(effect, Effect::Claim(_))).count();
-        self.deeds.get_or_insert_default().push(deed);
+        self.actions.get_or_insert_default().push(action);
     }
 
     /// Lends this context to a process inside this one, and translates the effects that it requests.
@@ -469,7 +478,7 @@ impl<P: Process> Context<P> {
             true_now: Time::ZERO,
             epoch: Span::ZERO,
             // The inner process may have other names for the nodes, so its words could be wrong here.
-            deeds: None,
+            actions: None,
         };
 
         let result = inner(&mut lent);

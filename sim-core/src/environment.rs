@@ -1,11 +1,11 @@
 //! The part of a world that does not depend on the protocol. It has no type parameter, so it is compiled only once.
 
 use crate::clock::Clock;
-use crate::fault::{Disturbance, Fault, FaultKind, Fired, Plan};
+use crate::fault::{Disturbance, Fault, FaultCounts, FaultKind, Plan};
 use crate::foreign::KindNames;
 pub use crate::holdup::Holdup;
 use crate::holdup::Longest;
-use crate::injection::{Liars, Schedule};
+use crate::injection::{ByzantineNodes, Schedule};
 use crate::network::Network;
 use crate::process::NodeId;
 use crate::random::{Rng, Stream, key};
@@ -20,8 +20,8 @@ pub struct Environment {
     pub(crate) kinds: KindNames,
     pub(crate) network: Network,
     pub(crate) faults: Schedule,
-    pub(crate) fired: Fired,
-    pub(crate) liars: Liars,
+    pub(crate) fault_counts: FaultCounts,
+    pub(crate) byzantine_nodes: ByzantineNodes,
     pub(crate) drift: u64,
     pub(crate) now: Time,
     /// What a correct wall clock shows at the start.
@@ -50,7 +50,7 @@ pub(crate) struct ClientMachine {
     pub can_crash: bool,
     pub is_down: bool,
     /// The number of its crashes and restarts.
-    pub life: u32,
+    pub incarnation: u32,
 }
 
 /// The queue of a node that is too busy for its messages, requests and timers.
@@ -70,7 +70,7 @@ pub struct Backlog {
 fn epoch(settings: &Settings, plan: &Plan) -> Span {
     let mut jumps = Vec::new();
     let mut drifts = settings.clocks.drift_ppm > 0;
-    for planned in &plan.strikes {
+    for planned in &plan.faults {
         match planned.fault {
             Fault::ClockJump { by, back: true, .. } => jumps.push((planned.at.0, by.0)),
             Fault::ClockDrift { .. } => drifts = true,
@@ -128,8 +128,8 @@ impl Environment {
             drift: 0,
             client_drift: 0,
             earlier_drifts: Vec::new(),
-            fired: Fired::default(),
-            liars: Liars::default(),
+            fault_counts: FaultCounts::default(),
+            byzantine_nodes: ByzantineNodes::default(),
             backlog: None,
             slowest_sync: Longest::default(),
             panicked: None,
@@ -203,8 +203,8 @@ impl Environment {
         self.steps
     }
     /// How often each kind of fault has occurred.
-    pub fn fired(&self) -> &Fired {
-        &self.fired
+    pub fn fault_counts(&self) -> &FaultCounts {
+        &self.fault_counts
     }
     /// The largest drift that any node's clock has had, in parts per million. That of a client is added, because
     /// the two can drift in opposite directions.
@@ -222,8 +222,8 @@ impl Environment {
         self.network.written()
     }
     /// For each node that was Byzantine by this time, the kind of fault that caused it.
-    pub fn became_liars(&self, by: Time) -> impl Iterator<Item = FaultKind> {
-        let known = self.liars.since.iter();
+    pub fn became_byzantine(&self, by: Time) -> impl Iterator<Item = FaultKind> {
+        let known = self.byzantine_nodes.since.iter();
         known.filter(move |(_, since, _)| *since <= by).map(|(.., kind)| *kind)
     }
 }

@@ -3,6 +3,9 @@
 //! Such code needs more of an operating system than a state machine does: [files](crate::files), connections that
 //! are reset when it is killed, and a log. The adapter implements [`Foreign`], and sets [`Process::FOREIGN`]. For all
 //! other protocols, nothing of this is compiled.
+//!
+//! In foreign code, an fsync covers one file, and holds back no messages. Guard all support for it with `if const {
+//! is_foreign::<P>() }`.
 
 #[doc(hidden)]
 pub mod guest;

@@ -65,7 +65,7 @@ pub trait Invariant<P: Process>: Default {
         true
     }
 
-    /// The events that the story of the run should show. It is called only for runs with a trace.
+    /// The events that the timeline of the run should show. It is called only for runs with a trace.
     fn highlights(&self) -> Vec<Highlight> {
         Vec::new()
     }
@@ -97,7 +97,7 @@ pub trait Safety<P: Process>: Default {
     fn excuses(&self, _property: &str, _kind: FaultKind) -> bool {
         true
     }
-    /// The events of all invariants for the story of the run.
+    /// The events of all invariants for the timeline of the run.
     fn highlights(&self) -> Vec<Highlight> {
         Vec::new()
     }

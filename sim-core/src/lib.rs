@@ -75,7 +75,7 @@ pub use results::outcome::{Evidence, SettingWarning};
 pub use results::trace::{Highlight, Purpose, Status, Wording};
 pub use results::{CompactSort, own_measure};
 pub use results::{bug, cause, judge, known_failure, logs, reason, stored_text, text};
-pub use seal::{Authentication, Liar, Seal};
+pub use seal::{Authentication, ByzantineNode, Seal};
 pub use service::{
     Answer, Client, ClientContext, ClientEffect, ClientSettings, Ending, Matching, Request,
     RequestId, ScriptedOperation, Service,

@@ -1,5 +1,8 @@
 //! The measures of every run, whatever the protocol. They are computed from facts, faults and the history of the
 //! clients.
+//!
+//! Only this module computes the metrics of time, such as that of a failover, so they mean the same for every protocol.
+//! As a check, `runner/tests/it/stopwatch/` computes them again from the trace.
 
 mod by_site;
 mod catch_up;
@@ -14,8 +17,8 @@ mod leaders;
 mod locks;
 mod outages;
 mod payments;
-mod rhythm;
 mod slots;
+mod time_series;
 mod transactions;
 
 pub use histogram::Histogram;
@@ -48,8 +51,8 @@ use leaders::{Cluster, Leaders};
 use locks::Locks;
 use outages::Outages;
 use payments::Payments;
-use rhythm::Beats;
 use slots::Slots;
+use time_series::Beats;
 use transactions::Transactions;
 
 /// Computes all measures of one run.
@@ -175,7 +178,7 @@ impl Measures {
     }
 
     /// How many faults of this kind have hit only disks that no node used.
-    pub fn unfelt(&self, kind: crate::fault::FaultKind) -> u64 {
+    pub fn no_effect(&self, kind: crate::fault::FaultKind) -> u64 {
         self.disks.count(kind)
     }
 
@@ -202,7 +205,7 @@ impl Measures {
         self.transactions.in_doubt_since(self.healed)
     }
 
-    /// The events for the story of a run that ends at `end`.
+    /// The events for the timeline of a run that ends at `end`.
     pub fn highlights(&self, end: Time) -> Vec<Highlight> {
         Vec::from_iter(self.transactions.long_doubt(end))
     }
@@ -237,7 +240,7 @@ impl Measures {
             Fact::Decides { slot, epoch, value, .. } => {
                 self.counts.conflicts += u64::from(self.slots.conflicts(me, *slot, *value));
                 self.decides(me, at, *slot);
-                self.leaders.decides(me, (*slot, *epoch), at, &self.outages);
+                self.leaders.decides(me, *slot, *epoch, at, &self.outages);
             }
             Fact::Installs { slot, .. } => {
                 self.counts.installed += 1;
@@ -270,7 +273,7 @@ impl Measures {
         match *fact {
             Fact::Leads { epoch } => self.leads(me, at, epoch),
             Fact::Decides { slot, epoch, .. } => {
-                self.leaders.decides(me, (slot, epoch), at, &self.outages);
+                self.leaders.decides(me, slot, epoch, at, &self.outages);
             }
             Fact::Follows { .. } | Fact::Campaigns { .. } => {
                 self.elections.follows(me);
@@ -288,9 +291,9 @@ impl Measures {
         // Show the fault to the measures that need each start and end.
         self.clients.fault(step);
         match step.phase {
-            FaultPhase::Starts => self.beats.strikes(step.id, step.kind, at),
+            FaultPhase::Starts => self.beats.on_fault(step.id, step.kind, at),
             FaultPhase::Heals => self.beats.heals(step.id, at),
-            FaultPhase::Idle => {}
+            FaultPhase::NoEffect => {}
         }
         self.counts.struck += u64::from(starts);
 
@@ -304,18 +307,18 @@ impl Measures {
             }
         }
 
-        self.clients.see_stops(&changes, at);
+        self.clients.on_stops(&changes, at);
         self.locks.fault(step, &changes, self.healed);
-        self.outages.see_faults(&self.faults, &changes, at);
-        self.write_outages.see_faults(&self.faults, &changes, at);
-        self.elections.see_fault();
+        self.outages.on_faults(&self.faults, &changes, at);
+        self.write_outages.on_faults(&self.faults, &changes, at);
+        self.elections.on_fault();
 
         // Update the measures of leaders and of the log, unless the cluster has neither, as large ones do.
         if self.elections.has_any() || self.catch_up.decided > 0 {
             let servers = &self.slots.servers(self.nodes);
-            self.leaders.see_faults((&self.faults, &changes), servers, at);
+            self.leaders.on_faults((&self.faults, &changes), servers, at);
             let leader = self.leaders.leader();
-            self.catch_up.see_faults((&self.faults, &changes), (servers, leader), (step.hit, at));
+            self.catch_up.on_faults((&self.faults, &changes), (servers, leader), (step.hit, at));
         }
     }
 
@@ -353,14 +356,15 @@ impl Measures {
 
     fn asks(
         &mut self,
-        (id, to): (RequestId, NodeId),
+        id: RequestId,
+        to: NodeId,
         at: Time,
         has_session: bool,
         is_redirected: bool,
     ) {
         self.clients.asks(id);
-        self.outages.asks((id, to), (has_session, is_redirected), at);
-        self.write_outages.asks((id, to), (false, is_redirected), at);
+        self.outages.asks(id, to, has_session, is_redirected, at);
+        self.write_outages.asks(id, to, false, is_redirected, at);
     }
 
     fn fate<S: Service>(&self, reply: &S::Reply) -> Fate {
@@ -387,7 +391,7 @@ impl Measures {
         }
         self.beats.success(at);
         for outages in all {
-            outages.succeeds((id, is_read), at, (&self.faults, self.healed));
+            outages.succeeds(id, is_read, at, &self.faults, self.healed);
         }
     }
 
@@ -472,10 +476,10 @@ impl Measures {
         self.clients.longest_idle = self.clients.longest_idle.max(end - self.clients.last_ok);
 
         // Add the plain counts. The share of the busiest node is in thousandths.
-        let most_handled = self.counts.handled.most();
+        let max_handled = self.counts.handled.max();
         let counts = &self.counts;
         let clients = &self.clients;
-        let busiest = (most_handled * 1_000).checked_div(counts.messages).unwrap_or(0);
+        let busiest = (max_handled * 1_000).checked_div(counts.messages).unwrap_or(0);
         let numbers = [
             ("commits-after-heal", counts.commits_after_heal),
             ("commits-by-deposed", counts.commits_by_deposed),
@@ -497,9 +501,9 @@ impl Measures {
         outcome.details.requests = self.clients.take_requests(end);
         self.add_outages(end, outcome);
         let has_decided = self.catch_up.decided > 0;
-        self.leaders.finish((end, &self.outages), has_decided, outcome);
+        self.leaders.finish(end, &self.outages, has_decided, outcome);
         self.elections.finish(end, outcome);
-        self.outages.finish((end, is_unserved), (&self.faults, self.healed), outcome);
+        self.outages.finish(end, is_unserved, &self.faults, self.healed, outcome);
         self.catch_up.finish(end, outcome);
         self.transactions.finish(end, outcome);
         self.disks.finish(outcome);
@@ -567,7 +571,7 @@ impl<P: Process> Observer<P> for Measures {
 
                 Effect::Sync => self.counts.syncs += 1,
 
-                Effect::Claim(Claim { fact, .. }) if nodes.is_liar(step.machine) => {
+                Effect::Claim(Claim { fact, .. }) if nodes.is_byzantine(step.machine) => {
                     self.note_of_byzantine(step.node, step.at, fact);
                 }
                 Effect::Claim(Claim { fact, .. }) => self.note(step.node, step.at, fact),
@@ -601,7 +605,7 @@ impl<P: Process> Observer<P> for Measures {
                 ClientEffect::Ask { request, to } => {
                     let has_session = P::Service::session(&request.op).is_some();
                     let follows_answer = step.answered.is_some();
-                    self.asks((request.id, *to), step.at, has_session, follows_answer);
+                    self.asks(request.id, *to, step.at, has_session, follows_answer);
                 }
 
                 // Record how an operation ended. A failure without an answer is a read that the client has given up.

@@ -2,6 +2,9 @@
 //!
 //! A cluster can have a million nodes, most of them idle. `Node` therefore contains only what every node needs. The
 //! rest is in a box that is created when a node needs it.
+//!
+//! A node's identity (`NodeId`) is separate from the computer that it runs on (`Machine`), because the fault `twins`
+//! runs one identity on two machines.
 
 mod intent;
 
@@ -13,7 +16,7 @@ use crate::files::FileSystem;
 use crate::observe::Machine;
 use crate::process::{NodeId, Process};
 use crate::time::{Span, Time};
-use crate::trace::Deed;
+use crate::trace::Action;
 use crate::world::Event;
 use smallvec::SmallVec;
 use std::collections::VecDeque;
@@ -49,7 +52,7 @@ pub(crate) struct NodeExtras<P: Process> {
     pub clock: Clock,
     /// Effects that wait for a sync.
     pub held: Vec<Effect<P>>,
-    /// The place in `held` of the first effect of the last step.
+    /// The index in `held` of the first effect of the last step.
     pub newly_held: usize,
     pub barriers: Vec<Barrier>,
     pub inbox: VecDeque<(u64, Event<P>)>,
@@ -91,7 +94,7 @@ pub(crate) struct Node<P: Process> {
     /// The number of faults that currently pause it.
     pub paused: u16,
     /// The number of its starts and crashes. Events that belong to an earlier life are void.
-    pub life: u32,
+    pub incarnation: u32,
     pub extras: Option<Box<NodeExtras<P>>>,
 }
 
@@ -105,7 +108,7 @@ impl<P: Process> Node<P> {
             role: Role::Follower,
             lies: false,
             paused: 0,
-            life: 0,
+            incarnation: 0,
             extras: None,
         }
     }
@@ -148,7 +151,7 @@ pub struct Nodes<P: Process> {
     pub(crate) epoch: Span,
     pub(crate) config: Arc<P::Config>,
     /// What the node of the current step has said about it. None unless a trace records it.
-    pub(crate) deeds: Option<Vec<Deed>>,
+    pub(crate) actions: Option<Vec<Action>>,
 }
 
 impl<P: Process> Nodes<P> {
@@ -157,7 +160,7 @@ impl<P: Process> Nodes<P> {
         for _ in 0..count {
             list.push(Node::new());
         }
-        Nodes { list, copies: Vec::new(), epoch, config: Arc::new(config), deeds: None }
+        Nodes { list, copies: Vec::new(), epoch, config: Arc::new(config), actions: None }
     }
 
     /// The options with which all nodes start.
@@ -185,7 +188,7 @@ impl<P: Process> Nodes<P> {
     }
     /// Whether a machine is or ever was Byzantine. Its claims prove nothing.
     #[inline]
-    pub fn is_liar(&self, machine: Machine) -> bool {
+    pub fn is_byzantine(&self, machine: Machine) -> bool {
         self.list[machine as usize].lies
     }
     /// Whether a machine is paused.
@@ -249,7 +252,7 @@ pub(crate) trait Roster {
     fn can_lead(&self, machine: Machine) -> bool;
     fn has_records(&self, machine: Machine) -> bool;
     fn system(&self, machine: Machine) -> Option<&System>;
-    fn life(&self, node: NodeId) -> u32;
+    fn incarnation(&self, node: NodeId) -> u32;
 }
 
 impl dyn Roster + '_ {
@@ -288,7 +291,7 @@ impl<P: Process> Roster for Nodes<P> {
     fn system(&self, machine: Machine) -> Option<&System> {
         Some(&self.list[machine as usize].extras.as_ref()?.disk.system)
     }
-    fn life(&self, node: NodeId) -> u32 {
-        self.list[node.index()].life
+    fn incarnation(&self, node: NodeId) -> u32 {
+        self.list[node.index()].incarnation
     }
 }

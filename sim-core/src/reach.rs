@@ -9,7 +9,7 @@
 //! Each state is hashed to one of 65 536 numbers, as in fuzzers for programs. If two states happen to get the same
 //! number, the search only becomes slightly less precise.
 
-pub use results::reached::{Reached, event_name};
+pub use results::state_coverage::{StateCoverage, event_name};
 
 use crate::drive::replay::stable_hash;
 use crate::fact::Fact;
@@ -17,7 +17,7 @@ use crate::fault::Role;
 use crate::nodes::{Nodes, Roster};
 use crate::observe::{Cause, FaultPhase, FaultStep, Observer, Step};
 use crate::process::Process;
-use results::reached::OWN_EVENTS;
+use results::state_coverage::OWN_EVENTS;
 
 /// The number of different events.
 const EVENTS: usize = Fact::EVENTS.len() + OWN_EVENTS.len();
@@ -62,14 +62,14 @@ impl Default for Reach {
 
 impl Reach {
     /// The states and transitions that were reached.
-    pub fn reached(&self) -> Reached {
+    pub fn reached(&self) -> StateCoverage {
         let bits = |word: usize| (0..64).filter(move |bit| self.met[word] >> bit & 1 == 1);
         let states =
             (0..1_024).flat_map(|word| bits(word).map(move |bit| (word * 64 + bit) as u16));
         let after = |from: usize| (0..EVENTS).filter(move |to| self.transitions[from][*to]);
         let transitions =
             (0..EVENTS).flat_map(|from| after(from).map(move |to| (from as u8, to as u8)));
-        Reached { states: states.collect(), transitions: transitions.collect() }
+        StateCoverage { states: states.collect(), transitions: transitions.collect() }
     }
 
     #[inline]
@@ -128,7 +128,7 @@ impl Reach {
         let phase = match step.phase {
             FaultPhase::Starts => 1,
             FaultPhase::Heals => 2,
-            FaultPhase::Idle => return,
+            FaultPhase::NoEffect => return,
         };
         self.look_at_all(nodes);
         let fault = step.kind as u8 * 2 + phase;
@@ -230,7 +230,7 @@ mod tests {
     #[test]
     fn reached_states_are_sorted_and_unique() {
         let mut reach = Reach::default();
-        assert_eq!(reach.reached(), Reached::default());
+        assert_eq!(reach.reached(), StateCoverage::default());
         reach.meet((1, 2, 3));
         reach.meet((1, 2, 3));
         reach.meet((1, 2, 4));

@@ -95,13 +95,13 @@ fn changed_indices(length: usize, draw: u64) -> Vec<usize> {
 
 /// What a Byzantine node can use to create messages: its own identity, its random numbers and its own signature.
 #[derive(Debug)]
-pub struct Liar<'a> {
+pub struct ByzantineNode<'a> {
     pub(crate) id: NodeId,
     pub(crate) nodes: u32,
     pub(crate) rng: &'a mut crate::random::Rng,
 }
 
-impl Liar<'_> {
+impl ByzantineNode<'_> {
     /// Its own identity.
     pub fn id(&self) -> NodeId {
         self.id

@@ -1,4 +1,4 @@
-//! The sites of a network: those of a scenario, or of a shipped [topology](crate::topology).
+//! The sites of a network: those of a scenario, or of a built-in [topology](crate::topology).
 
 use crate::process::NodeId;
 use crate::settings::NetworkSettings;
@@ -18,8 +18,8 @@ pub struct Sites {
 
 impl Sites {
     pub fn of(network: &NetworkSettings) -> Option<Sites> {
-        let shipped = || Topology::named(network.topology.as_deref()?).map(Sites::from);
-        network.sites.clone().or_else(shipped)
+        let built_in = || Topology::named(network.topology.as_deref()?).map(Sites::from);
+        network.sites.clone().or_else(built_in)
     }
 
     /// The index of a node's or a client's site in `names`.

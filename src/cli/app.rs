@@ -1,6 +1,6 @@
 //! What all commands share: output, errors, exit codes and threads.
 
-use crate::cli::args::{Format, Manner};
+use crate::cli::args::{Format, OutputStyle};
 use crate::cli::error::Error;
 use crate::cli::files::write_whole;
 use crate::cli::host;
@@ -30,7 +30,7 @@ pub(crate) enum Exit {
     /// A promise was violated, or an expectation was not met.
     Broken,
     /// One seed gave two different runs.
-    Unsteady,
+    Divergence,
     /// Wrong arguments, or an invalid file.
     Misused,
 }
@@ -52,7 +52,7 @@ impl Exit {
             .broken
             .iter()
             .any(|violation| violation.property == protocols::run::DETERMINISTIC);
-        if differs { Exit::Unsteady } else { summary.verdict().into() }
+        if differs { Exit::Divergence } else { summary.verdict().into() }
     }
 
     /// The result of two things: the worse one.
@@ -69,7 +69,7 @@ impl Exit {
             // An invalid file must not hide a violated promise.
             Exit::Misused => 3,
             Exit::Broken => 4,
-            Exit::Unsteady => 5,
+            Exit::Divergence => 5,
         }
     }
 
@@ -80,7 +80,7 @@ impl Exit {
             Exit::Broken => 1,
             Exit::Misused => 2,
             Exit::Undecided => 3,
-            Exit::Unsteady => 4,
+            Exit::Divergence => 4,
             Exit::Interrupted => 130,
         }
     }
@@ -91,7 +91,7 @@ pub(crate) struct App {
     /// The protocols.
     pub catalogue: Catalogue,
     /// How results are printed.
-    pub manner: Manner,
+    pub style: OutputStyle,
     /// Set when the user interrupts the command.
     pub stop: Arc<AtomicBool>,
     /// The files that options name.
@@ -107,11 +107,11 @@ pub(crate) struct App {
 }
 
 impl App {
-    pub(crate) fn new(catalogue: Catalogue, manner: Manner, outputs: Outputs) -> App {
+    pub(crate) fn new(catalogue: Catalogue, style: OutputStyle, outputs: Outputs) -> App {
         let junit = outputs.get("junit").filter(|file| outputs.check_one(file).is_ok());
         App {
             catalogue,
-            manner,
+            style,
             stop: Arc::default(),
             junit: Arc::new(Junit::new(junit.map(|file| file.path.clone()))),
             has_set_last: AtomicBool::new(false),
@@ -125,19 +125,19 @@ impl App {
     pub(crate) fn colour(&self) -> Colour {
         let has_colours = match self.out_is_file {
             true => self.colours_errors(),
-            false => terminal::has_colours(self.manner.color, &std::io::stdout()),
+            false => terminal::has_colours(self.style.color, &std::io::stdout()),
         };
         if has_colours { Colour::Always } else { Colour::Never }
     }
 
     /// Whether errors get colours.
     fn colours_errors(&self) -> bool {
-        terminal::has_colours(self.manner.color, &std::io::stderr())
+        terminal::has_colours(self.style.color, &std::io::stderr())
     }
 
     /// Whether the output is JSON.
     pub(crate) fn is_json(&self) -> bool {
-        self.manner.format == Format::Json
+        self.style.format == Format::Json
     }
 
     /// Whether the user has interrupted the command.
@@ -169,8 +169,8 @@ impl App {
         let words = words.or_else(|| payload.downcast_ref::<&str>().copied());
         let words = words.unwrap_or("no message");
         let name = invocation::name();
-        let is_ours = |entry: &dyn DynProtocol| {
-            entry.info().is_built_in || crate::cli::runs::user_programs::needs_path(entry)
+        let is_ours = |protocol: &dyn DynProtocol| {
+            protocol.info().is_built_in || crate::cli::runs::user_programs::needs_path(protocol)
         };
         self.complain(match self.catalogue.iter().all(is_ours) {
             true => format!("{name} itself panicked; please report this: {words}"),

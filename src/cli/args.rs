@@ -51,7 +51,7 @@ pub(crate) struct Cli {
     pub command: Command,
     /// Options of every command.
     #[command(flatten)]
-    pub manner: Manner,
+    pub style: OutputStyle,
     /// The values of `--allow`, from before and after the command.
     #[arg(skip)]
     pub allow: Vec<String>,
@@ -75,7 +75,7 @@ pub(crate) struct Variable {
 
 /// How results are printed.
 #[derive(Clone, Copy, Debug, Args)]
-pub(crate) struct Manner {
+pub(crate) struct OutputStyle {
     /// When to use colours; `auto` uses them only in a terminal
     #[arg(long, global = true, value_enum, default_value_t, value_name = "WHEN")]
     #[arg(alias = "colour", ignore_case = true)]

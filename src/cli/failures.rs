@@ -7,5 +7,5 @@ pub(crate) mod failure_file;
 pub(crate) mod inputs;
 pub(crate) mod last;
 pub(crate) mod nearby_runs;
-pub(crate) mod reduced_scenario;
 pub(crate) mod regressions;
+pub(crate) mod shrunk_scenario;

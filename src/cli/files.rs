@@ -12,7 +12,7 @@ use std::sync::OnceLock;
 pub(crate) const STANDARD: &str = "-";
 
 /// The maximum number of bytes of standard input: that of the largest file that the command reads.
-const MOST_INPUT: usize = 1 << 30;
+const MAX_INPUT: usize = 1 << 30;
 
 /// Whether a path means standard input or standard output.
 pub(crate) fn is_standard(path: &Path) -> bool {
@@ -54,13 +54,13 @@ pub(crate) fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
     file::write_whole(path, text)
 }
 
-/// Reads a file of at most `most` bytes; `-` is standard input.
+/// Reads a file of at most `max` bytes; `-` is standard input.
 ///
 /// # Errors
 ///
 /// If it cannot be read or is longer. The message does not name the file.
-pub(crate) fn read_whole(path: &Path, most: usize) -> Result<Vec<u8>, String> {
-    read_cancellable(path, most, &|| false)
+pub(crate) fn read_whole(path: &Path, max: usize) -> Result<Vec<u8>, String> {
+    read_cancellable(path, max, &|| false)
 }
 
 /// Like [`read_whole`], but asks `is_cancelled` after each megabyte.
@@ -70,37 +70,37 @@ pub(crate) fn read_whole(path: &Path, most: usize) -> Result<Vec<u8>, String> {
 /// Also if `is_cancelled` returns true.
 pub(crate) fn read_cancellable(
     path: &Path,
-    most: usize,
+    max: usize,
     is_cancelled: &dyn Fn() -> bool,
 ) -> Result<Vec<u8>, String> {
     if is_standard(path) {
         let bytes = input(is_cancelled)?;
-        return read(bytes, bytes.len(), most, is_cancelled);
+        return read(bytes, bytes.len(), max, is_cancelled);
     }
     if storage::is_dir(path) {
         return Err("it is a directory".into());
     }
     let (file, length) = storage::open(path).map_err(|e| e.to_string())?;
-    if length > most as u64 {
-        return Err(format!("it has {length} bytes; the maximum is {most}"));
+    if length > max as u64 {
+        return Err(format!("it has {length} bytes; the maximum is {max}"));
     }
-    read(file, length as usize, most, is_cancelled)
+    read(file, length as usize, max, is_cancelled)
 }
 
 /// Standard input. It can be read only once, but several arguments may be `-`.
 fn input(is_cancelled: &dyn Fn() -> bool) -> Result<&'static [u8], &'static String> {
     static INPUT: OnceLock<Result<Vec<u8>, String>> = OnceLock::new();
-    INPUT.get_or_init(|| read(io::stdin().lock(), 0, MOST_INPUT, is_cancelled)).as_deref()
+    INPUT.get_or_init(|| read(io::stdin().lock(), 0, MAX_INPUT, is_cancelled)).as_deref()
 }
 
 fn read(
     from: impl io::Read,
     expected: usize,
-    most: usize,
+    max: usize,
     is_cancelled: &dyn Fn() -> bool,
 ) -> Result<Vec<u8>, String> {
     const PART: u64 = 1 << 20;
-    let mut from = from.take(most as u64 + 1);
+    let mut from = from.take(max as u64 + 1);
     let mut bytes = Vec::new();
 
     // If this fails, the vector grows in steps, and `is_cancelled` can end the reading in time.
@@ -111,8 +111,8 @@ fn read(
         }
     }
 
-    if bytes.len() > most {
-        return Err(format!("it has more than {most} bytes"));
+    if bytes.len() > max {
+        return Err(format!("it has more than {max} bytes"));
     }
     Ok(bytes)
 }

@@ -35,7 +35,8 @@ pub enum Event<'a> {
 pub struct ShownFailure {
     pub scenario: String,
     /// The same faults without the planted bugs. None if there are none.
-    pub sound: Option<String>,
+    #[serde(rename = "sound")]
+    pub without_bug: Option<String>,
 }
 
 static PAGE: OnceLock<Page> = OnceLock::new();

@@ -181,10 +181,10 @@ fn long_what_new_writes_runs_and_is_never_written_over() {
         assert_eq!(room.run(&format!("new --protocol {name}")).ended(0).out, room.read(&file));
         let said = room.run(&format!("run {file} --seeds {seeds} --format json")).ended(0);
         // These two can be silent for as long as the cut lasts.
-        let most = usize::from(["snapshots", "zookeeper-recipes"].contains(&name));
+        let max = usize::from(["snapshots", "zookeeper-recipes"].contains(&name));
         let is_random = room.read(&file).contains("\n[nemesis]");
         assert!(
-            is_random || said.json()["idle"].as_array().expect("a list").len() <= most,
+            is_random || said.json()["idle"].as_array().expect("a list").len() <= max,
             "{name}"
         );
     }
@@ -207,10 +207,10 @@ fn sized_the_scenario_schema_takes_what_the_command_takes() {
     let room = Room::new();
     let mut schema = validator(&room, "scenario");
     assert_eq!(room.run("schema").out, room.run("schema scenario").out);
-    for shipped in support::one_in(30, scenarios::library::LIBRARY) {
-        schema.accepts(&json_of(shipped.text));
-        let text = room.run_words(&["explain", shipped.name]).ended(0).out;
-        assert!(text.contains(shipped.text.trim_end()), "{}: {text}", shipped.name);
+    for built_in in support::one_in(30, scenarios::library::LIBRARY) {
+        schema.accepts(&json_of(built_in.text));
+        let text = room.run_words(&["explain", built_in.name]).ended(0).out;
+        assert!(text.contains(built_in.text.trim_end()), "{}: {text}", built_in.name);
     }
     schema.accepts(&json_of(&room.run("new").out));
     schema.accepts(&json_of(SMALL));
@@ -329,10 +329,10 @@ fn the_page_of_a_run_is_the_same_whoever_writes_it() {
     assert!(page.starts_with("<!doctype html>") && page.len() < 1_000_000, "{}", page.len());
 
     // Only `run` knows of the other runs.
-    let mut data = crate::stories::page(&room, "run.html");
+    let mut data = crate::counterexamples::page(&room, "run.html");
     assert_eq!(data["origin"]["search"], "one of 3 runs");
     data["origin"]["search"] = "".into();
-    assert_eq!(data, crate::stories::page(&room, "replay.html"));
+    assert_eq!(data, crate::counterexamples::page(&room, "replay.html"));
     room.run("run small.toml --dry-run --report dry.html").refused();
 }
 

@@ -101,7 +101,7 @@ fn long_a_failure_that_was_moved_is_replayed_from_its_new_place() {
     let said = room.run("replay elsewhere/it.json").ended(1).out;
     assert!(said.contains("splitbrain replay elsewhere/it.json"), "{said}");
     assert!(!said.contains("replay failures/"), "{said}");
-    // The text beside a failure file is its story, and its name without the ending is enough.
+    // The text beside a failure file is its counterexample, and its name without the ending is enough.
     let stem = name.trim_end_matches(".json");
     room.run(&format!("replay failures/{stem}.txt")).ended(1);
     room.run(&format!("replay {stem}")).ended(1);

@@ -1,4 +1,4 @@
-//! Measures, stories and warnings that once misled their readers. The inputs are in `conclusions/`.
+//! Measures, counterexamples and warnings that once misled their readers. The inputs are in `conclusions/`.
 
 use crate::compared::{overview, row};
 use crate::sandbox::{Room, Said};

@@ -68,10 +68,10 @@ fn long_each_reduction_reaches_all_that_the_plain_search_reaches() {
         for (index, saves) in saves.iter_mut().enumerate() {
             let others =
                 all.into_iter().filter(|one| all.get(index).is_some_and(|used| used != one));
-            let reduced = reached(&keys, others.collect());
-            assert!(reduced.0.len() > 10 && reduced.0 == plain.0, "{index}: {keys}");
-            assert_eq!(reduced.1, plain.1, "{index}: {keys}");
-            *saves |= reduced.2 < plain.2;
+            let shrunk = reached(&keys, others.collect());
+            assert!(shrunk.0.len() > 10 && shrunk.0 == plain.0, "{index}: {keys}");
+            assert_eq!(shrunk.1, plain.1, "{index}: {keys}");
+            *saves |= shrunk.2 < plain.2;
         }
     }
     assert_eq!(saves, [true; 4]);
@@ -110,8 +110,11 @@ fn a_failure_has_the_smallest_bounds_and_replays() {
         let out = room.run(&format!("explore {words} --format json")).ended(1).out;
         let result: runner::explore::Exploration = serde_json::from_str(&out).unwrap();
         assert_eq!(result.stages.last().unwrap().bounds.all(), bounds, "{words}");
-        let story = room.run("replay last").ended(1).out;
-        assert!(story.contains(&format!("{} failed", result.violation.unwrap().0)), "{story}");
+        let counterexample = room.run("replay last").ended(1).out;
+        assert!(
+            counterexample.contains(&format!("{} failed", result.violation.unwrap().0)),
+            "{counterexample}"
+        );
     }
 }
 
@@ -190,8 +193,8 @@ impl Protocol for Counter {
 #[test]
 fn an_own_invariant_sees_every_combination_of_node_states() {
     explore::<Counter>().samples(1).timeouts(8).check();
-    let story = explore::<Counter>().samples(1).timeouts(9).find().expect("a failure");
-    assert!(story.contains("locked fails after 9 events"), "{story}");
+    let counterexample = explore::<Counter>().samples(1).timeouts(9).find().expect("a failure");
+    assert!(counterexample.contains("locked fails after 9 events"), "{counterexample}");
 }
 
 /// Panics if its die shows the face of its bet, and its random timer then overtakes a fixed one.

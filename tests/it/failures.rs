@@ -44,9 +44,9 @@ fn sized_a_failure_is_kept_whole_and_told() {
     assert_eq!(name, format!("failures/raft-minority-leader-{property}-{fingerprint}.json"));
     assert_eq!(failure["replay"], format!("splitbrain replay {name}"));
     assert!(said.out.contains(text(&failure["replay"])), "{}", said.out);
-    let story = room.read(&name.replace(".json", ".txt"));
+    let counterexample = room.read(&name.replace(".json", ".txt"));
     for word in [property, text(&failure["verdict"]["why"]).split(' ').next().unwrap_or_default()] {
-        assert!(story.contains(word), "no {word} in\n{story}");
+        assert!(counterexample.contains(word), "no {word} in\n{counterexample}");
     }
     let beside = room.files("failures");
     assert!(beside.iter().all(|name| name.ends_with(".json") || name.ends_with(".txt")));
@@ -59,10 +59,10 @@ fn long_a_state_that_must_not_be_is_kept_as_well() {
     let words = "run raft/soak --bug quorum-half,vote-cleared-same-term --seeds 40 --format json";
     let run = room.run(words).ended(1).json();
     let broken = run["broken"].as_array().expect("a list");
-    let stately = broken.iter().find(|breach| breach["property"] != "linearizable");
-    let breach = stately.expect("a broken property of states");
-    let replayed = room.run(text(&breach["replay"]).trim_start_matches("splitbrain ")).ended(1);
-    assert!(replayed.out.contains(text(&breach["property"])), "{}", replayed.out);
+    let stately = broken.iter().find(|violation| violation["property"] != "linearizable");
+    let violation = stately.expect("a broken property of states");
+    let replayed = room.run(text(&violation["replay"]).trim_start_matches("splitbrain ")).ended(1);
+    assert!(replayed.out.contains(text(&violation["property"])), "{}", replayed.out);
     assert!(replayed.out.contains("led to the violation"), "{}", replayed.out);
 }
 
@@ -205,8 +205,8 @@ fn long_an_absurd_plan_is_refused_or_departs() {
         &|f| f["plan"]["strikes"][0]["at"] = "584y".into(),
         &|f| f["plan"]["strikes"][1]["id"] = f["plan"]["strikes"][0]["id"].clone(),
         &|f| {
-            let strike = f["plan"]["strikes"][0].clone();
-            f["plan"]["strikes"] = Value::Array(vec![strike; 100_001]);
+            let planned = f["plan"]["strikes"][0].clone();
+            f["plan"]["strikes"] = Value::Array(vec![planned; 100_001]);
         },
     ];
     for (number, edit) in edits.into_iter().enumerate() {

@@ -219,9 +219,10 @@ fn only_the_story_of_a_history_has_its_order() {
     );
     let said = room.run("run s.toml --verbose").ended(1).out;
     let has_order = |property: &str| {
-        let (_, story) = said.split_once(&format!("\n{property} failed")).expect("a story");
-        let story = story.split("How it happened").take(2).collect::<String>();
-        story.contains("this order explains all results")
+        let (_, counterexample) =
+            said.split_once(&format!("\n{property} failed")).expect("a story");
+        let counterexample = counterexample.split("How it happened").take(2).collect::<String>();
+        counterexample.contains("this order explains all results")
     };
     assert_eq!(["certificates", "linearizable"].map(has_order), [false, true]);
 }

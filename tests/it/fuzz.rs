@@ -142,10 +142,10 @@ fn long_known_failures_come_first_and_what_is_mended_says_so() {
 #[ignore = "`.ci/run` runs it"]
 fn long_a_file_of_an_earlier_campaign_yields_to_a_smaller_failure_or_when_it_replays_no_more() {
     let room = with_swarm();
-    let strikes = |failure: &Value| failure["plan"]["strikes"].as_array().map_or(0, Vec::len);
+    let faults = |failure: &Value| failure["plan"]["strikes"].as_array().map_or(0, Vec::len);
     room.run("fuzz swarm.toml --bug ack-client-before-commit --seeds 60").ended(1);
     let first = failures(&room, "failures");
-    let (name, failure) = first.iter().max_by_key(|(_, failure)| strikes(failure)).expect("one");
+    let (name, failure) = first.iter().max_by_key(|(_, failure)| faults(failure)).expect("one");
     let file = format!("failures/{name}");
     let again = |left: &str| {
         room.write(&file, left);
@@ -171,7 +171,7 @@ fn long_a_file_of_an_earlier_campaign_yields_to_a_smaller_failure_or_when_it_rep
         let earlier = first.iter().find(|(file, _)| *file == name).map(|(_, earlier)| earlier);
         let Some(earlier) = earlier else { continue };
         met += 1;
-        let stays = strikes(earlier) <= strikes(&mine);
+        let stays = faults(earlier) <= faults(&mine);
         let kept: Value = serde_json::from_str(&room.read(&format!("failures/{name}"))).unwrap();
         let wanted = if stays { &earlier["digest"] } else { &mine["digest"] };
         assert_eq!(kept["digest"], *wanted, "{name}");

@@ -1,7 +1,7 @@
 //! The first lines of a failure say what happened and to what, in the terminal and on the page alike.
 
+use crate::counterexamples::page;
 use crate::sandbox::Room;
-use crate::stories::page;
 
 const SEARCH: &str = "fuzz two-phase-commit --bug timeout-abort-when-prepared --seeds 20";
 

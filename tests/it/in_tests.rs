@@ -1,4 +1,4 @@
-//! Searches inside `cargo test`: a violated promise panics with its story, and stored regressions run first.
+//! Searches inside `cargo test`: a violated promise panics with its counterexample, and stored regressions run first.
 
 use crate::sandbox::Room;
 use serde::Serialize;
@@ -61,8 +61,9 @@ fn the_final_reads_find_a_lost_write_also_under_loss() {
              operations = [{{ at = '100ms', do = 'put x 1' }}, {{ at = '200ms', do = 'get x' }}]"
         );
         assert_eq!(fuzz::<Notebook<false>>().scenario(&scenario).find(), None);
-        let story = fuzz::<Notebook<true>>().scenario(&scenario).find().expect("a failure");
-        assert!(story.contains("linearizable"), "{story}");
+        let counterexample =
+            fuzz::<Notebook<true>>().scenario(&scenario).find().expect("a failure");
+        assert!(counterexample.contains("linearizable"), "{counterexample}");
     }
 }
 
@@ -82,7 +83,7 @@ fn long_what_breaks_them_panics_with_its_story_and_is_kept() {
         let words = panicked.expect_err("a bug").downcast::<String>().expect("words");
         *words
     };
-    let story = hunt();
+    let counterexample = hunt();
     for word in [
         "linearizable",
         "How it happened",
@@ -90,7 +91,7 @@ fn long_what_breaks_them_panics_with_its_story_and_is_kept() {
         "SPLITBRAIN_REPLAY=",
         "Commit",
     ] {
-        assert!(story.contains(word), "no `{word}` in\n{story}");
+        assert!(counterexample.contains(word), "no `{word}` in\n{counterexample}");
     }
     let kept = room.files("kept");
     assert_eq!(kept.len(), 1, "{kept:?}");
@@ -110,10 +111,11 @@ fn long_an_old_regression_whose_run_passes_by_luck_fails_in_nearby_runs() {
          faults = [{ at = '100ms', crash = 'n1', for = '1ms' }]\nclients.count = 1\n\
          operations = [{ at = '110ms', client = 'c1', do = 'put x 1' },
                        { at = '800ms', client = 'c1', do = 'get x' }]");
-    let story = panic_of(|| fuzz::<Notebook<true>>().regressions(room.path("")).check());
+    let counterexample = panic_of(|| fuzz::<Notebook<true>>().regressions(room.path("")).check());
     assert!(
-        story.contains("its own run passes, but") && story.contains("How it happened"),
-        "{story}"
+        counterexample.contains("its own run passes, but")
+            && counterexample.contains("How it happened"),
+        "{counterexample}"
     );
 }
 
@@ -195,10 +197,11 @@ fn faults_occur_at_exact_times_and_must_count() {
 fn all_orders_of_events_need_a_crash_to_show_a_missing_sync() {
     explore::<Notebook<false>>().crashes(2).check();
     explore::<Notebook<true>>().crashes(0).check();
-    let story = explore::<Notebook<true>>().find().expect("a failure");
+    let counterexample = explore::<Notebook<true>>().find().expect("a failure");
     assert!(
-        story.contains("linearizable fails after 3 events") && story.contains("SPLITBRAIN_REPLAY="),
-        "{story}"
+        counterexample.contains("linearizable fails after 3 events")
+            && counterexample.contains("SPLITBRAIN_REPLAY="),
+        "{counterexample}"
     );
     assert!(
         panic_of(|| explore::<Notebook<false>>().max_time(Span::ZERO).check())

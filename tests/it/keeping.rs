@@ -158,11 +158,11 @@ fn a_story_that_cannot_be_written_is_reported() {
     let room = room();
     let run = format!("run s.toml --bug {}", BUGS[0]);
     room.run(&run).ended(1);
-    let story = &files(&room, "failures", ".txt")[0];
+    let counterexample = &files(&room, "failures", ".txt")[0];
 
     let other = self::room();
-    other.write(&format!("{story}/file"), "x");
-    assert!(other.run(&run).ended(1).err.contains(&format!("cannot write {story}")));
+    other.write(&format!("{counterexample}/file"), "x");
+    assert!(other.run(&run).ended(1).err.contains(&format!("cannot write {counterexample}")));
 }
 
 #[test]

@@ -262,7 +262,7 @@ fn sized_a_crippled_contender_is_worse_for_its_reason() {
 
 #[test]
 fn each_shipped_measure_says_what_it_means() {
-    for one in splitbrain::all().iter().flat_map(|entry| entry.info().measures.clone()) {
+    for one in splitbrain::all().iter().flat_map(|protocol| protocol.info().measures.clone()) {
         assert!(one.stake.is_some(), "{}", one.measure.name);
     }
 }

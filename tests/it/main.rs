@@ -10,11 +10,11 @@
 //! | [`textbook`] | small runs: their costs against the closed forms, their answers and their diagrams |
 //! | [`small_runs`] | small runs under lasting and Byzantine faults |
 //! | [`slow_networks`] | floods, and the timeouts that a report suggests |
-//! | [`conclusions`] | measures, stories and warnings that once misled |
+//! | [`conclusions`] | measures, counterexamples and warnings that once misled |
 //! | [`determinism`] | the same output with any number of threads, and from every build |
 //! | [`explore`] | the search of all orders of events: its reductions, its failures and its limits |
 //! | [`journeys`] | the whole output of the four uses, for each main algorithm |
-//! | [`stories`] | what every story has; the order of properties; the states and disks of a page |
+//! | [`stories`] | what every counterexample has; the order of properties; the states and disks of a page |
 //! | [`headlines`] | the first lines of a failure: the algorithm, the search, the leading property, one seed |
 //! | [`first_steps`] | the further commands of a newcomer, for each main algorithm; `--set` |
 //! | [`exports`] | exported histories, judged by checkers that are not ours |
@@ -25,7 +25,7 @@
 //! | [`findings`] | small scenarios that were once answered wrongly |
 //! | [`verdicts`] | what a report says beside HOLDS: evidence, open waits, warnings, the subject of a run |
 //! | [`default_report`] | the report without `--verbose`: its first line, its length, and what it leaves out |
-//! | [`times`] | outages, recoveries and failovers in the story, the table and `[expect]` |
+//! | [`times`] | outages, recoveries and failovers in the counterexample, the table and `[expect]` |
 //! | [`causes`] | the causes that a report names; planted bugs and settings without an effect |
 //! | [`interrupts`] | signals and time limits during a long run |
 //! | [`own_service`] | a service with its own specification; undecided checks, panics |
@@ -53,7 +53,7 @@
 //! | [`in_tests`] | a search inside `cargo test` |
 //! | [`strict_tests`] | such a search passes no wrong consensus: slot 0, and `strict` |
 //! | [`library_example`] | a small program with its own protocol |
-//! | [`own_protocol`] | a protocol with its own measures, beside the shipped ones |
+//! | [`own_protocol`] | a protocol with its own measures, beside the built-in ones |
 //! | [`tidy`] | dependency rules and file rules |
 //! | [`room`] | runs the program in a temporary directory |
 
@@ -66,6 +66,7 @@ mod cli;
 mod command_line_mistakes;
 mod compared;
 mod conclusions;
+mod counterexamples;
 mod default_report;
 mod determinism;
 mod encodings;
@@ -111,7 +112,6 @@ mod slow_networks;
 mod small_runs;
 mod smallest;
 mod starting_states;
-mod stories;
 mod strict_tests;
 mod targets;
 mod textbook;

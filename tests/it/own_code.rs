@@ -81,7 +81,7 @@ fn faults(keys: &str) -> Vec<PlannedFault> {
     );
     let scenario = read(text.as_bytes(), "own", &all).unwrap_or_else(|why| panic!("{why}"));
     let runner = Runner::new(all, "own", &scenario, &scenario.subjects[0], &[]).expect("known");
-    (0..100).flat_map(|seed| runner.case(seed).plan.strikes).collect()
+    (0..100).flat_map(|seed| runner.case(seed).plan.faults).collect()
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! A protocol with its own measures, and with the name of a shipped protocol.
+//! A protocol with its own measures, and with the name of a built-in protocol.
 
 use sim_core::outcome::{Outcome, Samples, Verdict};
 use splitbrain::checks::own_measure;
@@ -182,9 +182,9 @@ impl Protocol for Relapse {
 
 #[test]
 fn a_deadline_that_is_unmet_again_fails_only_when_its_time_is_over() {
-    let fails = |settle: &str| {
+    let fails = |recovery_time: &str| {
         let head = "title = 'a'\nprotocol = 'relapse'\nnodes = 1\nduration = '1s'\nseeds = 1";
-        fuzz::<Relapse>().scenario(&format!("{head}\nsettle = '{settle}'")).find().is_some()
+        fuzz::<Relapse>().scenario(&format!("{head}\nsettle = '{recovery_time}'")).find().is_some()
     };
     assert_eq!([fails("10s"), fails("2s")], [false, true]);
 }

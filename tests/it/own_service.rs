@@ -92,10 +92,10 @@ fn run_with(more: &str, operations: u32, budget: u64) -> (Outcome, String) {
     let case = runner.case(7);
     let mut job = case.job(Default::default());
     job.limits.checker_states = budget;
-    let outcome = runner.entry().run(&job, &()).outcome;
-    let mut collector = runner::tally::Collector::default();
-    collector.add(outcome.clone(), &scenario.expect);
-    (outcome, reports::text::run(&collector.sum_up(&runner, 7), &[], false, reports::Colour::Never))
+    let outcome = runner.protocol().run(&job, &()).outcome;
+    let mut builder = runner::summarize::SummaryBuilder::default();
+    builder.add(outcome.clone(), &scenario.expect);
+    (outcome, reports::text::run(&builder.sum_up(&runner, 7), &[], false, reports::Colour::Never))
 }
 
 #[test]

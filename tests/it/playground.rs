@@ -20,9 +20,9 @@ fn scenarios_of(offer: &Offer) -> Vec<String> {
 
 fn example(name: &str) -> String {
     let first = live::editor::FIRST.iter().find(|(other, _)| *other == name).map(|(_, text)| *text);
-    let shipped = || scenarios::library::named(name).map(|shipped| shipped.text);
+    let built_in = || scenarios::library::named(name).map(|built_in| built_in.text);
 
-    first.or_else(shipped).unwrap_or_else(|| panic!("there is no example {name}")).to_owned()
+    first.or_else(built_in).unwrap_or_else(|| panic!("there is no example {name}")).to_owned()
 }
 
 /// What the engine of the page offers for a scenario.

@@ -98,8 +98,9 @@ fn failures_of_the_second_version_replay_with_their_stories() {
     let names: Vec<_> = files.iter().filter_map(|name| name.strip_suffix(".json")).collect();
     assert_eq!(names.len(), 4);
     for name in names {
-        let story = room.read(&format!("764ff8a/failures/{name}.txt"));
-        let headline = story.lines().find(|line| line.contains(" failed in seed ")).expect(name);
+        let counterexample = room.read(&format!("764ff8a/failures/{name}.txt"));
+        let headline =
+            counterexample.lines().find(|line| line.contains(" failed in seed ")).expect(name);
         let replayed = room.run(&format!("replay 764ff8a/failures/{name}.json")).ended(1);
 
         // That version wrote 5,818 as `5 818`.

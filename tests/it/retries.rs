@@ -11,11 +11,14 @@ fn run(room: &Room, lines: &str, flags: &str) -> Said {
 #[ignore = "`.ci/run` runs it"]
 fn long_the_clients_of_every_protocol_back_off() {
     let room = Room::new();
-    for entry in
-        support::one_in(5, protocols::all().iter().filter(|entry| !entry.info().loads.is_empty()))
-    {
-        let (name, nodes) =
-            (entry.name(), 4.clamp(*entry.info().sizes.start(), *entry.info().sizes.end()));
+    for protocol in support::one_in(
+        5,
+        protocols::all().iter().filter(|protocol| !protocol.info().loads.is_empty()),
+    ) {
+        let (name, nodes) = (
+            protocol.name(),
+            4.clamp(*protocol.info().sizes.start(), *protocol.info().sizes.end()),
+        );
         let summary = |clients: &str, code| {
             let lines = format!(
                 "protocol = '{name}'\nnodes = {nodes}\nduration = '4s'\nseeds = 1\n\

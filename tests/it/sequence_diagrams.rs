@@ -2,8 +2,8 @@
 //!
 //! The oracle reads only the trace's file. It finds the sender of a message by the numbers of events.
 
+use crate::counterexamples::page;
 use crate::sandbox::Room;
-use crate::stories::page;
 use serde_json::Value;
 
 const ALGORITHMS: [&str; 7] =

@@ -1,4 +1,4 @@
-//! `fuzz` tells a failure from its reduced run, and stories rest on what that run shows.
+//! `fuzz` tells a failure from its reduced run, and counterexamples rest on what that run shows.
 
 use crate::sandbox::Room;
 use crate::verdicts::flat;
@@ -69,6 +69,6 @@ fn long_the_text_the_page_and_the_last_failure_show_one_run() {
     assert_eq!(digest, replay(&file)["digest"]);
     assert_ne!(digest, replay(&file.replace(".toml", ".json"))["digest"]);
     assert!(text.contains(&file), "{text}");
-    let page = crate::stories::page(&room, "page.html");
+    let page = crate::counterexamples::page(&room, "page.html");
     assert_eq!(page["head"]["digest"], digest.as_str().unwrap()[..12]);
 }

@@ -47,11 +47,11 @@ impl Protocol for Loner {
     }
 
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
-        let liars = options.liars;
-        let faults = if liars.is_some() { &[FaultKind::Forge] } else { CRASH_RECOVERY };
+        let byzantine_nodes = options.liars;
+        let faults = if byzantine_nodes.is_some() { &[FaultKind::Forge] } else { CRASH_RECOVERY };
         Description::<Self>::new()
             .promise(faults, &[AGREEMENT])
-            .byzantine_nodes(move |_| liars.unwrap_or(0))
+            .byzantine_nodes(move |_| byzantine_nodes.unwrap_or(0))
             .without(&[LIVE_AGAIN, CATCH_UP])
     }
 }
@@ -65,8 +65,8 @@ fn different_values_violate_agreement_in_any_slot() {
     for slot in [0, 1, 1 << 40] {
         search(slot, 1).strict().check();
 
-        let story = search(slot, 3).find().expect("a failure");
-        assert!(story.contains("agreement"), "{story}");
+        let counterexample = search(slot, 3).find().expect("a failure");
+        assert!(counterexample.contains("agreement"), "{counterexample}");
     }
 }
 
@@ -86,8 +86,8 @@ fn a_planted_bug_without_its_fault_fails() {
 
 #[test]
 fn promised_lies_that_cannot_occur_fail() {
-    let promising = |liars| {
-        let options = Options { slot: 0, values: 1, liars: Some(liars) };
+    let promising = |byzantine_nodes| {
+        let options = Options { slot: 0, values: 1, liars: Some(byzantine_nodes) };
         fuzz::<Loner>().config(options).seeds(0..3).check()
     };
     assert!(panic_of(|| promising(0)).contains("`byzantine_nodes` and `Byzantine::lies`"));

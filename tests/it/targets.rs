@@ -107,13 +107,13 @@ fn long_a_failure_with_a_site_is_replayed_and_shrunk() {
 
 #[test]
 fn every_protocol_with_a_leader_has_followers() {
-    for entry in protocols::all().iter() {
-        let roles = &entry.info().roles;
+    for protocol in protocols::all().iter() {
+        let roles = &protocol.info().roles;
         let is_named = |wanted: &str| roles.iter().any(|(name, _)| *name == wanted);
         if roles.iter().any(|(_, target)| *target == Target::The(Role::Leader)) {
-            assert!(is_named("a-follower"), "{}", entry.name());
+            assert!(is_named("a-follower"), "{}", protocol.name());
         }
-        assert_eq!(is_named("a-follower"), is_named("followers"), "{}", entry.name());
+        assert_eq!(is_named("a-follower"), is_named("followers"), "{}", protocol.name());
     }
 }
 

@@ -8,18 +8,19 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// What every family of protocols may use.
-const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
+const FAMILY: &[&str] = &["sim-core", "checkers", "harness", "common"];
 
 /// The same for families whose services run on a replicated log.
-const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
+const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "harness", "common", "consensus"];
 
 /// The folder of each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 37] = [
+const MAY_USE: [(&str, &[&str]); 39] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
-    ("histories", &["results", "sim-core", "checkers"]),
-    ("protocols/common", &["sim-core", "checkers"]),
+    ("checkers/histories", &["results", "sim-core", "checkers"]),
+    ("harness", &["sim-core", "checkers"]),
+    ("protocols/common", &["sim-core"]),
     ("protocols/consensus", FAMILY),
     ("protocols/byzantine", FAMILY),
     ("protocols/elections", FAMILY),
@@ -33,6 +34,7 @@ const MAY_USE: [(&str, &[&str]); 37] = [
         &[
             "sim-core",
             "checkers",
+            "harness",
             "common",
             "consensus",
             "byzantine",
@@ -50,7 +52,7 @@ const MAY_USE: [(&str, &[&str]); 37] = [
             "sim-core",
             "checkers",
             "histories",
-            "common",
+            "harness",
             "containers",
             "native",
             "redaction",
@@ -65,9 +67,9 @@ const MAY_USE: [(&str, &[&str]); 37] = [
     ("adapters/containers", &["results"]),
     ("adapters/redaction", &["results"]),
     ("adapters/wasi", &["sim-core"]),
-    ("adapters/tokio", &["sim-core", "checkers", "common", "linked", "shims", "sockets"]),
-    ("adapters/sans-io", &["sim-core", "checkers", "common", "linked", "shims"]),
-    ("adapters/linked", &["sim-core", "checkers", "common", "shims"]),
+    ("adapters/tokio", &["sim-core", "checkers", "harness", "linked", "shims", "sockets"]),
+    ("adapters/sans-io", &["sim-core", "checkers", "harness", "linked", "shims"]),
+    ("adapters/linked", &["sim-core", "checkers", "harness", "shims"]),
     (
         "library",
         &[
@@ -76,16 +78,18 @@ const MAY_USE: [(&str, &[&str]); 37] = [
             "protocols",
             "recorded",
             "scenarios",
+            "runner",
             "reports",
             "sans-io",
             "tokio-adapter",
         ],
     ),
     ("library/recorded", &["sim-core", "histories", "reports"]),
-    ("explorer", &["results", "sim-core", "common"]),
-    ("scenarios", &["results", "sim-core", "checkers", "common", "explorer"]),
+    ("scenarios", &["results", "sim-core", "checkers", "harness"]),
+    ("runner/explorer", &["results", "sim-core", "harness"]),
+    ("runner", &["results", "sim-core", "checkers", "harness", "scenarios", "explorer"]),
     ("reports", &["results"]),
-    ("live", &["sim-core", "common", "scenarios", "reports"]),
+    ("live", &["sim-core", "harness", "scenarios", "runner", "reports"]),
     ("live/in-page", &["splitbrain", "live"]),
     (
         "",
@@ -96,6 +100,7 @@ const MAY_USE: [(&str, &[&str]); 37] = [
             "histories",
             "protocols",
             "scenarios",
+            "runner",
             "reports",
             "live",
             "inspect",
@@ -107,13 +112,17 @@ const MAY_USE: [(&str, &[&str]); 37] = [
     ),
     ("examples/failover", &["splitbrain"]),
     ("examples/tikv-raft", &["splitbrain"]),
-    ("tests/peers", &["sim-core", "checkers", "protocols", "scenarios"]),
+    ("tests/peers", &["sim-core", "checkers", "protocols", "scenarios", "runner"]),
     ("tests/support", &[]),
 ];
 
 /// Dependencies that only tests may have, so that a change to a protocol does not rebuild these crates.
-const TESTS_MAY_USE: [(&str, &str); 4] = [
+const TESTS_MAY_USE: [(&str, &str); 8] = [
     ("sans-io", "scenarios"),
+    ("sans-io", "runner"),
+    ("tokio-adapter", "runner"),
+    ("scenarios", "runner"),
+    ("runner", "protocols"),
     ("scenarios", "protocols"),
     ("live", "protocols"),
     ("tokio-adapter", "scenarios"),
@@ -131,8 +140,15 @@ fn crate_in(folder: &str) -> &str {
 }
 
 /// Folders whose code runs inside a simulation. It may depend only on the scenario and the seed.
-const PURE: [&str; 6] =
-    ["results", "sim-core", "checkers", "protocols", "examples/failover", "examples/tikv-raft"];
+const PURE: [&str; 7] = [
+    "results",
+    "sim-core",
+    "checkers/src",
+    "harness",
+    "protocols",
+    "examples/failover",
+    "examples/tikv-raft",
+];
 
 /// Maximum number of lines of code in a source file.
 const LONGEST: usize = 600;
@@ -147,12 +163,13 @@ fn root() -> &'static Path {
 /// Every source file and manifest of the workspace, in order.
 pub fn files() -> Vec<PathBuf> {
     let mut found = vec![root().join("Cargo.toml"), root().join("Cargo.lock")];
-    for folder in ["results", "sim-core", "checkers", "protocols", "adapters", "scenarios"] {
+    for folder in
+        ["results", "sim-core", "checkers", "harness", "protocols", "adapters", "scenarios"]
+    {
         gather(&root().join(folder), &mut found);
     }
     for folder in [
-        "histories",
-        "explorer",
+        "runner",
         "reports",
         "library",
         "live",
@@ -321,6 +338,21 @@ fn dependencies_run_one_way() {
     );
 }
 
+/// `dist` inherits the levels of single packages from `release`, where most of them only shorten the build.
+#[test]
+fn dist_optimises_each_package_that_users_get() {
+    let text = fs::read_to_string(root().join("Cargo.toml")).expect("a manifest");
+    let (for_users, _) = text.split_once("# Only tests use these").expect("a list for tests");
+    let (manifest, for_users): (toml::Table, toml::Table) =
+        (text.parse().expect("TOML"), for_users.parse().expect("TOML"));
+
+    let dist = &manifest["profile"]["dist"]["package"];
+    for (name, release) in for_users["profile"]["release"]["package"].as_table().expect("a table") {
+        let level = &dist.get(name).unwrap_or(release)["opt-level"];
+        assert_eq!(level.as_integer(), Some(3), "add {name} to [profile.dist.package]");
+    }
+}
+
 /// Paths that give code access to the outside world.
 const OUTSIDE: [&str; 15] = [
     "std::fs",
@@ -342,8 +374,8 @@ const OUTSIDE: [&str; 15] = [
 
 /// Exceptions to [`OUTSIDE`], each with the reason.
 const INSIDE: [(&str, &str, &str); 4] = [
-    ("protocols/common/src/run/again.rs", "HashMap", "a message names it as a cause"),
-    ("protocols/common/src/run/again.rs", "HashSet", "a message names it as a cause"),
+    ("harness/src/run/again.rs", "HashMap", "a message names it as a cause"),
+    ("harness/src/run/again.rs", "HashSet", "a message names it as a cause"),
     ("examples/failover/src/main.rs", "std::process", "the command returns an exit code"),
     ("examples/tikv-raft/src/main.rs", "std::process", "the command returns an exit code"),
 ];
@@ -374,7 +406,7 @@ fn only_the_command_uses_files_clocks_terminals_and_the_environment() {
     let outside = ["std::fs", "std::env", "std::net", "Instant::now", "SystemTime", "println!"];
     let mut found = Vec::new();
     for source in sources() {
-        let is_inner = ["histories/src/", "scenarios/src/", "reports/src/"]
+        let is_inner = ["checkers/histories/src/", "scenarios/src/", "runner/src/", "reports/src/"]
             .iter()
             .any(|c| source.name.starts_with(c));
         for (at, line) in source.code().filter(|_| is_inner) {
@@ -434,12 +466,9 @@ fn the_engine_names_no_protocol_and_no_service() {
 fn protocols_know_faults_only_from_their_promises() {
     let mut found = Vec::new();
     for source in sources() {
-        // `common` runs protocols; it is none.
-        let is_protocol = source.is_shipped()
-            && source.name.starts_with("protocols/")
-            && !source.name.starts_with("protocols/common/");
+        let is_protocol = source.is_shipped() && source.name.starts_with("protocols/");
         // Promises name kinds of faults and roles, but not faults that occur in a run.
-        let mut words = vec!["Fault", "PlannedFault", "Strike", "Plan", "Fired", "Moment"];
+        let mut words = vec!["Fault", "PlannedFault", "Plan", "FaultCounts", "Moment"];
         if !source.is_invariant() {
             words.push("FaultStep");
         }

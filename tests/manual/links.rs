@@ -5,7 +5,7 @@ use crate::{root, trial};
 use libtest_mimic::Trial;
 
 /// The most words of prose in `docs/reference` and `docs/systems` together.
-const MOST_WORDS: usize = 76_000;
+const MAX_WORDS: usize = 76_000;
 
 pub fn all() -> Vec<Trial> {
     vec![
@@ -44,5 +44,5 @@ fn the_book_lists_each_page() {
 fn the_reference_is_short() {
     let pages = [page::below("docs/reference"), page::below("docs/systems")].concat();
     let words: usize = pages.iter().map(|name| Page::read(name).words).sum();
-    assert!(words <= MOST_WORDS, "reference/ and systems/ have {words} words; see CONTRIBUTING.md");
+    assert!(words <= MAX_WORDS, "reference/ and systems/ have {words} words; see CONTRIBUTING.md");
 }

@@ -1,8 +1,8 @@
 //! Runs the recipes of `docs/guides/ci.md` in a user's repository. Each service is imitated as far as a recipe uses it:
 //! jobs, conditions, caches and artifacts. A step that is not known fails the test.
 //!
-//! These things differ from a real build: there are fewer seeds and less time, `apt-get` installs nothing, and [`cargo`] puts the
-//! program under test in the place of the compiled one.
+//! These things differ from a real build: there are fewer seeds and less time, `apt-get` installs nothing, and
+//! [`cargo`] puts the program under test in the place of the compiled one.
 
 mod cargo;
 mod github;

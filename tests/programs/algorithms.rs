@@ -1,9 +1,9 @@
 //! Right programs for the seven algorithms, and the textbook mistakes in `algorithms/mistakes.toml`.
 
+mod counterexamples;
 mod laws;
 mod lines;
 mod set_up;
-mod stories;
 mod styles;
 
 use crate::sandbox::Room;
@@ -30,7 +30,7 @@ pub fn all() -> Vec<Test> {
     all.extend(set_up::all());
     all.extend(laws::all());
     all.extend(lines::all());
-    all.extend(stories::all());
+    all.extend(counterexamples::all());
     for (program, _, _, promise) in PROGRAMS {
         let mut add = |name: String, test: Box<dyn FnOnce() + Send>| {
             all.push((name, Needs::NativePython, test));

@@ -228,15 +228,18 @@ fn long_a_violated_rule_leads_to_its_fault_and_can_be_shrunk() {
     fi"#;
     let faults = "faults = [{ at = '100ms', cut = 'test | web', for = '100ms' },
         { on = 'logs took', kill = 'doer', for = '1s' }]";
-    let story = [
+    let counterexample = [
         "`db` found a violation of this rule at `a<b.sh:7`",
         "lines with order 7",
         "fault 2: db gets SIGKILL",
     ];
-    has(&run(&room, service, &[faults, "server.test.finally = 'true'"]).ended(1).out, &story);
+    has(
+        &run(&room, service, &[faults, "server.test.finally = 'true'"]).ended(1).out,
+        &counterexample,
+    );
     room.run("--allow sh shrink last --runs 20 --nearby 1 -o small.toml").ended(0);
     assert!(!room.read("small.toml").contains("cut ="));
-    has(&room.run("--allow sh run small.toml").ended(1).out, &story[..1]);
+    has(&room.run("--allow sh run small.toml").ended(1).out, &counterexample[..1]);
 }
 
 fn long_each_service_has_its_own_policy_for_exits() {

@@ -83,7 +83,7 @@ fn long_a_lost_write_is_explained_dumped_and_shrunk() {
     let strict =
         run(&room, "no-directory-sync", &[changes[0], "server.journal = false", POWER_CUT]);
     has(&strict.ended(1).out, &["the directory `data` was not synced"]);
-    let story = [
+    let counterexample = [
         "lost-element",
         "n1 crashes",
         "n1 restarts",
@@ -91,7 +91,7 @@ fn long_a_lost_write_is_explained_dumped_and_shrunk() {
         "n1 | leads in term 7",
         "n1 becomes the leader",
     ];
-    has(&run(&room, "no-sync", &changes).ended(1).out, &story);
+    has(&run(&room, "no-sync", &changes).ended(1).out, &counterexample);
     room.run(&format!("{ALLOW} replay last --dump d --report page.html")).ended(1);
     has(&room.read("d/n1.log"), &["leads in term 7"]);
     assert_eq!(room.read("d/n2/data/conf/listen.txt"), "10.0.0.2:7000");

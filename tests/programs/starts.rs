@@ -22,9 +22,9 @@ pub fn all() -> Vec<Test> {
 }
 
 /// Runs a command with this many MiB for copies.
-fn with_copies(room: &Room, most: &str, words: &str) -> Said {
+fn with_copies(room: &Room, max: &str, words: &str) -> Said {
     let words = Vec::from_iter(ALLOW.split(' ').chain(words.split(' ')));
-    room.run_with(SPLITBRAIN.as_ref(), &words, &[("SPLITBRAIN_COPIES", most)])
+    room.run_with(SPLITBRAIN.as_ref(), &words, &[("SPLITBRAIN_COPIES", max)])
 }
 
 fn long_a_failing_seed_is_executed_twice_whatever_is_shown_of_it() {
@@ -102,8 +102,8 @@ fn long_a_seed_gives_the_same_run_with_and_without_copies() {
         "server.setup = 'head -c 9 /dev/urandom > id'",
     ];
     run(&room, "", &changes).ended(0);
-    let json = |most, jobs| {
-        with_copies(&room, most, &format!("run s.toml --seeds 4..20 --format json -j {jobs}"))
+    let json = |max, jobs| {
+        with_copies(&room, max, &format!("run s.toml --seeds 4..20 --format json -j {jobs}"))
             .ended(0)
     };
     let (cold, copied) = (json("0", 2), json("500", 1));
@@ -119,11 +119,11 @@ fn long_starts_vary_and_so_does_all_after_them() {
     let service = format!(
         "if [ $1 = db ]; then rule always true \"early{dice}\"; echo go; sleep 1; rule always true \"late{dice}\"; fi"
     );
-    for (most, starts) in [(32, 1), (2, 4), (1, 8)] {
+    for (max, starts) in [(32, 1), (2, 4), (1, 8)] {
         write(
             &room,
             &service,
-            &["server.groups.db.ready = 'go'", &format!("server.seeds-per-start = {most}")],
+            &["server.groups.db.ready = 'go'", &format!("server.seeds-per-start = {max}")],
         );
         let out = room.run("--allow sh run s.toml --seeds 8").ended(0).out;
         assert_eq!(
@@ -188,11 +188,11 @@ fn variants_that_differ_only_in_a_file_share_nothing() {
 fn long_shrinking_continues_from_copies_with_the_same_result() {
     let room = room();
     run(&room, "no-sync", &["clients.load = 'g-set'", POWER_CUT]).ended(1);
-    let [cold, copied] = ["0", "500"].map(|most| {
-        let shrink = format!("shrink last --nearby 1 -o {most}/small.toml -v");
-        let err = with_copies(&room, most, &shrink).ended(0).err;
-        assert_eq!(err.contains(" 0 from a copy"), most == "0", "{err}");
-        room.read(&format!("{most}/small.toml")).replace(&format!("{most}/small"), "")
+    let [cold, copied] = ["0", "500"].map(|max| {
+        let shrink = format!("shrink last --nearby 1 -o {max}/small.toml -v");
+        let err = with_copies(&room, max, &shrink).ended(0).err;
+        assert_eq!(err.contains(" 0 from a copy"), max == "0", "{err}");
+        room.read(&format!("{max}/small.toml")).replace(&format!("{max}/small"), "")
     });
     assert_eq!(cold, copied);
 }

@@ -50,9 +50,9 @@ fn a_final_test_that_skips_in_some_runs_is_not_judged() {
     ));
 
     let result = room.run("--allow sh run s.toml --format json").json();
-    let tally =
+    let counts =
         result["properties"].as_array().unwrap().iter().find(|it| it["property"] == "finally");
-    assert!(tally.unwrap()["held"].as_u64() > Some(0));
+    assert!(counts.unwrap()["held"].as_u64() > Some(0));
     assert_eq!(result["verdict"], "not-judged");
 }
 

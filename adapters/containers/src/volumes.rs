@@ -7,7 +7,7 @@ use crate::compose::{Mount, Service, Source};
 use crate::image::Image;
 use crate::paths::clean;
 
-const MOST_LINKS: usize = 40;
+const MAX_LINKS: usize = 40;
 
 /// A service that runs, with its number of replicas and its image.
 pub type User<'a> = (&'a Service, usize, Option<&'a Image>);
@@ -286,7 +286,7 @@ fn first_content<'a>(
 /// Where an absolute path of an image leads.
 fn without_links(image: &Image, path: &str) -> String {
     let mut path = clean(path);
-    for _ in 0..MOST_LINKS {
+    for _ in 0..MAX_LINKS {
         let mut ends = path.match_indices('/').skip(1).map(|(end, _)| end).chain([path.len()]);
         let link = ends.find_map(|end| {
             Some((end, image.entry(&path[..end]).filter(|entry| entry.mode >> 12 == 0o12)?))

@@ -107,13 +107,13 @@ impl State {
 struct RunWatcher(Rc<RefCell<State>>);
 
 impl Watcher for RunWatcher {
-    fn see_start(&self) {
+    fn on_start(&self) {
         let state = &mut *self.0.borrow_mut();
         (state.history, state.now) = Default::default();
         state.executions += 1;
     }
 
-    fn see_machine(&self, node: NodeId, machine: &mut Machine) {
+    fn on_machine(&self, node: NodeId, machine: &mut Machine) {
         let state = &mut *self.0.borrow_mut();
         state.history.nodes.insert(node, node.to_string());
         if let Some(folder) = &state.hidden {
@@ -126,15 +126,15 @@ impl Watcher for RunWatcher {
         }
     }
 
-    fn see_moment(&self, at: Time, scene: &dyn Scene) {
+    fn on_moment(&self, at: Time, scene: &dyn Scene) {
         let State { history, gdb, .. } = &mut *self.0.borrow_mut();
         history.moments.push(at);
         if let Some(session) = gdb {
-            session.see_moment(scene, history);
+            session.on_moment(scene, history);
         }
     }
 
-    fn see_time(&self, next: Time, scene: &dyn Scene) {
+    fn on_time(&self, next: Time, scene: &dyn Scene) {
         let state = &mut *self.0.borrow_mut();
         while let Some(time) = state.plan.stops.pop_if(|time| *time < next) {
             state.stop(time, scene);
@@ -142,7 +142,7 @@ impl Watcher for RunWatcher {
         state.now = next;
     }
 
-    fn see_end(&self, end: Time, scene: &dyn Scene) {
+    fn on_end(&self, end: Time, scene: &dyn Scene) {
         let state = &mut *self.0.borrow_mut();
         while let Some(time) = state.plan.stops.pop() {
             state.stop(if time == Time::NEVER { end } else { time }, scene);
@@ -155,23 +155,23 @@ struct MachineProbe(Rc<RefCell<State>>, NodeId);
 impl Probe for MachineProbe {
     fn run(&self, machine: Inside<'_>, thread: Tracee) -> Stop {
         let State { history, gdb, .. } = &mut *self.0.borrow_mut();
-        let life = history.see_slice(self.1, machine);
+        let incarnation = history.on_slice(self.1, machine);
         match gdb {
-            Some(session) => session.run(machine, life, history),
+            Some(session) => session.run(machine, incarnation, history),
             None => thread.run(),
         }
     }
 
-    fn see(&self, machine: Inside<'_>, process: i32, event: Event<'_>) {
+    fn observe(&self, machine: Inside<'_>, process: i32, event: Event<'_>) {
         let State { history, plan, gdb, seen, now, .. } = &mut *self.0.borrow_mut();
-        let Some(incident) = history.see_event(self.1, process, event) else { return };
+        let Some(incident) = history.on_event(self.1, process, event) else { return };
         if plan.may_explain(history, incident, *now)
             && let Some(cores) = &plan.cores
         {
-            cores.see_incident(machine, incident, history, seen);
+            cores.on_incident(machine, incident, history, seen);
         }
         if let Some(session) = gdb {
-            session.see_incident(machine, incident, history);
+            session.on_incident(machine, incident, history);
         }
     }
 }

@@ -141,7 +141,7 @@ impl Kernel {
         match request.row() {
             Some(Call { handler: Some(handler), arguments, .. }) => {
                 let has_descriptor = matches!(arguments, [Kind::Fd, ..]);
-                self.see_call(has_descriptor.then_some(Fd(request.arguments[0] as c_int)));
+                self.on_call(has_descriptor.then_some(Fd(request.arguments[0] as c_int)));
                 handler(self, &request.arguments)
             }
             Some(Call { support: Support::Refused(error, _), .. }) => Err(*error),

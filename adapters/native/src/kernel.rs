@@ -110,7 +110,7 @@ pub type Result<T = i64> = std::result::Result<T, Error>;
 pub type Id = i32;
 
 /// The most refusals that are reported for a machine.
-const MOST_REFUSALS: usize = 20;
+const MAX_REFUSALS: usize = 20;
 
 pub fn require(condition: bool, error: Error) -> Result<()> {
     if condition { Ok(()) } else { Err(error) }
@@ -396,7 +396,7 @@ impl Kernel {
     /// Reports a difference from Linux, once.
     #[inline(never)]
     pub fn report(&mut self, text: String) {
-        if self.refusals.len() < MOST_REFUSALS && self.refusals.insert(text.clone()) {
+        if self.refusals.len() < MAX_REFUSALS && self.refusals.insert(text.clone()) {
             self.turn.refusals.push(text);
         }
     }

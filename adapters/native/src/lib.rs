@@ -13,6 +13,17 @@
 //! | `calls` | the system calls, with one file for each group |
 //! | `host_limit` | notices that the host has killed or refused a process |
 //! | `project` `probe` | the fixed path of the user's files; what a debugger sees |
+//!
+//! - Nothing of the host may leak into a run, or a seed would not replay elsewhere. A guest reaches the real kernel
+//!   only to manage its own memory, and sees nothing of the host except its files. Its real process ids and signals
+//!   never leave `real`.
+//! - A machine may be harsh, but only in ways that Linux can be, or it would report bugs that cannot happen. Where
+//!   Linux may behave in several ways, as with short reads, add a `Choice`. Users can then switch it off, and a
+//!   counterexample can name it.
+//! - Disk semantics only decide what survives a fault. So seeds with different semantics can share one snapshot after
+//!   startup.
+//! - After a change of the machine or of the random faults, run the tests of `tests/programs/collection/`. Its faulty
+//!   servers must still be caught, and its correct ones must still pass.
 
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[doc(hidden)]
@@ -70,11 +81,11 @@ pub const UPTIME: u64 = 1_000_000_000_000;
 pub const CPU_LIMIT: sim_core::Span = sim_core::Span::secs(5);
 
 /// The maximum memory of all processes of a machine, in bytes.
-pub const MOST_MEMORY: u64 = 1 << 30;
+pub const MAX_MEMORY: u64 = 1 << 30;
 /// The maximum number of bytes that one turn writes to standard output.
-pub const MOST_OUTPUT: usize = 64 << 20;
+pub const MAX_OUTPUT: usize = 64 << 20;
 /// The maximum memory of the [log of calls](Machine::log_calls) of a machine, in bytes.
-pub const MOST_CALL_LOG: usize = 8 << 20;
+pub const MAX_CALL_LOG: usize = 8 << 20;
 /// The maximum length of a [line of rules](Turn::rules), in bytes. A longer line is cut to one byte more than this.
 pub const LONGEST_RULE: usize = 1 << 20;
 

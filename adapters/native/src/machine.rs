@@ -313,7 +313,7 @@ impl Machine {
     /// 0.250000 [1042/1043 worker] read(0<pipe>, "ping", 512) resumes = 4
     /// ```
     ///
-    /// Beyond [`MOST_CALL_LOG`](crate::MOST_CALL_LOG), the oldest lines are dropped, and the first line counts them.
+    /// Beyond [`MAX_CALL_LOG`](crate::MAX_CALL_LOG), the oldest lines are dropped, and the first line counts them.
     pub fn take_call_log(&mut self) -> Vec<String> {
         self.0.log.take()
     }

@@ -16,7 +16,7 @@ pub trait Probe {
     fn run(&self, machine: Inside<'_>, thread: Tracee) -> Stop;
 
     /// The process still exists.
-    fn see(&self, machine: Inside<'_>, process: Id, event: Event<'_>);
+    fn observe(&self, machine: Inside<'_>, process: Id, event: Event<'_>);
 }
 
 /// What happens to a process.
@@ -79,7 +79,7 @@ impl<'a> Inside<'a> {
 impl Kernel {
     pub(crate) fn tell_probe(&self, process: Id, event: Event<'_>) {
         if let Some(probe) = &self.probe {
-            probe.see(Inside(self), process, event);
+            probe.observe(Inside(self), process, event);
         }
     }
 

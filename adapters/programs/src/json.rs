@@ -75,17 +75,17 @@ pub(crate) fn text(value: &Value) -> String {
 }
 
 /// A value whose lists and inner objects have at most this many items, and whose texts are short.
-pub(crate) fn abridged(value: &Value, most: usize) -> Value {
-    abridge(value, most, true)
+pub(crate) fn abridged(value: &Value, max: usize) -> Value {
+    abridge(value, max, true)
 }
 
-fn abridge(value: &Value, most: usize, is_outer: bool) -> Value {
-    let inner = |value| abridge(value, most, false);
-    let more = |all: usize| Value::from(format!("{} more", all - most));
+fn abridge(value: &Value, max: usize, is_outer: bool) -> Value {
+    let inner = |value| abridge(value, max, false);
+    let more = |all: usize| Value::from(format!("{} more", all - max));
     match value {
-        Value::Array(items) if items.len() > most + 1 => {
-            let start = &items[..most / 2];
-            let end = &items[items.len() - most / 2..];
+        Value::Array(items) if items.len() > max + 1 => {
+            let start = &items[..max / 2];
+            let end = &items[items.len() - max / 2..];
             start
                 .iter()
                 .map(inner)
@@ -95,15 +95,15 @@ fn abridge(value: &Value, most: usize, is_outer: bool) -> Value {
         }
         Value::Array(items) => items.iter().map(inner).collect(),
         Value::Object(fields) => {
-            let is_long = !is_outer && fields.len() > most + 1;
-            let first = fields.iter().take(if is_long { most } else { usize::MAX });
+            let is_long = !is_outer && fields.len() > max + 1;
+            let first = fields.iter().take(if is_long { max } else { usize::MAX });
             let rest = is_long.then(|| ("…".to_owned(), more(fields.len())));
             Value::Object(
                 first.map(|(name, value)| (name.clone(), inner(value))).chain(rest).collect(),
             )
         }
-        Value::String(text) if text.chars().count() > 10 * most + 40 => {
-            String::from_iter(text.chars().take(10 * most + 40).chain(['…'])).into()
+        Value::String(text) if text.chars().count() > 10 * max + 40 => {
+            String::from_iter(text.chars().take(10 * max + 40).chain(['…'])).into()
         }
         _ => value.clone(),
     }
@@ -114,7 +114,7 @@ pub(crate) fn shown(text: &str) -> String {
     let value = (text.len() > SHOWN).then(|| parse(text)).filter(|value| !value.is_null());
     let mut shorter = value
         .iter()
-        .flat_map(|value| [12, 4, 2].into_iter().map(|most| self::text(&abridged(value, most))));
+        .flat_map(|value| [12, 4, 2].into_iter().map(|max| self::text(&abridged(value, max))));
     let fitting = shorter.find(|text| text.chars().count() <= SHOWN);
     printable(fitting.as_deref().unwrap_or(text), SHOWN)
 }
@@ -125,9 +125,9 @@ pub(crate) fn quoted(text: &str) -> String {
 }
 
 /// At most this many characters, and none that controls a terminal.
-pub(crate) fn printable(text: &str, most: usize) -> String {
+pub(crate) fn printable(text: &str, max: usize) -> String {
     let mut all = text.chars().map(|c| if c.is_control() { ' ' } else { c });
-    let mut start: String = all.by_ref().take(most).collect();
+    let mut start: String = all.by_ref().take(max).collect();
     start.extend(all.next().map(|_| '…'));
     start
 }

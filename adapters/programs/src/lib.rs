@@ -8,6 +8,13 @@
 //! | `workload` | the clients, and the check of their history | |
 //! | `session` | owns the permissions, tapes and caches of all of them | |
 //! | `json` | JSON as text, for all of them | |
+//!
+//! `server` and `maelstrom` both use `launch`, which prepares and executes a program, and `workload`, which has the
+//! clients and their checks. A test forbids any other dependency among these four. State that outlives a run, such as
+//! permissions and caches, belongs to one `Session`.
+//!
+//! A mistake in the set-up must look like neither a pass nor a bug. So a run that cannot follow its scenario, for
+//! example because a server never starts, is UNDECIDED.
 
 mod json;
 mod launch;

@@ -27,7 +27,8 @@ use crate::launch::dump::Dump;
 use crate::workload::{self, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, facts, run};
 use adapter::ServerAdapter;
 use harness::{Configured, Description, DynProtocol, Protocol};
-use runtime::{coverage, rehearsal, repetition::Proofs};
+use runtime::repetition::Proofs;
+use runtime::{coverage, fault_free_run};
 use sim_core::fault::{Disturbs, FaultKind};
 use sim_core::sorted::VecMap;
 use spec::{installed, options};
@@ -42,7 +43,7 @@ pub(crate) struct Cache {
     unpacking: OnceLock<spec::images::Watcher>,
     installed: Mutex<Vec<(options::Options, Arc<installed::Installed>)>>,
     /// By the options and the settings of their runs.
-    answers: Mutex<VecMap<String, rehearsal::Answers>>,
+    answers: Mutex<VecMap<String, fault_free_run::Answers>>,
     proofs: Mutex<Vec<(options::Options, Arc<Proofs>)>>,
     first_exits: runtime::first_exits::FirstExits,
     seen_lines: Mutex<runtime::listing::Seen>,

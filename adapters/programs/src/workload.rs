@@ -40,8 +40,7 @@ mod wire;
 
 pub(crate) use cluster::Cluster;
 pub(crate) use demands::{
-    Debt, MOST_NODES, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, doubts, refuses,
-    with_workloads,
+    Debt, MAX_NODES, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, doubts, refuses, with_workloads,
 };
 pub(crate) use operations::{FINAL_READS, Load, Op, Workload};
 pub(crate) use wire::{check_reply, is_unnumbered};

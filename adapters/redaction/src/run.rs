@@ -1,8 +1,9 @@
 //! Lists the texts of a run that can quote a program. A new field with such a text needs a line here.
+//!
+//! Add each new field here that can quote a program.
 
 use crate::Redactor;
-use results::outcome::Finding;
-use results::outcome::Outcome;
+use results::outcome::{Finding, Outcome};
 use results::reason::Reason;
 use results::trace::programs::{Programs, Subject};
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};

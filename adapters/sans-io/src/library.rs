@@ -51,7 +51,7 @@ pub trait Library: Sized + 'static {
     /// Runs after the start and after each event: the place to store and send the output of the library.
     fn drive(&mut self, _io: &mut Io<'_, Self>) {}
 
-    /// The place of a message's kind in [`KINDS`](Library::KINDS).
+    /// The index of a message's kind in [`KINDS`](Library::KINDS).
     fn kind(_message: &Self::Message) -> usize {
         0
     }

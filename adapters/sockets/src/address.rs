@@ -9,7 +9,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddrV4};
 
 const FIRST_NODE: u32 = Ipv4Addr::new(10, 0, 0, 1).to_bits();
 const FIRST_CLIENT: u32 = Ipv4Addr::new(10, 128, 0, 1).to_bits();
-pub const MOST_CLIENTS: u32 = 1 << 22;
+pub const MAX_CLIENTS: u32 = 1 << 22;
 /// Stands for 127.0.0.1 where a machine is expected.
 pub const LOOPBACK: NodeId = NodeId(u32::MAX);
 
@@ -38,7 +38,7 @@ pub fn is_group(ip: IpAddr) -> bool {
 pub fn machine_at(ip: Ipv4Addr, nodes: u32) -> Option<NodeId> {
     match [FIRST_NODE, FIRST_CLIENT].map(|first| ip.to_bits().wrapping_sub(first)) {
         [node, _] if node < nodes => Some(NodeId(node)),
-        [_, client @ ..MOST_CLIENTS] => Some(NodeId::client(client)),
+        [_, client @ ..MAX_CLIENTS] => Some(NodeId::client(client)),
         _ => None,
     }
 }
@@ -144,7 +144,8 @@ pub(crate) type Members = Vec<(Binding, Binding)>;
 /// The socket that gets the packets for a port from the port `from`. Of several, only those with the highest `rank`
 /// take part.
 pub(crate) fn receiver<'a, T>(
-    (sockets, members): (&'a mut BTreeMap<Binding, T>, &Members),
+    sockets: &'a mut BTreeMap<Binding, T>,
+    members: &Members,
     [from, port]: [u16; 2],
     reached: Scope,
     rank: impl Fn(&T) -> u8,

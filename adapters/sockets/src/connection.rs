@@ -296,7 +296,7 @@ impl Connection {
                 if let (Some(Body::Data(bytes)), Some(buffer)) =
                     (outgoing.unacknowledged.pop_front(), &mut self.buffer)
                 {
-                    buffer.see_acknowledged(bytes.0.len());
+                    buffer.on_acknowledged(bytes.0.len());
                 }
             }
             (outgoing.tries, outgoing.resend_at) = (0, (left > 0).then_some(wire.now + RESEND));
@@ -310,7 +310,7 @@ impl Connection {
             Body::Data(bytes) => {
                 self.incoming.bytes.extend(&*bytes.0);
                 if let Some(buffer) = &mut self.buffer {
-                    buffer.see_received(bytes.0.len(), wire.now);
+                    buffer.on_received(bytes.0.len(), wire.now);
                 }
             }
             Body::Close => self.incoming.is_closed = true,

@@ -180,7 +180,7 @@ impl Tcp {
     ) {
         let is_known = match segment.body {
             Body::Connect { from_port, ref route } => {
-                self.answer((from, from_port), route.get(), is_local, segment, wire)
+                self.answer(from, from_port, route.get(), is_local, segment, wire)
             }
             _ => self.pass_on(is_local, segment, wire),
         };
@@ -200,7 +200,8 @@ impl Tcp {
 
     fn answer(
         &mut self,
-        (peer, peer_port): (NodeId, u16),
+        peer: NodeId,
+        peer_port: u16,
         route: Option<Route>,
         is_local: bool,
         &Segment { from: peer_id, port, .. }: &Segment,
@@ -213,7 +214,7 @@ impl Tcp {
 
         let reached = Scope::reached(route, is_local);
         let Some(listener) =
-            receiver((&mut self.listeners, &self.members), [peer_port, port], reached, |_| 0)
+            receiver(&mut self.listeners, &self.members, [peer_port, port], reached, |_| 0)
         else {
             return false;
         };
@@ -239,7 +240,7 @@ impl Tcp {
         if connection.ends.is_server && !was_established && connection.is_established() {
             let reached = Scope::reached(connection.ends.route, is_local);
             let ports = [connection.ends.peer_port, connection.ends.port];
-            match receiver((&mut self.listeners, &self.members), ports, reached, |_| 0) {
+            match receiver(&mut self.listeners, &self.members, ports, reached, |_| 0) {
                 None => connection.reset(wire),
                 Some(listener) => {
                     connection.is_open = true;

@@ -92,7 +92,7 @@ impl Udp {
     fn receiver(&mut self, from: SocketAddr, port: u16, reached: Scope) -> Option<&mut Socket> {
         // A connected socket comes first for its peer, and last for all others.
         let rank = |socket: &Socket| socket.peer.map_or(1, |peer| 2 * u8::from(peer == from));
-        receiver((&mut self.0, &self.1), [from.port(), port], reached, rank)
+        receiver(&mut self.0, &self.1, [from.port(), port], reached, rank)
             .filter(|socket| socket.peer.is_none_or(|peer| peer == from))
     }
 

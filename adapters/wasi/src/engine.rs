@@ -7,14 +7,14 @@ mod fuel;
 mod interpreter;
 
 use crate::host::{Function, Host};
-use crate::{Clocks, End, Engine, Input, MOST_MEMORY, Turn};
+use crate::{Clocks, End, Engine, Input, MAX_MEMORY, Turn};
 use sim_core::files::FileSystem;
 use wasmi::TrapCode;
 
-const MOST_TABLES: usize = 16;
-const MOST_TABLE_ENTRIES: usize = 1 << 20;
+const MAX_TABLES: usize = 16;
+const MAX_TABLE_ENTRIES: usize = 1 << 20;
 /// The maximum size of the module's call stack, in bytes.
-const MOST_STACK: usize = 32 << 20;
+const MAX_STACK: usize = 32 << 20;
 
 /// A module that an engine has translated.
 pub(crate) trait Program: Send + Sync {
@@ -48,12 +48,12 @@ struct Limits {
 
 impl Limits {
     fn allows_memory(&mut self, desired: usize, declared: Option<usize>) -> Option<bool> {
-        self.allows(desired, declared.map_or(1 << 32, |most| most as u64), MOST_MEMORY)
+        self.allows(desired, declared.map_or(1 << 32, |max| max as u64), MAX_MEMORY)
     }
 
     fn allows_table(&mut self, desired: usize, declared: Option<usize>) -> Option<bool> {
-        let declared = declared.map_or(u32::MAX.into(), |most| most as u64);
-        self.allows(desired, declared, MOST_TABLE_ENTRIES as u64)
+        let declared = declared.map_or(u32::MAX.into(), |max| max as u64);
+        self.allows(desired, declared, MAX_TABLE_ENTRIES as u64)
     }
 
     /// Above the maximum that the module declares, growth fails and the module continues. Above our limit, the result

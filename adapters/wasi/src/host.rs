@@ -60,13 +60,13 @@ impl From<End> for Failure {
 /// The work of the calls in one turn. The engine counts the work of the module's own code.
 struct Work {
     done: u64,
-    most: u64,
+    max: u64,
 }
 
 impl Work {
     fn add(&mut self, work: u64) -> Outcome {
         self.done = self.done.saturating_add(work);
-        if self.done > self.most { Err(End::NeverWaits.into()) } else { Ok(()) }
+        if self.done > self.max { Err(End::NeverWaits.into()) } else { Ok(()) }
     }
 }
 
@@ -84,7 +84,7 @@ pub(crate) struct Host {
 }
 
 impl Host {
-    pub(crate) fn new(arguments: &[String], seed: u64, most_work: u64) -> Host {
+    pub(crate) fn new(arguments: &[String], seed: u64, max_work: u64) -> Host {
         Host {
             arguments: arguments.to_vec(),
             random: Rng::named(seed, 0),
@@ -92,14 +92,14 @@ impl Host {
             streams: Streams::default(),
             descriptors: Descriptors::new(),
             disk: Disk::default(),
-            work: Work { done: 0, most: most_work },
+            work: Work { done: 0, max: max_work },
             waits_for_disk: false,
         }
     }
 
     /// The maximum work of one turn.
-    pub(crate) fn most_work(&self) -> u64 {
-        self.work.most
+    pub(crate) fn max_work(&self) -> u64 {
+        self.work.max
     }
 
     /// Starts a turn. The host keeps the files until [`finish`](Host::finish), because an engine cannot borrow them.

@@ -1,6 +1,8 @@
 //! Runs a WASI module (preview 1) in virtual time. Its clocks, random numbers and files are simulated.
 //!
 //! `host` answers the calls of a module, and sees only numbers and memory. `engine` executes its code.
+//!
+//! There are two engines, the interpreter wasmi and the optional compiler wasmtime, which must give the same runs.
 
 mod engine;
 mod host;
@@ -11,12 +13,12 @@ use sim_core::files::FileSystem;
 pub use sim_core::foreign::guest::{Clocks, End};
 
 /// The maximum memory of an instance, in bytes.
-pub const MOST_MEMORY: u64 = 1 << 30;
+pub const MAX_MEMORY: u64 = 1 << 30;
 /// The maximum number of bytes that one turn writes to standard output.
-pub const MOST_OUTPUT: usize = 64 << 20;
+pub const MAX_OUTPUT: usize = 64 << 20;
 /// The maximum work of one turn. One unit is roughly one instruction. Go needs about half of this to build 100,000
 /// small maps and encode them as 6 MB of JSON.
-pub const MOST_WORK: u64 = 8_000_000_000;
+pub const MAX_WORK: u64 = 8_000_000_000;
 
 /// What executes the code of a module.
 ///
@@ -36,7 +38,7 @@ pub enum Engine {
 /// A module that is ready to start. All nodes and threads share it.
 pub struct Module {
     program: Box<dyn Program>,
-    most_work: u64,
+    max_work: u64,
 }
 
 impl Module {
@@ -55,18 +57,18 @@ impl Module {
     ///
     /// The same as for [`load`](Module::load).
     pub fn load_with(bytes: &[u8], engine: Engine) -> Result<Module, String> {
-        Ok(Module { program: engine::load(bytes, engine)?, most_work: MOST_WORK })
+        Ok(Module { program: engine::load(bytes, engine)?, max_work: MAX_WORK })
     }
 
-    /// Replaces the limit [`MOST_WORK`]. With a low limit, a test of an endless loop ends quickly.
+    /// Replaces the limit [`MAX_WORK`]. With a low limit, a test of an endless loop ends quickly.
     #[must_use]
-    pub fn with_most_work(self, most_work: u64) -> Module {
-        Module { most_work, ..self }
+    pub fn with_max_work(self, max_work: u64) -> Module {
+        Module { max_work, ..self }
     }
 
     /// Prepares a process with these arguments, of which the first is its name. The first turn starts it.
     pub fn start(&self, arguments: &[String], seed: u64) -> Instance {
-        Instance(self.program.start(Host::new(arguments, seed, self.most_work)))
+        Instance(self.program.start(Host::new(arguments, seed, self.max_work)))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use sim_core::Rng;
 use sim_core::files::FileSystem;
-use wasi_host::{Clocks, End, Engine, Input, MOST_OUTPUT, MOST_WORK, Module, Turn};
+use wasi_host::{Clocks, End, Engine, Input, MAX_OUTPUT, MAX_WORK, Module, Turn};
 
 const ENGINES: &[Engine] = &[
     Engine::Wasmi,
@@ -30,9 +30,9 @@ fn module(items: &str, main: &str) -> String {
     )
 }
 
-fn first_turn(text: &str, most_work: u64) -> Turn {
+fn first_turn(text: &str, max_work: u64) -> Turn {
     on_all_engines(text, |module| {
-        let mut instance = module.with_most_work(most_work).start(&[], 0);
+        let mut instance = module.with_max_work(max_work).start(&[], 0);
         let turn = instance.turn(START, Input::Time, &mut FileSystem::default());
         let again = instance.turn(START, Input::Line("late"), &mut FileSystem::default());
         assert_eq!(again, Turn { end: turn.end.clone(), ..Turn::default() });
@@ -41,7 +41,7 @@ fn first_turn(text: &str, most_work: u64) -> Turn {
 }
 
 fn end_of(items: &str, main: &str) -> End {
-    first_turn(&module(items, main), MOST_WORK).end.unwrap()
+    first_turn(&module(items, main), MAX_WORK).end.unwrap()
 }
 
 #[test]
@@ -142,7 +142,7 @@ fn memory_and_tables_are_limited() {
     assert_eq!(end_of("(table 1 funcref)", grow), End::OutOfMemory);
     assert_eq!(end_of("(table 2000000 funcref)", ""), End::OutOfMemory);
     let large = module("", "").replace(r#""memory") 1"#, r#""memory") 16385"#);
-    assert_eq!(first_turn(&large, MOST_WORK).end, Some(End::OutOfMemory));
+    assert_eq!(first_turn(&large, MAX_WORK).end, Some(End::OutOfMemory));
     for items in ["(table 1 funcref)".repeat(17), r#"(data (i32.const 65536) "x")"#.into()] {
         assert_eq!(
             end_of(&items, ""),
@@ -155,8 +155,8 @@ fn memory_and_tables_are_limited() {
 fn output_is_limited() {
     let main = "(i32.store (i32.const 4) (i32.const 65536))
         (loop (drop (call $write (i32.const 1) (i32.const 0) (i32.const 1) (i32.const 8))) (br 0))";
-    let turn = first_turn(&module("", main), MOST_WORK);
-    assert_eq!((turn.stdout.len(), turn.end), (MOST_OUTPUT, Some(End::TooMuchOutput)));
+    let turn = first_turn(&module("", main), MAX_WORK);
+    assert_eq!((turn.stdout.len(), turn.end), (MAX_OUTPUT, Some(End::TooMuchOutput)));
 }
 
 /// This test can fail only in a profile in which wasmi's tail calls are not optimised. For such a profile, add
@@ -221,7 +221,7 @@ fn damaged_modules_never_panic() {
         let mut bytes = original.clone();
         bytes[rng.index(original.len())] = rng.bits() as u8;
         if let Ok(module) = Module::load_with(&bytes, Engine::Wasmi) {
-            let mut node = module.with_most_work(100_000).start(&[], 0);
+            let mut node = module.with_max_work(100_000).start(&[], 0);
             node.turn(START, Input::Line("line"), &mut FileSystem::default());
         }
     }

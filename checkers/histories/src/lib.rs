@@ -10,6 +10,9 @@
 //! | `search` | the searches for an order that the models share |
 //! | `initial` | the values that a history may have started with |
 //! | `verdict` | [`judge`], and the result with the lines of its operations |
+//!
+//! Each data type has a fast check of its own, so the tests compare each one with an oracle that tries all orders of
+//! the operations.
 
 pub mod read;
 

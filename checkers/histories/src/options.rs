@@ -105,7 +105,8 @@ impl Model {
     /// The levels at which it can be checked, each before those that it implies. Some data types have an invariant
     /// instead.
     pub fn levels(self) -> &'static [Level] {
-        use {Level::*, Model::*};
+        use Level::*;
+        use Model::*;
         match self {
             ListAppend | RwRegister => &[
                 StrictSerializable,

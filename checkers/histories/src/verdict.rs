@@ -1,9 +1,8 @@
 //! Judges a history with its model, and reports the result with the lines of the operations.
 
-use crate::Value;
 use crate::history::{History, NEVER, Notes, Status, Verb};
 use crate::models::{self, Finding, Progress, Task};
-use crate::{Checked, Cited, Error, Level, Model, NamedLevel, Note, Options, initial};
+use crate::{Checked, Cited, Error, Level, Model, NamedLevel, Note, Options, Value, initial};
 use results::json::check::Bar;
 use results::outcome::Verdict;
 use results::words::{count, either};
@@ -219,11 +218,11 @@ fn advise(task: &Task<'_>, found: &mut Finding) {
 /// Judges the history again with another level or initial value. Advice is worth only a short search.
 fn holds_with(task: &Task<'_>, level: Level, initial: Value) -> bool {
     let options = Options { initial, no_explain: true, ..task.options.clone() };
-    let most_turns = 200 + task.history.operations() / 20;
+    let max_turns = 200 + task.history.operations() / 20;
     let turns = std::cell::Cell::new(0);
     let is_cancelled = |ordered| {
         turns.set(turns.get() + 1);
-        turns.get() > most_turns || (task.is_cancelled)(ordered)
+        turns.get() > max_turns || (task.is_cancelled)(ordered)
     };
 
     let notes = RefCell::default();

@@ -9,7 +9,7 @@ use sim_core::outcome::Verdict;
 use sim_core::{Ending, Service};
 
 /// A larger audit would be a load of its own.
-const MOST_ACCOUNTS: u32 = 10_000;
+const MAX_ACCOUNTS: u32 = 10_000;
 /// The pauses between two audits. With them, each wait is about twice as long as the one before.
 const PAUSES: usize = 10;
 
@@ -21,7 +21,7 @@ pub(crate) fn check(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
         _ if accounts == 0 => {}
         Some(obstacle) => exam.skip(PROPERTIES, obstacle),
         None if !exam.is_whole => exam.skip(PROPERTIES, "a node stayed down"),
-        None if accounts > MOST_ACCOUNTS => {
+        None if accounts > MAX_ACCOUNTS => {
             exam.skip(PROPERTIES, "there were more than 10,000 accounts")
         }
         None => audit(cluster, exam, accounts),
@@ -48,8 +48,8 @@ fn try_items(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
             BankOp::Transfer { from, to, .. } => {
                 let has_moved =
                     matches!(operation.returned, Some((_, Ending::Ok(BankReply::Done))));
-                accounts.see(from.into(), works);
-                accounts.see(to.into(), works && has_moved);
+                accounts.observe(from.into(), works);
+                accounts.observe(to.into(), works && has_moved);
                 if is_success {
                     last_transfer = Some((from, to));
                 }
@@ -58,7 +58,7 @@ fn try_items(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
                 has_lists |= is_success;
                 for step in steps {
                     let (Item::List(key) | Item::Account(key)) = step.item();
-                    lists.see(key.into(), works);
+                    lists.observe(key.into(), works);
                 }
             }
             BankOp::Audit { .. } => {}

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 pub(super) struct Used(BTreeMap<u64, u64>);
 
 impl Used {
-    pub(crate) fn see(&mut self, key: u64, works: bool) {
+    pub(crate) fn observe(&mut self, key: u64, works: bool) {
         *self.0.entry(key).or_default() |= u64::from(works);
     }
 
@@ -40,7 +40,7 @@ pub(crate) fn check<S: Service>(
     let mut used = Used::default();
     for operation in cluster.history() {
         let works = operation.invoked >= exam.healed && has_succeeded(operation);
-        used.see(S::key(&operation.op), has_asked && works);
+        used.observe(S::key(&operation.op), has_asked && works);
     }
     for op in used.doubtful().into_iter().filter_map(read) {
         demand(cluster, exam, &op);

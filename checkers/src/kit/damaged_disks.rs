@@ -28,12 +28,12 @@ impl<P: Process> Invariant<P> for DamagedDisks {
     }
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
-        if step.kind.hurts_disks() && step.phase == FaultPhase::Starts {
+        if step.kind.loses_synced_data() && step.phase == FaultPhase::Starts {
             self.damaged.extend(step.hit);
         }
     }
 
     fn excuses(&self, _: &str, kind: FaultKind) -> bool {
-        self.was_read || !kind.hurts_disks()
+        self.was_read || !kind.loses_synced_data()
     }
 }

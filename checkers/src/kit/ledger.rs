@@ -107,7 +107,8 @@ impl Ledger {
     }
 }
 
-/// The first `MAX` events for the story of a run. Most runs need no story, so the text of an event is written later.
+/// The first `MAX` events for the timeline of a run. Most runs need no counterexample, so the text of an event is
+/// written later.
 ///
 /// ```
 /// # use checkers::kit::Highlights;

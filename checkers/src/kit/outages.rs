@@ -42,7 +42,7 @@ struct Outage {
 
 impl Outages {
     /// Call this for every fault that starts or heals.
-    pub fn see(&mut self, step: &FaultStep<'_>) {
+    pub fn observe(&mut self, step: &FaultStep<'_>) {
         let starts = step.phase == FaultPhase::Starts;
         let is_crash = step.kind.is_crash();
 
@@ -98,22 +98,31 @@ mod tests {
 
     const NODE: NodeId = NodeId(1);
 
-    fn see(outages: &mut Outages, at: u64, nth: u32, kind: FaultKind, phase: FaultPhase) {
+    fn observe(outages: &mut Outages, at: u64, nth: u32, kind: FaultKind, phase: FaultPhase) {
         let at = Time(at);
         let id = FaultId { fault: 1, nth };
         let hit = &[NODE];
-        outages.see(&FaultStep { at, number: 0, next_event: 0, id, kind, phase, hit, words: "" });
+        outages.observe(&FaultStep {
+            at,
+            number: 0,
+            next_event: 0,
+            id,
+            kind,
+            phase,
+            hit,
+            words: "",
+        });
     }
 
     #[test]
     fn a_node_is_paused_until_all_its_pauses_have_healed() {
         let mut outages = Outages::default();
-        see(&mut outages, 1, 1, FaultKind::Pause, FaultPhase::Starts);
-        see(&mut outages, 2, 2, FaultKind::Pause, FaultPhase::Starts);
+        observe(&mut outages, 1, 1, FaultKind::Pause, FaultPhase::Starts);
+        observe(&mut outages, 2, 2, FaultKind::Pause, FaultPhase::Starts);
         assert_eq!((outages.since(NODE), outages.since(NodeId(0))), (Some(Time(1)), None));
-        see(&mut outages, 3, 1, FaultKind::Pause, FaultPhase::Heals);
+        observe(&mut outages, 3, 1, FaultKind::Pause, FaultPhase::Heals);
         assert!(outages.is_paused(NODE) && !outages.is_down(NODE));
-        see(&mut outages, 4, 2, FaultKind::Pause, FaultPhase::Heals);
+        observe(&mut outages, 4, 2, FaultKind::Pause, FaultPhase::Heals);
         assert!(outages.was_stopped_since(NODE, Time(4)));
         assert!(!outages.was_stopped_since(NODE, Time(5)));
     }
@@ -121,19 +130,19 @@ mod tests {
     #[test]
     fn a_crash_ends_a_pause() {
         let mut outages = Outages::default();
-        see(&mut outages, 1, 1, FaultKind::Pause, FaultPhase::Starts);
-        see(&mut outages, 2, 2, FaultKind::Crash, FaultPhase::Starts);
+        observe(&mut outages, 1, 1, FaultKind::Pause, FaultPhase::Starts);
+        observe(&mut outages, 2, 2, FaultKind::Crash, FaultPhase::Starts);
         assert_eq!((outages.since(NODE), outages.is_paused(NODE)), (Some(Time(1)), false));
-        see(&mut outages, 3, 2, FaultKind::Crash, FaultPhase::Heals);
+        observe(&mut outages, 3, 2, FaultKind::Crash, FaultPhase::Heals);
         assert!(!outages.is_stopped(NODE));
     }
 
     #[test]
     fn a_restart_ends_a_crash() {
         let mut outages = Outages::default();
-        see(&mut outages, 1, 1, FaultKind::Crash, FaultPhase::Starts);
+        observe(&mut outages, 1, 1, FaultKind::Crash, FaultPhase::Starts);
         assert!(outages.is_down(NODE) && !outages.is_paused(NODE));
-        see(&mut outages, 2, 2, FaultKind::Restart, FaultPhase::Starts);
+        observe(&mut outages, 2, 2, FaultKind::Restart, FaultPhase::Starts);
         assert!(!outages.is_stopped(NODE));
     }
 }

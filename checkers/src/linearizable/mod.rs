@@ -112,13 +112,13 @@ impl Judgement {
 #[derive(Clone, Copy)]
 struct Budget<'a> {
     /// The number of configurations.
-    most: u64,
+    max: u64,
     is_cancelled: &'a dyn Fn() -> bool,
 }
 
 impl From<u64> for Budget<'_> {
-    fn from(most: u64) -> Self {
-        Budget { most, is_cancelled: &|| false }
+    fn from(max: u64) -> Self {
+        Budget { max, is_cancelled: &|| false }
     }
 }
 
@@ -148,7 +148,7 @@ pub fn check_told_cancellable<S: Model>(
     is_cancelled: &dyn Fn() -> bool,
 ) -> Judgement {
     let (mut judgement, wrong) =
-        judge_specified(history, order, Budget { most: budget, is_cancelled });
+        judge_specified(history, order, Budget { max: budget, is_cancelled });
     if judgement.verdict == Verdict::Broken && !is_cancelled() {
         judgement.explanation = wrong.or_else(|| check(history, budget).explanation);
     }
@@ -236,7 +236,7 @@ fn judge_keys<'k, 'a: 'k, S: Model>(
         operations: 0,
         spent: 0,
         undecided: 0,
-        budget: budget.most,
+        budget: budget.max,
         explanation: None,
     };
 
@@ -280,7 +280,7 @@ fn search((mut space, timeline): (Space<'_>, Timeline), budget: Budget<'_>) -> (
     const FIRST_TURN: u64 = 64;
     const LONGEST_TURN: u64 = 1 << 14;
 
-    let Budget { most: budget, is_cancelled } = budget;
+    let Budget { max: budget, is_cancelled } = budget;
     let mut dfs = Dfs::new(&timeline, &mut space);
     let mut sweep = Sweep::new(&timeline);
 

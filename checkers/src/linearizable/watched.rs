@@ -43,8 +43,8 @@ const LONG: usize = 5_000;
 /// The search for an order before a conflict visits this many configurations for each call and return.
 const ORDER_EFFORT: u64 = 8;
 
-/// Checks a history that started in the state `initial`. `is_cancelled` gets the number of operations that are ordered so
-/// far. When it returns false, the current search ends without a verdict.
+/// Checks a history that started in the state `initial`. `is_cancelled` gets the number of operations that are ordered
+/// so far. When it returns false, the current search ends without a verdict.
 pub fn check<S: Model>(
     initial: &S,
     history: &[Operation<S>],

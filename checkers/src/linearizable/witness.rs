@@ -106,19 +106,19 @@ impl Bounds {
         let mut after: Vec<(u64, usize)> =
             indices().map(|(i, interval)| (interval.ret, i + 1)).collect();
         after.sort_unstable();
-        let mut most = 0;
+        let mut max = 0;
         for (_, index) in &mut after {
-            most = most.max(*index);
-            *index = most;
+            max = max.max(*index);
+            *index = max;
         }
 
         let mut before: Vec<(u64, usize)> =
             indices().map(|(i, interval)| (interval.call, i)).collect();
         before.sort_unstable();
-        let mut least = placed.len();
+        let mut min = placed.len();
         for (_, index) in before.iter_mut().rev() {
-            least = least.min(*index);
-            *index = least;
+            min = min.min(*index);
+            *index = min;
         }
 
         Bounds { after, before }

@@ -113,14 +113,14 @@ pub trait ClientCheck<S: Service> {
     fn start(&mut self, _clients: &ClientsOf<S>, _settings: &Settings) {}
 
     /// Looks at a step of a client.
-    fn see(&mut self, act: &ClientAct<'_, S>);
+    fn observe(&mut self, act: &ClientAct<'_, S>);
 
     /// Looks at a fault that starts or heals.
     fn fault(&mut self, _step: &FaultStep<'_>) {}
 
     /// Called after the last step, with the operations in the order in which the log executed them. This includes
     /// timeouts, but not reads that bypass the log.
-    fn see_order(&mut self, _order: &[&Operation<S>]) {}
+    fn on_order(&mut self, _order: &[&Operation<S>]) {}
 
     /// For [`Judged::ByLoad`](super::Judged::ByLoad): checks the whole history. A search examines at most `budget`
     /// states for each key, and ends when `is_cancelled` returns true.
@@ -152,7 +152,7 @@ pub trait ClientCheck<S: Service> {
         true
     }
 
-    /// The events that the story of the run should show. It is called only for runs with a trace.
+    /// The events that the timeline of the run should show. It is called only for runs with a trace.
     fn highlights(&self) -> Vec<Highlight> {
         Vec::new()
     }

@@ -60,7 +60,7 @@ impl Agreement {
         epoch: u64,
         value: u64,
     ) -> Result<(), String> {
-        self.decide_in(&Wording::DEFAULT, node, (slot, epoch), value)
+        self.decide_in(&Wording::DEFAULT, node, slot, epoch, value)
     }
 
     #[inline]
@@ -68,7 +68,8 @@ impl Agreement {
         &mut self,
         wording: &Wording,
         node: NodeId,
-        (slot, epoch): (u64, u64),
+        slot: u64,
+        epoch: u64,
         value: u64,
     ) -> Result<(), String> {
         self.checked += 1;
@@ -106,16 +107,11 @@ impl Agreement {
 
     /// Checks the facts of a step.
     #[inline]
-    pub fn see<P: Process>(&mut self, step: &Step<'_, P>) -> Result<(), String> {
+    pub fn observe<P: Process>(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for fact in step.facts() {
             match *fact {
                 Fact::Decides { slot, epoch, value, state } => {
-                    self.decide_in(
-                        &const { P::REPORTING.wording },
-                        step.node,
-                        (slot, epoch),
-                        value,
-                    )?;
+                    self.decide_in(&const { P::REPORTING.wording }, step.node, slot, epoch, value)?;
                     // A state of 0 means that the node reports none.
                     if state != 0 {
                         self.reach(step.node, slot, state)?;
@@ -137,7 +133,7 @@ impl<P: Process> Invariant<P> for Agreement {
 
     #[inline]
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        self.see(step).map_err(|why| AGREEMENT.violation(why))
+        self.observe(step).map_err(|why| AGREEMENT.violation(why))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

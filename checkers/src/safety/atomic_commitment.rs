@@ -34,7 +34,7 @@ impl AtomicCommitment {
     /// Like [`conclude`](Self::conclude), but returns a violation for each property that fails.
     #[doc(hidden)]
     pub fn violations(&mut self, node: NodeId, transaction: u64, commits: bool) -> Vec<Violation> {
-        self.violations_named(node, (transaction, &Number(transaction)), commits)
+        self.violations_named(node, transaction, &Number(transaction), commits)
     }
 
     /// Like [`violations`](Self::violations), for a transaction that has a name.
@@ -42,7 +42,8 @@ impl AtomicCommitment {
     pub fn violations_named(
         &mut self,
         node: NodeId,
-        (transaction, name): (u64, &dyn std::fmt::Display),
+        transaction: u64,
+        name: &dyn std::fmt::Display,
         commits: bool,
     ) -> Vec<Violation> {
         self.checked += 1;

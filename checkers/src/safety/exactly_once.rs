@@ -39,7 +39,7 @@ impl ExactlyOnce {
     /// Checks the facts of a step. An operation that no client called may be executed again, because the service
     /// ignores it if it is outdated.
     #[inline]
-    pub fn see<P: Process>(&mut self, step: &Step<'_, P>) -> Result<(), String> {
+    pub fn observe<P: Process>(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for fact in step.facts() {
             if let Fact::Executes { slot, client, number } = *fact
                 && !NodeId::client(client).names_a_leader()
@@ -57,7 +57,7 @@ impl<P: Process> Invariant<P> for ExactlyOnce {
 
     #[inline]
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        self.see(step).map_err(|why| EXACTLY_ONCE.violation(why))
+        self.observe(step).map_err(|why| EXACTLY_ONCE.violation(why))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

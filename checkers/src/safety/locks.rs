@@ -78,7 +78,7 @@ impl Locks {
     }
 
     /// Looks at a fault that starts or heals. A client that crashes stops holding its locks.
-    pub fn see_fault(&mut self, step: &FaultStep<'_>) {
+    pub fn on_fault(&mut self, step: &FaultStep<'_>) {
         self.locks.values_mut().chain([&mut self.unused]).for_each(|lock| lock.fault(step));
     }
 
@@ -102,7 +102,7 @@ impl Locks {
 }
 
 impl<S: Service> ClientCheck<S> for Locks {
-    fn see(&mut self, act: &ClientAct<'_, S>) {
+    fn observe(&mut self, act: &ClientAct<'_, S>) {
         for effect in act.effects {
             if let ClientEffect::Claim(fact) = effect {
                 self.claim(act.client, act.at, act.number, fact);
@@ -161,11 +161,11 @@ mod tests {
 
     #[test]
     fn a_pause_of_the_holder_explains_an_overlap_and_its_crash_prevents_one() {
-        let see = |locks: &mut Locks, kind, client| {
+        let observe = |locks: &mut Locks, kind, client| {
             let at = Time(2);
             let id = FaultId { fault: 1, nth: 1 };
             let phase = FaultPhase::Starts;
-            locks.see_fault(&FaultStep {
+            locks.on_fault(&FaultStep {
                 at,
                 number: 0,
                 next_event: 0,
@@ -183,7 +183,7 @@ mod tests {
         ] {
             let mut locks = Locks::default();
             locks.claim(C1, Time(1), 1, &enters(5));
-            see(&mut locks, kind, hit);
+            observe(&mut locks, kind, hit);
             locks.claim(C2, Time(3), 3, &enters(7));
             assert_eq!(locks.violations().len(), usize::from(overlaps));
             assert_eq!(locks.has_excusing_pause(), is_explained);
@@ -195,13 +195,13 @@ mod tests {
         let begin =
             [(C1, enters(5)), (C2, enters(7)), (DATABASE, Fact::Writes { lock: 1, token: 7 })];
         let with = |fact| found(&[&begin[..], &[(DATABASE, fact)]].concat());
-        let story = "c2 took lock 1 at 2.000s with token 7, but c1 still believed that it held the lock, with token 5 \
+        let why = "c2 took lock 1 at 2.000s with token 7, but c1 still believed that it held the lock, with token 5 \
                      since 1.000s; c1 wrote at 4.000s with its old token, and the write was";
         let refused = with(Fact::Rejects { lock: 1, token: 5 });
-        assert_eq!(refused, [("mutual-exclusion", format!("{story} refused"))]);
+        assert_eq!(refused, [("mutual-exclusion", format!("{why} refused"))]);
         let accepted = with(Fact::Writes { lock: 1, token: 5 });
         let late = "a write of c1 with token 5 was accepted after one with token 7".to_owned();
-        let both = [("mutual-exclusion", format!("{story} accepted")), ("fenced", late)];
+        let both = [("mutual-exclusion", format!("{why} accepted")), ("fenced", late)];
         assert_eq!(accepted, both);
     }
 }

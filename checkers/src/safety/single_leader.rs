@@ -46,7 +46,7 @@ impl SingleLeader {
 
     /// Checks the facts of a step.
     #[inline]
-    pub fn see<P: Process>(&mut self, step: &Step<'_, P>) -> Result<(), String> {
+    pub fn observe<P: Process>(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for fact in step.facts() {
             if let Fact::Leads { epoch } = fact {
                 self.lead(step.node, *epoch)?;
@@ -62,7 +62,7 @@ impl<P: Process> Invariant<P> for SingleLeader {
 
     #[inline]
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        self.see(step).map_err(|why| SINGLE_LEADER.violation(why))
+        self.observe(step).map_err(|why| SINGLE_LEADER.violation(why))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

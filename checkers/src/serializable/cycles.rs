@@ -41,7 +41,7 @@ enum Class {
 const BUDGET: usize = 1_000_000;
 
 /// How many components of a class are reported.
-const MOST_REPORTED: usize = 8;
+const MAX_REPORTED: usize = 8;
 
 /// The worst small cycle of each strongly connected component, class by class. Once a component has a cycle, no
 /// cycles of less severe classes are reported for it. The graph must contain the edges of all stages up to `last`.
@@ -148,7 +148,7 @@ impl View {
             }
             component.iter().for_each(|index| component_of[*index as usize] = number);
             cycles.extend(self.smallest(graph, &component, &component_of));
-            if cycles.len() == MOST_REPORTED {
+            if cycles.len() == MAX_REPORTED {
                 break;
             }
         }

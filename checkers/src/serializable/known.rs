@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 use sim_core::VecMap;
 
 /// How many anomalies of one name are reported. More would add nothing new.
-const MOST_PER_NAME: usize = 8;
+const MAX_PER_NAME: usize = 8;
 
 /// The anomalies that were found.
 #[derive(Default)]
@@ -24,7 +24,7 @@ impl Findings {
     pub(crate) fn add(&mut self, name: Name, transactions: &[u32], prose: impl FnOnce() -> String) {
         let count = self.counts.entry(name).or_default();
         *count += 1;
-        if *count <= MOST_PER_NAME {
+        if *count <= MAX_PER_NAME {
             let transactions = transactions.iter().map(|txn| *txn as usize).collect();
             self.reported.push(Anomaly { name, transactions, prose: prose() });
         }

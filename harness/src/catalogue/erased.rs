@@ -1,4 +1,6 @@
 //! Erases the types of a protocol.
+//!
+//! Only the catalogue converts between a protocol's own types and the common ones.
 
 use super::extension::{self, Extension};
 use super::format::{Load, OptionsFormat};

@@ -1,5 +1,5 @@
-//! What one protocol of a catalogue accepts beside the keys of its `Config`: groups of further keys, and the key `like`,
-//! which selects the defaults of a product.
+//! What one protocol of a catalogue accepts beside the keys of its `Config`: groups of further keys, and the key
+//! `like`, which selects the defaults of a product.
 //!
 //! Several protocols share one `Config`, such as `raft` and `etcd`, but only some of them have leases. Such options are
 //! a field of the `Config` with `#[serde(skip)]`, whose keys stand directly in the section. With `#[serde(flatten)]`,

@@ -293,9 +293,9 @@ impl Acts {
     }
 
     fn with_state(mut self, state: &str) -> String {
-        const MOST: usize = 10;
-        if let more @ 2.. = self.all.len().saturating_sub(MOST) {
-            self.all.truncate(MOST);
+        const MAX: usize = 10;
+        if let more @ 2.. = self.all.len().saturating_sub(MAX) {
+            self.all.truncate(MAX);
             self.all.push(format!("did {more} other things"));
         }
         if !self.has_sent {

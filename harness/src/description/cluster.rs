@@ -56,7 +56,7 @@ impl<'a, P: Protocol> Description<'a, P> {
         self
     }
 
-    /// The members with a vote. The story of a run shows how they change with each fact `Reconfigures`. Default: all
+    /// The members with a vote. The timeline of a run shows how they change with each fact `Reconfigures`. Default: all
     /// [members](Self::members).
     pub fn voters(mut self, voters: Members<P>) -> Self {
         self.voters = Some(voters);

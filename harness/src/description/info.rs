@@ -51,7 +51,7 @@ pub struct ProtocolInfo {
     pub lies: &'static [(&'static str, &'static str)],
     pub(crate) has_rivals: bool,
     /// Whether a fault of this kind makes a node Byzantine.
-    pub makes_liars: fn(FaultKind) -> bool,
+    pub is_byzantine: fn(FaultKind) -> bool,
 
     /// Identifies the service. Protocols with the same one can have the same clients.
     pub service: Option<TypeId>,
@@ -106,7 +106,7 @@ impl Default for ProtocolInfo {
             events: Vec::new(),
             lies: &[],
             has_rivals: false,
-            makes_liars: FaultKind::makes_liars,
+            is_byzantine: FaultKind::is_byzantine,
 
             service: None,
             loads: Vec::new(),
@@ -143,7 +143,7 @@ impl ProtocolInfo {
             events: events(P::KINDS),
             lies: P::BYZANTINE.declared_lies(),
             has_rivals: P::BYZANTINE.has_rivals(),
-            makes_liars: World::<P>::makes_liars,
+            is_byzantine: World::<P>::is_byzantine,
             service: Some(TypeId::of::<P::Service>()),
             ..description.info.clone()
         });
@@ -224,8 +224,8 @@ impl ProtocolInfo {
     }
 
     /// Whether a fault of this kind makes a node Byzantine.
-    pub fn makes_liars(&self, kind: FaultKind) -> bool {
-        (self.makes_liars)(kind)
+    pub fn is_byzantine(&self, kind: FaultKind) -> bool {
+        (self.is_byzantine)(kind)
     }
 
     /// Whether a fault of this kind needs false messages that the protocol does not declare.

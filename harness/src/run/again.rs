@@ -43,7 +43,7 @@ pub(super) fn confirmed(
         return output;
     }
 
-    // Run again with a trace, because the story of a failure comes from such a run.
+    // Run again with a trace, because the counterexample of a failure comes from such a run.
     let recorded = step_by_step(job);
     let run_again = || adapter.run(&recorded, monitor, simulate);
     let second = run_again();

@@ -2,11 +2,10 @@
 
 use super::simulation::Simulation;
 use crate::Job;
-use sim_core::CompactSort;
 use sim_core::environment::Holdup;
 use sim_core::foreign::Delays;
 use sim_core::settings::NetworkSettings;
-use sim_core::{Highlight, Rng, Span, SpanRange};
+use sim_core::{CompactSort, Highlight, Rng, Span, SpanRange};
 
 /// The shortest timeout of a run, with its key.
 struct Timeout {

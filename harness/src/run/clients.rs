@@ -3,7 +3,7 @@
 use super::simulation::{RunRules, Simulation};
 use crate::{Description, Job, Protocol, ProtocolInfo};
 use checkers::model::ClientsOf;
-use sim_core::judge::{Claim, Source};
+use sim_core::judge::{Check, Source};
 use sim_core::{Client, ClientPolicy, CompactSort, Service, SettingWarning, Span, Time};
 
 /// The clients of a run, after they were fitted to the servers.
@@ -88,7 +88,7 @@ pub(super) fn search(job: &Job<'_>, info: &ProtocolInfo) -> Span {
 }
 
 /// For each client, the first written operation that it never called.
-pub(super) fn unsent(sim: &dyn Simulation, job: &Job<'_>, rules: &RunRules) -> Vec<Claim> {
+pub(super) fn unsent(sim: &dyn Simulation, job: &Job<'_>, rules: &RunRules) -> Vec<Check> {
     let written = job.clients.as_ref().and_then(|clients| clients.written.as_deref());
     let mut all = Vec::from_iter(written.unwrap_or_default());
     all.retain(|operation| operation.client < job.settings.clients && (rules.is_op)(&operation.op));
@@ -106,7 +106,7 @@ pub(super) fn unsent(sim: &dyn Simulation, job: &Job<'_>, rules: &RunRules) -> V
             false => "its client was stopped or still waiting when the run ended",
         };
         let name = format!("{} at {}", first.op, first.at.short());
-        open.push(Claim::open(Source::Operation, &name, why));
+        open.push(Check::open(Source::Operation, &name, why));
     }
     open
 }

@@ -60,12 +60,12 @@ pub(super) fn until_recovered(
         let slots = sim.observers().catch_up.backlog_among(&sim.live(false).members());
         execution.recovery_time += (sim.contract().catch_up_time)(&job.settings, slots);
     }
-    let settle = execution.recovery_time;
-    let end = driver.at + settle;
+    let recovery_time = execution.recovery_time;
+    let end = driver.at + recovery_time;
 
     // Wait for the recovery. New membership changes may start all the time, but each of them must end.
     let mut open_change = driver.sim.open_change();
-    let recovered = driver.await_recovery(end, settle, &mut open_change);
+    let recovered = driver.await_recovery(end, recovery_time, &mut open_change);
     if !recovered && !driver.goes_on {
         return Ended { at_limit: true, open_change, ..Ended::default() };
     }
@@ -77,7 +77,7 @@ pub(super) fn until_recovered(
     driver.await_reads_and_writes(end);
 
     Ended {
-        lacking: driver.lacking(Span(settle.0 / 2)),
+        lacking: driver.lacking(Span(recovery_time.0 / 2)),
         at_limit: !driver.goes_on,
         recovered,
         open_change,
@@ -146,7 +146,7 @@ impl Driver<'_> {
     fn await_recovery(
         &mut self,
         end: Time,
-        settle: Span,
+        recovery_time: Span,
         open_change: &mut Option<String>,
     ) -> bool {
         let asked =
@@ -167,7 +167,7 @@ impl Driver<'_> {
 
             // In the second half of the time, count the change as ended if one was committed and another one is open.
             // With many clients, one change can follow the other without a gap.
-            if open_change.is_some() && (end - self.at) * 2 <= settle {
+            if open_change.is_some() && (end - self.at) * 2 <= recovery_time {
                 let committed = self.sim.observers().measures.claimed("reconfigures");
                 let (earlier_change, committed_earlier) =
                     at_half_time.get_or_insert((open_change.clone(), committed));

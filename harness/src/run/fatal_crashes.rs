@@ -7,10 +7,10 @@ use crate::{Extras, Job, Protocol, ProtocolInfo};
 use sim_core::fault::FaultId;
 
 /// Crashes after this many events stay in the plan.
-const MOST_EVENTS: u64 = 5_000_000;
+const MAX_EVENTS: u64 = 5_000_000;
 
-/// See [`DynProtocol::fatal_crashes`](crate::DynProtocol::fatal_crashes). This runs the job until its faults have healed, because
-/// the answer depends on the state of the nodes at each crash.
+/// See [`DynProtocol::fatal_crashes`](crate::DynProtocol::fatal_crashes). This runs the job until its faults have
+/// healed, because the answer depends on the state of the nodes at each crash.
 pub(crate) fn fatal_crashes<P: Protocol>(
     info: &'static ProtocolInfo,
     job: &Job<'_>,
@@ -25,7 +25,7 @@ pub(crate) fn fatal_crashes<P: Protocol>(
         // The real run will report a panic or a flood of messages.
         panics::catch(&mut || {
             sim.start();
-            sim.advance(job.plan.heal, job.limits.steps.min(MOST_EVENTS));
+            sim.advance(job.plan.heal, job.limits.steps.min(MAX_EVENTS));
         });
         fatal = sim.world.skipped_crashes().to_vec();
     });

@@ -95,7 +95,7 @@ fn check_answers(sim: &dyn Simulation, job: &Job<'_>, exam: &mut Exam, outcome: 
 
     let judged = sim.judge_history(job.limits.checker_states, &|| false);
     if judged.verdict == Verdict::Broken {
-        // These words give it its own fingerprint, so that `shrink` keeps a read that the story can show.
+        // These words give it its own fingerprint, so that `shrink` keeps a read that the counterexample can show.
         let why = format!("after the run, {}", judged.why);
         exam.verdicts.push(FinalVerdict::new(LINEARIZABLE, Verdict::Broken, &why));
     } else if judged.verdict == Verdict::Holds && has_successes {
@@ -236,12 +236,12 @@ fn prepare_exam(sim: &dyn Simulation, job: &Job<'_>, was_stopped: bool, outcome:
     let are_all_up = live.all.len() == job.settings.nodes as usize;
     exam.is_whole = are_all_up && !never_heals(FaultKind::is_crash);
     let can_lose = network.loss != Chance::NEVER || network.corrupt != Chance::NEVER;
-    let lost = env.fired().of(FaultKind::Loss) + env.fired().of(FaultKind::Corrupt);
+    let lost = env.fault_counts().of(FaultKind::Loss) + env.fault_counts().of(FaultKind::Corrupt);
     exam.is_lossy = can_lose && lost > 0;
 
     // Try each key after faults, if the cluster is whole again. One that has not recovered has failed already.
     let is_healthy = exam.obstacle.is_none() && exam.is_whole;
-    let had_faults = env.fired().by(Time::NEVER).next().is_some();
+    let had_faults = env.fault_counts().by(Time::NEVER).next().is_some();
     let recovery = outcome.finding(LIVE_AGAIN.name);
     let is_late = recovery.is_some_and(|finding| finding.verdict >= Verdict::Unknown);
     exam.tries_keys = is_healthy && had_faults && !is_late;

@@ -8,7 +8,7 @@ use crate::promise::Promise;
 use checkers::model::{HistoryVerdict, TimedViolation};
 use sim_core::Time;
 use sim_core::fault::FaultKind;
-use sim_core::judge::{Claim, Excuse};
+use sim_core::judge::{Check, Excuse};
 use sim_core::outcome::{Evidence, Finding, Verdict};
 use sim_core::reason::Reason;
 
@@ -20,14 +20,14 @@ pub(super) struct Findings<'a> {
     pub list: Vec<Finding>,
     /// The excuses for the finding that is added next.
     excuses: Vec<Excuse>,
-    pub open_claims: Vec<Claim>,
+    pub untested: Vec<Check>,
 }
 
 /// The limits of a promise that a run has exceeded.
 #[derive(Clone, Copy)]
 struct Exceeded {
     /// There were more Byzantine nodes than the protocol tolerates.
-    liars: bool,
+    byzantine_nodes: bool,
     /// The clocks drifted more than the property allows.
     drift: bool,
     /// The network was slower than the protocol assumes.
@@ -36,7 +36,7 @@ struct Exceeded {
 
 impl<'a> Findings<'a> {
     pub(crate) fn new(job: &'a Job<'a>, rules: &'a RunRules, sim: &'a dyn Simulation) -> Self {
-        Findings { job, rules, sim, list: Vec::new(), excuses: Vec::new(), open_claims: Vec::new() }
+        Findings { job, rules, sim, list: Vec::new(), excuses: Vec::new(), untested: Vec::new() }
     }
 
     /// Records why the promise of the next finding does not count. A control run will test this.
@@ -115,7 +115,7 @@ impl<'a> Findings<'a> {
 
         // Find the faults that occurred and that the promise does not cover. No fault excuses a panic, unless there
         // are too many Byzantine nodes, whose messages may cause one.
-        let is_always_promised = property == "no-panic" && !exceeded.liars;
+        let is_always_promised = property == "no-panic" && !exceeded.byzantine_nodes;
         let is_covered = |kind: FaultKind| {
             // Count `timeout` as covered, because only protocols that tolerate this fault take it.
             if is_always_promised || kind == FaultKind::Timeout {
@@ -123,15 +123,16 @@ impl<'a> Findings<'a> {
             }
             let is_named = promise.is_some_and(|promise| promise.under.contains(&kind));
             let drifts_too_far = exceeded.drift && kind == FaultKind::ClockDrift;
-            let has_too_many_liars = exceeded.liars && rules.info.makes_liars(kind);
-            is_named && !drifts_too_far && !has_too_many_liars
+            let has_too_many_byzantine_nodes =
+                exceeded.byzantine_nodes && rules.info.is_byzantine(kind);
+            is_named && !drifts_too_far && !has_too_many_byzantine_nodes
         };
-        let fired = self.sim.environment().fired().by(by);
-        let uncovered = fired.filter(|kind| !is_covered(*kind)).collect();
+        let fault_counts = self.sim.environment().fault_counts().by(by);
+        let uncovered = fault_counts.filter(|kind| !is_covered(*kind)).collect();
         let beyond = self.faults_beyond(property, uncovered, exceeded, by);
 
         // Record the excuses. Too many Byzantine nodes can also hide a violation, because the checks ignore them.
-        if is_suspect || exceeded.liars {
+        if is_suspect || exceeded.byzantine_nodes {
             self.excuse_by_faults(property, &beyond, exceeded);
         }
 
@@ -145,7 +146,7 @@ impl<'a> Findings<'a> {
             let excuse = match kind {
                 FaultKind::ClockDrift if exceeded.drift => Excuse::TooMuchDrift,
                 FaultKind::Delay if exceeded.delay => Excuse::SlowNetwork,
-                _ if exceeded.liars && self.rules.info.makes_liars(*kind) => {
+                _ if exceeded.byzantine_nodes && self.rules.info.is_byzantine(*kind) => {
                     Excuse::TooManyByzantine
                 }
                 _ => Excuse::UncoveredFault,
@@ -157,7 +158,8 @@ impl<'a> Findings<'a> {
     /// The limits of a property's promise that the run has exceeded until `by`.
     fn exceeded(&self, property: &str, promise: Option<&Promise>, by: Time) -> Exceeded {
         let env = self.sim.environment();
-        let liars = env.became_liars(by).count() > self.rules.liars as usize;
+        let byzantine_nodes =
+            env.became_byzantine(by).count() > self.rules.byzantine_nodes as usize;
 
         let bound = self.sim.contract().drift_bound(property).map(u64::from);
         let drift = bound.is_some_and(|bound| env.worst_drift_by(by) > bound);
@@ -176,7 +178,7 @@ impl<'a> Findings<'a> {
             }
         };
 
-        Exceeded { liars, drift, delay }
+        Exceeded { byzantine_nodes, drift, delay }
     }
 
     /// Returns the kinds of faults that can excuse a violation: the `uncovered` ones that had an effect, and those that
@@ -191,12 +193,14 @@ impl<'a> Findings<'a> {
         // Drop each kind of fault whose occurrences all had no effect.
         let env = self.sim.environment();
         let mut beyond = uncovered;
-        beyond.retain(|kind| env.fired().of(*kind) > self.sim.observers().measures.unfelt(*kind));
+        beyond.retain(|kind| {
+            env.fault_counts().of(*kind) > self.sim.observers().measures.no_effect(*kind)
+        });
 
         // Add the faults that made too many nodes Byzantine. They count even before a node sends a wrong message,
         // because the checks ignore the node from then on.
-        if exceeded.liars {
-            for kind in env.became_liars(by) {
+        if exceeded.byzantine_nodes {
+            for kind in env.became_byzantine(by) {
                 if !beyond.contains(&kind) {
                     beyond.push(kind);
                 }

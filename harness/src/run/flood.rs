@@ -4,7 +4,7 @@ use super::findings::Findings;
 use super::simulation::{RunRules, Simulation};
 use super::{Job, causes, highlights};
 use sim_core::Span;
-use sim_core::drive::timed::most_pending;
+use sim_core::drive::timed::max_pending;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Verdict;
 
@@ -37,12 +37,12 @@ fn is_storm(sim: &dyn Simulation, job: &Job<'_>) -> bool {
 fn is_congested_by_faults(sim: &dyn Simulation, job: &Job<'_>, rules: &RunRules) -> bool {
     let measures = &sim.observers().measures;
     let links = u64::from(job.settings.nodes).pow(2);
-    let most = BACKLOG + PER_SOURCE * links + measures.calls() + measures.retries();
+    let max = BACKLOG + PER_SOURCE * links + measures.calls() + measures.retries();
 
     let kinds = [FaultKind::Delay, FaultKind::Reorder, FaultKind::Loss, FaultKind::Corrupt];
     rules.delay_bound.is_some()
-        && sim.count_pending() as u64 > most
-        && kinds.iter().any(|kind| sim.environment().fired().of(*kind) > 0)
+        && sim.count_pending() as u64 > max
+        && kinds.iter().any(|kind| sim.environment().fault_counts().of(*kind) > 0)
 }
 
 /// Whether the run must stop, because messages or retries pile up in the network or at a node.
@@ -51,21 +51,21 @@ pub(super) fn is_flooded(sim: &dyn Simulation, job: &Job<'_>, rules: &RunRules) 
     let env = sim.environment();
     let measures = &sim.observers().measures;
     let sources = u64::from(nodes) + measures.calls() + measures.retries();
-    let most = BACKLOG + PER_SOURCE * sources + env.now().0 / PERIOD.0;
+    let max = BACKLOG + PER_SOURCE * sources + env.now().0 / PERIOD.0;
 
     // If timeouts expire before any answer can arrive, the messages pile up in the network instead.
     let is_too_slow =
         || rules.delay_bound.is_some_and(|(bound, _)| job.settings.network.longest_delay() > bound);
-    let is_congested = sim.count_pending() as u64 > most / 4 + PER_SOURCE * u64::from(nodes).pow(2);
+    let is_congested = sim.count_pending() as u64 > max / 4 + PER_SOURCE * u64::from(nodes).pow(2);
 
     is_congested && is_too_slow()
         || is_congested_by_faults(sim, job, rules)
         || is_storm(sim, job)
-        || sim.count_pending() > most_pending(nodes as usize)
+        || sim.count_pending() > max_pending(nodes as usize)
         || env.worst_backlog().is_some_and(|worst| {
             let is_hopeless =
                 worst.events > HOPELESS.0 && worst.at + worst.work > job.plan.heal + HOPELESS.1;
-            worst.events > most || is_hopeless && measures.retries() > measures.calls()
+            worst.events > max || is_hopeless && measures.retries() > measures.calls()
         })
 }
 

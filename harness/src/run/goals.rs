@@ -14,7 +14,7 @@ use sim_core::{NodeId, Span, Time};
 /// The time between two looks at the goals, and between two requests of a client.
 const ROUND: Span = Span::millis(25);
 /// The maximum number of events.
-const MOST_EVENTS: u64 = 50_000;
+const MAX_EVENTS: u64 = 50_000;
 
 #[derive(Default)]
 pub(super) struct Goals {
@@ -31,14 +31,14 @@ impl Goals {
         sim: &mut dyn Simulation,
         rules: &RunRules,
         order: &Order,
-        settle: Span,
+        recovery_time: Span,
     ) -> Goals {
         let start = sim.environment().now();
         let mut goals = Goals::default();
 
         // Runs until this time after the start. Returns whether the limit of events was reached first.
         let run_for = |sim: &mut dyn Simulation, time: Span| {
-            let events_left = MOST_EVENTS.saturating_sub(sim.environment().steps());
+            let events_left = MAX_EVENTS.saturating_sub(sim.environment().steps());
             sim.advance(start + time, events_left) == Stopped::AtLimit
         };
 
@@ -54,7 +54,7 @@ impl Goals {
 
             // Run for another round, unless all goals are reached or a limit is.
             let are_reached = goals.all.iter().all(|(_, open)| open.is_none());
-            if are_reached || goals.at_limit || goals.took >= settle {
+            if are_reached || goals.at_limit || goals.took >= recovery_time {
                 break;
             }
             goals.took += ROUND;
@@ -96,7 +96,7 @@ fn open(
 
 impl Findings<'_> {
     /// Adds a verdict for each goal. None is promised if too few nodes are up.
-    pub(super) fn goals(&mut self, goals: Goals, settle: Span) {
+    pub(super) fn goals(&mut self, goals: Goals, recovery_time: Span) {
         let now = self.sim.environment().now();
         let first = self.list.len();
         for (property, open) in goals.all {
@@ -104,12 +104,12 @@ impl Findings<'_> {
                 None => (Verdict::Holds, String::new(), None),
                 Some(_) if goals.at_limit => (
                     Verdict::Unknown,
-                    format!("a run towards {property} was stopped after {MOST_EVENTS} events"),
+                    format!("a run towards {property} was stopped after {MAX_EVENTS} events"),
                     None,
                 ),
                 Some(unmet) => (
                     Verdict::Broken,
-                    format!("{unmet} within {} after the last event", settle.short()),
+                    format!("{unmet} within {} after the last event", recovery_time.short()),
                     Some(now),
                 ),
             };

@@ -1,4 +1,4 @@
-//! Events for the story of a run that can occur with every protocol: changes of the members, overload, slow
+//! Events for the timeline of a run that can occur with every protocol: changes of the members, overload, slow
 //! disks and links, and transactions in doubt.
 
 use super::simulation::Simulation;
@@ -19,7 +19,7 @@ pub(super) struct Voters {
 }
 
 impl Voters {
-    pub(crate) fn see(&mut self, at: Time, voters: Option<NodeSet>) {
+    pub(crate) fn observe(&mut self, at: Time, voters: Option<NodeSet>) {
         let is_new = |voters: &NodeSet| self.since.last().is_none_or(|(_, last)| last != voters);
         self.since.extend(voters.filter(is_new).map(|voters| (at, voters)));
     }

@@ -6,7 +6,7 @@ use super::observers::General;
 use super::simulation::{LiveNodes, Simulation};
 use super::{ALL_END, CHANGE_OVER, Job, causes, highlights};
 use sim_core::fault::{Disturbs, Fault, FaultKind, Lasts, PlannedFault};
-use sim_core::judge::{Claim, Excuse, Source};
+use sim_core::judge::{Check, Excuse, Source};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::reason::Reason;
 use sim_core::words::join;
@@ -42,18 +42,18 @@ impl Due {
                 );
             }
 
-            let has_byzantine = sim.environment().became_liars(Time::NEVER).count() > 0;
+            let has_byzantine = sim.environment().became_byzantine(Time::NEVER).count() > 0;
             let state = if has_byzantine { "up and not Byzantine" } else { "up" };
             return Due::None(format!("only {live} of {nodes} nodes were {state} at the end"));
         }
 
         // Demand that the whole cluster recovers, unless a fault that never heals gets in its way.
-        let tolerates_liars =
-            sim.environment().became_liars(Time::NEVER).count() <= rules.liars as usize;
+        let tolerates_byzantine_nodes = sim.environment().became_byzantine(Time::NEVER).count()
+            <= rules.byzantine_nodes as usize;
         let hinders = |kind: FaultKind| {
             // Ignore crashes, which `live` has counted, and wrong clocks, which do not keep a node from recovering.
             let is_harmless = kind.is_crash() || kind.disturbs() == Disturbs::Clock;
-            let is_tolerated = tolerates_liars && kind.is_lie();
+            let is_tolerated = tolerates_byzantine_nodes && kind.is_lie();
             kind.lasts() && !is_harmless && !is_tolerated
         };
         let Some(planned) = endless(*sim, job).find(|planned| hinders(planned.fault.kind())) else {
@@ -79,7 +79,7 @@ pub(super) fn endless<'a>(
     sim: &'a dyn Simulation,
     job: &'a Job<'_>,
 ) -> impl Iterator<Item = &'a PlannedFault> {
-    job.plan.strikes.iter().filter(move |planned| {
+    job.plan.faults.iter().filter(move |planned| {
         planned.lasts == Lasts::Forever
             && planned.fault.kind() != FaultKind::Duplicate
             && !sim.environment().has_missed(planned.id)
@@ -93,7 +93,7 @@ pub(super) fn hindrance(sim: &dyn Simulation) -> Excuse {
 
 /// Whether a fault of these kinds never heals, and keeps a node that is up from the others.
 pub(super) fn stays_apart(sim: &dyn Simulation, job: &Job<'_>, kinds: &[FaultKind]) -> bool {
-    let mut forever = job.plan.strikes.iter().filter(|planned| planned.lasts == Lasts::Forever);
+    let mut forever = job.plan.faults.iter().filter(|planned| planned.lasts == Lasts::Forever);
     let kind = |fault: &Fault| match fault {
         Fault::Loss { rate: Chance::ALWAYS, .. } | Fault::Hold { .. } => FaultKind::Cut,
         fault => fault.kind(),
@@ -139,21 +139,22 @@ impl Recovery {
 }
 
 /// A property, with the result of its check.
-type Check = (&'static str, Recovery);
+type NamedRecovery = (&'static str, Recovery);
 
 impl Findings<'_> {
     /// Adds the verdicts on the properties about the time after all faults have healed.
-    pub(super) fn liveness(&mut self, mut ended: Ended, settle: Span) {
+    pub(super) fn liveness(&mut self, mut ended: Ended, recovery_time: Span) {
         let sim = self.sim;
         let due = &Due::of(self);
         self.withdraw_half_done(&ended);
-        let mut checks = self.general_checks(&mut ended, due, settle);
+        let mut checks = self.general_checks(&mut ended, due, recovery_time);
         self.add_own_checks(&mut checks, &mut ended, due);
 
         for (property, found) in checks.into_iter().filter(|(property, _)| sim.applies(property)) {
             // The clients have more time than the cluster, and a paused client does not excuse the others.
             let is_of_clients = self.rules.client_endings.contains(&property);
-            let settle = if is_of_clients { settle + self.rules.extra_time } else { settle };
+            let recovery_time =
+                if is_of_clients { recovery_time + self.rules.extra_time } else { recovery_time };
             let due =
                 if is_of_clients && self.only_clients_stay_paused(due) { &Due::All } else { due };
 
@@ -164,14 +165,14 @@ impl Findings<'_> {
 
             // A late recovery that is not judged needs an excuse.
             let is_late = matches!(found, Recovery::Late(_)) && !ended.panicked;
-            let (verdict, why) = self.verdict(property, found, due, &ended, settle);
+            let (verdict, why) = self.verdict(property, found, due, &ended, recovery_time);
             if is_late && verdict == Verdict::NotJudged {
                 self.excuse(property, hindrance(sim));
             }
 
             if verdict == Verdict::Broken {
                 let why = self.with_causes(why);
-                self.add(property, verdict, why, Some(self.job.plan.heal + settle), None);
+                self.add(property, verdict, why, Some(self.job.plan.heal + recovery_time), None);
                 self.allow_for_heavy_loss();
             } else {
                 self.add(property, verdict, why, None, None);
@@ -190,28 +191,34 @@ impl Findings<'_> {
             {
                 finding.verdict = Verdict::NotJudged;
                 finding.reason = why.as_str().into();
-                let claim = Claim::open(Source::Evidence, property, why);
-                self.open_claims.push(claim.advising("let the faults heal, or raise `settle`"));
+                let check = Check::open(Source::Evidence, property, why);
+                self.untested.push(check.advising("let the faults heal, or raise `settle`"));
             }
         }
     }
 
     /// Checks that clients were served, nodes caught up, and membership changes and transactions ended.
-    fn general_checks(&mut self, ended: &mut Ended, due: &Due, settle: Span) -> Vec<Check> {
+    fn general_checks(
+        &mut self,
+        ended: &mut Ended,
+        due: &Due,
+        recovery_time: Span,
+    ) -> Vec<NamedRecovery> {
         let sim = self.sim;
         let mut checks = Vec::new();
         if !self.rules.info.loads.is_empty() {
-            let served = served(sim.observers(), self.job.has_clients(), settle, ended.lacking);
+            let served =
+                served(sim.observers(), self.job.has_clients(), recovery_time, ended.lacking);
             checks.push(("live-again", served));
         }
 
         let mut catch_up = caught_up(sim, due, ended.recovered);
-        let is_idle = sim.observers().measures.wanting(sim.environment().now()) * 2 < settle;
+        let is_idle = sim.observers().measures.wanting(sim.environment().now()) * 2 < recovery_time;
         if matches!(catch_up, Recovery::Late(_)) && is_idle && sim.awaits_requests() {
             catch_up = Recovery::AwaitsRequests;
         }
 
-        // Programs claim no slots, so their adapter has a deadline of this name.
+        // Programs check no slots, so their adapter has a deadline of this name.
         if !self.rules.liveness.contains(&"catch-up") || sim.observers().catch_up.has_goal() {
             checks.push(("catch-up", catch_up));
         }
@@ -226,7 +233,7 @@ impl Findings<'_> {
     }
 
     /// Checks the deadlines that the protocol declares, and the work that the service's clients must finish.
-    fn add_own_checks(&self, checks: &mut Vec<Check>, ended: &mut Ended, due: &Due) {
+    fn add_own_checks(&self, checks: &mut Vec<NamedRecovery>, ended: &mut Ended, due: &Due) {
         let sim = self.sim;
         let heal = self.job.plan.heal;
 
@@ -261,7 +268,7 @@ impl Findings<'_> {
         found: Recovery,
         due: &Due,
         ended: &Ended,
-        settle: Span,
+        recovery_time: Span,
     ) -> (Verdict, String) {
         let sim = self.sim;
         match (found, due) {
@@ -287,9 +294,10 @@ impl Findings<'_> {
                 );
                 (Verdict::Unknown, why)
             }
-            (Recovery::Late(unmet), Due::All) => {
-                (Verdict::Broken, format!("{unmet} within {settle} after all faults had healed"))
-            }
+            (Recovery::Late(unmet), Due::All) => (
+                Verdict::Broken,
+                format!("{unmet} within {recovery_time} after all faults had healed"),
+            ),
 
             // Under a fault that never heals, the unaffected nodes must only serve clients and catch up.
             (Recovery::Late(unmet), Due::Some(well))
@@ -298,7 +306,7 @@ impl Findings<'_> {
                 let names = well.all.iter().map(NodeId::to_string);
                 let names = join(&names.collect::<Vec<_>>());
                 let why = format!(
-                    "{unmet} within {settle} after all other faults had healed, although \
+                    "{unmet} within {recovery_time} after all other faults had healed, although \
                      {names} were well and connected"
                 );
                 (Verdict::Broken, why)
@@ -342,7 +350,7 @@ impl Findings<'_> {
     /// Whether the faults that never heal leave the nodes and the network alone.
     fn only_clients_stay_paused(&self, due: &Due) -> bool {
         let mut forever =
-            self.job.plan.strikes.iter().filter(|planned| planned.lasts == Lasts::Forever);
+            self.job.plan.faults.iter().filter(|planned| planned.lasts == Lasts::Forever);
         matches!(due, Due::Some(well) if well.all == self.sim.live(false).all)
             && forever.all(|planned| {
                 planned.fault.kind() == FaultKind::Pause || planned.fault.kind().is_crash()
@@ -351,7 +359,12 @@ impl Findings<'_> {
 }
 
 /// Whether clients were served again.
-fn served(observers: &General, has_clients: bool, settle: Span, lacking: Option<&str>) -> Recovery {
+fn served(
+    observers: &General,
+    has_clients: bool,
+    recovery_time: Span,
+    lacking: Option<&str>,
+) -> Recovery {
     if !has_clients {
         return Recovery::Open(NO_CLIENTS.to_owned());
     }
@@ -362,11 +375,11 @@ fn served(observers: &General, has_clients: bool, settle: Span, lacking: Option<
         return Recovery::Held;
     }
 
-    let waited = observers.measures.wanting(observers.catch_up.healed() + settle);
+    let waited = observers.measures.wanting(observers.catch_up.healed() + recovery_time);
     match waited {
         Span::ZERO => Recovery::Open("no client sent a request after the faults".to_owned()),
         // In less than half of the recovery time, the missing success proves nothing.
-        short if short < Span(settle.0 / 2) => {
+        short if short < Span(recovery_time.0 / 2) => {
             Recovery::Open(format!("clients waited only {} after the faults", short.short()))
         }
         _ => Recovery::Late("no new operation succeeded".to_owned()),

@@ -28,7 +28,7 @@ pub(super) struct Observers<P: Protocol> {
     pub history: History<P::Service>,
     pub safety: P::Safety,
     /// Whether the invariants also see the steps of Byzantine nodes.
-    checks_liars: bool,
+    checks_byzantine_nodes: bool,
     pub checks: Checks<P>,
     pub undescribed: Undescribed<P>,
     pub voters: fn(&Nodes<P>) -> Option<NodeSet>,
@@ -96,9 +96,10 @@ impl General {
 
 /// The invariants of a protocol without Byzantine promises expect to see every vote, so hiding a node would make a
 /// false violation. Its state is sound, because the world changes only its messages. Only twins have two states.
-fn checks_liars(job: &Job<'_>, promises: &[crate::Promise]) -> bool {
-    let has_twins = job.plan.strikes.iter().any(|planned| planned.fault.kind() == FaultKind::Twins);
-    !has_twins && promises.iter().flat_map(|promise| &promise.under).all(|kind| !kind.makes_liars())
+fn checks_byzantine_nodes(job: &Job<'_>, promises: &[crate::Promise]) -> bool {
+    let has_twins = job.plan.faults.iter().any(|planned| planned.fault.kind() == FaultKind::Twins);
+    !has_twins
+        && promises.iter().flat_map(|promise| &promise.under).all(|kind| !kind.is_byzantine())
 }
 
 impl<P: Protocol> Observers<P> {
@@ -114,7 +115,7 @@ impl<P: Protocol> Observers<P> {
             history: History::default(),
             undescribed: Undescribed::NONE,
             safety: P::Safety::default(),
-            checks_liars: checks_liars(job, description.promised()),
+            checks_byzantine_nodes: checks_byzantine_nodes(job, description.promised()),
             checks: Vec::new(),
             client_check: P::Service::client_check(),
         }
@@ -151,7 +152,7 @@ impl<P: Protocol> Observers<P> {
                 }
                 Fact::Reconfigures { slot, .. } if slot > general.voters.slot => {
                     general.voters.slot = slot;
-                    general.voters.see(step.at, (self.voters)(nodes));
+                    general.voters.observe(step.at, (self.voters)(nodes));
                 }
                 _ => {}
             }
@@ -170,8 +171,8 @@ impl<P: Protocol> Observer<P> for Observers<P> {
         self.history.observe(nodes, step);
 
         // Check only honest nodes, because no promise covers what a Byzantine node believes or claims.
-        let is_honest = !nodes.is_liar(step.machine);
-        if is_honest || self.checks_liars {
+        let is_honest = !nodes.is_byzantine(step.machine);
+        if is_honest || self.checks_byzantine_nodes {
             self.check_safety(nodes, step);
         }
 
@@ -195,7 +196,7 @@ impl<P: Protocol> Observer<P> for Observers<P> {
         self.history.client(step);
         self.safety.check_client(step, &mut |violation| general.report(violation, at, number));
         if let Some(check) = &mut self.client_check {
-            check.see(&ClientAct { at, number, client, answered, cause, effects });
+            check.observe(&ClientAct { at, number, client, answered, cause, effects });
         }
         general.records.client(step);
     }

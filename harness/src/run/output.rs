@@ -13,7 +13,7 @@ use sim_core::{Settings, Span, Time};
 
 /// The outcome of a run with these verdicts. It has no measures yet.
 pub(super) fn outcome(findings: Findings<'_>, judged: &HistoryVerdict) -> Outcome {
-    let Findings { job, rules, sim, list, open_claims, .. } = findings;
+    let Findings { job, rules, sim, list, untested, .. } = findings;
     let env = sim.environment();
     Outcome {
         seed: job.seed,
@@ -24,13 +24,13 @@ pub(super) fn outcome(findings: Findings<'_>, judged: &HistoryVerdict) -> Outcom
 
         // These are the verdicts, and what they rest on.
         findings: list,
-        untested: open_claims,
+        untested,
         operations: judged.operations,
 
         // These show which settings and faults had an effect.
         warnings: warnings::with_common(sim.warnings(), job, env, rules),
         faults: FaultLog {
-            counts: env.fired().clone(),
+            counts: env.fault_counts().clone(),
             no_effect: env.without_effect(),
             ..FaultLog::default()
         },
@@ -105,7 +105,7 @@ fn add_details(trace: &mut Trace, job: &Job<'_>) {
     add_sites(trace, &job.settings);
     trace.details.ordered_until =
         job.mode.order().map(|order| order.continuation().map_or(Time::NEVER, |_| job.plan.heal));
-    for planned in &job.plan.strikes {
+    for planned in &job.plan.faults {
         if let Fault::Crash { disk: DiskLoss::Kept, .. } = planned.fault {
             trace.details.kills.insert(planned.id.to_string());
         }

@@ -15,7 +15,7 @@ pub(crate) fn quorums(
         return None;
     }
     let mut job = job.clone();
-    job.plan.strikes.clear();
+    job.plan.faults.clear();
 
     let mut answers = None;
     let ask = &mut |sim: &mut dyn super::Simulation| {

@@ -36,7 +36,7 @@ pub(super) struct RunRules {
     pub extra_time: Span,
     /// The properties of the service's final check, if it has one.
     pub final_check: Option<&'static [Property]>,
-    pub liars: u32,
+    pub byzantine_nodes: u32,
     pub delay_bound: Option<(Span, &'static str)>,
     /// The maximum delay for only the promises that do not cover delays.
     pub timely: Option<Span>,
@@ -152,7 +152,7 @@ impl<P: Protocol> Simulation for TypedSimulation<'_, P> {
         RunRules {
             // These are the assumptions of the promises, and the pace of the checks.
             info: self.info,
-            liars: contract.max_byzantine(settings.nodes),
+            byzantine_nodes: contract.max_byzantine(settings.nodes),
             delay_bound: contract.max_delay,
             timely: self.clients.as_ref().and_then(|clients| clients.policy.max_renewal_delay),
             time_after_recovery: (contract.time_after_recovery)(settings),
@@ -186,7 +186,7 @@ impl<P: Protocol> Simulation for TypedSimulation<'_, P> {
     fn start(&mut self) {
         self.world.start(&mut self.observers);
         let voters = (self.observers.voters)(self.world.nodes());
-        self.observers.general.voters.see(Time::ZERO, voters);
+        self.observers.general.voters.observe(Time::ZERO, voters);
     }
 
     fn follow(&mut self, order: &Order) -> bool {
@@ -264,7 +264,7 @@ impl<P: Protocol> Simulation for TypedSimulation<'_, P> {
             general.measures.deny_recovery();
         }
         if let Some(check) = client_check {
-            check.see_order(&judged::in_order(history, &general.order.requests));
+            check.on_order(&judged::in_order(history, &general.order.requests));
         }
     }
 

@@ -57,7 +57,7 @@ struct Progress {
 
 impl Progress {
     fn is_of(&self, runner: &Runner<'_>) -> bool {
-        self.scenario == plain_name(&runner.name) && self.protocol == runner.entry().name()
+        self.scenario == plain_name(&runner.name) && self.protocol == runner.protocol().name()
     }
 
     fn has_shard(&self, portion: &Portion) -> bool {
@@ -129,7 +129,7 @@ impl Ledger {
             ledger.seeds.retain(|old| !(old.is_of(runner) && old.has_shard(portion)));
             ledger.seeds.push(Progress {
                 scenario: plain_name(&runner.name),
-                protocol: runner.entry().name().to_owned(),
+                protocol: runner.protocol().name().to_owned(),
                 shard: portion.shard + 1,
                 shards: portion.shards,
                 next,

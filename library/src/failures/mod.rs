@@ -8,13 +8,13 @@
 //! | `story` `page` | the counterexample of a failure, as text and as HTML |
 
 mod command;
+pub mod counterexample;
 pub mod file;
 pub mod ledger;
 pub mod names;
 pub mod page;
 mod selection;
 mod store;
-pub mod story;
 pub mod tracker;
 
 pub use selection::Role;
@@ -52,7 +52,7 @@ impl Find {
 
     /// Its violation, as reports take it.
     pub fn violation(&self) -> SeedViolation {
-        breach_of(&self.failure, self.seed)
+        violation_of(&self.failure, self.seed)
     }
 }
 
@@ -86,7 +86,7 @@ pub fn protocol_of_file(path: &Path) -> (Option<String>, Option<String>) {
 
 /// Whether the scenario itself plants bugs, and none of these. Such a regression only documents its own bugs.
 pub fn plants_others(runner: &Runner<'_>, bugs: &[String]) -> bool {
-    runner.entry().has_planted_bug(&runner.subject.options)
+    runner.protocol().has_planted_bug(&runner.subject.options)
         && !runner.own_bugs().iter().any(|own| bugs.contains(own))
 }
 
@@ -101,7 +101,7 @@ pub const NO_LONGER_SHOWS: &str =
     "plants a bug, but no longer fails; shrink a new failure of this bug, or delete the file";
 
 /// The violation of a failure, as reports take it.
-pub fn breach_of(failure: &Failure, seed: u64) -> SeedViolation {
+pub fn violation_of(failure: &Failure, seed: u64) -> SeedViolation {
     let verdict = failure.verdict.clone();
     SeedViolation {
         seed,

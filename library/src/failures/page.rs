@@ -1,15 +1,15 @@
 //! The HTML report of one run, for the command line and for tests.
 
-use super::story::about_property;
+use super::counterexample::about_property;
 use protocols::Catalogue;
 use reports::page::{self, About, Context};
-use reports::{Colour, story};
+use reports::{Colour, counterexample};
 use runner::run::{Case, Runner};
-use runner::tally;
+use runner::summarize;
 use scenarios::format;
 use sim_core::judge::Judgement;
 use sim_core::outcome::Outcome;
-use sim_core::summary::{PropertyTally, SeedViolation};
+use sim_core::summary::{PropertyCounts, SeedViolation};
 use sim_core::trace::Trace;
 
 /// A run, and where it comes from.
@@ -24,7 +24,7 @@ pub struct One<'a> {
     /// That of the command which shows it.
     pub judgement: &'a Judgement,
     /// The properties that the command has checked.
-    pub properties: &'a [PropertyTally],
+    pub properties: &'a [PropertyCounts],
     /// All steps.
     pub trace: &'a Trace,
     /// The command that repeats the run.
@@ -34,27 +34,27 @@ pub struct One<'a> {
 impl One<'_> {
     /// Renders the HTML page of this run.
     pub fn page(&self, catalogue: &Catalogue, context: &Context<'_>) -> String {
-        // The page quotes the scenario, and the story of the violation.
+        // The page quotes the scenario, and the counterexample of the violation.
         let settings = format::write(&self.case.scenario, catalogue, &[]);
         let settings: Vec<String> =
             settings.unwrap_or_else(|why| why).lines().map(str::to_owned).collect();
         let One { runner, case, outcome, trace, reproduce, judgement, .. } = *self;
-        let mut story = String::new();
+        let mut counterexample = String::new();
         if let Some(violation) = &what_broke(outcome, trace, reproduce) {
             let about = about_property(runner, &violation.property);
-            story = story::story(violation, about, trace, Colour::Never);
+            counterexample = counterexample::counterexample(violation, about, trace, Colour::Never);
         }
 
         let about = About {
             scenario: &runner.name,
             title: &runner.scenario.title,
-            protocol: runner.entry().name(),
+            protocol: runner.protocol().name(),
             planted: &runner.bugs(),
             clients: case.scenario.clients.count.min(outcome.clients),
             heal: case.plan.heal,
             reproduce,
             settings: &settings,
-            story: &story,
+            counterexample: &counterexample,
             property: &|property| about_property(runner, property).to_owned(),
         };
 
@@ -63,7 +63,7 @@ impl One<'_> {
         runner.add_missed_limits(&mut outcome);
         outcome.findings.retain(|finding| {
             self.outcome.findings.contains(finding)
-                || judgement.claims.iter().any(|claim| claim.name == finding.property)
+                || judgement.checks.iter().any(|check| check.name == finding.property)
         });
 
         page::in_context(&about, &outcome, trace, judgement, context)
@@ -72,6 +72,6 @@ impl One<'_> {
 
 /// The violation with which each output of a run starts. None when nothing failed.
 pub fn what_broke(outcome: &Outcome, trace: &Trace, reproduce: &str) -> Option<SeedViolation> {
-    let first = story::lead(outcome, trace)?;
-    Some(SeedViolation { replay: reproduce.to_owned(), ..tally::breach(outcome, first) })
+    let first = counterexample::lead(outcome, trace)?;
+    Some(SeedViolation { replay: reproduce.to_owned(), ..summarize::violation(outcome, first) })
 }

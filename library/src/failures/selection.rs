@@ -4,10 +4,10 @@ use super::{Find, Shape};
 use std::collections::BTreeMap;
 
 /// The most witnesses of one bug. With several, a fix that only changes one symptom is noticed.
-const MOST_WITNESSES: usize = 3;
+const MAX_WITNESSES: usize = 3;
 
 /// The most failures of each role, for one scenario and protocol.
-const MOST: usize = 50;
+const MAX: usize = 50;
 
 /// Why a failure is kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -80,9 +80,9 @@ fn surplus(finds: &BTreeMap<Shape, Find>, role: Role, new: &Find) -> Option<Shap
     let mut of_bug = all.clone();
     of_bug.retain(|find| find.failure.bug() == new.failure.bug());
 
-    let crowded = if role == Role::Witness && of_bug.len() > MOST_WITNESSES {
+    let crowded = if role == Role::Witness && of_bug.len() > MAX_WITNESSES {
         of_bug
-    } else if all.len() > MOST {
+    } else if all.len() > MAX {
         all
     } else {
         return None;

@@ -8,7 +8,7 @@
 use super::file::{replay_command, write_whole};
 use super::names::{self, SetUp};
 use super::selection::{Role, Selection};
-use super::{Find, Shape, shape_of, story, write_alone};
+use super::{Find, Shape, counterexample, shape_of, write_alone};
 use crate::storage;
 use protocols::run::DETERMINISTIC;
 use reports::typical::{self, Candidate};
@@ -25,7 +25,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 /// The typical run is chosen from at most this many runs: those with the lowest seeds.
-const MOST_CANDIDATES: usize = 1_000;
+const MAX_CANDIDATES: usize = 1_000;
 
 /// The failures of one protocol under one scenario.
 pub struct FailureStore<'a> {
@@ -67,7 +67,7 @@ struct StoredFailures {
 struct Earlier {
     text: Vec<u8>,
     /// How many faults it needs. None when it does not fail in the same way any more.
-    strikes: Option<usize>,
+    faults: Option<usize>,
 }
 
 impl<'a> FailureStore<'a> {
@@ -98,7 +98,7 @@ impl<'a> FailureStore<'a> {
     }
 
     /// Keeps the failures of a run, unless there is one of the same kind with a lower seed.
-    pub fn see(&self, case: &Case<'_>, outcome: &Outcome) {
+    pub fn observe(&self, case: &Case<'_>, outcome: &Outcome) {
         let expect = &self.runner.scenario.expect;
         if let Ok(mut candidates) = self.candidates.lock() {
             let is_written = |id| case.scenario.faults.iter().any(|line| line.id == id);
@@ -109,14 +109,14 @@ impl<'a> FailureStore<'a> {
                 (Candidate::of(outcome, &expect.breaks), outcome.steps, idle),
             );
 
-            if self.runner.entry().info().adapter.runs_servers() {
+            if self.runner.protocol().info().adapter.runs_servers() {
                 // Only the first run and the first violation of real servers can be shown without executing them again.
                 let shown = candidates
                     .values()
                     .map(|(candidate, ..)| (candidate.violations == 0, candidate.seed))
                     .min();
                 candidates.retain(|seed, _| shown.is_some_and(|(_, shown)| shown == *seed));
-            } else if candidates.len() > MOST_CANDIDATES {
+            } else if candidates.len() > MAX_CANDIDATES {
                 candidates.pop_last();
             }
         }
@@ -130,7 +130,7 @@ impl<'a> FailureStore<'a> {
     }
 
     /// Keeps the checks of a run that reached their limit, like failures.
-    pub fn see_undecided(&self, case: &Case<'_>, outcome: &Outcome) {
+    pub fn on_undecided(&self, case: &Case<'_>, outcome: &Outcome) {
         let failures = self.runner.failures(outcome);
         for finding in failures.iter().filter(|finding| finding.verdict == Verdict::Unknown) {
             self.keep(Role::Undecided, self.find(case, outcome, finding));
@@ -201,7 +201,7 @@ impl<'a> FailureStore<'a> {
     /// Writes the failure of a kind, unless the file of an earlier campaign is better.
     fn write(&self, stored: &mut StoredFailures, role: Role, shape: &Shape) {
         let Some(Find { failure, .. }) = stored.selection.get(role, shape) else { return };
-        let strikes = failure.plan.strikes.len();
+        let faults = failure.plan.faults.len();
         let text = serde_json::to_string_pretty(failure).unwrap_or_default() + "\n";
 
         // An undecided check is no bug, so the corpus does not get it.
@@ -213,7 +213,7 @@ impl<'a> FailureStore<'a> {
         for path in paths {
             // An earlier file is better if it still replays, and has no more faults than this failure.
             let earlier = stored.earlier.entry(path.clone()).or_insert_with(|| self.earlier(&path));
-            let better = earlier.as_ref().filter(|e| e.strikes.is_some_and(|few| few <= strikes));
+            let better = earlier.as_ref().filter(|e| e.faults.is_some_and(|few| few <= faults));
             let is_left = better.is_some();
             let text = better.map_or(text.as_bytes(), |earlier| &earlier.text);
             if Some(&path) == self.path(shape).as_ref() {
@@ -241,13 +241,13 @@ impl<'a> FailureStore<'a> {
                 && (failure.duration() == self.runner.scenario.duration
                     || self.runner.waits_for_start())
         });
-        let strikes = failure.filter(|failure| {
+        let faults = failure.filter(|failure| {
             let case = failure.case(self.runner);
             let again = self.runner.run_case(&case, Extras::default(), &()).outcome;
             failure.compare(&again) == Replayed::Same
         });
-        let strikes = strikes.map(|failure| failure.plan.strikes.len());
-        Some(Earlier { text, strikes })
+        let faults = faults.map(|failure| failure.plan.faults.len());
+        Some(Earlier { text, faults })
     }
 
     /// Restores the earlier files of a kind.
@@ -322,8 +322,8 @@ impl<'a> FailureStore<'a> {
 
     fn with_faults(&self) -> Vec<Candidate> {
         let Ok(all) = self.candidates.lock() else { return Vec::new() };
-        let least = all.values().map(|(.., idle)| *idle).min();
-        all.values().filter(|(.., idle)| Some(*idle) == least).map(|(one, ..)| *one).collect()
+        let min = all.values().map(|(.., idle)| *idle).min();
+        all.values().filter(|(.., idle)| Some(*idle) == min).map(|(one, ..)| *one).collect()
     }
 
     /// The number of steps of the typical run, or of another candidate.
@@ -331,22 +331,23 @@ impl<'a> FailureStore<'a> {
         Some(self.candidates.lock().ok()?.get(&seed)?.1)
     }
 
-    /// The story of a failure, for files and for other formats.
-    pub fn story_of(&self, violation: &SeedViolation, find: &Find) -> String {
+    /// The counterexample of a failure, for files and for other formats.
+    pub fn counterexample_of(&self, violation: &SeedViolation, find: &Find) -> String {
         let trace = if self.may_run() {
-            story::trace(self.runner, &find.failure)
+            counterexample::trace(self.runner, &find.failure)
         } else {
-            story::Traced::default()
+            counterexample::Traced::default()
         };
-        story::for_file(self.runner, violation, &trace)
+        counterexample::for_file(self.runner, violation, &trace)
     }
 
-    /// Writes the story of a failure beside its file. The file of an earlier campaign has a story already.
-    pub fn write_story(&self, violation: &SeedViolation, traced: &story::Traced) {
+    /// Writes the counterexample of a failure beside its file. The file of an earlier campaign has a counterexample
+    /// already.
+    pub fn write_counterexample(&self, violation: &SeedViolation, traced: &counterexample::Traced) {
         let shape = shape_of(violation);
         if !self.stored.lock().is_ok_and(|stored| stored.left.contains(&shape)) {
-            let story = story::for_file(self.runner, violation, traced);
-            self.write_beside(&shape, "txt", &story);
+            let counterexample = counterexample::for_file(self.runner, violation, traced);
+            self.write_beside(&shape, "txt", &counterexample);
             self.write_log(violation, &traced.trace);
         }
     }
@@ -402,7 +403,10 @@ impl<'a> FailureStore<'a> {
                 return None;
             }
         }
-        self.write_story(&own, &story::Traced { trace: ran.trace?, outcome: ran.outcome });
+        self.write_counterexample(
+            &own,
+            &counterexample::Traced { trace: ran.trace?, outcome: ran.outcome },
+        );
         Some(path)
     }
 
@@ -433,7 +437,7 @@ impl<'a> FailureStore<'a> {
 
     fn path_in(&self, folder: &Path, (property, fingerprint): &Shape) -> PathBuf {
         let Runner { name, planted, .. } = self.runner;
-        let stem = file_stem(self.runner.entry().name(), name, property, fingerprint);
+        let stem = file_stem(self.runner.protocol().name(), name, property, fingerprint);
         let set_up = SetUp { scenario: self.text, bugs: planted, is_explored: false };
 
         // Choose only once, because that reads the files which have the name.

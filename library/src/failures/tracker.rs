@@ -13,7 +13,7 @@ use runner::campaign::share::Tracked;
 use runner::failure::Failure;
 use scenarios::format::Scenario;
 use sim_core::bug::{Bug, BugId, Status};
-use sim_core::judge::{Claim, Source, State};
+use sim_core::judge::{Check, Source, State};
 use sim_core::summary::Summary;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -290,7 +290,7 @@ fn name_of(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 
-/// Gives the bugs of a summary their status, and adds those that only the corpus has, with their claims. `replay` gives
+/// Gives the bugs of a summary their status, and adds those that only the corpus has, with their checks. `replay` gives
 /// the command for a file.
 pub fn add_to(
     summary: &mut Summary,
@@ -318,14 +318,14 @@ pub fn add_to(
         let file = bug.witnesses.first().cloned().unwrap_or_default();
         bug.replay = replay(file.as_ref());
 
-        let mut claim = Claim::open(Source::Regression, &file, &bug.why);
+        let mut check = Check::open(Source::Regression, &file, &bug.why);
         if bug.is_failing() {
-            claim.state = State::Failed;
-            summary.open_claims.push(claim);
+            check.state = State::Failed;
+            summary.untested.push(check);
         } else if bug.status == Some(Status::Undecided) {
-            claim.state = State::Undecided;
-            claim.why.clone_from(&bug.note);
-            summary.open_claims.push(claim);
+            check.state = State::Undecided;
+            check.why.clone_from(&bug.note);
+            summary.untested.push(check);
         }
         summary.found.push(bug);
     }

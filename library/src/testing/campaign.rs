@@ -4,9 +4,9 @@
 #![allow(clippy::disallowed_methods, clippy::disallowed_types)] // the environment and the real time limit a test
 
 use super::known::{Known, note};
-use super::report::stories;
+use super::report::counterexamples;
 use super::seeds::Seeds;
-use super::watching::{Watching, objection};
+use super::watching::{Watching, why_test_fails};
 use crate::failures::FailureStore;
 use crate::failures::ledger::Ledger;
 use crate::failures::tracker::{self, Tracker};
@@ -38,7 +38,7 @@ pub(super) struct Campaign {
 }
 
 impl Campaign {
-    /// Runs the search. The error is the story of the first failure.
+    /// Runs the search. The error is the counterexample of the first failure.
     pub(crate) fn run(
         &self,
         known: &Known<'_>,
@@ -114,9 +114,9 @@ impl Campaign {
             }
         });
         if self.is_meant
-            && let Some(story) = stories(&store)
+            && let Some(counterexample) = counterexamples(&store)
         {
-            return Err(story);
+            return Err(counterexample);
         }
 
         let mut summary = self.sum_up(runner, portion, &results[0]);
@@ -133,7 +133,7 @@ impl Campaign {
             summary.seeds.run > 0,
             "no seed ran; give the search at least one seed, and time for it"
         );
-        if let Some(why) = objection(&places.test, &summary) {
+        if let Some(why) = why_test_fails(&places.test, &summary) {
             panic!("{why}\n{table}");
         }
         if !table.is_empty() {

@@ -4,7 +4,7 @@
 
 use super::fuzz::{Fuzz, Load, fuzz};
 use super::places::Places;
-use crate::failures::{breach_of, story, write_alone};
+use crate::failures::{counterexample, violation_of, write_alone};
 use protocols::Protocol;
 use reports::Colour;
 use runner::explore::{Setup, Stage};
@@ -16,7 +16,7 @@ use std::path::Path;
 use std::time::Instant;
 
 /// Tests share the memory of their process, so the limit counts states.
-const MOST_STATES: u64 = 50_000_000;
+const MAX_STATES: u64 = 50_000_000;
 
 /// A bounded search through all orders of events (model checking). [`explore`] creates it.
 #[must_use = "call `check` to start the search"]
@@ -70,28 +70,28 @@ where
         self
     }
     /// Sets how many of the requests clients may send, at most.
-    pub fn operations(mut self, most: u8) -> Self {
-        self.keys.operations = Some(most);
+    pub fn operations(mut self, max: u8) -> Self {
+        self.keys.operations = Some(max);
         self
     }
     /// Sets the maximum number of timers that expire.
-    pub fn timeouts(mut self, most: u8) -> Self {
-        self.keys.timeouts = Some(most);
+    pub fn timeouts(mut self, max: u8) -> Self {
+        self.keys.timeouts = Some(max);
         self
     }
     /// Sets the maximum number of crashes.
-    pub fn crashes(mut self, most: u8) -> Self {
-        self.keys.crashes = Some(most);
+    pub fn crashes(mut self, max: u8) -> Self {
+        self.keys.crashes = Some(max);
         self
     }
     /// Sets the maximum number of messages or requests that are duplicated.
-    pub fn duplicates(mut self, most: u8) -> Self {
-        self.keys.duplicates = Some(most);
+    pub fn duplicates(mut self, max: u8) -> Self {
+        self.keys.duplicates = Some(max);
         self
     }
     /// Sets the maximum number of false messages that the Byzantine nodes send.
-    pub fn lies(mut self, most: u8) -> Self {
-        self.keys.lies = Some(most);
+    pub fn lies(mut self, max: u8) -> Self {
+        self.keys.lies = Some(max);
         self
     }
     /// Sets the Byzantine nodes. Default: `n1`.
@@ -148,8 +148,8 @@ where
     /// If a promise was violated, and in the cases of [`find`](Self::find).
     #[track_caller]
     pub fn check(self) {
-        if let Some(story) = self.find() {
-            panic!("\n{story}");
+        if let Some(counterexample) = self.find() {
+            panic!("\n{counterexample}");
         }
     }
 
@@ -162,7 +162,7 @@ where
     #[track_caller]
     pub fn find(self) -> Option<String> {
         match self.search() {
-            Ok(story) => story,
+            Ok(counterexample) => counterexample,
             Err(why) => panic!("\n{why}"),
         }
     }
@@ -185,7 +185,7 @@ where
         let mut stops = |stage: &Stage| {
             if Span::from(begun.elapsed()) > *time {
                 Some(format!("the search reached its `max_time` of {time}"))
-            } else if stage.states > MOST_STATES {
+            } else if stage.states > MAX_STATES {
                 Some("the search reached 50 million states, the maximum in a test".into())
             } else {
                 None
@@ -194,7 +194,8 @@ where
         let (result, failure) =
             runner::explore::explore(&runner, Setup::new(&runner, keys, None)?, &text, &mut stops);
 
-        let report = |story: &str| reports::explored::text(&result, story, Colour::Never);
+        let report =
+            |counterexample: &str| reports::explored::text(&result, counterexample, Colour::Never);
         let Some(mut failure) = failure else {
             if result.verdict != Verdict::Holds {
                 return Err(report(""));
@@ -207,8 +208,11 @@ where
         let file = write_alone(&mut failure, &places.failures, "splitbrain");
         let reporter = base.known(&places).reporter;
         let next_steps = file.map(|file| reporter.next_steps(&runner, &failure, &file));
-        let story =
-            story::for_file(&runner, &breach_of(&failure, 0), &story::trace(&runner, &failure));
-        Ok(Some(report(&story) + &next_steps.unwrap_or_default()))
+        let counterexample = counterexample::for_file(
+            &runner,
+            &violation_of(&failure, 0),
+            &counterexample::trace(&runner, &failure),
+        );
+        Ok(Some(report(&counterexample) + &next_steps.unwrap_or_default()))
     }
 }

@@ -73,11 +73,11 @@ where
 
     // A catalogue lives as long as the program, and a test creates only one or two.
     let name: &'static str = Box::leak(name.into_boxed_str());
-    let entry: &'static dyn DynProtocol = Box::leak(Box::new(Erased::<P>::new(name)));
+    let protocol: &'static dyn DynProtocol = Box::leak(Box::new(Erased::<P>::new(name)));
 
     Fuzz {
-        catalogue: only(entry),
-        scenario: first_scenario(entry),
+        catalogue: only(protocol),
+        scenario: first_scenario(protocol),
         has_duration: false,
         faults: Vec::new(),
         bugs: Vec::new(),
@@ -132,20 +132,20 @@ where
         }
     }
     /// Runs the protocol that a catalogue, such as [`all()`](crate::all), has under this name. It then has the same
-    /// defaults, added options and values of `like` as on the command line. This resets the scenario, so call it first.
+    /// defaults and values of `like` as on the command line. This resets the scenario, so call it first.
     ///
     /// # Panics
     ///
     /// If the catalogue has no such protocol, or one with another type of options.
     #[track_caller]
     pub fn listed_in(mut self, catalogue: Catalogue, name: &str) -> Self {
-        let entry = catalogue
-            .get(name)
-            .filter(|entry| entry.format().default_options().downcast::<P::Config>().is_some());
-        let Some(entry) = entry else {
+        let protocol = catalogue.get(name).filter(|protocol| {
+            protocol.format().default_options().downcast::<P::Config>().is_some()
+        });
+        let Some(protocol) = protocol else {
             panic!("the catalogue does not list {} as `{name}`", std::any::type_name::<P>());
         };
-        (self.catalogue, self.scenario) = (only(entry), first_scenario(entry));
+        (self.catalogue, self.scenario) = (only(protocol), first_scenario(protocol));
         self
     }
     /// Replaces all settings and the seeds with those of a complete scenario file. Use it for the sections that have no
@@ -275,8 +275,8 @@ where
     /// such as a fault or a planted bug. The message shows how a failure happened and how to replay it.
     #[track_caller]
     pub fn check(self) {
-        if let Err(story) = self.hunt() {
-            panic!("\n{story}");
+        if let Err(counterexample) = self.hunt() {
+            panic!("\n{counterexample}");
         }
     }
 
@@ -291,7 +291,7 @@ where
         self.hunt().err()
     }
 
-    /// Runs the regressions, and then the seeds. The error is the story of the first failure.
+    /// Runs the regressions, and then the seeds. The error is the counterexample of the first failure.
     fn hunt(&self) -> Result<(), String> {
         // Read the scenario, and refuse a promise that could never fail.
         let (text, scenario) = self.written().unwrap_or_else(|problems| panic!("\n{problems}"));
@@ -337,15 +337,15 @@ where
     /// Returns the scenario as text, and as it is read from that text. Failure files contain the text, so the search
     /// must use the latter.
     pub(super) fn written(&self) -> Result<(String, Scenario), String> {
-        let entry = self.catalogue.0[0];
+        let protocol = self.catalogue.0[0];
         let options = &self.scenario.subjects[0].options;
 
         // Choose a duration for a user's own protocol, unless the test sets one.
         let mut scenario = self.scenario.clone();
-        if !self.has_duration && !entry.info().is_built_in {
-            let nodes = plan::nodes(&scenario.nodes, entry, options, 0);
+        if !self.has_duration && !protocol.info().is_built_in {
+            let nodes = plan::nodes(&scenario.nodes, protocol, options, 0);
             scenario.duration =
-                default_duration(&scenario, &ClusterInfo::of(&scenario, entry, options, nodes));
+                default_duration(&scenario, &ClusterInfo::of(&scenario, protocol, options, nodes));
         }
 
         // The faults of the test are already text, so they are put before the rest.
@@ -395,8 +395,8 @@ where
     }
 }
 
-fn only(entry: &'static dyn DynProtocol) -> Catalogue {
-    Catalogue(Box::leak(Box::new([entry])))
+fn only(protocol: &'static dyn DynProtocol) -> Catalogue {
+    Catalogue(Box::leak(Box::new([protocol])))
 }
 
 /// The scenario with which a search starts.
@@ -417,8 +417,8 @@ fn first_scenario(entry: &dyn DynProtocol) -> Scenario {
 }
 
 #[track_caller]
-fn read_options(entry: &dyn DynProtocol, toml: &str) -> Options {
-    match format::read_options(toml, &format!("[{}]", entry.name()), entry) {
+fn read_options(protocol: &dyn DynProtocol, toml: &str) -> Options {
+    match format::read_options(toml, &format!("[{}]", protocol.name()), protocol) {
         Ok(options) => options,
         Err(problems) => panic!("\n{problems}"),
     }

@@ -2,11 +2,11 @@
 #![allow(clippy::disallowed_methods)] // the environment says what a test replays
 
 use super::report::Reporter;
-use super::watching::objection;
+use super::watching::why_test_fails;
 use crate::failures::tracker::Stored;
 use crate::failures::{
-    FailureStore, NO_LONGER_SHOWS, has_shown_a_bug, plants_others, protocol_of_file, story,
-    write_alone,
+    FailureStore, NO_LONGER_SHOWS, counterexample, has_shown_a_bug, plants_others,
+    protocol_of_file, write_alone,
 };
 use crate::storage;
 use protocols::run::DETERMINISTIC;
@@ -60,11 +60,11 @@ impl Known<'_> {
 
     /// Whether a stored file is of the protocol of this test. Its type says so, or else its name.
     fn has_own_protocol(&self, path: &Path) -> bool {
-        let entry = self.reporter.catalogue.0[0];
+        let protocol = self.reporter.catalogue.0[0];
         let (name, rust_type) = protocol_of_file(path);
         match rust_type {
-            Some(rust_type) => other_name::is_same_type(&rust_type, entry.info().type_name),
-            None => name.as_deref() == Some(entry.name()),
+            Some(rust_type) => other_name::is_same_type(&rust_type, protocol.info().type_name),
+            None => name.as_deref() == Some(protocol.name()),
         }
     }
 
@@ -139,7 +139,7 @@ impl Known<'_> {
         let store = FailureStore::new(runner, text, &places.failures);
         let seeds = runner.scenario.own_seeds();
         let summary = runner.run_all(seeds.clone(), &AtomicBool::new(false), &|case, outcome| {
-            store.see(case, outcome)
+            store.observe(case, outcome)
         });
         let steps = store.steps_of(seeds.start).unwrap_or_default();
 
@@ -152,9 +152,10 @@ impl Known<'_> {
         let subject = format!("the regression {}", runner.name);
         match (self.reporter.as_found(&store), runner.regression()) {
             (Some(report), _) => Err(format!("{subject} fails again\n\n{report}")),
-            _ if summary.verdict() != Verdict::Holds => {
-                Err(format!("{subject}: {}", objection(&places.test, &summary).unwrap_or_default()))
-            }
+            _ if summary.verdict() != Verdict::Holds => Err(format!(
+                "{subject}: {}",
+                why_test_fails(&places.test, &summary).unwrap_or_default()
+            )),
             _ if summary.known_failures.iter().any(|known| known.runs > 0) => Ok(()),
             (None, Some(property)) => self.try_nearby(&subject, runner, &summary, property, steps),
             (None, None) => Ok(()),
@@ -245,10 +246,10 @@ impl Known<'_> {
         text: &str,
         recorded: Option<&Failure>,
     ) -> Result<(), String> {
-        // With `SPLITBRAIN_STEP`, show the nodes before that step instead of a story.
+        // With `SPLITBRAIN_STEP`, show the nodes before that step instead of a counterexample.
         if let Some(step) = number("SPLITBRAIN_STEP")? {
             let (outcome, nodes) =
-                story::at_step(runner, case, step, reports::Colour::Never.into())
+                counterexample::at_step(runner, case, step, reports::Colour::Never.into())
                     .map_err(|why| format!("SPLITBRAIN_STEP={step}: {why}"))?;
             let comparison = match recorded.map(|failure| failure.compare(&outcome)) {
                 Some(Replayed::Same) => "This is the recorded run. ",
@@ -281,7 +282,7 @@ impl Known<'_> {
 fn run_into(store: &FailureStore<'_>, case: &Case<'_>) -> sim_core::outcome::Outcome {
     let mut outcome = store.runner.run_case(case, Extras::default(), &()).outcome;
     store.runner.check_determinism(case, &mut outcome);
-    store.see(case, &outcome);
+    store.observe(case, &outcome);
     outcome
 }
 

@@ -7,11 +7,11 @@ use super::places::Places;
 use crate::failures::file::write_whole;
 use crate::failures::names::write_regression;
 use crate::failures::page::One;
-use crate::failures::{FailureStore, Find, Role, breach_of, story};
+use crate::failures::{FailureStore, Find, Role, counterexample, violation_of};
 use protocols::Catalogue;
 use protocols::run::DETERMINISTIC;
 use reports::page::Context;
-use runner::failure::{Broke, Failure};
+use runner::failure::{Failure, StoredViolation};
 use runner::nearby;
 use runner::run::{Extras, Runner, TraceDetail};
 use runner::shrink::{Task, shrink};
@@ -29,37 +29,38 @@ pub(super) struct Reporter<'a> {
 
 /// The two parts of the report of one run.
 struct Shown {
-    story: String,
+    counterexample: String,
     /// The lines that name the HTML report and the replay command.
     next_steps: String,
 }
 
 impl Reporter<'_> {
-    /// The report of the first failure of a search: its story, the small scenario that it is shrunk to, and the next
-    /// steps. None if no run has failed.
+    /// The report of the first failure of a search: its counterexample, the small scenario that it is shrunk to, and
+    /// the next steps. None if no run has failed.
     pub(crate) fn search(self, store: &FailureStore<'_>) -> Option<String> {
         let Find { seed, failure } = first_run(store).into_iter().next()?;
         let property = &failure.verdict.property;
 
         let notes = notes(store.runner, &failure);
 
-        // If shrinking works, the story and the next steps are those of the shrunk run.
+        // If shrinking works, the counterexample and the next steps are those of the shrunk run.
         let shrunk = self.shrunk_scenario(store.runner, &failure).and_then(|text| {
             let run = self.shrunk_run(store.runner, &failure, &text);
             Ok((text, run.ok_or("its shrunk scenario does not fail")?))
         });
-        let (text, Shown { story, next_steps }) = match shrunk {
+        let (text, Shown { counterexample, next_steps }) = match shrunk {
             Ok(shrunk) => shrunk,
             Err(_) if property == DETERMINISTIC => return self.as_found(store),
             Err(why) => {
-                let Shown { story, next_steps } = self.show(store)?;
+                let Shown { counterexample, next_steps } = self.show(store)?;
                 return Some(format!(
-                    "{story}{notes}\nThe failure was not shrunk: {why}\n{next_steps}"
+                    "{counterexample}{notes}\nThe failure was not shrunk: {why}\n{next_steps}"
                 ));
             }
         };
         let mut report = format!(
-            "{property} failed in seed {seed}. Below is a shrunk run with the same violation.\n\n{story}{notes}\n\
+            "{property} failed in seed {seed}. Below is a shrunk run with the same violation.\n\n\
+             {counterexample}{notes}\n\
              The failure was shrunk to this scenario:\n\n{text}\n"
         );
 
@@ -75,7 +76,7 @@ impl Reporter<'_> {
 
     /// The report of the first failure of a store, without shrinking.
     pub(crate) fn as_found(self, store: &FailureStore<'_>) -> Option<String> {
-        self.show(store).map(|Shown { story, next_steps }| story + &next_steps)
+        self.show(store).map(|Shown { counterexample, next_steps }| counterexample + &next_steps)
     }
 
     fn show(self, store: &FailureStore<'_>) -> Option<Shown> {
@@ -84,7 +85,7 @@ impl Reporter<'_> {
         let next_steps = file.map(|file| self.next_steps(store.runner, &failure, &file));
         let problem = store.problem().map(|why| format!("\nA file was not saved: {why}\n"));
         let next_steps = problem.unwrap_or_default() + &next_steps.unwrap_or_default();
-        Some(Shown { story: stories(store)?, next_steps })
+        Some(Shown { counterexample: counterexamples(store)?, next_steps })
     }
 
     /// Writes the HTML report beside the file of a failure. Returns the lines that name it and the replay command.
@@ -107,10 +108,10 @@ impl Reporter<'_> {
     /// Runs a failure again, and renders its page. None if the run is too large, or does not have the violation.
     fn page(self, runner: &Runner<'_>, failure: &Failure, replay: &str) -> Option<String> {
         let case = failure.case(runner);
-        if story::is_huge(&case) {
+        if counterexample::is_huge(&case) {
             return None;
         }
-        let show = story::shows_states(runner, failure.steps);
+        let show = counterexample::shows_states(runner, failure.steps);
         let ran = runner.run_case(&case, Extras::traced(TraceDetail::states_if(show)), &());
         let (mut outcome, mut trace) = (ran.outcome, ran.trace?);
 
@@ -134,7 +135,7 @@ impl Reporter<'_> {
         };
 
         let size = runner.size(&case, &trace);
-        let context = Context::new(&size, run.properties).with_origin(runner.entry().name(), "");
+        let context = Context::new(&size, run.properties).with_origin(runner.protocol().name(), "");
         Some(run.page(&self.catalogue, &context))
     }
 
@@ -178,7 +179,7 @@ impl Reporter<'_> {
 
         let folder = self.places.failures.join("shrunk");
         let store = FailureStore::new(&runner, text, &folder);
-        store.see(&case, &outcome);
+        store.observe(&case, &outcome);
         self.show(&store)
     }
 }
@@ -198,24 +199,27 @@ fn first_run(store: &FailureStore<'_>) -> Vec<Find> {
 
     finds.retain(|find| Some(find.seed) == seed);
     finds.sort_by_key(|find| {
-        let Broke { at, step, .. } = find.failure.verdict;
+        let StoredViolation { at, step, .. } = find.failure.verdict;
         (is_deterministic(find), at.unwrap_or(Time::NEVER), step)
     });
     finds
 }
 
-/// The story of the first failure, and what else failed in its run.
-pub(super) fn stories(store: &FailureStore<'_>) -> Option<String> {
+/// The counterexample of the first failure, and what else failed in its run.
+pub(super) fn counterexamples(store: &FailureStore<'_>) -> Option<String> {
     let first = first_run(store).into_iter().next()?;
-    Some(store.story_of(&breach_of(&first.failure, first.seed), &first) + &later_failures(store))
+    Some(
+        store.counterexample_of(&violation_of(&first.failure, first.seed), &first)
+            + &later_failures(store),
+    )
 }
 
 fn later_failures(store: &FailureStore<'_>) -> String {
-    let mut story = String::new();
+    let mut counterexample = String::new();
     for verdict in first_run(store).iter().skip(1).map(|find| &find.failure.verdict) {
         let at = verdict.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
-        story +=
+        counterexample +=
             &format!("\nLater in the same run, {} failed{at}: {}\n", verdict.property, verdict.why);
     }
-    story
+    counterexample
 }

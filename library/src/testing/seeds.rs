@@ -8,7 +8,7 @@ use std::str::FromStr;
 pub struct Seeds(pub Range<u64>);
 
 /// The maximum number of seeds in one call.
-const MOST_SEEDS: u64 = 10_000_000_000;
+const MAX_SEEDS: u64 = 10_000_000_000;
 
 impl FromStr for Seeds {
     type Err = String;
@@ -36,8 +36,8 @@ impl FromStr for Seeds {
         if range.is_empty() {
             return Err(format!("`{text}` contains no seed; the end of A..B is not included"));
         }
-        if range.end - range.start > MOST_SEEDS {
-            return Err(format!("`{text}` has more than {MOST_SEEDS} seeds"));
+        if range.end - range.start > MAX_SEEDS {
+            return Err(format!("`{text}` has more than {MAX_SEEDS} seeds"));
         }
         Ok(Seeds(range))
     }

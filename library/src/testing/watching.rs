@@ -7,7 +7,7 @@ use crate::failures::FailureStore;
 use runner::campaign::{Run, Watch};
 use sim_core::judge::{Source, State};
 use sim_core::outcome::Verdict;
-use sim_core::summary::{PropertyTally, Summary};
+use sim_core::summary::{PropertyCounts, Summary};
 use std::collections::BTreeMap;
 use std::time::Instant;
 
@@ -24,7 +24,7 @@ pub(super) struct Watching<'a> {
 
 impl Watch for Watching<'_> {
     fn seen(&self, run: &Run<'_>) {
-        self.store.see(run.case, run.outcome);
+        self.store.observe(run.case, run.outcome);
     }
     fn unconfirmed(&self, run: &Run<'_>) {
         self.store.save_unconfirmed(run.case, run.outcome);
@@ -42,28 +42,29 @@ impl Watch for Watching<'_> {
 
 /// After runs without a failure file: why the test fails anyway, which it does if the command would not exit with 0.
 /// It warns of the promises that some runs leave open.
-pub(super) fn objection(test: &str, summary: &Summary) -> Option<String> {
+pub(super) fn why_test_fails(test: &str, summary: &Summary) -> Option<String> {
     let judgement = summary.judgement();
-    if let Some(claim) = judgement.with(State::Failed).next() {
-        if claim.source == Source::Regression {
-            return Some(format!("a stored failure still fails: {}", claim.why));
+    if let Some(check) = judgement.with(State::Failed).next() {
+        if check.source == Source::Regression {
+            return Some(format!("a stored failure still fails: {}", check.why));
         }
-        return Some(format!("expectation not met: {} ({})", claim.name, claim.why));
+        return Some(format!("expectation not met: {} ({})", check.name, check.why));
     }
-    if let Some(claim) = judgement.with(State::Undecided).next() {
-        return Some(format!("`{}` is undecided: {}", claim.name, claim.why));
+    if let Some(check) = judgement.with(State::Undecided).next() {
+        return Some(format!("`{}` is undecided: {}", check.name, check.why));
     }
     if judgement.verdict != Verdict::Holds {
         return Some(format!("NOT JUDGED: {}", reports::verdict::headline(summary)));
     }
 
-    for claim in judgement.with(State::Open) {
-        note(&format!("warning: no run of `{test}` checked `{}`: {}", claim.name, claim.why));
+    for check in judgement.with(State::Open) {
+        note(&format!("warning: no run of `{test}` checked `{}`: {}", check.name, check.why));
     }
 
     // A promise holds as soon as one run has checked it, so say how many could not. The reason is that of the first.
     let mut unchecked: BTreeMap<(u64, &str), Vec<String>> = BTreeMap::new();
-    for PropertyTally { property, promised, held, not_judged, why_not, .. } in &summary.properties {
+    for PropertyCounts { property, promised, held, not_judged, why_not, .. } in &summary.properties
+    {
         if *promised && *held > 0 && *not_judged > 0 {
             unchecked.entry((*not_judged, why_not)).or_default().push(format!("`{property}`"));
         }

@@ -2,6 +2,10 @@
 //!
 //! The page makes a new instance for each request. It calls `room` and writes a text there, once for each file and
 //! once for the request. All answers are events, which `reports/web/src/playground/format.ts` describes.
+//!
+//! The playground has no logic of its own for scenarios, runs or reports, so it cannot disagree with the installed
+//! program. Its buttons type ordinary commands, and it never parses the printed text. `tests/it/playground.rs` runs
+//! each entry of its menus.
 
 #![cfg(target_family = "wasm")]
 

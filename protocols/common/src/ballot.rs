@@ -16,7 +16,7 @@ pub struct Ballot {
     pub proposer: NodeId,
 }
 
-/// The words of Paxos, for stories.
+/// The words of Paxos, for timelines.
 #[doc(hidden)]
 pub const WORDING: sim_core::Wording = sim_core::Wording::DEFAULT
     .ballots()

@@ -103,7 +103,8 @@ impl<S: Service> WatchesAndTimeouts<S> {
     pub fn try_renew<P: Process<Service = S>>(
         &mut self,
         request: &Request<S>,
-        (service, leads): (&S, bool),
+        service: &S,
+        leads: bool,
         ctx: &mut Context<P>,
     ) -> Option<u64> {
         let session = S::session(&request.op).filter(|&session| match leads {

@@ -8,12 +8,12 @@ use sim_core::{
 /// How long a leader may use its lease, measured by its own clock from the start of the heartbeat round that
 /// granted it.
 ///
-/// The voters wait for at least `least`, measured by their clocks. The lease is shorter, so that it ends
+/// The voters wait for at least `min`, measured by their clocks. The lease is shorter, so that it ends
 /// first even if the leader's clock is slow and the voters' clocks are fast. Clocks drift by at most `drift`
 /// parts per million.
-pub fn length(least: Span, drift: u32) -> Span {
+pub fn length(min: Span, drift: u32) -> Span {
     let drift = u128::from(drift.min(1_000_000));
-    Span((u128::from(least.0) * (1_000_000 - drift) / (1_000_000 + drift)) as u64)
+    Span((u128::from(min.0) * (1_000_000 - drift) / (1_000_000 + drift)) as u64)
 }
 
 /// A process that may hold a lease.
@@ -123,12 +123,12 @@ mod tests {
     #[test]
     fn the_lease_of_a_slow_leader_ends_before_fast_voters_stop_waiting() {
         for drift in [0, 1, 200, 10_000, 500_000, 999_999] {
-            let least = Span::millis(150);
-            let held = length(least, drift);
+            let min = Span::millis(150);
+            let held = length(min, drift);
             // True time runs at these rates, in nanoseconds times a million.
             let slow = 1_000_000 - u128::from(drift);
             let fast = 1_000_000 + u128::from(drift);
-            assert!(u128::from(held.0) * fast <= u128::from(least.0) * slow, "{drift}");
+            assert!(u128::from(held.0) * fast <= u128::from(min.0) * slow, "{drift}");
         }
         assert_eq!(length(Span::millis(150), 0), Span::millis(150));
         assert_eq!(length(Span::millis(150), u32::MAX), Span::ZERO);

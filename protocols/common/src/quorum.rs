@@ -36,16 +36,16 @@ pub fn agreed_beyond(
     quorum: usize,
 ) -> Option<u64> {
     let mut count = 0;
-    let mut least = u64::MAX;
+    let mut min = u64::MAX;
     for value in values.clone() {
         if value > known {
-            (count, least) = (count + 1, least.min(value));
+            (count, min) = (count + 1, min.min(value));
         }
     }
     match count {
         0 => None,
         fewer if fewer < quorum => None,
-        just if just == quorum => Some(least),
+        just if just == quorum => Some(min),
         _ => Some(agreed(values, quorum)).filter(|agreed| *agreed > known),
     }
 }

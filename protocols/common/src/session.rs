@@ -16,13 +16,13 @@ use sim_core::{
 };
 
 /// Executes a request that was decided for a slot, but only once, even if several slots contain it. Keeps at
-/// most `most` sessions. Only a leader answers the client.
+/// most `max` sessions. Only a leader answers the client.
 pub fn execute<S: Service, P: Process<Service = S>>(
     service: &mut S,
     sessions: &mut Sessions<S::Reply>,
     request: &Request<S>,
     slot: u64,
-    most: u32,
+    max: u32,
     leads: bool,
     ctx: &mut Context<P>,
 ) {
@@ -50,7 +50,7 @@ pub fn execute<S: Service, P: Process<Service = S>>(
                 }
                 ctx.reply(id, reply.clone());
             }
-            sessions.record(id, request.oldest, reply, slot, most);
+            sessions.record(id, request.oldest, reply, slot, max);
         }
 
         // A repeated request is never executed again.
@@ -160,14 +160,14 @@ impl<R: Data> Sessions<R> {
         }
     }
 
-    /// Stores the reply to a new request. If there are already `most` sessions, the least recently used one
+    /// Stores the reply to a new request. If there are already `max` sessions, the least recently used one
     /// expires.
-    pub fn record(&mut self, id: RequestId, oldest: u32, reply: R, index: u64, most: u32) {
+    pub fn record(&mut self, id: RequestId, oldest: u32, reply: R, index: u64, max: u32) {
         let client = id.client.index() as u32;
         if let Some(session) = self.open.get_mut(&client) {
             return session.record(id.number, oldest, reply, index);
         }
-        while self.open.len() >= most as usize {
+        while self.open.len() >= max as usize {
             self.expire_one();
         }
         let expired = self.closed.remove(&client).unwrap_or(0);

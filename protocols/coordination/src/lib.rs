@@ -28,10 +28,12 @@ pub mod zookeeper;
 
 use consensus::raft::Raft;
 use consensus::zab::Zab;
-use etcd::{EtcdService, store::Store};
+use etcd::EtcdService;
+use etcd::store::Store;
 use harness::{Catalogue, family};
 use recipes::Recipes;
-use zookeeper::{ZooKeeperService, tree::Tree};
+use zookeeper::ZooKeeperService;
+use zookeeper::tree::Tree;
 
 /// The protocols of this crate. Each pair of a log and a service is compiled on its own, so the list is short.
 #[inline]

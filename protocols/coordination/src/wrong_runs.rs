@@ -65,7 +65,7 @@ impl<S: Model> Run<S> {
         let at = self.now;
         let number = self.steps.into();
         let client = self.client;
-        self.check.see(&ClientAct { at, number, client, answered, cause, effects });
+        self.check.observe(&ClientAct { at, number, client, answered, cause, effects });
     }
     fn call(&mut self, op: S::Op) {
         let id = RequestId { client: self.client, number: self.steps };
@@ -110,7 +110,7 @@ impl<S: Model> Run<S> {
     fn violated(&mut self) -> String {
         self.wait(1);
         self.step(None, &[]);
-        self.check.see_order(&self.order.iter().collect::<Vec<_>>());
+        self.check.on_order(&self.order.iter().collect::<Vec<_>>());
         self.check
             .found()
             .iter()

@@ -1,11 +1,13 @@
 //! Shows the checks a correct run in which one kind of effect is missing or changed.
 
-use crate::clocks::{Clocks, properties::*};
-use crate::dynamo::{Dynamo, Record, properties::*};
-use crate::snapshots::{ChandyLamport, properties::*};
+use crate::clocks::Clocks;
+use crate::clocks::properties::*;
+use crate::dynamo::properties::*;
+use crate::dynamo::{Dynamo, Record};
+use crate::snapshots::ChandyLamport;
+use crate::snapshots::properties::*;
 use checkers::kit::Tampered;
-use harness::Protocol;
-use harness::described;
+use harness::{Protocol, described};
 use sim_core::{Effect, Process};
 
 /// Tests all invariants of a protocol.

@@ -2,8 +2,8 @@
 
 use sim_core::{Evidence, Property, Span};
 
-/// The events that a check keeps for the story of a run.
-pub(crate) type Story<T> = checkers::kit::Highlights<T, 4_000>;
+/// The events that a check keeps for the counterexample of a run.
+pub(crate) type Timeline<T> = checkers::kit::Highlights<T, 4_000>;
 
 /// The evidence of a property, from rows with a property, a count, and what is counted.
 pub(crate) fn evidence_of(

@@ -17,7 +17,7 @@ fn with_bug(bug: &str) -> Options {
 }
 
 /// One run with three nodes and three clients.
-fn run(options: &Options, load: &str, seconds: u64, strike: PlannedFault) -> Outcome {
+fn run(options: &Options, load: &str, seconds: u64, fault: PlannedFault) -> Outcome {
     let load = etcd().format().read_load(load, section("")).expect("the default options");
     let delay = Delay::Uniform(SpanRange::millis(1, 5));
     let settings = Settings {
@@ -33,7 +33,7 @@ fn run(options: &Options, load: &str, seconds: u64, strike: PlannedFault) -> Out
         persists_from: heal,
         ..clients_of(SpanRange::millis(20, 200), load)
     };
-    let plan = Plan { strikes: vec![strike], heal, ..Plan::default() };
+    let plan = Plan { faults: vec![fault], heal, ..Plan::default() };
     etcd().run(&Job { clients: Some(clients), plan, ..calm(options, settings, 1) }, &()).outcome
 }
 

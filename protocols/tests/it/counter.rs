@@ -202,8 +202,8 @@ pub fn judge(calls: &[Call]) -> Result<(), String> {
     for (call, _, value) in &done {
         let ended = highest.partition_point(|(at, _)| *at < call.invoked);
         let floor = ended.checked_sub(1).map_or(0, |index| highest[index].1);
-        let least = floor + u64::from(call.op == Op::Add);
-        if *value < least {
+        let min = floor + u64::from(call.op == Op::Add);
+        if *value < min {
             return Err(format!(
                 "{} {:?} returned {value}, although {floor} had already been returned",
                 call.id, call.op

@@ -169,14 +169,14 @@ fn slow_names_take_n_times_the_harmonic_number_of_hops_on_average() {
 /// Crashes the highest of three nodes forever and checks whether the others serve their clients again.
 fn serves_without_the_highest(config: Config) -> Verdict {
     let (options, load): (Options, Options) = (Options::new(config), Options::new(NoOptions {}));
-    let strike = planned(1, Time(1_000_000_000), crash(Target::Node(NodeId(2))), Lasts::Forever);
+    let fault = planned(1, Time(1_000_000_000), crash(Target::Node(NodeId(2))), Lasts::Forever);
     let job = Job {
         clients: Some(ClientSettings {
             timeout: Span::millis(300),
             patience: Span::secs(4),
             ..client_settings(SpanRange::millis(20, 80), load)
         }),
-        plan: Plan { strikes: vec![strike], heal: Time(6_000_000_000), ..Plan::default() },
+        plan: Plan { faults: vec![fault], heal: Time(6_000_000_000), ..Plan::default() },
         recovery_time: Some(Span::secs(4)),
         limits: protocols::RunLimits { steps: 1_000_000, checker_states: 1_000 },
         ..calm(&options, Settings { nodes: 3, clients: 1, ..Settings::default() }, 1)

@@ -1,8 +1,7 @@
 //! Runs of the three protocols: rounds against a plain loop, examples of each data type, and planted bugs.
 
 use crate::setup::{calm, clients_of, crash, entry, planned, section};
-use protocols::{DynProtocol, Job, Options};
-use protocols::{Extras, TraceDetail};
+use protocols::{DynProtocol, Extras, Job, Options, TraceDetail};
 use sim_core::fault::{Fault, Lasts, Moment, Plan, Sides, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{ClientSettings, NodeId, Rng, ScriptedOperation, Settings, Span, SpanRange, Time};
@@ -20,7 +19,7 @@ fn cluster(options: &Options, nodes: u32, seed: u64) -> Job<'_> {
 
 /// Five nodes and two clients. From 1 s to 5 s, n1 and c1 are cut off. At 4 s, n1 crashes for a moment.
 fn partitioned<'a>(
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     options: &'a Options,
     seed: u64,
     written: Option<Vec<ScriptedOperation>>,
@@ -29,16 +28,18 @@ fn partitioned<'a>(
     let crash = crash(n1.clone());
     let sides = Sides { groups: vec![vec![n1, c1], vec![Target::Rest, c2]], one_way: false };
     let faults = [(1, 1_000, 4_000, Fault::Cut { sides }), (2, 4_000, 100, crash)];
-    let strikes = faults.map(|(number, from, lasts, fault)| {
+    let planned_faults = faults.map(|(number, from, lasts, fault)| {
         planned(number, at(from), fault, Lasts::For(Span::millis(lasts)))
     });
     let mut job = cluster(options, 5, seed);
-    job.plan = Plan { strikes: strikes.into(), heal: at(10_000), ..Plan::default() };
+    job.plan = Plan { faults: planned_faults.into(), heal: at(10_000), ..Plan::default() };
     job.settings.clients = 2;
     // Random writes after the cut would replace those that failed to spread.
     let until = if written.is_some() { Time::NEVER } else { at(4_500) };
-    let load =
-        entry.format().read_load(entry.info().loads[0], section("")).expect("the default load");
+    let load = protocol
+        .format()
+        .read_load(protocol.info().loads[0], section(""))
+        .expect("the default load");
     job.clients = Some(ClientSettings {
         written,
         timeout: Span::millis(50),
@@ -98,26 +99,26 @@ fn a_delete_lasts_only_with_a_certificate() {
 
 #[test]
 fn each_planted_bug_is_caught_where_the_correct_protocol_passes() {
-    for entry in protocols::gossip::all().iter() {
-        for bug in entry.bugs() {
+    for protocol in protocols::gossip::all().iter() {
+        for bug in protocol.bugs() {
             let run = |options: &Options, seed| {
-                let mut job = partitioned(entry, options, seed, None);
+                let mut job = partitioned(protocol, options, seed, None);
                 // A log is compacted after many updates, while its node hears from others.
                 if bug.id == "compaction-keeps-only-news" {
-                    job.plan.strikes.remove(0);
+                    job.plan.faults.remove(0);
                     job.clients.as_mut().unwrap().think = SpanRange::millis(10, 60);
                 }
-                entry.run(&job, &()).outcome
+                protocol.run(&job, &()).outcome
             };
             // With push alone, a node that is never called stays behind.
-            let options = entry.format().read_options(section(match bug.id {
+            let options = protocol.format().read_options(section(match bug.id {
                 "counter-not-reset" | "known-at-once" => {
                     "rumours = 'push'\nk = 3\nlockstep = true\nreset-counter = true\nknown-at-round-start = true"
                 }
                 _ => "anti-entropy = 'push'\nrumours = 'push'",
             }));
             let sound = options.expect("valid options");
-            let planted = entry.plant(&sound, bug.id).expect("a known bug");
+            let planted = protocol.plant(&sound, bug.id).expect("a known bug");
             let fails = |outcome: Outcome| {
                 outcome.finding(bug.breaks[0]).expect("it is checked").verdict == Verdict::Broken
             };
@@ -218,7 +219,7 @@ fn a_clock_jump_between_a_write_and_its_effects_causes_no_false_alarm() {
         let jump = Fault::ClockJump { nodes: by.clone(), by: Span::secs(3), back: false };
         let mut fault = planned(3, at(1_100), jump, Lasts::Forever);
         fault.on = Some(Moment { event: "syncs".into(), by, nth, after: Span::ZERO, before: true });
-        job.plan.strikes.push(fault);
+        job.plan.faults.push(fault);
         assert_eq!(entry("gossip").run(&job, &()).outcome.verdict(), Verdict::Holds, "{nth}");
     }
 }

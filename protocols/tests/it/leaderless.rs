@@ -11,13 +11,13 @@ const NODES: u32 = 5;
 const SECONDS: u32 = 4;
 
 /// A node is cut off in each second. In the last one, it crashes instead if the protocol tolerates that.
-fn plan(entry: &dyn DynProtocol, seed: u64) -> Plan {
-    let strike = |second: u32| {
+fn plan(protocol: &dyn DynProtocol, seed: u64) -> Plan {
+    let occurrence = |second: u32| {
         let node = Target::Node(NodeId(seed as u32 % NODES));
         let mut fault = crash(node.clone());
         if second + 1 < SECONDS
-            || !entry
-                .contract(&entry.format().default_options())
+            || !protocol
+                .contract(&protocol.format().default_options())
                 .tolerated_faults()
                 .contains(&fault.kind())
         {
@@ -27,22 +27,23 @@ fn plan(entry: &dyn DynProtocol, seed: u64) -> Plan {
         planned(second + 1, at, fault, Lasts::For(Span::millis(600)))
     };
     let heal = Time::ZERO + Span::secs(SECONDS.into());
-    Plan { strikes: (0..SECONDS).map(strike).collect(), heal, ..Plan::default() }
+    Plan { faults: (0..SECONDS).map(occurrence).collect(), heal, ..Plan::default() }
 }
 
 /// The options of the protocol and of its load, the number of clients, and the operations of each (0: no limit).
 type Setup = (&'static str, &'static str, u32, u32);
 
 fn run(
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     options: &Options,
     (_, load, clients, operations): Setup,
     seed: u64,
 ) -> Outcome {
-    let plan = plan(entry, seed);
+    let plan = plan(protocol, seed);
     let mut settings = Settings { nodes: NODES, clients, ..Settings::default() };
     settings.network.delay = Delay::Uniform(SpanRange::millis(1, 15));
-    let load = entry.info().loads.first().map(|name| entry.format().read_load(name, section(load)));
+    let load =
+        protocol.info().loads.first().map(|name| protocol.format().read_load(name, section(load)));
     let clients = load.map(|load| ClientSettings {
         operations,
         timeout: Span::millis(150),
@@ -56,24 +57,24 @@ fn run(
         limits: protocols::RunLimits { steps: 1_000_000, checker_states: 1_000 },
         ..calm(options, settings, seed)
     };
-    entry.run(&job, &()).outcome
+    protocol.run(&job, &()).outcome
 }
 
 /// Each bug violates a promise that it names, in a run in which the correct protocol keeps all promises.
 fn assert_all_bugs_are_caught(name: &str, setups: &[Setup]) {
-    let entry = entry(name);
-    let mut missed = entry.bugs();
+    let protocol = entry(name);
+    let mut missed = protocol.bugs();
     // This one needs lost messages. The swarm has them, and `caught.txt` has its seed.
     missed.retain(|bug| bug.id != "stream-not-awaited");
     missed.retain(|bug| {
         !(0..100).zip(setups.iter().cycle()).any(|(seed, setup)| {
-            let options = entry.format().read_options(section(setup.0)).expect("valid options");
-            let run = |options: Option<Options>| run(entry, &options.unwrap(), *setup, seed);
-            let outcome = run(entry.plant(&options, bug.id));
+            let options = protocol.format().read_options(section(setup.0)).expect("valid options");
+            let run = |options: Option<Options>| run(protocol, &options.unwrap(), *setup, seed);
+            let outcome = run(protocol.plant(&options, bug.id));
             let mut named = bug.breaks.iter().filter_map(|property| outcome.finding(property));
             let is_caught = named.any(|one| one.promised && one.verdict == Verdict::Broken);
             if is_caught {
-                let correct = run(entry.unmask(&options, bug.id));
+                let correct = run(protocol.unmask(&options, bug.id));
                 assert_eq!(correct.verdict(), Verdict::Holds, "{:?}", correct.findings);
             }
             is_caught
@@ -151,23 +152,24 @@ fn scripted(
     operations: &[(u32, &str)],
     fault: Option<(u64, Fault)>,
 ) -> Outcome {
-    let entry = entry("dynamo");
-    let options = entry.format().read_options(section(options)).expect("valid options");
+    let protocol = entry("dynamo");
+    let options = protocol.format().read_options(section(options)).expect("valid options");
     let written = (1..).zip(operations).map(|(second, &(client, op))| ScriptedOperation {
         at: at(1_000 * second),
         client,
         op: op.into(),
         draws: None,
     });
-    let load = entry.format().read_load("objects", section("sticky = true")).expect("a valid load");
+    let load =
+        protocol.format().read_load("objects", section("sticky = true")).expect("a valid load");
     let mut job = calm(&options, Settings { nodes, clients: 2, ..Settings::default() }, 1);
     job.clients = Some(ClientSettings {
         written: Some(written.collect()),
         ..clients_of(SpanRange::millis(1, 1), load)
     });
     job.plan.heal = at(5_000);
-    job.plan.strikes.extend(fault.map(|(time, fault)| planned(1, at(time), fault, Lasts::Forever)));
-    entry.run(&job, &()).outcome
+    job.plan.faults.extend(fault.map(|(time, fault)| planned(1, at(time), fault, Lasts::Forever)));
+    protocol.run(&job, &()).outcome
 }
 
 fn verdict(outcome: &Outcome, property: &str) -> Option<Verdict> {

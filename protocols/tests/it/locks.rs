@@ -2,8 +2,7 @@
 
 use crate::setup::{calm, clients_of, crash, entry, isolate, planned, section};
 use checkers::serializable::{Level, Micro, Status, Transaction, judge};
-use protocols::Job;
-use protocols::{Extras, TraceDetail};
+use protocols::{Extras, Job, TraceDetail};
 use sim_core::fault::{Fault, Lasts, Moment, Plan, PlannedFault, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::settings::Delay;
@@ -13,13 +12,13 @@ const N1: Target = Target::Node(NodeId(0));
 
 /// A run whose faults heal after 5 s, and its highlights.
 fn run(name: &str, options: &str, load: &str, change: impl Fn(&mut Job<'_>)) -> (Outcome, String) {
-    let (entry, heal) = (entry(name), Time::ZERO + Span::secs(5));
-    let options = entry.format().read_options(section(options)).unwrap();
-    let clients = entry.info().loads.first().map(|name| {
-        let load = entry.format().read_load(name, section(load)).unwrap();
+    let (protocol, heal) = (entry(name), Time::ZERO + Span::secs(5));
+    let options = protocol.format().read_options(section(options)).unwrap();
+    let clients = protocol.info().loads.first().map(|name| {
+        let load = protocol.format().read_load(name, section(load)).unwrap();
         ClientSettings { persists_from: heal, ..clients_of(SpanRange::millis(5, 15), load) }
     });
-    let nodes = (*entry.info().sizes.end()).min(3);
+    let nodes = (*protocol.info().sizes.end()).min(3);
     let settings =
         Settings { nodes, clients: if clients.is_some() { 4 } else { 0 }, ..Settings::default() };
     let plan = Plan { heal, ..Plan::default() };
@@ -30,7 +29,7 @@ fn run(name: &str, options: &str, load: &str, change: impl Fn(&mut Job<'_>)) -> 
         ..calm(&options, settings, 1)
     };
     change(&mut job);
-    let output = entry.run(&job, &());
+    let output = protocol.run(&job, &());
     (output.outcome, output.trace.unwrap().highlights.into_iter().map(|one| one.text).collect())
 }
 
@@ -39,8 +38,8 @@ fn verdict(outcome: &Outcome, property: &str) -> Verdict {
 }
 
 fn add(job: &mut Job<'_>, fault: Fault, lasts: Lasts) {
-    let number = job.plan.strikes.len() as u32 + 1;
-    job.plan.strikes.push(planned(number, Time::ZERO + Span::millis(1_500), fault, lasts));
+    let number = job.plan.faults.len() as u32 + 1;
+    job.plan.faults.push(planned(number, Time::ZERO + Span::millis(1_500), fault, lasts));
 }
 
 #[test]
@@ -71,7 +70,7 @@ fn a_grant_that_was_stored_but_never_sent_counts_after_a_restart() {
         add(job, kill, Lasts::For(Span::millis(100)));
         // The first sync after the old leader's last write is that of the next grant.
         let (event, after) = ("syncs".to_owned(), Span::micros(100));
-        job.plan.strikes[1].on = Some(Moment { event, by: vec![N1], nth: 1, after, before: false });
+        job.plan.faults[1].on = Some(Moment { event, by: vec![N1], nth: 1, after, before: false });
     });
     assert!(outcome.faults.no_effect.is_empty(), "{:?}", outcome.faults.no_effect);
     assert_eq!(verdict(&outcome, "grantor-rules"), Verdict::Holds);
@@ -90,7 +89,7 @@ fn the_rules_find_planted_bugs_and_a_paused_server_excuses_none() {
     ] {
         let (outcome, _) = run(name, &format!("bugs = ['{bug}']"), "", |job| {
             let pause = Fault::Pause { nodes: vec![N1] };
-            job.plan.strikes.push(planned(1, Time(1), pause, Lasts::For(Span::millis(20))));
+            job.plan.faults.push(planned(1, Time(1), pause, Lasts::For(Span::millis(20))));
             add(job, crash(N1), Lasts::For(Span::millis(5)));
         });
         let finding = outcome.finding(property).unwrap();
@@ -143,7 +142,7 @@ fn a_clock_may_jump_between_a_command_and_its_sync() {
         };
         let jump = Fault::ClockJump { nodes: vec![Target::Doer], by: Span::secs(9), back: false };
         let jump = planned(1, Time::ZERO + Span::secs(1), jump, Lasts::UntilHealed);
-        job.plan.strikes.push(PlannedFault { on: Some(on), ..jump });
+        job.plan.faults.push(PlannedFault { on: Some(on), ..jump });
     });
     assert_eq!(verdict(&outcome, "key-rules"), Verdict::Holds);
 }

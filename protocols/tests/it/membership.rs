@@ -1,8 +1,7 @@
 //! Each planted bug violates its property in a run that the correct protocol passes, and bad options are refused.
 
 use crate::setup::{calm, clients_of, crash, entry, isolate, planned, section};
-use protocols::{DynProtocol, Job, Options};
-use protocols::{Extras, TraceDetail};
+use protocols::{DynProtocol, Extras, Job, Options, TraceDetail};
 use sim_core::fault::{Fault, FaultKind, Lasts, Plan, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{Chance, ClientSettings, NodeId, Settings, Span, SpanRange, Time};
@@ -43,54 +42,54 @@ fn plan() -> Plan {
         (17, isolate(node(1)), Lasts::For(Span::secs(3))),
         (25, crash(node(9)), Lasts::Forever),
     ];
-    let strikes = (1..)
+    let planned_faults = (1..)
         .zip(faults)
         .map(|(number, (at, fault, lasts))| planned(number, second(at), fault, lasts));
-    Plan { strikes: strikes.collect(), heal: second(26), ..Plan::default() }
+    Plan { faults: planned_faults.collect(), heal: second(26), ..Plan::default() }
 }
 
 /// Ten nodes on a network that loses messages, with five clients if the protocol serves any.
-fn run(entry: &dyn DynProtocol, options: &Options, loss: u32, seed: u64) -> Outcome {
-    run_plan(entry, options, loss, seed, plan())
+fn run(protocol: &dyn DynProtocol, options: &Options, loss: u32, seed: u64) -> Outcome {
+    run_plan(protocol, options, loss, seed, plan())
 }
 
 fn run_plan(
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     options: &Options,
     loss: u32,
     seed: u64,
     mut plan: Plan,
 ) -> Outcome {
     let load = format!("locks = true\nremote = 0.3\nwork = '1s..4s'\n{}", STORE[seed as usize % 4]);
-    let load = entry.format().read_load("lookups", section(&load));
+    let load = protocol.format().read_load("lookups", section(&load));
     let clients = load.ok().map(|load| ClientSettings {
         timeout: Span::millis(200),
         patience: Span::secs(2),
         persists_from: plan.heal,
         ..clients_of(SpanRange::millis(100, 500), load)
     });
-    plan.strikes.retain(|one| clients.is_some() || !matches!(one.fault, Fault::Pause { .. }));
+    plan.faults.retain(|one| clients.is_some() || !matches!(one.fault, Fault::Pause { .. }));
     let mut settings = Settings {
         nodes: 10,
         clients: if clients.is_some() { 5 } else { 0 },
         ..Settings::default()
     };
     settings.network.loss = Chance::percent(loss);
-    entry.run(&Job { clients, plan, ..calm(options, settings, seed) }, &()).outcome
+    protocol.run(&Job { clients, plan, ..calm(options, settings, seed) }, &()).outcome
 }
 
 /// The bugs that no run finds. Seeds take the setups in turn: options, and the loss in per cent.
-fn missed(entry: &dyn DynProtocol, setups: &[(&str, u32)]) -> Vec<&'static str> {
-    let mut left = entry.bugs();
+fn missed(protocol: &dyn DynProtocol, setups: &[(&str, u32)]) -> Vec<&'static str> {
+    let mut left = protocol.bugs();
     for (seed, (text, loss)) in (0..40).zip(setups.iter().cycle()) {
-        let options = entry.format().read_options(section(text)).expect("valid options");
-        let sound = run(entry, &options, *loss, seed);
+        let options = protocol.format().read_options(section(text)).expect("valid options");
+        let sound = run(protocol, &options, *loss, seed);
         assert_eq!(sound.verdict(), Verdict::Holds, "seed {seed}: {:?}", sound.findings);
         left.retain(|bug| {
-            let planted = entry.plant(&options, bug.id).expect("a known bug");
+            let planted = protocol.plant(&options, bug.id).expect("a known bug");
             let verdict = |outcome: &Outcome| outcome.finding(bug.breaks[0]).map(|one| one.verdict);
             verdict(&sound) != Some(Verdict::Holds)
-                || verdict(&run(entry, &planted, *loss, seed)) != Some(Verdict::Broken)
+                || verdict(&run(protocol, &planted, *loss, seed)) != Some(Verdict::Broken)
         });
     }
     left.iter().map(|bug| bug.id).collect()
@@ -148,8 +147,8 @@ fn options(protocol: &str) -> Options {
 
 /// One fault at 5 s, in a run of 10 s.
 fn only(fault: Fault, lasts: Lasts) -> Plan {
-    let strikes = vec![planned(1, Time::ZERO + Span::secs(5), fault, lasts)];
-    Plan { strikes, heal: Time::ZERO + Span::secs(10), ..Plan::default() }
+    let faults = vec![planned(1, Time::ZERO + Span::secs(5), fault, lasts)];
+    Plan { faults, heal: Time::ZERO + Span::secs(10), ..Plan::default() }
 }
 
 #[test]
@@ -190,8 +189,8 @@ fn a_fault_excuses_two_holders_only_if_it_can_cause_them() {
 #[test]
 fn agents_and_applications_do_not_make_dead_servers_live() {
     let mut plan = only(crash(Target::Node(NodeId(4))), Lasts::Forever);
-    let at = plan.strikes[0].at;
-    plan.strikes
+    let at = plan.faults[0].at;
+    plan.faults
         .extend((5..10).map(|n| planned(n, at, crash(Target::Node(NodeId(n))), Lasts::Forever)));
     let outcome = run_plan(entry("consul"), &options("consul"), 0, 0, plan);
     for property in

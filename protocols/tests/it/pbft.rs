@@ -66,15 +66,15 @@ const HEAL: Time = Time(5_000_000_000);
 /// A random mixture of the faults under which PBFT keeps its promises.
 fn random_faults(seed: u64) -> Plan {
     let mut rng = Rng::named(78, seed);
-    let mut strikes = Vec::new();
+    let mut faults = Vec::new();
     let mut at = Span::millis(200 + rng.below(300));
     while Time(at.0) < HEAL {
         let fault = random_fault(&mut rng);
         let lasts = Lasts::For(Span::millis(20 + rng.below(1_200)));
-        strikes.push(planned(strikes.len() as u32 + 1, Time(at.0), fault, lasts));
+        faults.push(planned(faults.len() as u32 + 1, Time(at.0), fault, lasts));
         at += Span::millis(20 + rng.below(500));
     }
-    Plan { strikes, messages: Vec::new(), heal: HEAL }
+    Plan { faults, messages: Vec::new(), heal: HEAL }
 }
 
 fn random_fault(rng: &mut Rng) -> Fault {

@@ -79,20 +79,20 @@ fn clients(count: u32) -> Vec<Asker> {
 /// Faults of every kind under which Raft keeps its promises.
 fn trouble(seed: u64, nodes: u32) -> Plan {
     let mut rng = Rng::named(77, seed);
-    let mut strikes = Vec::new();
+    let mut faults = Vec::new();
     let mut at = Span::millis(300 + rng.below(300));
     while Time(at.0) < HEAL {
         let fault = draw(&mut rng, nodes);
         let lasts = Lasts::For(Span::millis(20 + rng.below(900)));
-        strikes.push(planned(strikes.len() as u32 + 1, Time(at.0), fault, lasts));
+        faults.push(planned(faults.len() as u32 + 1, Time(at.0), fault, lasts));
         at += Span::millis(20 + rng.below(350));
     }
     if nodes >= 3 && rng.below(3) == 0 {
         let fault = crash(Target::The(Role::Leader));
         let at = Time(HEAL.0 - 1 - rng.below(1_000_000_000));
-        strikes.push(planned(strikes.len() as u32 + 1, at, fault, Lasts::Forever));
+        faults.push(planned(faults.len() as u32 + 1, at, fault, Lasts::Forever));
     }
-    Plan { strikes, messages: Vec::new(), heal: HEAL }
+    Plan { faults, messages: Vec::new(), heal: HEAL }
 }
 
 fn draw(rng: &mut Rng, nodes: u32) -> Fault {
@@ -145,7 +145,7 @@ fn run_with(
     let settings = Settings { nodes, ..Settings::default() };
     let is_deaf =
         |s: &PlannedFault| s.lasts == Lasts::Forever && matches!(s.fault, Fault::Cut { .. });
-    let all_can_catch_up = !plan.strikes.iter().any(is_deaf);
+    let all_can_catch_up = !plan.faults.iter().any(is_deaf);
     let mut world = World::<Process>::new(settings, config.clone(), clients(4), plan, seed);
     let mut watch = Watch::default();
     world.start(&mut watch);
@@ -254,7 +254,7 @@ fn sized_planted_bugs_violate_the_properties_that_they_name() {
     assert!(survivors.is_empty(), "{survivors:?} survive");
 }
 
-/// Bugs that need more seeds than a test has time for. A story or one of the scenarios detects them.
+/// Bugs that need more seeds than a test has time for. A timeline or one of the scenarios detects them.
 const SELDOM: &[Bug] = &[
     Bug::DuplicateVoteCounted,
     Bug::StaleLeaderHeartbeatResetsTimer,
@@ -423,7 +423,7 @@ fn late_acknowledgement() -> Story {
 fn stories_reveal_bugs_that_random_faults_rarely_reveal() {
     for (bug, nodes, mut config, story) in stories() {
         bug.config(&mut config);
-        let plan = Plan { strikes: story.0, messages: Vec::new(), heal: HEAL };
+        let plan = Plan { faults: story.0, messages: Vec::new(), heal: HEAL };
         let caught = (0..400).find_map(|seed| {
             let property = detect(bug, &config, nodes, seed, &plan)?;
             Some((seed, property))

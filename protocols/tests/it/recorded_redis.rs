@@ -1,8 +1,7 @@
 //! Replays the answers of a real Redis server on the key of the simulations. `tests/real/record_redis.py` records them.
 
-use protocols::coordination::locks::Reply;
 use protocols::coordination::locks::key::{Command, TimedKey};
-use protocols::coordination::locks::{redis, redlock};
+use protocols::coordination::locks::{Reply, redis, redlock};
 use serde_json::{Value, json};
 use sim_core::{NodeId, Span, Time};
 use std::collections::BTreeSet;

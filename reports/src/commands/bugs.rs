@@ -27,7 +27,7 @@ const LEADING: usize = 2;
 pub struct Row<'a> {
     /// The bug.
     pub bug: &'a Bug,
-    /// The place of its summary.
+    /// The index of its summary.
     pub target: usize,
     summary: &'a Summary,
     /// Whether the table has other targets.
@@ -171,7 +171,7 @@ pub(crate) fn in_headline(summary: &Summary) -> Option<String> {
     };
 
     // The counterexample may show a better known consequence.
-    let shown = summary.reduced.as_ref().map(|shown| &shown.property);
+    let shown = summary.shrunk.as_ref().map(|shown| &shown.property);
     let is_later = |shown: &&String| failing.iter().all(|bug| bug.id.property != **shown);
     if let Some(shown) = shown.filter(|shown| failing.len() == 1 && is_later(shown)) {
         names += &format!(", and later {}", named(shown));

@@ -8,8 +8,8 @@ use results::explored::{Bounds, Exploration, Shows, Stage, Witness};
 use results::outcome::Verdict;
 use results::summary::Expectation;
 
-/// Returns the report. `story` explains the failure, if there is one.
-pub fn text(result: &Exploration, story: &str, layout: impl Into<Layout>) -> String {
+/// Returns the report. `counterexample` explains the failure, if there is one.
+pub fn text(result: &Exploration, counterexample: &str, layout: impl Into<Layout>) -> String {
     let layout = layout.into();
     let mut out = verdict(word(result.verdict), &result.scenario, &headline(result), layout);
 
@@ -33,8 +33,8 @@ pub fn text(result: &Exploration, story: &str, layout: impl Into<Layout>) -> Str
         lines(&mut out, line, layout);
     }
 
-    if !story.is_empty() {
-        out += &format!("\n{}\n", story.trim_end());
+    if !counterexample.is_empty() {
+        out += &format!("\n{}\n", counterexample.trim_end());
     }
 
     // The details follow in paragraphs. Only a search without a violation lists what it has checked.
@@ -107,7 +107,7 @@ fn add_first_limit(text: String, result: &Exploration) -> String {
         (&result.untried, "the search did not try ", ""),
         (&open, "the search did not check ", ""),
         (&result.idle_bounds, "the bound on ", " had no effect"),
-        (&result.idle_bugs, "", " never changed anything"),
+        (&result.bugs_without_effect, "", " never changed anything"),
     ];
     match limits.iter().find(|(names, ..)| !names.is_empty()) {
         Some((names, before, after)) => format!("{text}, but {before}{}{after}", listed(names)),

@@ -4,7 +4,7 @@ use crate::json::line;
 use crate::layout::Layout;
 use crate::words::wrap;
 use results::json::known as output;
-use results::judge::{Claim, Source, State};
+use results::judge::{Check, Source, State};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -54,15 +54,15 @@ impl Known {
     }
 
     /// Its part in the verdict of its protocol. None if it has passed, or has failed as it is meant to.
-    pub fn claim(&self) -> Option<Claim> {
-        let mut claim = Claim::open(Source::Regression, &self.file, &self.why);
-        claim.state = match self.fate {
+    pub fn check(&self) -> Option<Check> {
+        let mut check = Check::open(Source::Regression, &self.file, &self.why);
+        check.state = match self.fate {
             Fate::Holds | Fate::Expected => return None,
             Fate::NotJudged | Fate::Unplayable => State::Open,
             Fate::Unknown => State::Undecided,
             Fate::Broken => State::Failed,
         };
-        Some(claim)
+        Some(check)
     }
 
     /// The result for people, in lines of at most 100 characters.

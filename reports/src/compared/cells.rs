@@ -127,10 +127,10 @@ fn verdict(Contender { summary, .. }: &Contender) -> Cell {
     };
 
     // Name what has failed. If no promise has, name the other properties that failed, and say why they do not count.
-    let failed = Vec::from_iter(judgement.with(State::Failed).map(|claim| claim.name.clone()));
+    let failed = Vec::from_iter(judgement.with(State::Failed).map(|check| check.name.clone()));
     if failed.is_empty() {
-        let broken = summary.properties.iter().filter(|tally| tally.broken > 0);
-        let expected = Vec::from_iter(broken.map(|tally| tally.property.clone()));
+        let broken = summary.properties.iter().filter(|counts| counts.broken > 0);
+        let expected = Vec::from_iter(broken.map(|counts| counts.property.clone()));
         for (names, why) in [
             (unpromised(summary), "which it does not promise here"),
             (expected, "as the scenario expects"),
@@ -150,8 +150,8 @@ fn verdict(Contender { summary, .. }: &Contender) -> Cell {
 /// The properties that failed only in runs in which they were not promised.
 pub(super) fn unpromised(summary: &Summary) -> Vec<String> {
     let failed =
-        summary.properties.iter().filter(|tally| tally.unpromised > 0 && tally.broken == 0);
-    failed.map(|tally| tally.property.clone()).collect()
+        summary.properties.iter().filter(|counts| counts.unpromised > 0 && counts.broken == 0);
+    failed.map(|counts| counts.property.clone()).collect()
 }
 
 /// The violation that the command in the first row replays.
@@ -191,13 +191,13 @@ pub(super) fn number(unit: &str, value: u64) -> String {
 /// Returns the cell of a measure: the median of its runs, their spread, and a note that explains the value.
 fn measured(series: &Series<'_>, unit: &str) -> Cell {
     let Some(values) = series.range() else { return plain(DASH) };
-    let [median, _, most] = values;
+    let [median, _, max] = values;
 
     // Write the median. It is only a lower bound if the wait had not ended with the run.
     let mut cell = plain(if series.is_open(median) { "≥" } else { "" });
     if has_no_service(series) {
         return plain("no service");
-    } else if series.is_outage() && most == 0 {
+    } else if series.is_outage() && max == 0 {
         cell.text += "none";
     } else {
         cell.text += &format_value(series, unit, median);
@@ -236,15 +236,15 @@ fn format_value(series: &Series<'_>, unit: &str, value: u64) -> String {
 }
 
 /// Formats a narrow spread as `±12%`, and a wide one as `(3ms–90ms)`.
-fn format_spread(series: &Series<'_>, unit: &str, [median, least, most]: [u64; 3]) -> String {
-    let widest = (median - least).max(most - median);
+fn format_spread(series: &Series<'_>, unit: &str, [median, min, max]: [u64; 3]) -> String {
+    let widest = (median - min).max(max - median);
     if widest == 0 {
         return String::new();
     }
 
     // A share is a percentage already, so it always gets a range.
-    let from = format_value(series, unit, least);
-    let to = format_value(series, unit, most);
+    let from = format_value(series, unit, min);
+    let to = format_value(series, unit, max);
     if SHARES.contains(&series.name) {
         if from == to {
             return String::new();

@@ -95,7 +95,7 @@ pub(super) fn commands<'a>(
 
     // An extra run can also violate a promise that has no row.
     for Contender { name, summary, .. } in &compared.contenders {
-        for claim in summary.open_claims.iter().filter(|claim| claim.state == State::Failed) {
+        for claim in summary.untested.iter().filter(|claim| claim.state == State::Failed) {
             if all.iter().all(|command| command.1 != claim.advice) {
                 all.push((
                     format!("{name} violated {} in an extra run", claim.name),

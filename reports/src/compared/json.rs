@@ -8,7 +8,7 @@ use crate::text::measure_ranking;
 use results::compared::{Compared, Contender, Difference, Growth, Line, Rhythms, own_measures};
 use results::json::compared as output;
 use results::measure::{Better, Measure, OwnMeasure, Stake, with_own};
-use results::summary::{FiredSummary, MeasureSummary, SeedViolation};
+use results::summary::{FaultSummary, MeasureSummary, SeedViolation};
 use results::{CompactSort, Span};
 
 /// The maximum number of seeds whose measures are listed.
@@ -196,8 +196,8 @@ fn contender(contender: &Contender) -> output::Contender {
         // The setting of the runs.
         nodes: summary.nodes.clone(),
         duration: summary.duration.0,
-        settle: summary.settle.0,
-        clients: summary.most_clients(),
+        settle: summary.recovery_time.0,
+        clients: summary.max_clients(),
         load: summary.load.clone(),
         replay: contender.replay.clone(),
 
@@ -206,12 +206,12 @@ fn contender(contender: &Contender) -> output::Contender {
         breaches: summary.broken.iter().take(VIOLATIONS).map(violation).collect(),
         expected: expected(&summary.expectations),
         fired: summary
-            .fired
+            .fault_counts
             .iter()
-            .map(|&FiredSummary { kind, times, seeds }| output::Fired { kind, times, seeds })
+            .map(|&FaultSummary { kind, times, seeds }| output::Fired { kind, times, seeds })
             .collect(),
         measures: summary.measures.iter().map(measured).collect(),
-        rhythm: rhythm(&contender.rhythms),
+        rhythm: time_series(&contender.rhythms),
         theory: contender.theory.clone(),
     }
 }
@@ -232,7 +232,7 @@ fn measured(measure: &MeasureSummary) -> output::Measured {
     output::Measured { name, unit, samples, total, min, max, curve: quantiles, never_ended }
 }
 
-fn rhythm(rhythms: &Rhythms) -> output::Rhythm {
+fn time_series(rhythms: &Rhythms) -> output::Rhythm {
     let Rhythms { bin: Span(bin), heal, ok, ran, struck } = rhythms.clone();
     output::Rhythm { bin, heal: heal.0, ok, ran, struck }
 }

@@ -10,6 +10,9 @@
 //! | `details` | the tables of the set-up, of formulas and of small runs |
 //! | `text` `markdown` `csv` `json` `page` | the formats |
 //! | `narrow` | a table that is too large for a terminal |
+//!
+//! It has a fixed list of rows, hides the empty ones, and writes no conclusions of its own. A cell depends only on its
+//! column and on the first column, so adding a protocol changes no other cell. `tests/it/laws.rs` tests this.
 
 mod cells;
 mod csv;

@@ -214,12 +214,12 @@ fn caveats(Contender { summary, declared, caveats, .. }: &Contender) -> Vec<Stri
     all.extend_from_slice(caveats);
 
     // A fault without an effect has not been tested.
-    for idle in &summary.no_effect {
-        if let Some(number) = idle.fault {
-            let runs = in_runs(idle.seeds, summary.seeds.run);
+    for no_effect in &summary.no_effect {
+        if let Some(number) = no_effect.fault {
+            let runs = in_runs(no_effect.seeds, summary.seeds.run);
             all.push(format!(
                 "fault {number} ({}) had no effect in {runs}: {}",
-                idle.kind, idle.why
+                no_effect.kind, no_effect.why
             ));
         }
     }

@@ -165,9 +165,9 @@ fn unpromised_violation(compared: &Compared) -> Option<String> {
 /// Names the first promise that has failed in the extra runs which test the guarantees.
 fn broken_in_extra_runs(compared: &Compared) -> Option<String> {
     compared.contenders.iter().find_map(|contender| {
-        let mut claims = contender.summary.open_claims.iter();
-        let claim = claims.find(|claim| claim.state == State::Failed)?;
-        Some(format!("{} violated {} in an extra run with one fault.", contender.name, claim.name))
+        let mut checks = contender.summary.untested.iter();
+        let check = checks.find(|check| check.state == State::Failed)?;
+        Some(format!("{} violated {} in an extra run with one fault.", contender.name, check.name))
     })
 }
 

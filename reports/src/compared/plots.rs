@@ -31,7 +31,7 @@ pub(super) fn of(compared: &Compared, tables: &[Table]) -> Vec<Plot> {
     }
 
     // Drop each plot in which all values are 0.
-    let has_value = |curve: &Curve| curve.points.iter().any(|(_, _, [.., most])| *most > 0);
+    let has_value = |curve: &Curve| curve.points.iter().any(|(_, _, [.., max])| *max > 0);
     all.retain(|plot| plot.curves.iter().any(has_value));
     all
 }
@@ -57,7 +57,7 @@ fn is_usual(compared: &Compared, key: &str, row: &Row) -> bool {
     }
 
     let has_faults =
-        compared.contenders.iter().any(|contender| !contender.summary.fired.is_empty());
+        compared.contenders.iter().any(|contender| !contender.summary.fault_counts.is_empty());
     let is_main = row.group == "Speed" || row.group == "Availability" && has_faults;
     is_main && row.measure != "response-time.p99" && moves(compared, key, row)
 }
@@ -66,7 +66,7 @@ fn is_usual(compared: &Compared, key: &str, row: &Row) -> bool {
 fn moves(compared: &Compared, key: &str, row: &Row) -> bool {
     plot(compared, key, None, [&row.label, &row.measure, &row.unit]).curves.iter().any(|curve| {
         let medians = || curve.points.iter().map(|(_, _, values)| values[0]);
-        medians().max() > medians().min().map(|least| least + least / 2)
+        medians().max() > medians().min().map(|min| min + min / 2)
     })
 }
 

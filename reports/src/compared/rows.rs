@@ -110,9 +110,7 @@ pub(super) fn fixed(compared: &Compared) -> Vec<(&str, &str, Source<'_>)> {
         let applies = |Contender { summary, .. }: &Contender| match source {
             Measure(name) => {
                 !measure_ranking::misleads(name.split('.').next().unwrap_or(name), summary)
-                    && (summary.most_clients() > 0
-                        || of.contains(&Election)
-                        || !of.contains(&Other))
+                    && (summary.max_clients() > 0 || of.contains(&Election) || !of.contains(&Other))
             }
             _ => true,
         };
@@ -195,14 +193,14 @@ pub(super) fn added(compared: &Compared, all: bool) -> Vec<(&'static str, String
 
     // Add the most costly election below the median one, if they differ. The election after a crash can cost many
     // times as much as that after the leader's return.
-    let [median, most] = ["election-messages.p50", "election-messages.max"];
+    let [median, max] = ["election-messages.p50", "election-messages.max"];
     let differs =
-        |contender| Series::of(contender, median).range() != Series::of(contender, most).range();
+        |contender| Series::of(contender, median).range() != Series::of(contender, max).range();
     if let Some(index) = rows.iter().position(|(_, name)| name == median)
         && contenders.iter().any(differs)
     {
         let (group, _) = rows[index];
-        rows.insert(index + 1, (group, most.to_owned()));
+        rows.insert(index + 1, (group, max.to_owned()));
     }
 
     // Drop repeated rows, and those that a fixed row already shows.
@@ -222,7 +220,7 @@ pub(super) fn added(compared: &Compared, all: bool) -> Vec<(&'static str, String
 fn is_ever_positive(compared: &Compared, measure: &str) -> bool {
     let mut ranges =
         compared.contenders.iter().filter_map(|contender| Series::of(contender, measure).range());
-    ranges.any(|[.., most]| most > 0)
+    ranges.any(|[.., max]| max > 0)
 }
 
 /// Whether a measure gets a row by default.

@@ -95,10 +95,10 @@ impl<'a> Series<'a> {
 
     /// The median, the smallest and the largest value.
     pub(crate) fn range(&self) -> Option<[u64; 3]> {
-        let least = *self.values.values().min()?;
-        let most = *self.values.values().max()?;
+        let min = *self.values.values().min()?;
+        let max = *self.values.values().max()?;
         let median = between(self.values.values().copied().collect()).median;
-        Some([self.pooled.unwrap_or(median), least, most])
+        Some([self.pooled.unwrap_or(median), min, max])
     }
 
     /// Whether this value is a wait that never ended.

@@ -138,9 +138,9 @@ impl Grid {
 
         // Try ever narrower notes, and keep the widest that need the fewest blocks.
         let mut best: Vec<usize> = Vec::new();
-        for most in NOTE.rev() {
+        for max in NOTE.rev() {
             let widths =
-                Vec::from_iter((0..heads.len()).map(|column| column_width(table, column, most)));
+                Vec::from_iter((0..heads.len()).map(|column| column_width(table, column, max)));
             if best.is_empty() || blocks(&widths, room).len() < blocks(&best, room).len() {
                 best = widths;
             }
@@ -154,23 +154,23 @@ impl Grid {
     }
 }
 
-/// Returns the width of a column with its gap, if its head and its notes are wrapped at about `most` characters.
-fn column_width(table: &Table, column: usize, most: usize) -> usize {
-    let head = head_lines(&table.heads[column], most);
+/// Returns the width of a column with its gap, if its head and its notes are wrapped at about `max` characters.
+fn column_width(table: &Table, column: usize, max: usize) -> usize {
+    let head = head_lines(&table.heads[column], max);
     let mut widest = head.iter().map(|line| width(line)).max().unwrap_or(0);
     for cell in table.rows.iter().map(|row| &row.cells[column]) {
-        let notes = width(&cell.notes.join(", ")).min(most.max(12));
+        let notes = width(&cell.notes.join(", ")).min(max.max(12));
         widest = widest.max(width(&line(cell))).max(notes);
     }
     widest + 2
 }
 
 /// A head in lines of at most this width. It breaks only after a hyphen or a space.
-fn head_lines(head: &str, most: usize) -> Vec<String> {
+fn head_lines(head: &str, max: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in whole(head).split_inclusive(['-', ' ']) {
         match lines.last_mut() {
-            Some(line) if width(line) + width(word) <= most => *line += word,
+            Some(line) if width(line) + width(word) <= max => *line += word,
             _ => lines.push(word.to_owned()),
         }
     }

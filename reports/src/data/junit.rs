@@ -4,38 +4,37 @@
 //! Times are virtual, so the same runs give the same file. All cases of a suite are checked in the same runs, so each
 //! has an equal share of their time.
 
-use crate::Colour;
-use crate::checked;
 use crate::data::xml_escape::escaped;
 use crate::known::{Fate, Known};
 use crate::text::{Runs, of_runs, warnings, what_was_measured};
 use crate::words::{WIDTH, join};
+use crate::{Colour, checked};
 use results::Span;
 use results::explored::Exploration;
 use results::json::check::Checked;
-use results::judge::{Claim, Judgement, Source, State};
+use results::judge::{Check, Judgement, Source, State};
 use results::outcome::{RuleKind, Verdict};
-use results::summary::{Expectation, PropertyTally, SeedViolation, Summary};
+use results::summary::{Expectation, PropertyCounts, SeedViolation, Summary};
 use std::fmt::Write as _;
 
 const START: &str =
     "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"splitbrain\">\n";
 
-/// The report. Each summary has the stories of its failures.
+/// The report. Each summary has the counterexamples of its failures.
 pub fn report(known: &[Known], suites: &[(&Summary, Vec<(&SeedViolation, String)>)]) -> String {
     let mut report = Report::default();
     report.add_known(known);
-    for (summary, stories) in suites {
-        report.add_summary(summary, stories);
+    for (summary, counterexamples) in suites {
+        report.add_summary(summary, counterexamples);
     }
     report.text()
 }
 
-/// The report of `explore`. Each search has its story.
+/// The report of `explore`. Each search has its counterexample.
 pub fn explored(all: &[(Exploration, String)]) -> String {
     let mut report = Report::default();
-    for (result, story) in all {
-        report.add_search(result, story);
+    for (result, counterexample) in all {
+        report.add_search(result, counterexample);
     }
     report.text()
 }
@@ -80,16 +79,16 @@ impl Report {
     }
 
     /// Adds the runs of a scenario, with the counterexamples of its failures.
-    pub fn add_summary(&mut self, summary: &Summary, stories: &[(&SeedViolation, String)]) {
-        suite(&mut self.0, summary, stories, None);
+    pub fn add_summary(&mut self, summary: &Summary, counterexamples: &[(&SeedViolation, String)]) {
+        suite(&mut self.0, summary, counterexamples, None);
     }
 
     /// Adds the result of `explore`.
-    pub fn add_search(&mut self, result: &Exploration, story: &str) {
-        let stories = Vec::from_iter(
-            result.summary.broken.iter().map(|violation| (violation, story.to_owned())),
+    pub fn add_search(&mut self, result: &Exploration, counterexample: &str) {
+        let counterexamples = Vec::from_iter(
+            result.summary.broken.iter().map(|violation| (violation, counterexample.to_owned())),
         );
-        suite(&mut self.0, &result.summary, &stories, Some((result, story)));
+        suite(&mut self.0, &result.summary, &counterexamples, Some((result, counterexample)));
     }
 
     /// Adds the expectations that compare the variants of a scenario.
@@ -198,8 +197,11 @@ fn result_of_history(history: &Checked) -> String {
         Verdict::Holds => String::new(),
         Verdict::Unknown | Verdict::NotJudged => error(&why),
         Verdict::Broken => {
-            let story = escaped(&checked::text(history, Colour::Never, WIDTH));
-            format!("<failure type=\"{}\" message=\"{why}\">{story}</failure>", history.level)
+            let counterexample = escaped(&checked::text(history, Colour::Never, WIDTH));
+            format!(
+                "<failure type=\"{}\" message=\"{why}\">{counterexample}</failure>",
+                history.level
+            )
         }
     }
 }
@@ -245,46 +247,47 @@ fn regressions(out: &mut String, known: &[Known]) {
     out.push_str("  </testsuite>\n");
 }
 
-/// Writes the suite of one scenario and protocol. `search` has the result and the story, if it comes from `explore`.
+/// Writes the suite of one scenario and protocol. `search` has the result and the counterexample, if it comes from
+/// `explore`.
 fn suite(
     out: &mut String,
     summary: &Summary,
-    stories: &[(&SeedViolation, String)],
+    counterexamples: &[(&SeedViolation, String)],
     search: Option<(&Exploration, &str)>,
 ) {
     // What keeps the verdict from HOLDS is an error, so that the report agrees with the exit code.
     let judgement = summary.judgement();
     let verdict = search.map_or(judgement.verdict, |(result, _)| result.verdict);
     let is_error = |name: &str| {
-        let mut claims = judgement.claims.iter();
-        verdict == Verdict::NotJudged && claims.any(|claim| claim.name == name && claim.withholds())
+        let mut checks = judgement.checks.iter();
+        verdict == Verdict::NotJudged && checks.any(|check| check.name == name && check.withholds())
     };
 
     // Violations that the scenario is meant to show are cases of their own, among the expectations.
     let stopped = search.and_then(|(result, _)| result.stopped.as_deref());
     let mut cases = Vec::new();
-    for tally in &summary.properties {
-        if let Some(claim) = summary.claim(tally) {
-            cases.push((tally, claim.state));
+    for counts in &summary.properties {
+        if let Some(check) = summary.check(counts) {
+            cases.push((counts, check.state));
         }
     }
     let expectations = &summary.expectations;
-    let others = other_claims(summary, &judgement, &cases);
+    let others = other_checks(summary, &judgement, &cases);
     let tests = usize::from(stopped.is_some()) + cases.len() + expectations.len() + others.len();
 
     // Write the cases first, because the head of the suite needs their counts. Each gets an equal share of the time.
     let name = escaped(&format!("{} {}", summary.protocol, summary.scenario));
     let share = seconds(Span(summary.virtual_time.0 / tests.max(1) as u64));
     let mut body = String::new();
-    for claim in &others {
-        let case = escaped(&claim.name);
-        let why = escaped(&claim.why);
-        let result = match claim.state {
+    for check in &others {
+        let case = escaped(&check.name);
+        let why = escaped(&check.why);
+        let result = match check.state {
             State::Failed => {
-                let replay = escaped(&claim.advice);
+                let replay = escaped(&check.advice);
                 format!("<failure message=\"{why}\">{why}\nReplay it:  {replay}</failure>")
             }
-            _ if is_error(&claim.name) => error(&format!("not judged: {why}")),
+            _ if is_error(&check.name) => error(&format!("not judged: {why}")),
             _ => format!("<skipped>{why}</skipped>"),
         };
         let _ = writeln!(
@@ -297,8 +300,16 @@ fn suite(
         let _ =
             writeln!(body, "    <testcase classname=\"{name}\" name=\"search\">{error}</testcase>");
     }
-    for (tally, state) in cases {
-        case(&mut body, summary, (tally, state), is_error(&tally.property), stories, &share);
+    for (counts, state) in cases {
+        case(
+            &mut body,
+            summary,
+            counts,
+            state,
+            is_error(&counts.property),
+            counterexamples,
+            &share,
+        );
     }
     for expectation in expectations {
         expectation_case(
@@ -325,34 +336,36 @@ fn suite(
 
     // Add the report for people as the output of the suite.
     let text = match search {
-        Some((result, story)) => crate::explored::text(result, story, Colour::Never),
+        Some((result, counterexample)) => {
+            crate::explored::text(result, counterexample, Colour::Never)
+        }
         None => system_out(summary),
     };
     let _ = writeln!(out, "    <system-out>{}</system-out>", escaped(&text));
     out.push_str("  </testsuite>\n");
 }
 
-/// The claims that need a case of their own: known failures, and what the runs have left open. Regressions have their
+/// The checks that need a case of their own: known failures, and what the runs have left open. Regressions have their
 /// own suite.
-fn other_claims(
+fn other_checks(
     summary: &Summary,
     judgement: &Judgement,
-    cases: &[(&PropertyTally, State)],
-) -> Vec<Claim> {
-    let mut open = judgement.claims.clone();
-    open.retain(|claim| match claim.source {
+    cases: &[(&PropertyCounts, State)],
+) -> Vec<Check> {
+    let mut open = judgement.checks.clone();
+    open.retain(|check| match check.source {
         Source::Expectation | Source::Strict | Source::Regression => false,
-        Source::Runs => claim.state == State::Open || summary.open_claims.contains(claim),
+        Source::Runs => check.state == State::Open || summary.untested.contains(check),
         _ => true,
     });
-    open.retain(|claim| {
-        claim.source == Source::Runs && claim.state == State::Failed
-            || cases.iter().all(|(tally, _)| tally.property != claim.name)
+    open.retain(|check| {
+        check.source == Source::Runs && check.state == State::Failed
+            || cases.iter().all(|(counts, _)| counts.property != check.name)
     });
 
-    if open.iter().all(|claim| claim.name != Claim::PROMISES) {
+    if open.iter().all(|check| check.name != Check::PROMISES) {
         open.extend(
-            summary.nothing_promised().map(|why| Claim::open(Source::Runs, Claim::PROMISES, &why)),
+            summary.nothing_promised().map(|why| Check::open(Source::Runs, Check::PROMISES, &why)),
         );
     }
     open
@@ -427,17 +440,18 @@ fn seconds(span: Span) -> String {
 fn case(
     out: &mut String,
     summary: &Summary,
-    (tally, state): (&PropertyTally, State),
+    counts: &PropertyCounts,
+    state: State,
     is_error: bool,
-    stories: &[(&SeedViolation, String)],
+    counterexamples: &[(&SeedViolation, String)],
     time: &str,
 ) {
     let class = escaped(&format!("{} {}", summary.protocol, summary.scenario));
-    let property = escaped(&tally.property);
+    let property = escaped(&counts.property);
     let _ = write!(out, "    <testcase classname=\"{class}\" name=\"{property}\" time=\"{time}\"");
 
     // The case of a user's rule points to the line that declares the rule.
-    if let Some(rule) = &tally.rule
+    if let Some(rule) = &counts.rule
         && rule.kind != RuleKind::Test
         && !rule.source.is_empty()
     {
@@ -447,10 +461,10 @@ fn case(
         }
     }
 
-    let runs = Runs::of(summary, tally);
+    let runs = Runs::of(summary, counts);
     match state {
         _ if is_error => {
-            let why = escaped(&format!("not judged: {}", tally.why_not));
+            let why = escaped(&format!("not judged: {}", counts.why_not));
             let _ = writeln!(out, ">{}</testcase>", error(&why));
         }
         State::Met => out.push_str("/>\n"),
@@ -458,7 +472,7 @@ fn case(
         // A property that was not judged, or failed where it is not promised, is skipped.
         State::Open | State::Pending | State::Excused => {
             let why = match runs.unpromised {
-                0 => escaped(&format!("not judged: {}", tally.why_not)),
+                0 => escaped(&format!("not judged: {}", counts.why_not)),
                 some => format!(
                     "failed in {}, but is not promised under these faults",
                     of_runs(some, runs.all)
@@ -470,7 +484,7 @@ fn case(
         // A property that stayed undecided is an error, and not a failure.
         State::Undecided => {
             let first =
-                summary.undecided.iter().find(|violation| violation.property == tally.property);
+                summary.undecided.iter().find(|violation| violation.property == counts.property);
             let why = first.map_or(String::new(), |violation| {
                 format!(", first in seed {}: {}", violation.seed, violation.why)
             });
@@ -479,19 +493,20 @@ fn case(
             let _ = writeln!(out, ">{}</testcase>", error(&message));
         }
 
-        _ => failure(out, summary, tally, &runs, stories),
+        _ => failure(out, summary, counts, &runs, counterexamples),
     }
 }
 
-/// Ends the case of a property that has failed, with the stories of its violations.
+/// Ends the case of a property that has failed, with the counterexamples of its violations.
 fn failure(
     out: &mut String,
     summary: &Summary,
-    tally: &PropertyTally,
+    counts: &PropertyCounts,
     runs: &Runs,
-    stories: &[(&SeedViolation, String)],
+    counterexamples: &[(&SeedViolation, String)],
 ) {
-    let ours = stories.iter().filter(|(violation, _)| violation.property == tally.property);
+    let ours =
+        counterexamples.iter().filter(|(violation, _)| violation.property == counts.property);
     let ours: Vec<_> = ours.collect();
 
     // The message is "failed in 3 of 100 runs, with the planted bug …: why".
@@ -503,16 +518,16 @@ fn failure(
     let failed = if runs.broken > 0 { runs.broken } else { runs.unpromised };
     let failed = of_runs(failed, summary.seeds.run);
     let message = escaped(&format!("failed in {failed}{planted}: {why}"));
-    let property = escaped(&tally.property);
+    let property = escaped(&counts.property);
     let _ = write!(out, ">\n      <failure type=\"{property}\" message=\"{message}\">");
 
-    // The body has the stories with their replay commands. Without a story, it repeats the message.
+    // The body has the counterexamples with their replay commands. Without a counterexample, it repeats the message.
     if ours.is_empty() {
         out.push_str(&message);
     }
-    for (violation, story) in ours {
-        out.push_str(&escaped(story));
-        if !story.contains(&violation.replay) {
+    for (violation, counterexample) in ours {
+        out.push_str(&escaped(counterexample));
+        if !counterexample.contains(&violation.replay) {
             out.push_str(&escaped(&format!("\nReplay it:  {}\n", violation.replay)));
         }
         out.push('\n');

@@ -1,9 +1,9 @@
 //! The important steps in words, for all diagrams.
 
 use super::Shown;
-use crate::steps::node_states::Lives;
+use crate::counterexample::causal_past::{RelevantSteps, relevant_steps};
+use crate::steps::node_states::Incarnations;
 use crate::steps::sentences::Explainer;
-use crate::story::causal_past::{RelevantSteps, relevant_steps};
 use results::NodeId;
 
 /// The important steps.
@@ -16,9 +16,9 @@ pub(super) struct Tale {
 
 /// One of them.
 pub(super) struct TaleRow {
-    /// Its place in the steps of the trace.
+    /// Its index in the steps of the trace.
     pub step: usize,
-    /// The place of the step whose work it continues after a disk sync, or else its own place.
+    /// The index of the step whose work it continues after a disk sync, or else its own place.
     pub origin: usize,
     /// Its time, or the number of its event.
     pub when: String,
@@ -34,21 +34,21 @@ pub(super) struct TaleRow {
 
 impl Tale {
     pub(crate) fn of(shown: &Shown<'_>) -> Tale {
-        let Shown { trace, breach: violation, .. } = shown;
+        let Shown { trace, violation, .. } = shown;
         let RelevantSteps { rows, columns, .. } = relevant_steps(trace, violation);
         let explainer = Explainer::new(trace);
-        let mut lives = Lives::default();
+        let mut incarnations = Incarnations::default();
         let mut next = 0;
 
         // The words of a row depend on the state of the nodes before its step.
         let described = rows.into_iter().map(|row| {
             for step in &trace.steps[next..row.step] {
-                lives.advance(step);
+                incarnations.advance(step);
             }
             next = row.step;
 
             let step = &trace.steps[row.step];
-            let words = explainer.row(&row, &lives);
+            let words = explainer.row(&row, &incarnations);
             TaleRow {
                 step: row.step,
                 origin: row.origin,

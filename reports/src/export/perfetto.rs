@@ -3,10 +3,9 @@
 
 use super::Shown;
 use crate::steps;
-use crate::steps::node_states::Lives;
+use crate::steps::node_states::Incarnations;
 use crate::steps::senders::Senders;
-use results::fault::FaultPhase;
-use results::fault::Role;
+use results::fault::{FaultPhase, Role};
 use results::sorted::{VecMap, VecSet};
 use results::trace::{TraceCause, TraceOperation, TraceStep};
 use results::{NodeId, Time};
@@ -23,13 +22,13 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
     let senders = Senders::of(shown.trace, shown.trace.steps.len());
     let mut events: Vec<Value> = vec![named(FAULTS, "faults")];
     let mut known: VecSet<NodeId> = VecSet::new();
-    let mut lives = Lives::default();
+    let mut incarnations = Incarnations::default();
     let mut roles: VecMap<NodeId, (String, Time)> = VecMap::new();
     // Faults that have started and not healed, with their names.
     let mut open: VecMap<&str, &str> = VecMap::new();
 
     for (index, step) in shown.trace.steps.iter().enumerate() {
-        lives.advance(step);
+        incarnations.advance(step);
         events.extend(fault_event(step, &mut open));
 
         // Show each step of a node as a short slice (`X`). The first one also names the process.
@@ -49,7 +48,7 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
             add_flow(&mut events, &shown.trace.steps[sender], step);
         }
 
-        role(&mut events, &mut roles, node, &lives, step.at);
+        role(&mut events, &mut roles, node, &incarnations, step.at);
     }
 
     // Faults and roles that still last end with the run.
@@ -140,18 +139,18 @@ fn role(
     events: &mut Vec<Value>,
     roles: &mut VecMap<NodeId, (String, Time)>,
     node: NodeId,
-    lives: &Lives,
+    incarnations: &Incarnations,
     at: Time,
 ) {
     if node.is_client() || node.as_service().is_some() {
         return;
     }
 
-    let life = lives.of(node);
-    let current = match life.role {
-        Role::Follower => format!("follows {}", life.epoch),
-        Role::Candidate => format!("campaigns {}", life.epoch),
-        Role::Leader => format!("leads {}", life.epoch),
+    let incarnation = incarnations.of(node);
+    let current = match incarnation.role {
+        Role::Follower => format!("follows {}", incarnation.epoch),
+        Role::Candidate => format!("campaigns {}", incarnation.epoch),
+        Role::Leader => format!("leads {}", incarnation.epoch),
     };
 
     match roles.get(&node) {

@@ -22,7 +22,8 @@ pub(super) fn run(outcome: &outcome::Outcome, judgement: &results::judge::Judgem
         kind: fault.kind,
         why: fault.why.clone(),
     });
-    let fired = outcome.faults.counts.iter().map(|(kind, times)| (kind.name().to_owned(), times));
+    let fault_counts =
+        outcome.faults.counts.iter().map(|(kind, times)| (kind.name().to_owned(), times));
     let samples = outcome.samples.iter();
 
     Outcome {
@@ -30,14 +31,14 @@ pub(super) fn run(outcome: &outcome::Outcome, judgement: &results::judge::Judgem
         seed: outcome.seed,
         nodes: outcome.nodes,
         verdict: judgement.verdict,
-        claims: judgement.claims.clone(),
+        claims: judgement.checks.clone(),
         digest: hex(outcome.digest),
         steps: outcome.steps,
         lasted: outcome.duration,
         lasted_ns: outcome.duration.0,
 
         findings: findings.collect(),
-        fired: super::map_of(fired),
+        fired: super::map_of(fault_counts),
         idle: outcome.faults.no_effect.iter().map(|fault| fault.id.to_string()).collect(),
         no_effect: no_effect.collect(),
         counts: outcome.counts.clone(),

@@ -4,11 +4,10 @@ use super::Part;
 use super::text_table::Texts;
 use crate::steps::claim;
 use crate::steps::debug_text::plain;
-use crate::steps::node_states::{Life, Lives as Alive};
+use crate::steps::node_states::{Incarnation, Incarnations as Alive};
 use crate::steps::senders::Senders;
 use results::fact::Fact;
-use results::fault::FaultPhase;
-use results::fault::Role;
+use results::fault::{FaultPhase, Role};
 use results::sorted::VecMap;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceOperation};
 use results::{NodeId, RequestId, Time};
@@ -66,7 +65,7 @@ impl Lanes {
 #[serde(transparent)]
 pub(super) struct Faults {
     list: Vec<Struck>,
-    /// The fault that a step belongs to, by the place of the step in the trace.
+    /// The fault that a step belongs to, by the index of the step in the trace.
     #[serde(skip)]
     of: VecMap<usize, usize>,
 }
@@ -122,7 +121,7 @@ impl Faults {
                     .collect(),
                 from: at,
                 until: lasts.then_some(end),
-                idle: *phase == FaultPhase::Idle,
+                idle: *phase == FaultPhase::NoEffect,
             });
         }
         faults
@@ -131,7 +130,7 @@ impl Faults {
 
 /// The changes of role and state of all nodes.
 #[derive(Default, Serialize)]
-pub(super) struct Lives {
+pub(super) struct Incarnations {
     lane: Vec<usize>,
     at: Vec<u64>,
     is: Vec<&'static str>,
@@ -139,11 +138,11 @@ pub(super) struct Lives {
     epoch: Vec<u64>,
 }
 
-impl Lives {
-    pub(crate) fn of(trace: &Trace, lanes: &Lanes) -> Lives {
-        let mut lives = Lives::default();
+impl Incarnations {
+    pub(crate) fn of(trace: &Trace, lanes: &Lanes) -> Incarnations {
+        let mut incarnations = Incarnations::default();
         let mut alive = Alive::default();
-        let mut known: VecMap<NodeId, Life> = VecMap::new();
+        let mut known: VecMap<NodeId, Incarnation> = VecMap::new();
         for step in &trace.steps {
             alive.advance(step);
             let hit: &[NodeId] = match &step.cause {
@@ -151,31 +150,31 @@ impl Lives {
                 _ => &[],
             };
             for node in step.node.iter().chain(hit) {
-                let life = alive.of(*node);
-                if known.get(node) != Some(&life) {
-                    known.insert(*node, life);
-                    lives.push(lanes.of(*node), step.at, life);
+                let incarnation = alive.of(*node);
+                if known.get(node) != Some(&incarnation) {
+                    known.insert(*node, incarnation);
+                    incarnations.push(lanes.of(*node), step.at, incarnation);
                 }
             }
         }
-        lives
+        incarnations
     }
 
-    fn push(&mut self, lane: usize, at: Time, life: Life) {
+    fn push(&mut self, lane: usize, at: Time, incarnation: Incarnation) {
         self.lane.push(lane);
         // Rounded like the steps: at the step that changes a node, the page shows its new state.
         self.at.push(rounded(at));
-        self.is.push(match life {
-            Life { is_down: true, .. } => "down",
-            Life { pauses: 0, .. } => "up",
+        self.is.push(match incarnation {
+            Incarnation { is_down: true, .. } => "down",
+            Incarnation { pauses: 0, .. } => "up",
             _ => "paused",
         });
-        self.role.push(match life.role {
+        self.role.push(match incarnation.role {
             Role::Follower => "follower",
             Role::Candidate => "candidate",
             Role::Leader => "leader",
         });
-        self.epoch.push(life.epoch);
+        self.epoch.push(incarnation.epoch);
     }
 }
 
@@ -290,7 +289,7 @@ impl Columns {
             let by = senders.maker(index).filter(|by| shown.contains(by));
             columns.steps.by.push(by.map_or(0, |by| index - by));
             let fault = faults.of.get(&index).copied();
-            columns.step((trace, index), lanes, fault, part.words.contains(&index));
+            columns.step(trace, index, lanes, fault, part.words.contains(&index));
         }
 
         for lost in &trace.lost {
@@ -303,7 +302,8 @@ impl Columns {
     /// Adds the step at this index. Unless it is shown `in_words`, its texts are left out.
     fn step(
         &mut self,
-        (trace, index): (&Trace, usize),
+        trace: &Trace,
+        index: usize,
         lanes: &Lanes,
         fault: Option<usize>,
         in_words: bool,
@@ -340,7 +340,7 @@ impl Columns {
             self.text(says)
         };
 
-        let count = self.effects((trace, index), lanes, in_words);
+        let count = self.effects(trace, index, lanes, in_words);
         let state = match &step.state {
             Some(state) if in_words && state.contains(" { ") => self.text(&plain(state)),
             Some(state) if in_words => self.text(state),
@@ -358,7 +358,7 @@ impl Columns {
     }
 
     /// Adds the effects of the step at this index, and returns how many it has added.
-    fn effects(&mut self, (trace, index): (&Trace, usize), lanes: &Lanes, in_words: bool) -> usize {
+    fn effects(&mut self, trace: &Trace, index: usize, lanes: &Lanes, in_words: bool) -> usize {
         let mut timers = trace.details.timers_of(index).iter();
         let mut count = 0;
         for effect in &trace.steps[index].effects {

@@ -1,20 +1,19 @@
-//! The story of a failed run, for its page. `web/src/run/format.ts` describes each field.
+//! The counterexample of a failed run, for its page. `web/src/run/format.ts` describes each field.
 
 use super::Context;
 use super::columns::{Lanes, rounded};
 use super::logs::Logs;
+use crate::counterexample::arrows::{self, Fate};
+use crate::counterexample::nodes::{State, States};
+use crate::counterexample::outline::{self, Difference, Outline, Sign};
+use crate::counterexample::space_time_diagram::{BALLOTS, Words};
+use crate::counterexample::{self, further};
 use crate::layout::Layout;
 use crate::steps::acts::Acts;
 use crate::steps::disks::Disk;
-use crate::steps::node_states::Life;
-use crate::steps::phrases;
+use crate::steps::node_states::Incarnation;
 use crate::steps::state_fields::Field;
-use crate::steps::variables;
-use crate::story::arrows::{self, Fate};
-use crate::story::nodes::{State, States};
-use crate::story::outline::{self, Difference, Outline, Sign};
-use crate::story::space_time_diagram::{BALLOTS, Words};
-use crate::story::{self, further};
+use crate::steps::{phrases, variables};
 use results::fault::Role;
 use results::outcome::Outcome;
 use results::summary::SeedViolation;
@@ -24,7 +23,8 @@ use serde::Serialize;
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Failure<'a> {
-    is_reduced: bool,
+    #[serde(rename = "isReduced")]
+    is_shrunk: bool,
     size: &'a str,
     bugs: Vec<Bug<'a>>,
     lanes: Vec<usize>,
@@ -106,7 +106,7 @@ struct Other<'a> {
 }
 
 impl<'a> Failure<'a> {
-    /// Returns the story of a violation. None for real servers, whose logs say more than their packets.
+    /// Returns the counterexample of a violation. None for real servers, whose logs say more than their packets.
     pub(crate) fn of(
         violation: &SeedViolation,
         outcome: &'a Outcome,
@@ -121,10 +121,10 @@ impl<'a> Failure<'a> {
 
         // The operations that the violation names, and the earlier events that concern it, are lines of one list.
         let mut operations = Vec::new();
-        for line in story::operations(violation, trace, Layout::default()).lines() {
+        for line in counterexample::operations(violation, trace, Layout::default()).lines() {
             operations.push(line.trim().to_owned());
         }
-        for event in story::highlights(violation, trace) {
+        for event in counterexample::highlights(violation, trace) {
             operations.push(format!("At {}, {}", event.at.short(), event.text));
         }
         if trace.details.wording.has_ballots {
@@ -150,7 +150,7 @@ impl<'a> Failure<'a> {
             others.map(|finding| Other { property: &finding.property, why: finding.headline() });
 
         Some(Failure {
-            is_reduced: trace.details.is_reduced,
+            is_shrunk: trace.details.is_shrunk,
             size: context.setup,
             bugs: bugs.collect(),
             lanes: outline.columns.iter().map(|node| lanes.of(*node)).collect(),
@@ -192,7 +192,7 @@ impl Arrow {
 }
 
 impl Step {
-    /// Returns a step of the story, with the state of the lanes after it.
+    /// Returns a step of the counterexample, with the state of the lanes after it.
     fn of(step: &outline::Step, outline: &Outline<'_>, lanes: &Lanes) -> Step {
         let Outline { acts, columns, .. } = outline;
 
@@ -200,7 +200,7 @@ impl Step {
         let mut down = Vec::new();
         let mut leaders = Vec::new();
         for &node in columns {
-            let Life { is_down, role, .. } = step.lives.of(node);
+            let Incarnation { is_down, role, .. } = step.incarnations.of(node);
             if is_down {
                 down.push(lanes.of(node));
             }

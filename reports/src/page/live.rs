@@ -98,7 +98,7 @@ fn answer(about: &About<'_>, outcome: &Outcome, trace: &Trace, beside: Value) ->
         logs: Logs::of(trace),
         lying: FaultKind::BASIC
             .iter()
-            .filter(|kind| kind.makes_liars())
+            .filter(|kind| kind.is_byzantine())
             .map(|kind| kind.name())
             .collect(),
         run: Run { holds: holds(trace, &run.lanes), ..run },
@@ -150,7 +150,7 @@ pub(super) type Hold = (usize, usize, bool, String, String);
 fn holds(trace: &Trace, lanes: &Lanes) -> Vec<Hold> {
     let mut all = Vec::new();
     for (index, step) in trace.steps.iter().enumerate() {
-        for fact in crate::story::causal_past::facts(step) {
+        for fact in crate::counterexample::causal_past::facts(step) {
             if let (Fact::Enters { lock, token } | Fact::Leaves { lock, token }, Some(node)) =
                 (fact, step.node)
             {

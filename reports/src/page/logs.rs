@@ -1,10 +1,10 @@
-//! The logs of the nodes at a step of a story, in common columns.
+//! The logs of the nodes at a step of a counterexample, in common columns.
 
 use super::columns::Lanes;
 use crate::collect_btree::tree;
+use crate::counterexample::causal_past::facts;
+use crate::counterexample::outline::Outline;
 use crate::steps::sentences::value_name;
-use crate::story::causal_past::facts;
-use crate::story::outline::Outline;
 use results::sorted::VecSet;
 use results::trace::{LogEntry, TraceCause};
 use results::{Fact, NodeId};

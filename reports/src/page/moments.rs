@@ -1,7 +1,7 @@
 //! What happened, in sentences: the events of the whole run, and for real servers those that led to the violation.
 
+use crate::counterexample::server_timeline;
 use crate::steps::fault_sentences;
-use crate::story::server_timeline;
 use crate::typical::{self, Sentence};
 use results::Time;
 use results::fault::FaultPhase;
@@ -32,7 +32,8 @@ struct Cause {
     step: u64,
     at: u64,
     words: String,
-    /// Whether it is a crash, a cut, a loss of files or a similar fault. A short form of the story keeps these.
+    /// Whether it is a crash, a cut, a loss of files or a similar fault. A short form of the counterexample keeps
+    /// these.
     major: bool,
 }
 

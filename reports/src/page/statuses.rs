@@ -1,7 +1,7 @@
 //! What nodes store and what clients are, hold and write, for the live page.
 
 use super::columns::{Lanes, rounded};
-use crate::story::causal_past::facts;
+use crate::counterexample::causal_past::facts;
 use results::Fact;
 use results::trace::{Row, Trace};
 use serde::Serialize;

@@ -22,7 +22,7 @@ pub(super) struct Texts {
     templates: Vec<String>,
     template: Vec<usize>,
     numbers: Vec<i64>,
-    /// The place of each text, and how often it was used again.
+    /// The index of each text, and how often it was used again.
     #[serde(skip)]
     known: FxHashMap<String, (usize, u32)>,
     #[serde(skip)]

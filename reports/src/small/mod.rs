@@ -26,7 +26,12 @@ pub fn whole(outcome: &Outcome, trace: &Trace, layout: Layout) -> String {
 }
 
 /// What happened in the run that the report of many runs shows. `replay` is the command that repeats it.
-pub fn story(outcome: &Outcome, trace: &Trace, replay: &str, layout: Layout) -> Option<String> {
+pub fn counterexample(
+    outcome: &Outcome,
+    trace: &Trace,
+    replay: &str,
+    layout: Layout,
+) -> Option<String> {
     let mut diagram = rows::Diagram::of(outcome, trace)?;
     let mut heading = format!("What happened (seed {})", outcome.seed);
     let mut more = format!(

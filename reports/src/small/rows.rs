@@ -1,18 +1,17 @@
 //! The rows of a sequence diagram, for all formats: one for each message with all its receivers, and for each event.
 
+use crate::counterexample::causal_past::facts;
 use crate::steps::debug_text::{self, plain};
-use crate::steps::node_states::Lives;
+use crate::steps::node_states::Incarnations;
 use crate::steps::sentences::Explainer;
-use crate::story::causal_past::facts;
 use crate::words::{counted, cut, join};
-use results::fault::FaultPhase;
-use results::fault::Role;
+use results::fault::{FaultPhase, Role};
 use results::outcome::{Outcome, Verdict};
 use results::trace::{Arrow, DeedKind, LogEntry, Topic, Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
 
 /// A diagram has at most this many rows.
-const MOST: usize = 500;
+const MAX: usize = 500;
 /// The maximum length of the text of a message.
 const QUOTED: usize = 120;
 /// A row gives the arrival of a message that takes this many times as long as the median.
@@ -90,27 +89,28 @@ impl Diagram {
 
         // Add the rows of each shown step.
         let late = late_from(trace, &sequence.arrows);
-        let mut lives = Lives::default();
+        let mut incarnations = Incarnations::default();
         let mut arrows = sequence.arrows.as_slice();
         for (index, step) in trace.steps.iter().enumerate() {
             // Split off the messages that this step sends. The arrows are ordered by their sending step.
             let (own, later) = arrows.split_at(arrows.partition_point(|arrow| arrow.sent == index));
             arrows = later;
             let is_shown =
-                diagram.rows.len() <= MOST && sequence.steps.binary_search(&index).is_ok();
+                diagram.rows.len() <= MAX && sequence.steps.binary_search(&index).is_ok();
             let rows = if is_shown {
-                of_step(outcome, trace, index, &lives, (own, late))
+                of_step(outcome, trace, index, &incarnations, own, late)
             } else {
                 Vec::new()
             };
 
             // The rows show which nodes are down after the step.
-            lives.advance(step);
+            incarnations.advance(step);
             if sequence.elections.binary_search(&index).is_ok() {
                 diagram.election = diagram.rows.len();
             }
             for row in rows {
-                let down = nodes.iter().copied().filter(|node| lives.of(*node).is_down).collect();
+                let down =
+                    nodes.iter().copied().filter(|node| incarnations.of(*node).is_down).collect();
                 diagram.add(Row {
                     at: step.at,
                     node: step.node,
@@ -123,11 +123,11 @@ impl Diagram {
 
         // Insert the events that the checks have highlighted. Skip doubts, because the rows of the nodes show them.
         let highlights = crate::steps::fault_sentences::other_highlights(trace);
-        for event in highlights.filter(|event| !event.kind.contains("doubt")).take(MOST) {
+        for event in highlights.filter(|event| !event.kind.contains("doubt")).take(MAX) {
             diagram.insert(event.at, event.text.clone());
         }
 
-        diagram.end_after(MOST);
+        diagram.end_after(MAX);
         diagram.add_violations(outcome);
         Some(diagram)
     }
@@ -162,22 +162,22 @@ impl Diagram {
         self.rows.insert(index, Row { at, event, down, ..Row::default() });
     }
 
-    fn end_after(&mut self, most: usize) {
-        if let Some(at) = self.rows.get(most).map(|row| row.at) {
-            self.rows.truncate(most);
+    fn end_after(&mut self, max: usize) {
+        if let Some(at) = self.rows.get(max).map(|row| row.at) {
+            self.rows.truncate(max);
             let event = "the diagram ends here, but the run continues".to_owned();
             self.rows.push(Row { at, event, ..Row::default() });
         }
     }
 
     /// Leaves out the messages. If there are still too many rows, it keeps the first and the last ones.
-    pub(crate) fn keep_events(&mut self, most: usize) {
+    pub(crate) fn keep_events(&mut self, max: usize) {
         self.lanes.clear();
         self.rows.retain(|row| !row.is_routine);
         self.rows.dedup_by(|row, before| row.event == before.event);
         self.rows.iter_mut().for_each(|row| row.to.clear());
-        if self.rows.len() > most {
-            let middle = most / 2..self.rows.len() - most / 2;
+        if self.rows.len() > max {
+            let middle = max / 2..self.rows.len() - max / 2;
             let event = format!(
                 "… of the next {}, only those of clients are shown",
                 counted(middle.len() as u64, "event")
@@ -212,8 +212,9 @@ fn of_step(
     outcome: &Outcome,
     trace: &Trace,
     index: usize,
-    lives: &Lives,
-    (arrows, late): (&[Arrow], Span),
+    incarnations: &Incarnations,
+    arrows: &[Arrow],
+    late: Span,
 ) -> Vec<Row> {
     let step = &trace.steps[index];
 
@@ -242,15 +243,15 @@ fn of_step(
         {
             return Vec::new();
         }
-        let event = Explainer::new(trace).fault(index, lives);
+        let event = Explainer::new(trace).fault(index, incarnations);
         return vec![Row { event, ..Row::default() }];
     };
 
     // Collect what the node does besides sending. If there is anything, the step needs a row even without a message.
     let mut says = if node.is_client() {
-        of_client(outcome, trace, index, lives)
+        of_client(outcome, trace, index, incarnations)
     } else {
-        of_node(outcome, trace, index, lives)
+        of_node(outcome, trace, index, incarnations)
     };
     let is_routine = says.is_empty();
     if !is_routine && rows.is_empty() {
@@ -270,11 +271,11 @@ fn of_step(
     rows
 }
 
-/// Joins what a node does. A comma closes a subordinate clause, which would otherwise seem to include the last deed.
+/// Joins what a node does. A comma closes a subordinate clause, which would otherwise seem to include the last action.
 fn join_clauses(clauses: &[String]) -> String {
     match clauses {
-        [most @ .., last] if most.last().is_some_and(|clause| clause.contains(", ")) => {
-            format!("{}, and {last}", most.join(", "))
+        [max @ .., last] if max.last().is_some_and(|clause| clause.contains(", ")) => {
+            format!("{}, and {last}", max.join(", "))
         }
         _ => join(clauses),
     }
@@ -300,8 +301,13 @@ fn message(trace: &Trace, arrow: &Arrow, late: Span) -> String {
     cut(&text, QUOTED) + &remark
 }
 
-fn of_client(outcome: &Outcome, trace: &Trace, index: usize, lives: &Lives) -> Vec<String> {
-    let up = (0..outcome.nodes).filter(|node| !lives.of(NodeId(*node)).is_down).count();
+fn of_client(
+    outcome: &Outcome,
+    trace: &Trace,
+    index: usize,
+    incarnations: &Incarnations,
+) -> Vec<String> {
+    let up = (0..outcome.nodes).filter(|node| !incarnations.of(NodeId(*node)).is_down).count();
     let mut says = Vec::new();
     for effect in &trace.steps[index].effects {
         let TraceEffect::Return { text, .. } = effect else { continue };
@@ -327,23 +333,32 @@ fn of_client(outcome: &Outcome, trace: &Trace, index: usize, lives: &Lives) -> V
 }
 
 /// Returns what the node does in the step at this index, as clauses without their subject.
-fn of_node(outcome: &Outcome, trace: &Trace, index: usize, lives: &Lives) -> Vec<String> {
+fn of_node(
+    outcome: &Outcome,
+    trace: &Trace,
+    index: usize,
+    incarnations: &Incarnations,
+) -> Vec<String> {
     let step = &trace.steps[index];
     let wording = trace.details.wording;
     let explainer = Explainer::new(trace);
-    let before = lives.of(step.node.unwrap_or_default());
+    let before = incarnations.of(step.node.unwrap_or_default());
 
     let restarts = step.cause == TraceCause::Boot && before.is_down;
     let mut says = Vec::from_iter(restarts.then(|| "restarts".to_owned()));
     says.extend(reason(trace, index).cloned());
-    let deeds = trace.details.narration.deeds_of(index);
-    says.extend(deeds.filter(|deed| deed.kind != DeedKind::Routine).map(|deed| deed.words.clone()));
+    let actions = trace.details.narration.actions_of(index);
+    says.extend(
+        actions
+            .filter(|action| action.kind != DeedKind::Routine)
+            .map(|action| action.words.clone()),
+    );
 
     // Each fact gives at most one clause.
     for fact in facts(step) {
         says.extend(match *fact {
             Fact::Leads { .. } | Fact::Campaigns { .. } | Fact::Follows { .. } => {
-                change_of_role(outcome, trace, index, lives, fact)
+                change_of_role(outcome, trace, index, incarnations, fact)
             }
 
             // A node that restarts claims its old work again.
@@ -388,13 +403,13 @@ fn change_of_role(
     outcome: &Outcome,
     trace: &Trace,
     index: usize,
-    lives: &Lives,
+    incarnations: &Incarnations,
     fact: &Fact,
 ) -> Option<String> {
     let step = &trace.steps[index];
     let wording = trace.details.wording;
     let explainer = Explainer::new(trace);
-    let before = lives.of(step.node.unwrap_or_default());
+    let before = incarnations.of(step.node.unwrap_or_default());
     let was_leader = before.role == Role::Leader;
     let has_epochs = wording.epoch.is_some();
 
@@ -403,7 +418,7 @@ fn change_of_role(
             Some(format!("stays the {}", wording.leader))
         }
         Fact::Leads { epoch } => {
-            Some(explainer.leads(epoch, index) + &rivals(outcome, step, lives))
+            Some(explainer.leads(epoch, index) + &rivals(outcome, step, incarnations))
         }
 
         // Without epochs, a node that only joins an election is news if it loses its leadership.
@@ -460,9 +475,11 @@ fn dropped_entries(trace: &Trace, index: usize, first: u64) -> Option<String> {
 }
 
 /// The other live nodes that believe that they lead.
-fn rivals(outcome: &Outcome, step: &TraceStep, lives: &Lives) -> String {
+fn rivals(outcome: &Outcome, step: &TraceStep, incarnations: &Incarnations) -> String {
     let leads = |node: &NodeId| {
-        Some(*node) != step.node && lives.of(*node).role == Role::Leader && !lives.of(*node).is_down
+        Some(*node) != step.node
+            && incarnations.of(*node).role == Role::Leader
+            && !incarnations.of(*node).is_down
     };
     let all =
         Vec::from_iter((0..outcome.nodes).map(NodeId).filter(leads).map(|node| node.to_string()));

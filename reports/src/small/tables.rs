@@ -199,7 +199,7 @@ fn elections(run: &SmallRun) -> Table {
     }
 }
 
-/// The places of the elections that share one row. A lasting fault can cause hundreds.
+/// The indices of the elections that share one row. A lasting fault can cause hundreds.
 fn folded(run: &SmallRun) -> Range<usize> {
     let middle = FIRST_ELECTIONS..run.elections.len().saturating_sub(LAST_ELECTIONS);
     if middle.len() > 1 { middle } else { 0..0 }

@@ -16,9 +16,9 @@ pub(crate) const ANSWER: &str = "answer";
 pub(crate) struct Acts<'a> {
     pub trace: &'a Trace,
     pub senders: Senders<'a>,
-    /// The place of the last step.
+    /// The index of the last step.
     pub end: usize,
-    /// By act: the effects that have waited for a sync, as the places of their step and of the effect in it.
+    /// By act: the effects that have waited for a sync, as the indices of their step and of the effect in it.
     released: Vec<Vec<(usize, usize)>>,
     /// By sending step: the steps that receive its messages, and the messages that are lost.
     receipts: Vec<Vec<usize>>,
@@ -28,13 +28,13 @@ pub(crate) struct Acts<'a> {
 /// A message to one receiver.
 #[derive(Clone, Debug)]
 pub(crate) struct Delivery<'a> {
-    /// The act that sent it, and the place of the step in which it left its node.
+    /// The act that sent it, and the index of the step in which it left its node.
     pub act: usize,
     pub index: usize,
     pub to: NodeId,
     pub kind: &'static str,
     pub text: &'a str,
-    /// The places of the steps that receive it or a copy. They can lie after the last step.
+    /// The indices of the steps that receive it or a copy. They can lie after the last step.
     pub receipts: Vec<usize>,
     pub loss: Option<&'a TraceLost>,
     /// What the network did to it.

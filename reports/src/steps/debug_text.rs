@@ -140,26 +140,26 @@ fn request(fields: &str) -> Option<(String, &str)> {
 }
 
 /// [`plain`] in at most this many columns.
-pub(crate) fn plain_within(text: &str, most: usize) -> String {
-    abridged(most, &|names| in_words(text, names).into_owned())
+pub(crate) fn plain_within(text: &str, max: usize) -> String {
+    abridged(max, &|names| in_words(text, names).into_owned())
 }
 
 /// [`content`] in at most this many columns.
-pub(crate) fn content_within(kind: &str, text: &str, most: usize) -> String {
-    abridged(most, &|names| content_with(kind, text, names))
+pub(crate) fn content_within(kind: &str, text: &str, max: usize) -> String {
+    abridged(max, &|names| content_with(kind, text, names))
 }
 
 /// Shortens a value so that its fields survive. The names of inner types go first, then the older items of lists, and
 /// only then the end of the text.
-fn abridged(most: usize, words: &dyn Fn(InnerNames) -> String) -> String {
+fn abridged(max: usize, words: &dyn Fn(InnerNames) -> String) -> String {
     let whole = words(InnerNames::Kept);
-    if width(&whole) <= most {
-        return cut(&whole, most);
+    if width(&whole) <= max {
+        return cut(&whole, max);
     }
 
     let mut text = words(InnerNames::Dropped);
     let mut from = 0;
-    while width(&text) > most
+    while width(&text) > max
         && let Some(start) = text[from..].find('[')
     {
         from += start + 1;
@@ -167,7 +167,7 @@ fn abridged(most: usize, words: &dyn Fn(InnerNames) -> String) -> String {
             text.replace_range(from..from + last_item, "…");
         }
     }
-    cut(&text, most)
+    cut(&text, max)
 }
 
 /// The offset of the comma before the last item of a list. `items` starts behind the opening bracket.

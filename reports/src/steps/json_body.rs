@@ -40,24 +40,24 @@ pub(crate) fn with_type(text: &str) -> Option<String> {
 }
 
 /// The result of an operation, in at most this many characters.
-pub(crate) fn result(text: &str, most: usize) -> String {
+pub(crate) fn result(text: &str, max: usize) -> String {
     let is_reply = read(text).is_some_and(|(fields, _)| fields.contains_key("in_reply_to"));
     if let Some(words) = with_type(text).filter(|_| is_reply) {
-        return cut(&words, most);
+        return cut(&words, max);
     }
 
     let is_json = serde_json::from_str::<&RawValue>(text).is_ok();
-    if is_json { ends(text, most) } else { cut(text, most) }
+    if is_json { ends(text, max) } else { cut(text, max) }
 }
 
 /// A long list loses its middle, because its newest items are last.
-fn ends(value: &str, most: usize) -> String {
+fn ends(value: &str, max: usize) -> String {
     let length = value.chars().count();
-    if length <= most || !value.starts_with(['[', '{']) {
-        return cut(value, most);
+    if length <= max || !value.starts_with(['[', '{']) {
+        return cut(value, max);
     }
-    let start: String = value.chars().take(most / 2).collect();
-    let end: String = value.chars().skip(length + 2 - most / 2).collect();
+    let start: String = value.chars().take(max / 2).collect();
+    let end: String = value.chars().skip(length + 2 - max / 2).collect();
     let start = start.rsplit_once(',').map_or(start.as_str(), |(whole, _)| whole);
     let end = end.split_once(',').map_or(end.as_str(), |(_, whole)| whole);
     format!("{start},…,{end}")

@@ -1,15 +1,14 @@
 //! The state of each node at a moment of a trace: up or down, paused, leader or not.
 
-use crate::story::causal_past::facts;
-use results::fault::FaultPhase;
-use results::fault::{FaultKind, Role};
+use crate::counterexample::causal_past::facts;
+use results::fault::{FaultKind, FaultPhase, Role};
 use results::sorted::VecMap;
 use results::trace::{TraceCause, TraceStep};
 use results::{Fact, NodeId};
 
 /// One node at a moment.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Life {
+pub(crate) struct Incarnation {
     pub(crate) is_down: bool,
     pub(crate) pauses: u32,
     pub(crate) role: Role,
@@ -18,10 +17,10 @@ pub(crate) struct Life {
 
 /// All nodes at a moment. A node without a step is assumed to be up.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Lives(VecMap<NodeId, Life>);
+pub(crate) struct Incarnations(VecMap<NodeId, Incarnation>);
 
-impl Lives {
-    pub(crate) fn of(&self, node: NodeId) -> Life {
+impl Incarnations {
+    pub(crate) fn of(&self, node: NodeId) -> Incarnation {
         self.0.get(&node).copied().unwrap_or_default()
     }
 
@@ -32,12 +31,13 @@ impl Lives {
 
     /// Whether some node believes that it leads.
     pub(crate) fn has_leader(&self) -> bool {
-        self.0.values().any(|life| life.role == Role::Leader)
+        self.0.values().any(|incarnation| incarnation.role == Role::Leader)
     }
 
     /// The node that is down, if all others are up.
     pub(crate) fn only_one_down(&self) -> Option<NodeId> {
-        let mut down = self.0.iter().filter(|(_, life)| life.is_down).map(|(node, _)| *node);
+        let mut down =
+            self.0.iter().filter(|(_, incarnation)| incarnation.is_down).map(|(node, _)| *node);
         down.next().filter(|_| down.next().is_none())
     }
 
@@ -46,14 +46,14 @@ impl Lives {
         // A fault pauses, continues or crashes the nodes that it hits.
         if let TraceCause::Fault { kind, phase, hit, .. } = &step.cause {
             for node in hit {
-                let life = self.0.entry(*node).or_default();
+                let incarnation = self.0.entry(*node).or_default();
                 match (*phase, *kind) {
-                    (FaultPhase::Starts, FaultKind::Pause) => life.pauses += 1,
+                    (FaultPhase::Starts, FaultKind::Pause) => incarnation.pauses += 1,
                     (FaultPhase::Heals, FaultKind::Pause) => {
-                        life.pauses = life.pauses.saturating_sub(1)
+                        incarnation.pauses = incarnation.pauses.saturating_sub(1)
                     }
                     (FaultPhase::Starts, kind) if kind.is_crash() => {
-                        *life = Life { is_down: true, ..Life::default() };
+                        *incarnation = Incarnation { is_down: true, ..Incarnation::default() };
                     }
                     _ => {}
                 }
@@ -61,15 +61,15 @@ impl Lives {
         }
 
         let Some(node) = step.node else { return };
-        let life = self.0.entry(node).or_default();
+        let incarnation = self.0.entry(node).or_default();
         // The restart of a client has no cause of its own.
-        if step.cause == TraceCause::Boot || (node.is_client() && life.is_down) {
-            *life = Life::default();
+        if step.cause == TraceCause::Boot || (node.is_client() && incarnation.is_down) {
+            *incarnation = Incarnation::default();
         }
 
         // The last claim of a role counts.
         for fact in facts(step) {
-            (life.role, life.epoch) = match fact {
+            (incarnation.role, incarnation.epoch) = match fact {
                 Fact::Leads { epoch } => (Role::Leader, *epoch),
                 Fact::Campaigns { epoch } => (Role::Candidate, *epoch),
                 Fact::Follows { epoch } => (Role::Follower, *epoch),

@@ -25,7 +25,7 @@ pub(crate) fn content(trace: &Trace, kind: &str, text: &str) -> String {
     }
 }
 
-/// What it means that this timer expires. None if the deeds of the node say enough.
+/// What it means that this timer expires. None if the actions of the node say enough.
 pub(crate) fn timeout(trace: &Trace, timer: &str) -> Option<String> {
     match trace.details.narration.phrase(Topic::Timer, timer) {
         Some("") => None,

@@ -5,14 +5,13 @@ mod transactions;
 
 pub(crate) use transactions::transaction;
 
+use crate::counterexample::causal_past::{Row, facts};
 use crate::steps::debug_text::{content_within, plain, plain_within};
-use crate::steps::node_states::Lives;
+use crate::steps::node_states::Incarnations;
 use crate::steps::{fault_sentences, json_body};
-use crate::story::causal_past::{Row, facts};
 use crate::words::{cut, join};
 use results::fact::Number;
-use results::fault::FaultPhase;
-use results::fault::Role;
+use results::fault::{FaultPhase, Role};
 use results::trace::{DeedKind, Trace, TraceCause, TraceEffect, TraceStep, Wording};
 use results::{CompactSort, Fact, NodeId, ReadPath};
 
@@ -41,26 +40,28 @@ impl<'a> Explainer<'a> {
         Explainer { trace, wording: trace.details.wording }
     }
 
-    /// Returns all that happened in a row of a story. `lives` is the state of the nodes before it.
-    pub(crate) fn row(&self, row: &Row, lives: &Lives) -> String {
+    /// Returns all that happened in a row of a counterexample. `incarnations` is the state of the nodes before it.
+    pub(crate) fn row(&self, row: &Row, incarnations: &Incarnations) -> String {
         let step = &row.whole;
-        let Some(node) = step.node else { return self.fault(row.step, lives) };
+        let Some(node) = step.node else { return self.fault(row.step, incarnations) };
         if row.event.is_some() {
-            return self.complete(node, row, lives);
+            return self.complete(node, row, incarnations);
         }
 
         // The sentence starts with the cause of the step, and with what the node writes.
         let mut says: Vec<String> = Vec::new();
         match step.cause {
-            TraceCause::Boot if lives.knows(node) => says.push("restarts".to_owned()),
+            TraceCause::Boot if incarnations.knows(node) => says.push("restarts".to_owned()),
             _ if node.is_client() => {}
             _ => says.push(cause(&step.cause)),
         }
         says.extend(lost_files(step));
         says.extend(crate::small::rows::reason(self.trace, row.origin).cloned());
-        let deeds = self.trace.details.narration.deeds_of(row.origin);
+        let actions = self.trace.details.narration.actions_of(row.origin);
         says.extend(
-            deeds.filter(|deed| deed.kind != DeedKind::Routine).map(|deed| deed.words.clone()),
+            actions
+                .filter(|action| action.kind != DeedKind::Routine)
+                .map(|action| action.words.clone()),
         );
         says.extend(writes(step, row.indices.len() > 1));
 
@@ -89,7 +90,7 @@ impl<'a> Explainer<'a> {
 
         // Say if a receiver is down: "n1 sends vote to n2; n2 is down".
         let down = step.effects.iter().find_map(|effect| match effect {
-            TraceEffect::Send { to: Some(to), .. } if lives.of(*to).is_down => Some(to),
+            TraceEffect::Send { to: Some(to), .. } if incarnations.of(*to).is_down => Some(to),
             _ => None,
         });
         let down = down.map_or(String::new(), |to| format!("; {to} is down"));
@@ -128,7 +129,7 @@ impl<'a> Explainer<'a> {
 
     /// In a reduced run, says which messages of a row are lost or forged, and what a restart has changed.
     fn evidence(&self, row: &Row) -> String {
-        if !self.trace.details.is_reduced {
+        if !self.trace.details.is_shrunk {
             return String::new();
         }
         let parts =
@@ -157,7 +158,7 @@ impl<'a> Explainer<'a> {
             let TraceCause::Message { from, .. } = later.cause else { return false };
             let Some(sender) = trace.maker(later.event) else { return false };
             let is_from_row = Some(from) == row.whole.node && row.indices.contains(&sender);
-            is_from_row && !crate::story::causal_past::sends(&trace.steps[sender], later)
+            is_from_row && !crate::counterexample::causal_past::sends(&trace.steps[sender], later)
         };
         let receipt = trace.steps[row.step..].iter().find(is_changed)?;
         Some(format!("; forged on the way: {} {}", receipt.node?, cause(&receipt.cause)))
@@ -181,15 +182,15 @@ impl<'a> Explainer<'a> {
     }
 
     /// The fault in the step at this index, with its number.
-    pub(crate) fn fault(&self, index: usize, lives: &Lives) -> String {
-        let words = self.fault_without_number(index, lives);
+    pub(crate) fn fault(&self, index: usize, incarnations: &Incarnations) -> String {
+        let words = self.fault_without_number(index, incarnations);
         match &self.trace.steps[index].cause {
             TraceCause::Fault { id, .. } if id != "0" => format!("fault {id}: {words}"),
             _ => words,
         }
     }
 
-    pub(crate) fn fault_without_number(&self, index: usize, lives: &Lives) -> String {
+    pub(crate) fn fault_without_number(&self, index: usize, incarnations: &Incarnations) -> String {
         let TraceCause::Fault { kind, phase, hit, text, .. } = &self.trace.steps[index].cause
         else {
             return String::new();
@@ -199,10 +200,11 @@ impl<'a> Explainer<'a> {
             FaultPhase::Heals => fault_sentences::ends(*kind, hit, text),
             _ => text.clone(),
         };
-        let leaders = hit.iter().filter(|node| lives.of(**node).role == Role::Leader);
+        let leaders = hit.iter().filter(|node| incarnations.of(**node).role == Role::Leader);
         for leader in leaders.filter(|_| *phase == FaultPhase::Starts) {
             let was = if kind.is_crash() { "was" } else { "is" };
-            words += &format!("; {leader} {was} the {}", self.leader_of(lives.of(*leader).epoch));
+            words +=
+                &format!("; {leader} {was} the {}", self.leader_of(incarnations.of(*leader).epoch));
         }
         words
     }

@@ -8,9 +8,9 @@ use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
 /// A state has at most this many parts. The last one takes the rest.
-const MOST_PARTS: usize = 40;
+const MAX_PARTS: usize = 40;
 /// The same for the items of a map or a list.
-const MOST_ITEMS: usize = 1_000;
+const MAX_ITEMS: usize = 1_000;
 /// How many levels of a state in JSON are divided into fields, and the length from which a value stands last.
 const DEPTH: usize = 3;
 const LONG_VALUE: usize = 60;
@@ -101,7 +101,7 @@ fn without_shared(value: &str, other: &str) -> String {
 /// The items of a map, a set or a list.
 fn items(value: &str) -> Option<Vec<String>> {
     let inside = |open: char, close: char| value.strip_prefix(open)?.strip_suffix(close);
-    Some(split(inside('{', '}').or(inside('[', ']'))?, MOST_ITEMS))
+    Some(split(inside('{', '}').or(inside('[', ']'))?, MAX_ITEMS))
 }
 
 /// The parts of two states, side by side.
@@ -237,11 +237,11 @@ fn in_words(state: &str) -> String {
 
 /// Divides a state at the commas and semicolons outside of brackets and quotes.
 fn parts(state: &str) -> Vec<String> {
-    split(&in_words(state), MOST_PARTS)
+    split(&in_words(state), MAX_PARTS)
 }
 
 /// Divides a text in the same way, into at most this many parts. The last one takes the rest.
-fn split(text: &str, most: usize) -> Vec<String> {
+fn split(text: &str, max: usize) -> Vec<String> {
     let mut parts = Vec::new();
     let mut start = 0;
     let mut depth = 0_usize;
@@ -252,7 +252,7 @@ fn split(text: &str, most: usize) -> Vec<String> {
             _ if is_quoted => {}
             '(' | '[' | '{' => depth += 1,
             ')' | ']' | '}' => depth = depth.saturating_sub(1),
-            ',' | ';' if depth == 0 && parts.len() + 1 < most => {
+            ',' | ';' if depth == 0 && parts.len() + 1 < max => {
                 parts.push(text[start..at].trim().to_owned());
                 start = at + 1;
             }

@@ -97,7 +97,7 @@ fn changes_of_summary(acts: &Acts<'_>, node: NodeId, index: usize) -> Vec<Change
     all
 }
 
-/// Returns all parts of a node's state, before the step at the place `from` and before that at `to`.
+/// Returns all parts of a node's state, before the step at the index `from` and before that at `to`.
 pub(crate) fn compare(acts: &Acts<'_>, node: NodeId, from: usize, to: Option<usize>) -> Vec<Field> {
     if !is_narrated(acts.trace, node) {
         let after = to.and_then(|to| acts.state_before(node, to));

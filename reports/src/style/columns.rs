@@ -92,9 +92,9 @@ fn wrapped(cell: &str, to: usize) -> Vec<String> {
 /// ```
 pub fn names(rows: &[(String, String)], layout: impl Into<Layout>) -> String {
     let layout = layout.into();
-    let most = layout.width * 2 / 5;
-    let fitting = rows.iter().map(|(name, _)| width(name)).filter(|width| *width <= most);
-    let column = fitting.max().unwrap_or(most / 2) + GAP;
+    let max = layout.width * 2 / 5;
+    let fitting = rows.iter().map(|(name, _)| width(name)).filter(|width| *width <= max);
+    let column = fitting.max().unwrap_or(max / 2) + GAP;
 
     let mut out = String::new();
     for (name, about) in rows {

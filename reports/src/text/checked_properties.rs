@@ -11,7 +11,7 @@ use results::CompactSort;
 use results::outcome::RuleKind;
 use results::sorted::VecSet;
 use results::stored_text::{self, Measured};
-use results::summary::{Expectation, PropertyTally, Summary};
+use results::summary::{Expectation, PropertyCounts, Summary};
 
 /// Up to this many details get a row each, because a common row would say less in almost as much room.
 const LISTED: usize = 2;
@@ -36,22 +36,22 @@ pub(super) struct Section {
 /// Returns all sections that have something to say.
 pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section> {
     // Divide the properties into the user's own assertions, the promises of the protocol, and the rest.
-    let mut tallies = Vec::from_iter(&summary.properties);
-    tallies.retain(|tally| !is_meant(summary, &tally.property) && summary.applies(tally));
-    tallies.compact_sort_by_key(|tally| prominence(tally));
+    let mut counts = Vec::from_iter(&summary.properties);
+    counts.retain(|counts| !is_meant(summary, &counts.property) && summary.applies(counts));
+    counts.compact_sort_by_key(|counts| prominence(counts));
     let (promised, unpromised): (Vec<_>, Vec<_>) =
-        tallies.into_iter().partition(|tally| tally.promised);
+        counts.into_iter().partition(|counts| counts.promised);
     let (rules, promised): (Vec<_>, Vec<_>) =
-        promised.into_iter().partition(|tally| tally.rule.is_some());
+        promised.into_iter().partition(|counts| counts.rule.is_some());
 
     // Make the rows of the rules: the failures first, then the warnings, then what held.
-    let mut own = Vec::from_iter(rules.iter().map(|tally| rule(summary, tally)));
+    let mut own = Vec::from_iter(rules.iter().map(|counts| rule(summary, counts)));
     own.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
     let promise_rows = promises(summary, details, &promised);
 
     // Make the rows of what is not promised: the warnings first.
     let mut others =
-        Vec::from_iter(unpromised.iter().filter_map(|tally| beyond(summary, details, tally)));
+        Vec::from_iter(unpromised.iter().filter_map(|counts| beyond(summary, details, counts)));
     others.compact_sort_by_key(|row| row.style != WARN);
 
     // A built-in scenario's expectations that need more runs get only a note at the end of the report.
@@ -106,22 +106,22 @@ pub(crate) fn guarantor(summary: &Summary) -> &str {
 }
 
 /// Returns one row for each property that a user of the protocol knows or that failed, and common rows for the rest.
-fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally]) -> Vec<Row> {
+fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyCounts]) -> Vec<Row> {
     let mut rows = Vec::new();
     let mut held = Vec::new();
     let mut open = Vec::new();
-    for tally in promised {
-        let runs = Runs::of(summary, tally);
+    for counts in promised {
+        let runs = Runs::of(summary, counts);
 
         // Set aside the details that never failed, for the common rows.
         let has_never_failed = runs.held + runs.not_judged == runs.all;
-        if has_never_failed && prominence(tally) == Prominence::Detail && !details.verbose {
+        if has_never_failed && prominence(counts) == Prominence::Detail && !details.verbose {
             let group = if runs.is_open() { &mut open } else { &mut held };
-            group.push((*tally, runs));
+            group.push((*counts, runs));
             continue;
         }
 
-        rows.push(promise(summary, details, tally, &runs));
+        rows.push(promise(summary, details, counts, &runs));
     }
 
     // Sort the failures first, then the warnings, then what held. The common rows come last.
@@ -131,61 +131,61 @@ fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally
             rows.push(together(summary, &group));
             continue;
         }
-        for (tally, runs) in &group {
-            rows.push(promise(summary, details, tally, runs));
+        for (counts, runs) in &group {
+            rows.push(promise(summary, details, counts, runs));
         }
     }
     rows
 }
 
 /// Returns the row of one promise.
-fn promise(summary: &Summary, details: &Details<'_>, tally: &PropertyTally, runs: &Runs) -> Row {
+fn promise(summary: &Summary, details: &Details<'_>, counts: &PropertyCounts, runs: &Runs) -> Row {
     // If some runs were not covered or not judged, the row says so after the meaning. If all were, it says only that.
     let (result, style) = result(summary, runs);
-    let mut parts = vec![meaning(tally, summary, details)];
+    let mut parts = vec![meaning(counts, summary, details)];
     if runs.is_open() {
-        parts = vec![tally.why_not.clone()];
+        parts = vec![counts.why_not.clone()];
     } else if runs.unpromised > 0 && runs.broken == 0 {
         let failed = counted(runs.unpromised, "run");
         parts.push(format!("failed in {failed}, under faults that the promise does not cover"));
     } else if runs.not_judged > 0 {
-        parts.push(not_judged_in(runs.not_judged, tally));
+        parts.push(not_judged_in(runs.not_judged, counts));
     }
 
     parts.retain(|part| !part.is_empty());
     let about = parts.join("; ");
-    Row { cells: [tally.property.clone(), about, result], style }
+    Row { cells: [counts.property.clone(), about, result], style }
 }
 
 /// An assertion or a test of an application.
-fn rule(summary: &Summary, tally: &PropertyTally) -> Row {
-    let runs = Runs::of(summary, tally);
+fn rule(summary: &Summary, counts: &PropertyCounts) -> Row {
+    let runs = Runs::of(summary, counts);
     let (mut result, style) = result(summary, &runs);
-    let mut about = String::from_iter(tally.rule.iter().map(ToString::to_string));
+    let mut about = String::from_iter(counts.rule.iter().map(ToString::to_string));
     // One run is enough for the other kinds.
-    let is_for_each_run = tally
+    let is_for_each_run = counts
         .rule
         .as_ref()
         .is_some_and(|rule| matches!(rule.kind, RuleKind::Test | RuleKind::Always));
     if runs.is_open() {
-        about += &format!("; {}", tally.why_not);
+        about += &format!("; {}", counts.why_not);
     } else if runs.not_judged > 0 && is_for_each_run {
-        about += &format!("; {}", not_judged_in(runs.not_judged, tally));
+        about += &format!("; {}", not_judged_in(runs.not_judged, counts));
     } else if result == HELD_WHERE_CHECKED {
         // For an assertion such as `sometimes`, the number of runs shows how hard it is to reach.
         result = format!("held in {}", of_runs(runs.held, summary.seeds.run));
     }
-    Row { cells: [tally.property.clone(), about, result], style }
+    Row { cells: [counts.property.clone(), about, result], style }
 }
 
 /// A tally keeps only the reason of its lowest seed.
-fn not_judged_in(runs: u64, tally: &PropertyTally) -> String {
+fn not_judged_in(runs: u64, counts: &PropertyCounts) -> String {
     let because = if runs > 1 { "for example because" } else { "because" };
-    format!("not judged in {}, {because} {}", counted(runs, "run"), tally.why_not)
+    format!("not judged in {}, {because} {}", counted(runs, "run"), counts.why_not)
 }
 
 /// One row for several details, which all held or were all not judged.
-fn together(summary: &Summary, group: &[(&PropertyTally, Runs)]) -> Row {
+fn together(summary: &Summary, group: &[(&PropertyCounts, Runs)]) -> Row {
     let (_, runs) = &group[0];
     let (mut result, style) = result(summary, runs);
     let is_partial = group.iter().any(|(_, runs)| runs.held < summary.seeds.run);
@@ -221,12 +221,12 @@ fn result(summary: &Summary, runs: &Runs) -> (String, Style) {
 
 /// A property that is not promised under the faults of the scenario, if it failed, if users of the protocol know it,
 /// or if everything is listed.
-fn beyond(summary: &Summary, details: &Details<'_>, tally: &PropertyTally) -> Option<Row> {
-    let runs = Runs::of(summary, tally);
+fn beyond(summary: &Summary, details: &Details<'_>, counts: &PropertyCounts) -> Option<Row> {
+    let runs = Runs::of(summary, counts);
     let failed = runs.unpromised + runs.broken;
     let (result, style) = match failed {
-        0 if !details.verbose && prominence(tally) == Prominence::Detail => return None,
-        0 if !details.verbose && runs.is_open() && !is_general(&tally.property) => return None,
+        0 if !details.verbose && prominence(counts) == Prominence::Detail => return None,
+        0 if !details.verbose && runs.is_open() && !is_general(&counts.property) => return None,
         0 if runs.unknown > 0 => {
             (format!("undecided in {}", of_runs(runs.unknown, runs.all)), WARN)
         }
@@ -235,7 +235,7 @@ fn beyond(summary: &Summary, details: &Details<'_>, tally: &PropertyTally) -> Op
         _ => (format!("failed in {}", of_runs(failed, runs.all)), WARN),
     };
 
-    Some(Row { cells: [tally.property.clone(), meaning(tally, summary, details), result], style })
+    Some(Row { cells: [counts.property.clone(), meaning(counts, summary, details), result], style })
 }
 
 /// The first violation of the best-known property that is not promised, with the command that replays it. With `all`,
@@ -247,8 +247,8 @@ fn examples(summary: &Summary, all: bool) -> Vec<(String, String)> {
         !violation.promised && !is_meant && seen.insert(&violation.property)
     }));
     firsts.compact_sort_by_key(|violation| {
-        let tally = summary.properties.iter().find(|tally| tally.property == violation.property);
-        tally.map_or(Prominence::Detail, prominence)
+        let counts = summary.properties.iter().find(|counts| counts.property == violation.property);
+        counts.map_or(Prominence::Detail, prominence)
     });
     if !all {
         firsts.truncate(1);
@@ -265,11 +265,11 @@ fn examples(summary: &Summary, all: bool) -> Vec<(String, String)> {
 }
 
 /// Returns what a property means. A verbose report adds how often the runs exercised its check.
-fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> String {
+fn meaning(counts: &PropertyCounts, summary: &Summary, details: &Details<'_>) -> String {
     // The general description of a property takes precedence over that of the protocol, with two exceptions.
-    let about = (details.about)(&tally.property);
-    let about = match &*tally.property {
-        "nodes-recover" if summary.most_clients() == 0 => {
+    let about = (details.about)(&counts.property);
+    let about = match &*counts.property {
+        "nodes-recover" if summary.max_clients() == 0 => {
             "each node is ready again after the faults"
         }
         "no-panic" if !about.is_empty() => about,
@@ -281,11 +281,11 @@ fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> S
     }
 
     // Without a detail of its own, a property shows how much was checked.
-    let detail = if !tally.detail.is_empty() {
-        tally.detail.clone()
-    } else if tally.property == "linearizable" && summary.operations > 0 {
+    let detail = if !counts.detail.is_empty() {
+        counts.detail.clone()
+    } else if counts.property == "linearizable" && summary.operations > 0 {
         format!("{} on {}", counted(summary.operations, "operation"), counted(summary.keys, "key"))
-    } else if let Some(evidence) = &tally.evidence {
+    } else if let Some(evidence) = &counts.evidence {
         format!("{}: {}", evidence.of, count(evidence.count))
     } else {
         String::new()

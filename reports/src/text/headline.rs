@@ -146,14 +146,16 @@ fn lesson(summary: &Summary, meant: &[&Expectation], planted: &[String]) -> Stri
 
     // Collect the kinds of fault that have put the violations outside of a promise.
     let is_never_promised = |name: &str| {
-        summary.properties.iter().any(|tally| tally.property == name && tally.is_never_promised)
+        summary.properties.iter().any(|counts| counts.property == name && counts.is_never_promised)
     };
     let kinds: VecSet<String> = tree(
         summary
             .broken
             .iter()
             .filter(|violation| !violation.promised && !is_never_promised(&violation.property))
-            .flat_map(|violation| violation.beyond.iter().map(|kind| format!("`{kind}`"))),
+            .flat_map(|violation| {
+                violation.uncovered_faults.iter().map(|kind| format!("`{kind}`"))
+            }),
     );
 
     // The reason is a planted bug, or a fault under which the property is not promised.

@@ -248,7 +248,7 @@ fn is_wanted((measure, meaning): &Shown<'_>, summary: &Summary, verbose: bool) -
     match measure.max {
         _ if measure_ranking::misleads(&measure.name, summary) => verbose,
         1.. if is_cost && summary.small.is_some() => true,
-        _ if measure.name == "recovery" && summary.fired.is_empty() => verbose,
+        _ if measure.name == "recovery" && summary.fault_counts.is_empty() => verbose,
         // A common measure that is always 0 is about something that the protocol does not do.
         0 => is_listed && summary.own_measures.contains(meaning),
         _ => {

@@ -2,7 +2,7 @@
 
 use crate::collect_btree::tree;
 use crate::words::count;
-use results::summary::{PropertyTally, Summary};
+use results::summary::{PropertyCounts, Summary};
 use std::collections::BTreeSet;
 
 /// The results of one property, counted in runs.
@@ -24,8 +24,8 @@ pub(crate) struct Runs {
 
 impl Runs {
     /// Counts the runs of a tally. A tally counts checks, and several checks may have one property.
-    pub(crate) fn of(summary: &Summary, tally: &PropertyTally) -> Runs {
-        let PropertyTally { held, broken, unpromised, unknown, not_judged, .. } = *tally;
+    pub(crate) fn of(summary: &Summary, counts: &PropertyCounts) -> Runs {
+        let PropertyCounts { held, broken, unpromised, unknown, not_judged, .. } = *counts;
         let checks = [held, broken, unpromised, unknown, not_judged];
         let checks = checks.into_iter().fold(0, u64::saturating_add);
         let run = summary.seeds.run;
@@ -34,11 +34,11 @@ impl Runs {
         }
 
         // There are more checks than runs. Count the failed seeds instead, if the list of violations is complete.
-        let is_complete = summary.broken.len() < Summary::MAX_BREACHES;
+        let is_complete = summary.broken.len() < Summary::MAX_VIOLATIONS;
         let failed = |promised: bool, checks: u64| {
             let violations = summary.broken.iter();
             let ours = violations.filter(|violation| {
-                violation.promised == promised && violation.property == tally.property
+                violation.promised == promised && violation.property == counts.property
             });
             let seeds: BTreeSet<u64> = tree(ours.map(|violation| violation.seed));
             if is_complete { checks.min(seeds.len() as u64) } else { checks.min(run) }

@@ -63,7 +63,7 @@ impl Report<'_> {
         }
 
         // Say how hard the runs were, unless the table of metrics does.
-        let has_table = self.details.stories.is_empty() || self.details.verbose;
+        let has_table = self.details.counterexamples.is_empty() || self.details.verbose;
         if !has_table && let Some(hardness) = measure_tables::hardness(summary) {
             self.paragraph(&hardness, DIM);
         }
@@ -102,7 +102,7 @@ impl Report<'_> {
             && let Some(scripted) = summary.listed
         {
             clients = counted(scripted, "scripted request");
-        } else if summary.most_clients() > 0 && !summary.load.is_empty() {
+        } else if summary.max_clients() > 0 && !summary.load.is_empty() {
             clients = format!("{clients} (workload: {})", summary.load);
         }
 
@@ -111,7 +111,7 @@ impl Report<'_> {
         let mut parts = vec![protocol, nodes];
 
         // The next paragraph says which nodes are clients, and "0 clients" would contradict it.
-        if summary.most_clients() > 0 || summary.notes.set_up().is_empty() {
+        if summary.max_clients() > 0 || summary.notes.set_up().is_empty() {
             parts.push(clients);
         }
         let parts = parts.join(if are_drawn { "; " } else { ", " });
@@ -123,8 +123,8 @@ impl Report<'_> {
         }
 
         text += &format!(" Each run lasts {}", spelled(summary.duration));
-        if summary.settle.0 > 0 {
-            text += &format!(", plus up to {} to recover", spelled(summary.settle));
+        if summary.recovery_time.0 > 0 {
+            text += &format!(", plus up to {} to recover", spelled(summary.recovery_time));
         }
         text + "."
     }
@@ -132,11 +132,17 @@ impl Report<'_> {
     /// Returns "Faults injected: crash, cut." A verbose report adds how often each kind occurred.
     fn describe_faults(&self) -> String {
         let mut kinds = Vec::new();
-        for fired in self.summary.fired.iter().filter(|fired| fired.times > 0) {
+        for fault_counts in
+            self.summary.fault_counts.iter().filter(|fault_counts| fault_counts.times > 0)
+        {
             if self.details.verbose {
-                kinds.push(format!("{} ({})", fired.kind, counted(fired.times, "time")));
+                kinds.push(format!(
+                    "{} ({})",
+                    fault_counts.kind,
+                    counted(fault_counts.times, "time")
+                ));
             } else {
-                kinds.push(fired.kind.to_string());
+                kinds.push(fault_counts.kind.to_string());
             }
         }
 

@@ -1,15 +1,14 @@
 //! The violations of many runs in sentences. Violations with the same fingerprint are one group.
 
 use crate::collect_btree::tree;
+use crate::counterexample::properties::{self, depth};
 use crate::layout::Layout;
-use crate::story::properties::{self, depth};
 use crate::text::{Runs, in_runs, is_general, is_seen, of_runs};
 use crate::verdict::named;
 use crate::words::{self, count, join};
 use results::sorted::VecMap;
-use results::stored_text;
-use results::summary::{PropertyTally, SeedViolation, Summary};
-use results::{CompactSort, Time};
+use results::summary::{PropertyCounts, SeedViolation, Summary};
+use results::{CompactSort, Time, stored_text};
 use std::collections::BTreeSet;
 
 /// Whether a scenario is meant to show a violation of this property.
@@ -33,8 +32,8 @@ pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&SeedViolation>> {
     groups
 }
 
-/// Lists the properties that have failed in another way than the story shows. What clients can see comes first.
-/// It names no seeds, so that the only seed of the report is the one to replay.
+/// Lists the properties that have failed in another way than the counterexample shows. What clients can see comes
+/// first. It names no seeds, so that the only seed of the report is the one to replay.
 pub(crate) fn in_lines(summary: &Summary, layout: Layout) -> String {
     let groups = fingerprints(summary);
     let mut firsts: Vec<&SeedViolation> = Vec::new();
@@ -51,13 +50,14 @@ pub(crate) fn in_lines(summary: &Summary, layout: Layout) -> String {
     if summary.hunt.is_some() {
         let is_listed = |property: &str| {
             summary.found.iter().any(|bug| bug.runs > 0 && bug.id.property == property)
-                || summary.reduced.as_ref().is_some_and(|reduced| reduced.property == property)
+                || summary.shrunk.as_ref().is_some_and(|shrunk| shrunk.property == property)
         };
         firsts.retain(|violation| !is_listed(&violation.property));
     }
 
-    // The story of a shrunk run lists its own violations. The reasons from other runs would only distract from them.
-    if summary.reduced.is_some() {
+    // The counterexample of a shrunk run lists its own violations. The reasons from other runs would only distract from
+    // them.
+    if summary.shrunk.is_some() {
         let names = Vec::from_iter(firsts.iter().map(|violation| named(&violation.property)));
         if names.is_empty() {
             return String::new();
@@ -88,37 +88,38 @@ fn when(violation: &SeedViolation) -> (Time, u64) {
     properties::moment(violation.at, violation.step)
 }
 
-/// A sentence for each group of violations. When the first violation `has_story` already, only its other seeds are
-/// listed. Another property then gets only one sentence for the runs in which the first one failed, too: these
+/// A sentence for each group of violations. When the first violation `has_counterexample` already, only its other seeds
+/// are listed. Another property then gets only one sentence for the runs in which the first one failed, too: these
 /// violations are most likely consequences.
-pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
+pub(crate) fn others(summary: &Summary, has_counterexample: bool) -> Vec<String> {
     let groups = fingerprints(summary);
     let first_seeds =
         groups.first().map(|group| seeds_of(summary, &group[0].property)).unwrap_or_default();
 
     let mut sentences = Vec::new();
     for (index, group) in groups.iter().enumerate() {
-        if has_story && index == 0 {
-            sentences.extend(beside_story(summary, &groups));
-        } else if !(has_story && is_consequence(&groups, index, &first_seeds)) {
+        if has_counterexample && index == 0 {
+            sentences.extend(beside_counterexample(summary, &groups));
+        } else if !(has_counterexample && is_consequence(&groups, index, &first_seeds)) {
             sentences.push(sentence(summary, group));
         }
     }
 
-    if summary.broken.len() >= Summary::MAX_BREACHES {
+    if summary.broken.len() >= Summary::MAX_VIOLATIONS {
         let listed = count(summary.broken.len() as u64);
         sentences.push(format!("Only the first {listed} violations are listed."));
     }
     sentences
 }
 
-/// What the story of the first violation leaves out: what else failed in its run, and the other seeds of its group.
-fn beside_story(summary: &Summary, groups: &[Vec<&SeedViolation>]) -> Vec<String> {
+/// What the counterexample of the first violation leaves out: what else failed in its run, and the other seeds of its
+/// group.
+fn beside_counterexample(summary: &Summary, groups: &[Vec<&SeedViolation>]) -> Vec<String> {
     let first = groups[0][0];
     let seeds: Vec<u64> = groups[0].iter().map(|violation| violation.seed).collect();
 
-    // The story of a reduced run is not that of the first seed, so this seed is listed, too.
-    let (run, seeds) = match summary.reduced {
+    // The counterexample of a reduced run is not that of the first seed, so this seed is listed, too.
+    let (run, seeds) = match summary.shrunk {
         Some(_) => (format!("seed {}", first.seed), &seeds[..]),
         None => ("the same run".to_owned(), &seeds[1..]),
     };
@@ -209,20 +210,22 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
     let mut parts = Vec::new();
     let mut open = Vec::new();
     let mut runs_of_all = in_runs(summary.seeds.run, summary.seeds.run);
-    for tally in summary.properties.iter().filter(|tally| tally.promised && tally.rule.is_none()) {
-        let runs = Runs::of(summary, tally);
-        if tally.property == first.property || !summary.applies(tally) {
+    for counts in
+        summary.properties.iter().filter(|counts| counts.promised && counts.rule.is_none())
+    {
+        let runs = Runs::of(summary, counts);
+        if counts.property == first.property || !summary.applies(counts) {
             continue;
         }
         if runs.is_open() {
-            open.push(tally.property.clone());
+            open.push(counts.property.clone());
         } else if runs.held + runs.not_judged == runs.all {
             always_held += 1;
             if runs.held < summary.seeds.run {
                 runs_of_all = "all runs that checked them".to_owned();
             }
         } else {
-            parts.push(describe_other_failure(summary, &tally.property, &runs, &first.property));
+            parts.push(describe_other_failure(summary, &counts.property, &runs, &first.property));
         }
     }
 
@@ -254,17 +257,17 @@ fn describe_other_failure(summary: &Summary, property: &str, runs: &Runs, first:
     format!("{property} {verb} in {}{shared}.", of_runs(some, runs.all))
 }
 
-/// The properties that clients can see and that held in all runs, promised or not. A story leaves open whether a
-/// violation reached the clients.
+/// The properties that clients can see and that held in all runs, promised or not. A counterexample leaves open whether
+/// a violation reached the clients.
 pub(crate) fn seen(summary: &Summary) -> Option<String> {
     let seen = summary
         .properties
         .iter()
-        .filter(|tally| is_seen(tally) && tally.property != "no-panic" && tally.rule.is_none());
-    let mut held: Vec<&PropertyTally> =
-        seen.filter(|tally| Runs::of(summary, tally).held == summary.seeds.run).collect();
-    held.compact_sort_by_key(|tally| !is_general(&tally.property));
-    let names: Vec<String> = held.iter().map(|tally| tally.property.clone()).collect();
+        .filter(|counts| is_seen(counts) && counts.property != "no-panic" && counts.rule.is_none());
+    let mut held: Vec<&PropertyCounts> =
+        seen.filter(|counts| Runs::of(summary, counts).held == summary.seeds.run).collect();
+    held.compact_sort_by_key(|counts| !is_general(&counts.property));
+    let names: Vec<String> = held.iter().map(|counts| counts.property.clone()).collect();
     let runs = in_runs(summary.seeds.run, summary.seeds.run);
     (!names.is_empty()).then(|| format!("Properties that held in {runs} include {}.", join(&names)))
 }

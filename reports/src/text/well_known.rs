@@ -1,7 +1,7 @@
 //! The properties that a reader knows without knowing our implementation. A short report names these, and only counts
 //! the other ones unless they fail.
 
-use results::summary::PropertyTally;
+use results::summary::PropertyCounts;
 
 /// The properties for which the algorithms are known, with the names of their papers.
 const OF_ALGORITHMS: &[&[&str]] = &[
@@ -33,7 +33,7 @@ const ROUTINE: [&str; 2] = ["no-panic", "catch-up"];
 pub(crate) enum Prominence {
     /// What clients rely on in each response, such as linearizability.
     Consistency,
-    /// What the algorithm is known for, by its place in the paper.
+    /// What the algorithm is known for, by its index in the paper.
     Algorithm(usize),
     /// Anything else that clients can observe, such as recovery.
     Observable,
@@ -50,27 +50,27 @@ pub(crate) fn fame(property: &str) -> Option<Prominence> {
 }
 
 /// Whether a property is an invariant of the implementation, which gives way to a well-known one in a headline.
-pub(crate) fn is_internal(property: &str, tallies: &[PropertyTally]) -> bool {
+pub(crate) fn is_internal(property: &str, counts: &[PropertyCounts]) -> bool {
     fame(property).is_none()
         && !is_general(property)
-        && tallies.iter().any(|tally| tally.property == property && tally.is_internal)
+        && counts.iter().any(|counts| counts.property == property && counts.is_internal)
 }
 
-pub(crate) fn prominence(tally: &PropertyTally) -> Prominence {
-    let name = tally.property.as_str();
+pub(crate) fn prominence(counts: &PropertyCounts) -> Prominence {
+    let name = counts.property.as_str();
     if let Some(prominence) = fame(name) {
         return prominence;
     }
 
-    let is_observable = is_seen(tally) && !ROUTINE.contains(&name);
+    let is_observable = is_seen(counts) && !ROUTINE.contains(&name);
     if is_observable { Prominence::Observable } else { Prominence::Detail }
 }
 
 /// Whether users of a protocol can see a property fail. The others are invariants inside the protocol.
-pub(crate) fn is_seen(tally: &PropertyTally) -> bool {
-    is_general(&tally.property)
-        || tally.rule.is_some()
-        || !tally.is_internal && (!tally.detail.is_empty() || tally.evidence.is_some())
+pub(crate) fn is_seen(counts: &PropertyCounts) -> bool {
+    is_general(&counts.property)
+        || counts.rule.is_some()
+        || !counts.is_internal && (!counts.detail.is_empty() || counts.evidence.is_some())
 }
 
 /// Whether a property means the same for every protocol.

@@ -1,14 +1,12 @@
 //! The events of one run that explain what happened.
 
 use crate::collect_btree::tree;
+use crate::counterexample::causal_past::facts;
 use crate::steps::fault_sentences;
-use crate::steps::node_states::{Life, Lives};
+use crate::steps::node_states::{Incarnation, Incarnations};
 use crate::steps::sentences::{Explainer, transaction};
-use crate::story::causal_past::facts;
 use crate::words::{brief, join};
-use results::fault::FaultKind;
-use results::fault::FaultPhase;
-use results::fault::Role;
+use results::fault::{FaultKind, FaultPhase, Role};
 use results::outcome::{Outcome, Verdict};
 use results::sorted::{VecMap, VecSet};
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
@@ -53,7 +51,7 @@ const FAULT: u8 = 3;
 const CONSEQUENCE: u8 = 4;
 const DETAIL: u8 = 5;
 
-/// Grants and releases are one kind of event, so that a story shows them without gaps.
+/// Grants and releases are one kind of event, so that a timeline shows them without gaps.
 const LOCK: &str = "grants and releases of the lock";
 
 /// Decisions are events only where there are at most this many: in a protocol that decides once.
@@ -73,7 +71,7 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         explainer: Explainer::new(trace),
         announced: None,
         candidates: VecMap::new(),
-        lives: Lives::default(),
+        incarnations: Incarnations::default(),
         events: Vec::new(),
         changed: VecSet::new(),
         reported: tree(
@@ -92,8 +90,11 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
 
     // A candidacy that has not ended yet ends with the run.
     let end = trace.steps.last().map_or(Time::ZERO, |step| step.at);
-    let running =
-        collector.candidates.keys().copied().filter(|node| !collector.lives.of(*node).is_down);
+    let running = collector
+        .candidates
+        .keys()
+        .copied()
+        .filter(|node| !collector.incarnations.of(*node).is_down);
     for node in Vec::from_iter(running) {
         collector.end_candidacy(node, end);
     }
@@ -119,14 +120,14 @@ struct Collector<'a> {
     announced: Option<NodeId>,
     /// The candidates, each with the start and the epoch of its first attempt.
     candidates: VecMap<NodeId, (Time, u64)>,
-    lives: Lives,
+    incarnations: Incarnations,
     events: Vec<Event>,
     /// Slots from which on the members changed.
     changed: VecSet<u64>,
     /// The kinds of event that the checks report themselves, with more details than facts have.
     reported: VecSet<&'static str>,
     details: bool,
-    /// The places of the events in which a fault starts that does not hit clients alone.
+    /// The indices of the events in which a fault starts that does not hit clients alone.
     faults_of_nodes: Vec<usize>,
     /// When each node last received a message from a leader.
     heard: VecMap<NodeId, Time>,
@@ -167,7 +168,7 @@ impl Collector<'_> {
             }
             self.subjects(node, step);
         }
-        self.lives.advance(step);
+        self.incarnations.advance(step);
     }
 
     /// Adds the start or the end of a fault.
@@ -201,7 +202,7 @@ impl Collector<'_> {
 
     /// Says if a fault hits a leader or the holder of the lock, as in "; n1 was the leader".
     fn describe_victims(&self, kind: FaultKind, hit: &[NodeId]) -> String {
-        let leads = |node: &&NodeId| self.lives.of(**node).role == Role::Leader;
+        let leads = |node: &&NodeId| self.incarnations.of(**node).role == Role::Leader;
         let leaders: Vec<String> = hit.iter().filter(leads).map(NodeId::to_string).collect();
         let mut words = match leaders.as_slice() {
             [] => String::new(),
@@ -251,10 +252,10 @@ impl Collector<'_> {
 
     /// Adds one event for all that a node does in a step, such as "n2 restarts and …".
     fn node(&mut self, node: NodeId, index: usize, step: &TraceStep) {
-        let before = self.lives.of(node);
+        let before = self.incarnations.of(node);
         self.candidacy(node, step);
         if let TraceCause::Message { from, .. } = &step.cause
-            && self.lives.of(*from).role == Role::Leader
+            && self.incarnations.of(*from).role == Role::Leader
         {
             self.heard.insert(node, step.at);
         }
@@ -282,7 +283,7 @@ impl Collector<'_> {
         fact: &Fact,
         node: NodeId,
         index: usize,
-        before: Life,
+        before: Incarnation,
     ) -> Option<(u8, String)> {
         let wording = self.trace.details.wording;
         match fact {
@@ -357,7 +358,7 @@ impl Collector<'_> {
         }
         for fact in facts(step) {
             match *fact {
-                Fact::Campaigns { epoch } if self.lives.has_leader() && !self.details => {
+                Fact::Campaigns { epoch } if self.incarnations.has_leader() && !self.details => {
                     self.candidates.entry(node).or_insert((step.at, epoch));
                 }
                 Fact::Leads { .. } | Fact::Follows { .. } => self.end_candidacy(node, step.at),
@@ -488,25 +489,29 @@ impl Collector<'_> {
             return None;
         }
 
-        let mut lives = Lives::default();
+        let mut incarnations = Incarnations::default();
         let mut asked = VecMap::new();
         // The clients go on waiting if the node restarts after the last request.
         let mut was_down = None;
         for step in self.trace.steps.iter().take_while(|step| step.at <= at) {
-            lives.advance(step);
+            incarnations.advance(step);
             for effect in &step.effects {
                 if let (Some(client), TraceEffect::Ask { to, .. }) = (step.node, effect) {
                     // A request to several nodes waits for no single one.
                     let is_several = asked.get(&client).is_some_and(|(at, _)| *at == step.at);
                     asked.insert(client, (step.at, (!is_several).then_some(*to)));
-                    was_down = if lives.of(*to).is_down { lives.only_one_down() } else { None };
+                    was_down = if incarnations.of(*to).is_down {
+                        incarnations.only_one_down()
+                    } else {
+                        None
+                    };
                 }
             }
         }
 
-        let node = was_down.or(lives.only_one_down())?;
+        let node = was_down.or(incarnations.only_one_down())?;
         let is_awaited = !asked.is_empty() && asked.values().all(|(_, to)| *to == Some(node));
-        (is_awaited && lives.has_leader()).then_some(node)
+        (is_awaited && incarnations.has_leader()).then_some(node)
     }
 
     /// The first election of a run in which no election succeeds.

@@ -5,7 +5,7 @@ use crate::text::prominence;
 use crate::text::violations::is_meant;
 use crate::words::{counted, join};
 use results::CompactSort;
-use results::summary::{PropertyTally, SeedViolation, Summary};
+use results::summary::{PropertyCounts, SeedViolation, Summary};
 
 /// Names the properties that failed, and what the failures of unmodified programs mean for their users.
 pub(super) fn harm(summary: &Summary) -> String {
@@ -15,12 +15,12 @@ pub(super) fn harm(summary: &Summary) -> String {
 
     // The user's own rules say it best, so name them first: ": a and b did not hold".
     let is_broken =
-        |tally: &&PropertyTally| tally.broken > 0 && !is_meant(summary, &tally.property);
+        |counts: &&PropertyCounts| counts.broken > 0 && !is_meant(summary, &counts.property);
     let (own, others): (Vec<_>, Vec<_>) =
-        summary.properties.iter().filter(is_broken).partition(|tally| tally.rule.is_some());
+        summary.properties.iter().filter(is_broken).partition(|counts| counts.rule.is_some());
     if !own.is_empty() {
-        let mut names = Vec::from_iter(own.iter().map(|tally| named(&tally.property)));
-        names.extend(others.iter().map(|tally| tally.property.clone()));
+        let mut names = Vec::from_iter(own.iter().map(|counts| named(&counts.property)));
+        names.extend(others.iter().map(|counts| counts.property.clone()));
         return format!(": {} did not hold", listed(&names));
     }
 
@@ -29,15 +29,15 @@ pub(super) fn harm(summary: &Summary) -> String {
 
 /// Returns " (violation of linearizable and 2 other properties)". It first names that of the counterexample.
 fn failed_properties(summary: &Summary) -> String {
-    let mut failed = Vec::from_iter(summary.properties.iter().filter(|tally| {
-        let misses_expectation = tally.unpromised > 0 && is_required(summary, tally);
-        (tally.broken > 0 || misses_expectation) && !is_meant(summary, &tally.property)
+    let mut failed = Vec::from_iter(summary.properties.iter().filter(|counts| {
+        let misses_expectation = counts.unpromised > 0 && is_required(summary, counts);
+        (counts.broken > 0 || misses_expectation) && !is_meant(summary, &counts.property)
     }));
-    failed.compact_sort_by_key(|tally| {
+    failed.compact_sort_by_key(|counts| {
         let is_other = |shown: Option<&SeedViolation>| {
-            shown.is_none_or(|shown| shown.property != tally.property)
+            shown.is_none_or(|shown| shown.property != counts.property)
         };
-        (is_other(summary.reduced.as_ref()), is_other(summary.failures().next()), prominence(tally))
+        (is_other(summary.shrunk.as_ref()), is_other(summary.failures().next()), prominence(counts))
     });
 
     if failed.is_empty() {
@@ -65,10 +65,10 @@ fn harm_of_servers(summary: &Summary) -> String {
         ("final-reads", "the data could not be read again"),
     ];
     for (name, text) in harms.iter().filter(|(_, text)| !text.is_empty()) {
-        let has_failed = |tally: &&PropertyTally| tally.property == *name && tally.broken > 0;
-        if let Some(tally) = summary.properties.iter().find(has_failed) {
-            if tally.broken < summary.seeds.broken {
-                return format!("; in {} of them, {text}", tally.broken);
+        let has_failed = |counts: &&PropertyCounts| counts.property == *name && counts.broken > 0;
+        if let Some(counts) = summary.properties.iter().find(has_failed) {
+            if counts.broken < summary.seeds.broken {
+                return format!("; in {} of them, {text}", counts.broken);
             }
             return format!(": {text}");
         }
@@ -77,8 +77,8 @@ fn harm_of_servers(summary: &Summary) -> String {
 }
 
 /// Names one or two properties. Of more, it names the first: "linearizable and 4 other properties".
-pub(super) fn leading_names(properties: &[&PropertyTally]) -> String {
-    let names = Vec::from_iter(properties.iter().map(|tally| named(&tally.property)));
+pub(super) fn leading_names(properties: &[&PropertyCounts]) -> String {
+    let names = Vec::from_iter(properties.iter().map(|counts| named(&counts.property)));
     match names.len() {
         ..=LEADING => join(&names),
         all => format!("{} and {} other properties", names[0], all - 1),

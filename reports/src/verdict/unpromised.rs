@@ -10,15 +10,15 @@ use crate::text::{Runs, guarantor, of_runs, prominence};
 use crate::words::either;
 use results::CompactSort;
 use results::judge::Excuse;
-use results::summary::{PropertyTally, Summary};
+use results::summary::{PropertyCounts, Summary};
 
 /// The properties that failed only where they are not promised. The best-known one is first.
-pub(crate) fn properties(summary: &Summary) -> Vec<&PropertyTally> {
-    let mut all = Vec::from_iter(summary.properties.iter().filter(|tally| {
-        let is_expected = is_meant(summary, &tally.property) || is_required(summary, tally);
-        tally.unpromised > 0 && tally.broken == 0 && !is_expected
+pub(crate) fn properties(summary: &Summary) -> Vec<&PropertyCounts> {
+    let mut all = Vec::from_iter(summary.properties.iter().filter(|counts| {
+        let is_expected = is_meant(summary, &counts.property) || is_required(summary, counts);
+        counts.unpromised > 0 && counts.broken == 0 && !is_expected
     }));
-    all.compact_sort_by_key(|tally| prominence(tally));
+    all.compact_sort_by_key(|counts| prominence(counts));
     all
 }
 
@@ -60,16 +60,16 @@ pub(super) fn explanation(summary: &Summary) -> Vec<String> {
 }
 
 /// Says why a property is not promised, as the part of a sentence after "because". Runs can have different reasons.
-fn reason(summary: &Summary, tally: &PropertyTally) -> String {
+fn reason(summary: &Summary, counts: &PropertyCounts) -> String {
     let protocol = guarantor(summary);
-    if tally.is_never_promised {
+    if counts.is_never_promised {
         return format!("{protocol} does not promise it with these options, even without faults");
     }
 
     let mut reasons = Vec::new();
-    for (_, excuse) in summary.excuses.iter().filter(|(name, _)| *name == tally.property) {
+    for (_, excuse) in summary.excuses.iter().filter(|(name, _)| *name == counts.property) {
         reasons.extend(match excuse {
-            Excuse::UncoveredFault => uncovered_faults(summary, tally),
+            Excuse::UncoveredFault => uncovered_faults(summary, counts),
             Excuse::TooManyByzantine => {
                 Some(format!("more nodes were Byzantine than {protocol} tolerates"))
             }
@@ -89,10 +89,10 @@ fn reason(summary: &Summary, tally: &PropertyTally) -> String {
 }
 
 /// Names the kinds of fault that occurred before the violations of a property, and that its promise does not cover.
-fn uncovered_faults(summary: &Summary, tally: &PropertyTally) -> Option<String> {
+fn uncovered_faults(summary: &Summary, counts: &PropertyCounts) -> Option<String> {
     let mut kinds = Vec::new();
-    for violation in summary.broken.iter().filter(|one| one.property == tally.property) {
-        for kind in &violation.beyond {
+    for violation in summary.broken.iter().filter(|one| one.property == counts.property) {
+        for kind in &violation.uncovered_faults {
             let name = format!("`{kind}`");
             if !kinds.contains(&name) {
                 kinds.push(name);

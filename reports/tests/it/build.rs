@@ -1,9 +1,8 @@
 //! Traces and summaries that were written by hand.
 
-use results::fault::FaultKind;
-use results::fault::FaultPhase;
+use results::fault::{FaultKind, FaultPhase};
 use results::summary::{
-    Expectation, FiredSummary, MeasureSummary, PropertyTally, SeedViolation, Summary, Tally,
+    Expectation, FaultSummary, MeasureSummary, PropertyCounts, RunCounts, SeedViolation, Summary,
 };
 use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceStep};
 use results::{Fact, NodeId, Span, Time};
@@ -16,7 +15,7 @@ pub const C2: NodeId = NodeId::client(1);
 
 /// A trace that grows step by step. Messages have numbers like the events of a world.
 #[derive(Default)]
-pub struct Story {
+pub struct TraceBuilder {
     pub trace: Trace,
     made: u64,
 }
@@ -34,7 +33,7 @@ pub fn claim(fact: Fact) -> TraceEffect {
     TraceEffect::Claim { fact }
 }
 
-impl Story {
+impl TraceBuilder {
     /// Adds a step. Returns the number of the first event that it creates.
     pub fn step(
         &mut self,
@@ -89,7 +88,9 @@ impl Story {
     pub fn fault(
         &mut self,
         at: Time,
-        (id, kind, phase): (&str, FaultKind, FaultPhase),
+        id: &str,
+        kind: FaultKind,
+        phase: FaultPhase,
         hit: &[NodeId],
         text: &str,
     ) {
@@ -115,57 +116,52 @@ impl Story {
 
 /// Two leaders in one term: a vote was not on disk when its voter crashed.
 pub fn forgotten_vote() -> (Trace, SeedViolation) {
-    let mut story = Story::default();
+    let mut run = TraceBuilder::default();
     for node in [N1, N2, N3] {
-        story.boot(Time::ZERO, node);
+        run.boot(Time::ZERO, node);
     }
-    story.timer(ms(160), N1, vec![claim(Fact::Campaigns { epoch: 3 })]);
-    story.timer(ms(161), N1, vec![claim(Fact::Leads { epoch: 3 })]);
-    story.heartbeats(ms(200), 40, N1, N2);
-    story.heartbeats(ms(300), 40, N1, N3);
-    story.fault(ms(5_000), ("1", FaultKind::Crash, FaultPhase::Starts), &[N1], "crash n1");
-    story.trace.details.wording = results::trace::Wording::DEFAULT.epoch("term");
-    story.trace.details.sides.insert(story.trace.steps.len(), vec![vec![N1], vec![N2]]);
-    story.fault(ms(5_000), ("2", FaultKind::Cut, FaultPhase::Starts), &[N1, N2], "cut n1 | n2");
+    run.timer(ms(160), N1, vec![claim(Fact::Campaigns { epoch: 3 })]);
+    run.timer(ms(161), N1, vec![claim(Fact::Leads { epoch: 3 })]);
+    run.heartbeats(ms(200), 40, N1, N2);
+    run.heartbeats(ms(300), 40, N1, N3);
+    run.fault(ms(5_000), "1", FaultKind::Crash, FaultPhase::Starts, &[N1], "crash n1");
+    run.trace.details.wording = results::trace::Wording::DEFAULT.epoch("term");
+    run.trace.details.sides.insert(run.trace.steps.len(), vec![vec![N1], vec![N2]]);
+    run.fault(ms(5_000), "2", FaultKind::Cut, FaultPhase::Starts, &[N1, N2], "cut n1 | n2");
     let ask = "Ask { term: 4 }";
     let vote = "Vote { term: 4, granted: true }";
     let asks = TraceEffect::Send { to: None, kind: "ask", text: ask.into() };
     let campaigns = || vec![claim(Fact::Campaigns { epoch: 4 }), asks.clone()];
-    let asked = story.timer(ms(5_187), N2, campaigns());
-    let voted = story.gets(
+    let asked = run.timer(ms(5_187), N2, campaigns());
+    let voted = run.gets(
         ms(5_190),
         N3,
         (asked + 1, N2, "ask", ask),
         vec![TraceEffect::Timer { text: "Election in 200ms".into() }, send(N2, "vote", vote)],
     );
-    story.fault(
+    run.fault(
         ms(5_190) + Span::micros(400),
-        ("3", FaultKind::Crash, FaultPhase::Starts),
+        "3",
+        FaultKind::Crash,
+        FaultPhase::Starts,
         &[N3],
         "crash n3",
     );
     let leads = || vec![claim(Fact::Leads { epoch: 4 })];
-    story.trace.details.voters.insert(story.trace.steps.len(), vec![N3]);
-    story.gets(ms(5_193), N2, (voted, N3, "vote", vote), leads());
-    story.fault(ms(5_200), ("1", FaultKind::Crash, FaultPhase::Heals), &[N1], "crash n1 is over");
-    story.boot(ms(5_200), N1);
-    let asked = story.timer(ms(5_388), N1, campaigns());
-    story.fault(ms(5_390), ("3", FaultKind::Crash, FaultPhase::Heals), &[N3], "crash n3 is over");
-    story.boot(ms(5_390), N3);
-    let voted =
-        story.gets(ms(5_391), N3, (asked + 1, N1, "ask", ask), vec![send(N1, "vote", vote)]);
-    story.trace.details.voters.insert(story.trace.steps.len(), vec![N3]);
-    story.gets(ms(5_393), N1, (voted, N3, "vote", vote), leads());
-    let step = story.trace.steps.len() as u64;
-    story.trace.lost.push(TraceLost {
-        at: ms(5_188),
-        event: asked,
-        from: N2,
-        to: N1,
-        why: "crash",
-    });
-    story.heartbeats(ms(5_400), 5, N1, N3);
-    let mut breach = SeedViolation {
+    run.trace.details.voters.insert(run.trace.steps.len(), vec![N3]);
+    run.gets(ms(5_193), N2, (voted, N3, "vote", vote), leads());
+    run.fault(ms(5_200), "1", FaultKind::Crash, FaultPhase::Heals, &[N1], "crash n1 is over");
+    run.boot(ms(5_200), N1);
+    let asked = run.timer(ms(5_388), N1, campaigns());
+    run.fault(ms(5_390), "3", FaultKind::Crash, FaultPhase::Heals, &[N3], "crash n3 is over");
+    run.boot(ms(5_390), N3);
+    let voted = run.gets(ms(5_391), N3, (asked + 1, N1, "ask", ask), vec![send(N1, "vote", vote)]);
+    run.trace.details.voters.insert(run.trace.steps.len(), vec![N3]);
+    run.gets(ms(5_393), N1, (voted, N3, "vote", vote), leads());
+    let step = run.trace.steps.len() as u64;
+    run.trace.lost.push(TraceLost { at: ms(5_188), event: asked, from: N2, to: N1, why: "crash" });
+    run.heartbeats(ms(5_400), 5, N1, N3);
+    let mut violation = SeedViolation {
         seed: 17,
         property: "election-safety".into(),
         why:
@@ -179,19 +175,19 @@ pub fn forgotten_vote() -> (Trace, SeedViolation) {
         replay: "splitbrain replay failures/raft-election-safety-9c41e7.json".into(),
         ..SeedViolation::default()
     };
-    breach.involved.add_named(&breach.why, breach.at, &story.trace);
-    (story.trace, breach)
+    violation.involved.add_named(&violation.why, violation.at, &run.trace);
+    (run.trace, violation)
 }
 
 /// A read that missed a write. The checker names the operations, but no step.
 pub fn stale_read() -> (Trace, SeedViolation) {
-    let mut story = Story::default();
+    let mut run = TraceBuilder::default();
     for node in [N1, N2, N3] {
-        story.boot(Time::ZERO, node);
+        run.boot(Time::ZERO, node);
     }
-    story.timer(ms(160), N1, vec![claim(Fact::Leads { epoch: 1 })]);
-    story.heartbeats(ms(200), 20, N1, N2);
-    let operation = |story: &mut Story,
+    run.timer(ms(160), N1, vec![claim(Fact::Leads { epoch: 1 })]);
+    run.heartbeats(ms(200), 20, N1, N2);
+    let operation = |run: &mut TraceBuilder,
                      at: Time,
                      client: NodeId,
                      node: NodeId,
@@ -203,21 +199,21 @@ pub fn stale_read() -> (Trace, SeedViolation) {
             TraceEffect::Invoke { text: asked.clone() },
             TraceEffect::Ask { to: node, text: asked.clone() },
         ];
-        let request = story.step(at, client, 0, TraceCause::Client, effects);
+        let request = run.step(at, client, 0, TraceCause::Client, effects);
         let cause = TraceCause::Request { client, text: asked };
         let effects = vec![TraceEffect::Reply { client, text: format!("{id} Done({reply})") }];
-        let answer = story.step(at + Span::millis(2), node, request, cause, effects);
+        let answer = run.step(at + Span::millis(2), node, request, cause, effects);
         let cause = TraceCause::Answer { from: node, text: id.into() };
         let effects = vec![TraceEffect::Return { text: format!("{id} {reply}"), ok: true }];
-        story.step(at + Span::millis(4), client, answer, cause, effects);
+        run.step(at + Span::millis(4), client, answer, cause, effects);
     };
-    story.fault(ms(400), ("1", FaultKind::Pause, FaultPhase::Starts), &[N1], "pause n1");
-    story.timer(ms(600), N2, vec![claim(Fact::Campaigns { epoch: 2 })]);
-    story.timer(ms(604), N2, vec![claim(Fact::Leads { epoch: 2 })]);
-    operation(&mut story, ms(700), C1, N2, "c1#5", ("put x 2", "ok"));
-    story.fault(ms(705), ("1", FaultKind::Pause, FaultPhase::Heals), &[N1], "pause n1 is over");
-    operation(&mut story, ms(710), C2, N1, "c2#3", ("get x", "1"));
-    let mut breach = SeedViolation {
+    run.fault(ms(400), "1", FaultKind::Pause, FaultPhase::Starts, &[N1], "pause n1");
+    run.timer(ms(600), N2, vec![claim(Fact::Campaigns { epoch: 2 })]);
+    run.timer(ms(604), N2, vec![claim(Fact::Leads { epoch: 2 })]);
+    operation(&mut run, ms(700), C1, N2, "c1#5", ("put x 2", "ok"));
+    run.fault(ms(705), "1", FaultKind::Pause, FaultPhase::Heals, &[N1], "pause n1 is over");
+    operation(&mut run, ms(710), C2, N1, "c2#3", ("get x", "1"));
+    let mut violation = SeedViolation {
         seed: 4,
         property: "linearizable".into(),
         why:
@@ -229,13 +225,13 @@ pub fn stale_read() -> (Trace, SeedViolation) {
         replay: "splitbrain replay raft/lease --seed 4".into(),
         ..SeedViolation::default()
     };
-    breach.involved.is_of_history = true;
-    breach.involved.add_named(&breach.why, breach.at, &story.trace);
-    (story.trace, breach)
+    violation.involved.is_of_history = true;
+    violation.involved.add_named(&violation.why, violation.at, &run.trace);
+    (run.trace, violation)
 }
 
-pub fn tally(property: &str, held: u64, broken: u64) -> PropertyTally {
-    PropertyTally { property: property.into(), promised: true, held, broken, ..Default::default() }
+pub fn counts(property: &str, held: u64, broken: u64) -> PropertyCounts {
+    PropertyCounts { property: property.into(), promised: true, held, broken, ..Default::default() }
 }
 
 pub fn times(name: &str, [p50, p90, p99, max]: [u64; 4]) -> MeasureSummary {
@@ -289,22 +285,23 @@ pub fn minority_leader() -> Summary {
         "sessions",
         "no-lost-writes",
     ];
-    let mut properties: Vec<PropertyTally> = sound.iter().map(|name| tally(name, 100, 0)).collect();
-    properties.push(tally("linearizable", 100, 0));
+    let mut properties: Vec<PropertyCounts> =
+        sound.iter().map(|name| counts(name, 100, 0)).collect();
+    properties.push(counts("linearizable", 100, 0));
     let detail = "again at most 3.1s after healing, bound 10s".into();
-    properties.push(PropertyTally { detail, ..tally("live", 100, 0) });
+    properties.push(PropertyCounts { detail, ..counts("live", 100, 0) });
     let ns = |ms: [u64; 4]| ms.map(|ms| ms * 1_000_000);
-    let fired = |kind, times| FiredSummary { kind, times, seeds: 100 };
+    let fault_counts = |kind, times| FaultSummary { kind, times, seeds: 100 };
     Summary {
         scenario: "raft/minority-leader".into(),
         title: "A leader cut off with one follower keeps nothing that it could not commit".into(),
         protocol: "raft".into(),
         nodes: vec![5],
         duration: Span::secs(20),
-        settle: Span::secs(10),
+        recovery_time: Span::secs(10),
         clients: vec![4],
         load: "kv".into(),
-        seeds: Tally { run: 100, held: 100, broken: 0, unknown: 0 },
+        seeds: RunCounts { run: 100, held: 100, broken: 0, unknown: 0 },
         properties,
         expectations: vec![
             expected("each", "elections >= 2", "2 to 5", Some(true)),
@@ -322,10 +319,10 @@ pub fn minority_leader() -> Summary {
             number("bytes", "count", 140_500_000),
             number("elections", "count", 300),
         ],
-        fired: vec![
-            fired(FaultKind::Crash, 100),
-            fired(FaultKind::Pause, 1_612),
-            fired(FaultKind::Cut, 100),
+        fault_counts: vec![
+            fault_counts(FaultKind::Crash, 100),
+            fault_counts(FaultKind::Pause, 1_612),
+            fault_counts(FaultKind::Cut, 100),
         ],
         operations: 98_214,
         keys: 412,
@@ -338,18 +335,24 @@ pub fn minority_leader() -> Summary {
 /// Runs in which a planted bug was found.
 pub fn flaky_voter() -> Summary {
     let mut summary = minority_leader();
-    let (_, breach) = forgotten_vote();
+    let (_, violation) = forgotten_vote();
     summary.scenario = "raft/flaky-voter".into();
     summary.title.clear();
     summary.planted = vec!["vote-not-persisted".into()];
-    summary.seeds = Tally { run: 100, held: 97, broken: 3, unknown: 0 };
-    summary.properties[0] = tally("election-safety", 97, 3);
-    summary.properties[10] = tally("linearizable", 97, 3);
+    summary.seeds = RunCounts { run: 100, held: 97, broken: 3, unknown: 0 };
+    summary.properties[0] = counts("election-safety", 97, 3);
+    summary.properties[10] = counts("linearizable", 97, 3);
     for seed in [17, 41, 88] {
-        summary.broken.push(SeedViolation { seed, ..breach.clone() });
+        summary.broken.push(SeedViolation { seed, ..violation.clone() });
         let (property, fingerprint) = ("linearizable".into(), "07bb3c".into());
         let why = "x: c2#3 read 1, which c1#5 had overwritten".into();
-        summary.broken.push(SeedViolation { seed, property, fingerprint, why, ..breach.clone() });
+        summary.broken.push(SeedViolation {
+            seed,
+            property,
+            fingerprint,
+            why,
+            ..violation.clone()
+        });
     }
     summary
 }

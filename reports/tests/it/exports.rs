@@ -1,9 +1,8 @@
 //! Runs in the forms of other tools, read back by readers that are not ours where there are any.
 
-use crate::build::{C1, N1, N2, Story, claim, forgotten_vote, ms, send, stale_read};
+use crate::build::{C1, N1, N2, TraceBuilder, claim, forgotten_vote, ms, send, stale_read};
 use reports::export::{FORMS, Shown, form};
-use results::fault::FaultKind;
-use results::fault::FaultPhase;
+use results::fault::{FaultKind, FaultPhase};
 use results::outcome::Outcome;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceOperation};
@@ -14,25 +13,25 @@ use support::Peer;
 
 const EVIL: &str = "</script>\"'\\ \u{202e}]]>--> %% ; # <b>&amp; \u{0}\u{7}\n\t}{)(";
 
-fn written(name: &str, title: &str, trace: &Trace, breach: &SeedViolation) -> String {
-    let shown = Shown { title, outcome: &Outcome::default(), trace, breach };
+fn written(name: &str, title: &str, trace: &Trace, violation: &SeedViolation) -> String {
+    let shown = Shown { title, outcome: &Outcome::default(), trace, violation };
     (form(name).expect("a form").write)(&shown)
 }
 
 /// A run in which everything is hostile that a scenario or a protocol may say.
 fn evil() -> (Trace, SeedViolation) {
-    let mut story = Story::default();
-    story.boot(Time::ZERO, N1);
-    story.boot(Time::ZERO, N2);
+    let mut run = TraceBuilder::default();
+    run.boot(Time::ZERO, N1);
+    run.boot(Time::ZERO, N2);
     let asked = vec![TraceEffect::Invoke { text: format!("c1#1 put {EVIL} 1") }];
-    story.step(ms(1), C1, 0, TraceCause::Client, asked);
-    story.fault(ms(2), ("1", FaultKind::Cut, FaultPhase::Starts), &[N1], EVIL);
-    let sent = story.timer(ms(3), N1, vec![claim(Fact::Leads { epoch: 1 }), send(N2, "m", EVIL)]);
+    run.step(ms(1), C1, 0, TraceCause::Client, asked);
+    run.fault(ms(2), "1", FaultKind::Cut, FaultPhase::Starts, &[N1], EVIL);
+    let sent = run.timer(ms(3), N1, vec![claim(Fact::Leads { epoch: 1 }), send(N2, "m", EVIL)]);
     let leads = vec![claim(Fact::Leads { epoch: 1 })];
-    story.gets(ms(4), N2, (sent, N1, "m", EVIL), leads);
+    run.gets(ms(4), N2, (sent, N1, "m", EVIL), leads);
     let ended = vec![TraceEffect::Return { text: format!("c1#1 {EVIL}"), ok: true }];
-    story.step(ms(5), C1, 0, TraceCause::Client, ended);
-    story.trace.operations = vec![TraceOperation {
+    run.step(ms(5), C1, 0, TraceCause::Client, ended);
+    run.trace.operations = vec![TraceOperation {
         id: RequestId { client: C1, number: 1 },
         op: format!("put {EVIL} 1"),
         reply: EVIL.to_owned(),
@@ -42,15 +41,15 @@ fn evil() -> (Trace, SeedViolation) {
         key: 0,
         point: None,
     }];
-    let step = story.trace.steps.len() as u64 - 1;
+    let step = run.trace.steps.len() as u64 - 1;
     let why = format!("n1 and n2 both lead term 1 {EVIL}");
-    let breach = SeedViolation {
+    let violation = SeedViolation {
         property: "election-safety".into(),
         why,
         step: Some(step),
         ..SeedViolation::default()
     };
-    (story.trace, breach)
+    (run.trace, violation)
 }
 
 fn runs() -> Vec<(Trace, SeedViolation)> {
@@ -60,7 +59,7 @@ fn runs() -> Vec<(Trace, SeedViolation)> {
 
 /// Operations as a history has them: asked in turn by two clients, the last without an end.
 fn history() -> Trace {
-    let mut story = Story::default();
+    let mut run = TraceBuilder::default();
     let all = [
         ("put x 1", "ok", Some(true)),
         ("get x", "nil", Some(true)),
@@ -75,13 +74,13 @@ fn history() -> Trace {
         let (from, until) = (ms(10 * index as u64), ms(10 * index as u64 + 5));
         let is_open = index == 5;
         let asked = vec![TraceEffect::Invoke { text: format!("{id} {op}") }];
-        story.step(from, client, 0, TraceCause::Client, asked);
+        run.step(from, client, 0, TraceCause::Client, asked);
         if !is_open {
             let ended =
                 vec![TraceEffect::Return { text: format!("{id} {reply}"), ok: done == Some(true) }];
-            story.step(until, client, 0, TraceCause::Client, ended);
+            run.step(until, client, 0, TraceCause::Client, ended);
         }
-        story.trace.operations.push(TraceOperation {
+        run.trace.operations.push(TraceOperation {
             id,
             op: op.to_owned(),
             reply: reply.to_owned(),
@@ -92,21 +91,21 @@ fn history() -> Trace {
             point: None,
         });
     }
-    story.trace
+    run.trace
 }
 
 #[test]
 fn sized_a_history_in_edn_is_read_by_another_reader() {
     let text = written("jepsen-edn", "t", &history(), &SeedViolation::default());
     insta::assert_snapshot!(text);
-    for (trace, breach) in runs() {
-        let text = written("jepsen-edn", "t", &trace, &breach);
+    for (trace, violation) in runs() {
+        let text = written("jepsen-edn", "t", &trace, &violation);
         for line in text.lines() {
             Peer::named("edn-event").accepts(&line.into());
         }
     }
-    let (trace, breach) = evil();
-    assert_eq!(written("jepsen-edn", EVIL, &trace, &breach).lines().count(), 2);
+    let (trace, violation) = evil();
+    assert_eq!(written("jepsen-edn", EVIL, &trace, &violation).lines().count(), 2);
 }
 
 #[test]
@@ -129,9 +128,9 @@ fn a_history_in_json_says_the_same() {
 
 #[test]
 fn a_drawn_sequence_is_xml() {
-    for (trace, breach) in runs() {
+    for (trace, violation) in runs() {
         for title in ["A run", EVIL] {
-            let text = written("svg", title, &trace, &breach);
+            let text = written("svg", title, &trace, &violation);
             let read =
                 roxmltree::Document::parse(&text).unwrap_or_else(|why| panic!("{why}\n{text}"));
             assert_eq!(read.root_element().tag_name().name(), "svg");
@@ -142,22 +141,22 @@ fn a_drawn_sequence_is_xml() {
 
 #[test]
 fn sized_a_graph_is_read_by_another_reader() {
-    for (trace, breach) in runs() {
+    for (trace, violation) in runs() {
         for title in ["A run", EVIL] {
-            let text = written("graphviz", title, &trace, &breach);
+            let text = written("graphviz", title, &trace, &violation);
             Peer::named("dot").accepts(&text.into());
         }
     }
-    let (trace, breach) = forgotten_vote();
-    insta::assert_snapshot!(written("graphviz", "A run", &trace, &breach));
+    let (trace, violation) = forgotten_vote();
+    insta::assert_snapshot!(written("graphviz", "A run", &trace, &violation));
 }
 
 #[test]
 fn diagrams_for_markdown_say_what_matters() {
-    let (trace, breach) = forgotten_vote();
-    insta::assert_snapshot!(written("mermaid", "A run", &trace, &breach));
-    let (trace, breach) = evil();
-    let hostile = written("mermaid", EVIL, &trace, &breach);
+    let (trace, violation) = forgotten_vote();
+    insta::assert_snapshot!(written("mermaid", "A run", &trace, &violation));
+    let (trace, violation) = evil();
+    let hostile = written("mermaid", EVIL, &trace, &violation);
     // Mermaid itself reads both, in `web/test/exports.test.mjs`.
     insta::assert_snapshot!("a_diagram_of_hostile_texts", hostile);
     for line in hostile.lines().skip(1) {
@@ -181,10 +180,10 @@ fn clocks(text: &str) -> Vec<(String, BTreeMap<String, u64>, String)> {
 
 #[test]
 fn vector_clocks_count_own_steps_and_know_what_was_heard() {
-    for (trace, breach) in runs() {
+    for (trace, violation) in runs() {
         let mut counts: BTreeMap<String, u64> = BTreeMap::new();
         let mut known: BTreeMap<String, BTreeMap<String, u64>> = BTreeMap::new();
-        for (host, clock, event) in clocks(&written("shiviz", "t", &trace, &breach)) {
+        for (host, clock, event) in clocks(&written("shiviz", "t", &trace, &violation)) {
             let count = counts.entry(host.clone()).or_default();
             *count += 1;
             assert_eq!(clock[&host], *count, "{event}");
@@ -192,16 +191,16 @@ fn vector_clocks_count_own_steps_and_know_what_was_heard() {
             assert!(before.iter().all(|(of, n)| clock[of] >= *n), "nothing is forgotten: {event}");
         }
     }
-    let (trace, breach) = evil();
-    let log = clocks(&written("shiviz", "t", &trace, &breach));
+    let (trace, violation) = evil();
+    let log = clocks(&written("shiviz", "t", &trace, &violation));
     let heard = log.iter().find(|(_, _, event)| event.contains("◄ n1 m")).expect("n2 hears n1");
     assert_eq!((heard.1["n1"], heard.1["n2"]), (3, 2), "n1 boots, is cut off, and then sends");
 }
 
 #[test]
 fn a_trace_for_perfetto_has_whole_events_and_flows() {
-    for (trace, breach) in runs() {
-        let text = written("perfetto", EVIL, &trace, &breach);
+    for (trace, violation) in runs() {
+        let text = written("perfetto", EVIL, &trace, &violation);
         let read: Value = serde_json::from_str(&text).expect("JSON");
         let mut flows: BTreeMap<u64, f64> = BTreeMap::new();
         for event in read["traceEvents"].as_array().expect("events") {
@@ -245,21 +244,21 @@ fn forms_have_names_of_their_own_and_one_line_each() {
 
 #[test]
 fn only_what_was_heard_is_a_message_whatever_number_its_event_has() {
-    let mut story = Story::default();
-    story.boot(ms(0), N1);
-    story.boot(ms(0), N2);
+    let mut run = TraceBuilder::default();
+    run.boot(ms(0), N1);
+    run.boot(ms(0), N2);
     // A stream that a cut holds back: it is delivered in an event that another step makes.
-    story.timer(ms(1), N1, vec![send(N2, "held", "held back")]);
-    let made = story.timer(ms(2), N2, vec![send(N2, "own", "to itself"); 2]);
-    story.trace.details.late_sends.push((made, 3));
-    story.gets(ms(3), N2, (made, N1, "held", "held back"), vec![]);
+    run.timer(ms(1), N1, vec![send(N2, "held", "held back")]);
+    let made = run.timer(ms(2), N2, vec![send(N2, "own", "to itself"); 2]);
+    run.trace.details.late_sends.push((made, 3));
+    run.gets(ms(3), N2, (made, N1, "held", "held back"), vec![]);
     // A timer that was set for later meanwhile: it has a number of the time at which it queued itself again.
     let cause = TraceCause::Timer { text: "Election".into() };
-    story.step(ms(4), N1, made + 1, cause, vec![]);
-    let breach = SeedViolation::default();
+    run.step(ms(4), N1, made + 1, cause, vec![]);
+    let violation = SeedViolation::default();
 
     let read: Value =
-        serde_json::from_str(&written("perfetto", "t", &story.trace, &breach)).expect("JSON");
+        serde_json::from_str(&written("perfetto", "t", &run.trace, &violation)).expect("JSON");
     let events = read["traceEvents"].as_array().expect("events");
     let flows = |phase: &str| {
         let found = events.iter().filter(|event| event["ph"] == phase);
@@ -268,7 +267,7 @@ fn only_what_was_heard_is_a_message_whatever_number_its_event_has() {
     assert_eq!(flows("s"), [(Some(1), Some(1_000.0))]);
     assert_eq!(flows("f"), [(Some(2), Some(3_000.0))]);
 
-    let log = clocks(&written("shiviz", "t", &story.trace, &breach));
+    let log = clocks(&written("shiviz", "t", &run.trace, &violation));
     let knows: Vec<_> = log.iter().map(|(_, clock, _)| clock.len()).collect();
     assert_eq!(knows, [1, 1, 1, 1, 2, 1], "n2 hears n1, and n1 hears nobody");
 }

@@ -1,37 +1,37 @@
 //! Rules for every report with any data: it fits its width, it does not panic, and it is always the same.
 
 use crate::build::{
-    Story, claim, flaky_voter, forgotten_vote, minority_leader, ms, send, stale_read,
+    TraceBuilder, claim, flaky_voter, forgotten_vote, minority_leader, ms, send, stale_read,
 };
 use reports::mutants::{MutantRow, table};
-use reports::{Colour, Layout, columns, json, steps, story, text, trace, typical};
-use results::fault::FaultKind;
-use results::fault::FaultPhase;
+use reports::{Colour, Layout, columns, counterexample, json, steps, text, trace, typical};
+use results::fault::{FaultKind, FaultPhase};
 use results::outcome::Outcome;
-use results::summary::{PropertyTally, SeedViolation, Summary};
+use results::summary::{PropertyCounts, SeedViolation, Summary};
 use results::trace::{Trace, TraceCause, TraceEffect};
 use results::{Fact, NodeId, Time};
 
-fn narrow(text: &str, most: usize) {
+fn narrow(text: &str, max: usize) {
     // A command stays on one line, so that it can be copied.
     for line in text
         .lines()
         .filter(|line| !line.contains("splitbrain replay") && !line.starts_with("Shrink it"))
     {
         let width = line.chars().count();
-        assert!(width <= most, "{width} characters are more than {most}: {line}");
+        assert!(width <= max, "{width} characters are more than {max}: {line}");
         assert_eq!(line, line.trim_end(), "blanks at the end");
     }
 }
 
 #[test]
 fn nothing_makes_empty_data_panic() {
-    let (summary, trace, breach) = (Summary::default(), Trace::default(), SeedViolation::default());
+    let (summary, trace, violation) =
+        (Summary::default(), Trace::default(), SeedViolation::default());
     for verbose in [false, true] {
         narrow(&text::run(&summary, &[], verbose, Colour::Never), 100);
         narrow(&table(&[], verbose, Colour::Never), 100);
     }
-    narrow(&story::story(&breach, "", &trace, Colour::Never), 100);
+    narrow(&counterexample::counterexample(&violation, "", &trace, Colour::Never), 100);
     narrow(&steps::steps(&trace, Time::ZERO, Time::NEVER, Colour::Never), 100);
     assert_eq!(trace::lines(&trace).lines().count(), 1);
     assert!(json::run(&summary).starts_with("{\"schema\":\"splitbrain.run/1\""));
@@ -78,13 +78,13 @@ fn swollen() -> Summary {
     summary.idle = (0..200u32).map(|id| id.to_string()).collect();
     summary.load.clone_from(&long);
     summary.digest = u64::MAX;
-    for tally in &mut summary.properties {
-        *tally = PropertyTally {
+    for counts in &mut summary.properties {
+        *counts = PropertyCounts {
             property: long.clone(),
             detail: long.clone(),
             unpromised: u64::MAX / 8,
             held: u64::MAX / 8,
-            ..tally.clone()
+            ..counts.clone()
         };
     }
     for expectation in &mut summary.expectations {
@@ -92,9 +92,9 @@ fn swollen() -> Summary {
         expectation.measured.clone_from(&long);
         expectation.seeds = u64::MAX;
     }
-    for breach in &mut summary.broken {
-        breach.why = long.repeat(3);
-        breach.property.clone_from(&long);
+    for violation in &mut summary.broken {
+        violation.why = long.repeat(3);
+        violation.property.clone_from(&long);
     }
     for measure in &mut summary.measures {
         measure.max = u64::MAX;
@@ -102,7 +102,7 @@ fn swollen() -> Summary {
     }
     for kind in FaultKind::BASIC {
         let times = u64::MAX / 3;
-        summary.fired.push(results::summary::FiredSummary { kind, times, seeds: 9 });
+        summary.fault_counts.push(results::summary::FaultSummary { kind, times, seeds: 9 });
     }
     summary
 }
@@ -119,7 +119,7 @@ pub fn busy_for(nodes: u32, mut seed: u64, steps: u64) -> Trace {
         seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (seed >> 33) % below
     };
-    let mut story = Story::default();
+    let mut run = TraceBuilder::default();
     let mut sent: Vec<(u64, NodeId, NodeId)> = Vec::new();
     for at in 0..steps {
         let at = ms(at * 7);
@@ -127,40 +127,39 @@ pub fn busy_for(nodes: u32, mut seed: u64, steps: u64) -> Trace {
         let other = NodeId(draw(nodes.into()) as u32);
         let kind = "a-kind-with-a-long-name";
         match draw(9) {
-            0 => story.boot(at, node),
-            1 => drop(story.timer(at, node, vec![claim(Fact::Campaigns { epoch: draw(9) })])),
-            2 => drop(story.timer(at, node, vec![claim(Fact::Leads { epoch: draw(9) })])),
-            3 => story.fault(
+            0 => run.boot(at, node),
+            1 => drop(run.timer(at, node, vec![claim(Fact::Campaigns { epoch: draw(9) })])),
+            2 => drop(run.timer(at, node, vec![claim(Fact::Leads { epoch: draw(9) })])),
+            3 => run.fault(
                 at,
-                ("7", FaultKind::Crash, FaultPhase::Starts),
+                "7",
+                FaultKind::Crash,
+                FaultPhase::Starts,
                 &[node, other],
                 "crash some",
             ),
-            4 => story.fault(
-                at,
-                ("8.2", FaultKind::Pause, FaultPhase::Heals),
-                &[node],
-                "pause is over",
-            ),
+            4 => {
+                run.fault(at, "8.2", FaultKind::Pause, FaultPhase::Heals, &[node], "pause is over")
+            }
             5 => {
                 let cause = TraceCause::Answer { from: node, text: "c9#1".into() };
                 let text = "c9#1 put \u{1b}[2J x".to_owned();
                 let effects = vec![TraceEffect::Return { text, ok: false }];
-                story.step(at, NodeId::client(8), draw(400), cause, effects);
+                run.step(at, NodeId::client(8), draw(400), cause, effects);
             }
             6 if !sent.is_empty() => {
                 let (event, from, to) = sent[draw(sent.len() as u64) as usize];
                 let value = draw(3);
                 let fact = Fact::Decides { slot: draw(4), epoch: 1, value, state: value };
-                story.gets(at, to, (event, from, kind, "M"), vec![claim(fact), TraceEffect::Sync]);
+                run.gets(at, to, (event, from, kind, "M"), vec![claim(fact), TraceEffect::Sync]);
             }
             _ => {
-                let event = story.timer(at, node, vec![send(other, kind, &"M".repeat(90))]);
+                let event = run.timer(at, node, vec![send(other, kind, &"M".repeat(90))]);
                 sent.push((event, node, other));
             }
         }
     }
-    story.trace
+    run.trace
 }
 
 #[test]
@@ -171,7 +170,7 @@ fn stories_of_any_run_fit_and_are_the_same_each_time() {
             let step = [Some(250), Some(seed), None, Some(u64::MAX)][seed as usize % 4];
             let why = "n1 n2 n99 and c9#1 disagree, ".repeat(seed as usize);
             let at = (seed % 3 == 0).then_some(ms(1_000));
-            let breach = SeedViolation {
+            let violation = SeedViolation {
                 seed,
                 property: "p".repeat(70),
                 why,
@@ -179,17 +178,33 @@ fn stories_of_any_run_fit_and_are_the_same_each_time() {
                 step,
                 ..SeedViolation::default()
             };
-            let told = story::story(&breach, &"about ".repeat(30), &trace, Colour::Never);
+            let told = counterexample::counterexample(
+                &violation,
+                &"about ".repeat(30),
+                &trace,
+                Colour::Never,
+            );
             narrow(&told, 100);
             let small = Layout::new(Colour::Never, Some(60));
-            narrow(&story::story(&breach, &"about ".repeat(30), &trace, small), 60);
+            narrow(
+                &counterexample::counterexample(&violation, &"about ".repeat(30), &trace, small),
+                60,
+            );
             let outcome = Outcome { seed, ..Outcome::default() };
             let typical = typical::text(&outcome, &trace, (1, ""), small);
             narrow(&typical, 60);
             assert!(typical.lines().count() < 60, "too long to read:\n{typical}");
             assert!(!told.contains('\u{1b}'), "a message must not move the cursor");
             assert!(told.lines().count() < 70, "too long to read:\n{told}");
-            assert_eq!(told, story::story(&breach, &"about ".repeat(30), &trace, Colour::Never));
+            assert_eq!(
+                told,
+                counterexample::counterexample(
+                    &violation,
+                    &"about ".repeat(30),
+                    &trace,
+                    Colour::Never
+                )
+            );
             narrow(&steps::steps(&trace, Time::ZERO, Time::NEVER, Colour::Never), 100);
         }
     }
@@ -197,7 +212,10 @@ fn stories_of_any_run_fit_and_are_the_same_each_time() {
 
 #[test]
 fn hand_made_stories_fit_a_hundred_columns() {
-    for (trace, breach) in [forgotten_vote(), stale_read()] {
-        narrow(&story::story(&breach, "a property", &trace, Colour::Never), 100);
+    for (trace, violation) in [forgotten_vote(), stale_read()] {
+        narrow(
+            &counterexample::counterexample(&violation, "a property", &trace, Colour::Never),
+            100,
+        );
     }
 }

@@ -1,9 +1,9 @@
 //! Tests of all reports.
 
 mod build;
+mod counterexamples;
 mod exports;
 mod limits;
 mod machine;
 mod page;
-mod stories;
 mod texts;

@@ -1,12 +1,11 @@
 //! The report of a run: what a page has in it, read back.
 
-use crate::build::{N1, N2, Story, forgotten_vote, ms, send};
+use crate::build::{N1, N2, TraceBuilder, forgotten_vote, ms, send};
 use crate::limits::busy_for;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use reports::page::{About, page};
-use results::fault::FaultKind;
-use results::fault::FaultPhase;
+use results::fault::{FaultKind, FaultPhase};
 use results::outcome::{Finding, Outcome, Verdict};
 use results::trace::{Trace, TraceBlame, TraceCause, TraceOperation};
 use results::{NodeId, RequestId, Span, Time};
@@ -22,7 +21,7 @@ const ABOUT: About<'_> = About {
     heal: Time(1_000_000_000),
     reproduce: "splitbrain replay raft/small --seed 7",
     settings: &[],
-    story: "",
+    counterexample: "",
     property: &|property| format!("what {property} says"),
 };
 
@@ -108,8 +107,8 @@ fn said(cause: &TraceCause) -> &str {
 
 #[test]
 fn every_step_and_word_is_read_back() {
-    let (trace, breach) = forgotten_vote();
-    let run = read(&page(&ABOUT, &outcome(&trace, breach.step), &trace));
+    let (trace, violation) = forgotten_vote();
+    let run = read(&page(&ABOUT, &outcome(&trace, violation.step), &trace));
     let steps = &run["steps"];
     let (says, count, state) = (ints(&steps["says"]), ints(&steps["count"]), ints(&steps["state"]));
     let effects = ints(&steps["effects"]["says"]);
@@ -141,17 +140,17 @@ fn every_step_and_word_is_read_back() {
 
 #[test]
 fn the_steps_that_led_to_a_violation_are_sentences() {
-    let (trace, breach) = forgotten_vote();
+    let (trace, violation) = forgotten_vote();
     let data = |broken| read(&page(&ABOUT, &outcome(&trace, broken), &trace));
 
-    let failed = data(breach.step);
+    let failed = data(violation.step);
     assert_eq!(failed["moments"]["epoch"], "term");
     let steps = failed["failure"]["steps"].as_array().unwrap();
     let says = |step: &&Value| step["detail"].as_str().unwrap().contains("sends vote to n2");
     let vote = &steps.iter().find(says).expect("the vote")["step"];
     let arrows = failed["failure"]["arrows"].as_array().unwrap();
     assert_eq!(arrows.iter().find(|arrow| arrow["sent"] == *vote).expect("its arrow")["to"], 1);
-    assert_eq!(steps.last().unwrap()["step"].as_u64(), breach.step);
+    assert_eq!(steps.last().unwrap()["step"].as_u64(), violation.step);
 
     let passed = data(None);
     assert_eq!(passed["failure"], Value::Null, "nothing failed");
@@ -160,19 +159,21 @@ fn the_steps_that_led_to_a_violation_are_sentences() {
 
 #[test]
 fn faults_last_until_they_heal_or_the_end() {
-    let mut story = Story::default();
-    story.boot(Time::ZERO, NodeId(0));
-    story.fault(ms(10), ("1", FaultKind::Cut, FaultPhase::Starts), &[], "cut n1 | rest");
-    story.fault(
+    let mut built = TraceBuilder::default();
+    built.boot(Time::ZERO, NodeId(0));
+    built.fault(ms(10), "1", FaultKind::Cut, FaultPhase::Starts, &[], "cut n1 | rest");
+    built.fault(
         ms(20),
-        ("2", FaultKind::BitRot, FaultPhase::Starts),
+        "2",
+        FaultKind::BitRot,
+        FaultPhase::Starts,
         &[NodeId(1)],
         "rot a record of n2",
     );
-    story.fault(ms(30), ("3", FaultKind::Loss, FaultPhase::Starts), &[], "lose 5%");
-    story.fault(ms(40), ("1", FaultKind::Cut, FaultPhase::Heals), &[], "heal");
-    story.fault(ms(50), ("4", FaultKind::Pause, FaultPhase::Idle), &[], "nobody is there");
-    let run = read(&page(&ABOUT, &outcome(&story.trace, None), &story.trace));
+    built.fault(ms(30), "3", FaultKind::Loss, FaultPhase::Starts, &[], "lose 5%");
+    built.fault(ms(40), "1", FaultKind::Cut, FaultPhase::Heals, &[], "heal");
+    built.fault(ms(50), "4", FaultKind::Pause, FaultPhase::NoEffect, &[], "nobody is there");
+    let run = read(&page(&ABOUT, &outcome(&built.trace, None), &built.trace));
     let until: Vec<Option<u64>> =
         run["faults"].as_array().unwrap().iter().map(|fault| fault["until"].as_u64()).collect();
     assert_eq!(until, [Some(40_000_000), None, Some(50_000_000), None]);
@@ -183,8 +184,8 @@ fn faults_last_until_they_heal_or_the_end() {
 
 #[test]
 fn operations_have_their_points_and_who_is_to_blame_is_found() {
-    let mut story = Story::default();
-    story.boot(Time::ZERO, NodeId(0));
+    let mut built = TraceBuilder::default();
+    built.boot(Time::ZERO, NodeId(0));
     let id = |client, number| RequestId { client: NodeId::client(client), number };
     let operation = |id, op: &str, from, returned, point| TraceOperation {
         id,
@@ -196,17 +197,17 @@ fn operations_have_their_points_and_who_is_to_blame_is_found() {
         key: 3,
         point,
     };
-    story.trace.operations = vec![
+    built.trace.operations = vec![
         operation(id(0, 1), "put x 1", 5, Some(ms(9)), Some(ms(6))),
         operation(id(1, 1), "get x", 7, None, None),
     ];
-    story.trace.blame = Some(TraceBlame {
+    built.trace.blame = Some(TraceBlame {
         key: 3,
         operations: vec![id(1, 1)],
         at: ms(9),
         sentence: "c2's get x returned 1".to_owned(),
     });
-    let run = read(&page(&ABOUT, &outcome(&story.trace, None), &story.trace));
+    let run = read(&page(&ABOUT, &outcome(&built.trace, None), &built.trace));
     let operations = &run["operations"];
     assert_eq!(ints(&operations["lane"]), [3, 4], "clients come after the three nodes");
     assert_eq!(ints(&operations["call"]), [5_000_000, 2_000_000]);
@@ -218,7 +219,7 @@ fn operations_have_their_points_and_who_is_to_blame_is_found() {
 #[test]
 fn nothing_that_is_said_becomes_part_of_the_page() {
     let evil = "</script><script>alert(1)</script>\u{202e}\"'<!--\u{0}";
-    let (mut trace, breach) = forgotten_vote();
+    let (mut trace, violation) = forgotten_vote();
     for step in &mut trace.steps {
         if let TraceCause::Message { text, .. } = &mut step.cause {
             text.push_str(evil);
@@ -226,9 +227,9 @@ fn nothing_that_is_said_becomes_part_of_the_page() {
         step.state = Some(evil.repeat(3));
     }
     let huge = "9".repeat(1_000_000);
-    let about = About { title: evil, scenario: &huge, story: evil, ..ABOUT };
+    let about = About { title: evil, scenario: &huge, counterexample: evil, ..ABOUT };
     // It is nothing but the template and the run, or this panics.
-    let run = read(&page(&about, &outcome(&trace, breach.step), &trace));
+    let run = read(&page(&about, &outcome(&trace, violation.step), &trace));
     assert_eq!(run["head"]["title"], evil);
     assert_eq!(run["head"]["scenario"], huge);
 }
@@ -255,15 +256,15 @@ fn long_a_long_run_fits_and_keeps_what_led_to_what_broke() {
 
 #[test]
 fn no_step_is_made_by_somebody_whom_it_did_not_hear() {
-    let mut story = Story::default();
-    story.boot(ms(0), N1);
-    story.boot(ms(0), N2);
-    story.timer(ms(1), N1, vec![send(N2, "held", "held back")]);
-    let made = story.timer(ms(2), N2, vec![send(N2, "own", "to itself"); 2]);
-    story.trace.details.late_sends.push((made, 3));
-    story.gets(ms(3), N2, (made, N1, "held", "held back"), vec![]);
+    let mut built = TraceBuilder::default();
+    built.boot(ms(0), N1);
+    built.boot(ms(0), N2);
+    built.timer(ms(1), N1, vec![send(N2, "held", "held back")]);
+    let made = built.timer(ms(2), N2, vec![send(N2, "own", "to itself"); 2]);
+    built.trace.details.late_sends.push((made, 3));
+    built.gets(ms(3), N2, (made, N1, "held", "held back"), vec![]);
     // A timer that was set for later meanwhile has a number of the time at which it queued itself again.
-    story.step(ms(4), N1, made + 1, TraceCause::Timer { text: "Election".into() }, vec![]);
-    let run = read(&page(&ABOUT, &outcome(&story.trace, None), &story.trace));
+    built.step(ms(4), N1, made + 1, TraceCause::Timer { text: "Election".into() }, vec![]);
+    let run = read(&page(&ABOUT, &outcome(&built.trace, None), &built.trace));
     assert_eq!(ints(&run["steps"]["by"]), [0, 0, 0, 0, 2, 0]);
 }

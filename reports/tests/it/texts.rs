@@ -1,14 +1,14 @@
 //! Reports of many runs, of comparisons and of planted bugs.
 
 use crate::build::{
-    expected, flaky_voter, forgotten_vote, minority_leader, number, stale_read, tally,
+    counts, expected, flaky_voter, forgotten_vote, minority_leader, number, stale_read,
 };
 use reports::mutants::{MutantRow, Race, table};
 use reports::text::Details;
-use reports::{Colour, Layout, story, text, typical};
+use reports::{Colour, Layout, counterexample, text, typical};
 use results::fault::FaultKind;
 use results::outcome::Outcome;
-use results::summary::{PropertyTally, SeedViolation, Summary, Tally};
+use results::summary::{PropertyCounts, RunCounts, SeedViolation, Summary};
 
 fn plain(summary: &Summary) -> String {
     text::run(summary, &[], false, Colour::Never)
@@ -26,8 +26,13 @@ fn a_run_that_holds_in_full() {
 
 #[test]
 fn a_failed_run_has_its_story() {
-    let (trace, breach) = forgotten_vote();
-    let tale = story::tale(&breach, "at most one leader in a term", &trace, Colour::Never);
+    let (trace, violation) = forgotten_vote();
+    let tale = counterexample::without_replay(
+        &violation,
+        "at most one leader in a term",
+        &trace,
+        Colour::Never,
+    );
     insta::assert_snapshot!(text::run(&flaky_voter(), &[tale], false, Colour::Never));
 }
 
@@ -39,9 +44,9 @@ fn a_failed_run_without_a_story() {
 #[test]
 fn a_scenario_that_is_meant_to_fail_ends_as_expected() {
     let property = "single-leader".to_owned();
-    let breach = SeedViolation {
+    let violation = SeedViolation {
         property: property.clone(),
-        beyond: vec![FaultKind::Cut],
+        uncovered_faults: vec![FaultKind::Cut],
         why: "n1 and n3 both lead".into(),
         ..SeedViolation::default()
     };
@@ -51,12 +56,12 @@ fn a_scenario_that_is_meant_to_fail_ends_as_expected() {
         scenario: "bully/split-brain".into(),
         title: "A cut gives each side a leader of its own".into(),
         protocol: "bully".into(),
-        seeds: Tally { run: 100, held: 100, broken: 0, unknown: 0 },
+        seeds: RunCounts { run: 100, held: 100, broken: 0, unknown: 0 },
         properties: vec![
-            tally("live", 100, 0),
-            PropertyTally { property, unpromised: 100, ..Default::default() },
+            counts("live", 100, 0),
+            PropertyCounts { property, unpromised: 100, ..Default::default() },
         ],
-        broken: vec![breach; 100],
+        broken: vec![violation; 100],
         expectations: vec![lesson],
         clients: vec![0],
         ..minority_leader()
@@ -67,9 +72,10 @@ fn a_scenario_that_is_meant_to_fail_ends_as_expected() {
 #[test]
 fn undecided_runs_and_missing_faults_are_reported() {
     let mut summary = minority_leader();
-    summary.seeds = Tally { run: 100, held: 98, broken: 0, unknown: 2 };
+    summary.seeds = RunCounts { run: 100, held: 98, broken: 0, unknown: 2 };
     summary.nodes = vec![3, 5, 7];
-    summary.properties[10] = PropertyTally { held: 98, unknown: 2, ..tally("linearizable", 0, 0) };
+    summary.properties[10] =
+        PropertyCounts { held: 98, unknown: 2, ..counts("linearizable", 0, 0) };
     summary.expectations[2].met = None;
     summary.idle = vec!["2".into(), "5.3".into()];
     let text = plain(&summary);
@@ -100,10 +106,10 @@ fn a_run_without_requests_is_marked_in_its_headline() {
 #[test]
 fn two_checks_of_one_property_count_once_in_each_run() {
     let mut summary = minority_leader();
-    summary.properties[0] = tally("election-safety", 200, 0);
+    summary.properties[0] = counts("election-safety", 200, 0);
     assert!(!plain(&summary).contains("200"), "{}", plain(&summary));
-    summary.properties[0] = tally("election-safety", 197, 3);
-    summary.seeds = Tally { run: 100, held: 98, broken: 2, unknown: 0 };
+    summary.properties[0] = counts("election-safety", 197, 3);
+    summary.seeds = RunCounts { run: 100, held: 98, broken: 2, unknown: 0 };
     for seed in [4, 4, 7] {
         let property = "election-safety".into();
         summary.broken.push(SeedViolation {

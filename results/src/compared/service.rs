@@ -1,4 +1,7 @@
 //! The kinds of service. Each has a fixed table.
+//!
+//! No other module knows these kinds. They are inferred from the names of a run's workload and properties, so that a
+//! user's protocol gets the right table too.
 
 use super::Contender;
 use crate::summary::Summary;
@@ -17,7 +20,7 @@ impl Service {
     /// The checks of a run show what its clients use, also with a user's protocol.
     pub fn of(summary: &Summary) -> Service {
         let has = |names: &[&str]| {
-            summary.properties.iter().any(|tally| names.contains(&&*tally.property))
+            summary.properties.iter().any(|counts| names.contains(&&*counts.property))
         };
         if ["who-leads", "election"].contains(&&*summary.load) {
             Service::Election
@@ -25,7 +28,7 @@ impl Service {
             Service::Lock
         } else if has(&["serializable", "steps-once", "outcomes-agree"]) {
             Service::Transactions
-        } else if has(&["linearizable"]) && summary.most_clients() > 0 {
+        } else if has(&["linearizable"]) && summary.max_clients() > 0 {
             Service::Store
         } else if has(&["one-leader", "leaders-agree"]) || elects(summary) {
             Service::Election

@@ -153,7 +153,7 @@ impl FaultKind {
     }
 
     /// Whether this fault makes a node Byzantine. A protocol tolerates a limited number of Byzantine nodes.
-    pub fn makes_liars(self) -> bool {
+    pub fn is_byzantine(self) -> bool {
         matches!(self.disturbs(), Disturbs::Honesty | Disturbs::Identity)
     }
 
@@ -169,13 +169,13 @@ impl FaultKind {
     }
 
     /// Whether the disk can lose synced data.
-    pub fn hurts_disks(self) -> bool {
+    pub fn loses_synced_data(self) -> bool {
         self.disturbs() == Disturbs::SyncedData
     }
 
     /// Whether this is Byzantine behaviour of nodes or clients. Such a fault lasts forever by default.
     pub fn is_lie(self) -> bool {
-        self.makes_liars() || self.disturbs() == Disturbs::Requests
+        self.is_byzantine() || self.disturbs() == Disturbs::Requests
     }
 
     /// Whether this fault affects single messages. Cuts do not count, because they affect whole links.
@@ -225,7 +225,7 @@ impl fmt::Display for FaultKind {
 
 /// How often each kind of fault occurred, and when for the first time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Fired {
+pub struct FaultCounts {
     #[serde(serialize_with = "<[_]>::serialize", deserialize_with = "by_kind")]
     counts: ByKind<u64>,
     #[serde(serialize_with = "<[_]>::serialize", deserialize_with = "by_kind")]
@@ -234,9 +234,9 @@ pub struct Fired {
 
 type ByKind<T> = [T; FaultKind::ALL.len()];
 
-impl Default for Fired {
-    fn default() -> Fired {
-        Fired { counts: [0; _], first: [Time::ZERO; _] }
+impl Default for FaultCounts {
+    fn default() -> FaultCounts {
+        FaultCounts { counts: [0; _], first: [Time::ZERO; _] }
     }
 }
 
@@ -248,7 +248,7 @@ fn by_kind<'de, D: serde::Deserializer<'de>, T: Deserialize<'de>>(
     Vec::<T>::deserialize(from)?.try_into().map_err(wrong_length)
 }
 
-impl Fired {
+impl FaultCounts {
     /// Counts one more fault.
     #[inline]
     pub fn count(&mut self, kind: FaultKind, at: Time) {

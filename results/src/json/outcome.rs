@@ -22,9 +22,9 @@ pub struct Outcome {
     pub lasted: Span,
     pub lasted_ns: u64,
     pub findings: Vec<Finding>,
-    /// The claims on which the verdict rests.
+    /// The checks on which the verdict rests.
     #[serde(default)]
-    pub claims: Vec<crate::judge::Claim>,
+    pub claims: Vec<crate::judge::Check>,
     /// How often each kind of fault occurred.
     pub fired: BTreeMap<String, u64>,
     /// Faults without an effect, by id.

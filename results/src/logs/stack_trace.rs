@@ -2,7 +2,7 @@
 
 use super::{Weight, weight};
 
-const MOST_FRAMES: usize = 12;
+const MAX_FRAMES: usize = 12;
 /// Parts of the frames of a language and its libraries.
 const LIBRARIES: [&str; 13] = [
     "/usr/lib/",
@@ -90,7 +90,7 @@ impl StackReader {
             && !is_in_library(line)
         {
             self.last.frames.insert(0, frame);
-            self.last.frames.truncate(MOST_FRAMES);
+            self.last.frames.truncate(MAX_FRAMES);
         } else if !line.starts_with(' ') {
             self.state = State::Outside;
             self.last.error = line.to_owned();
@@ -115,7 +115,7 @@ impl StackReader {
                 self.last = StackTrace { error: std::mem::take(error), frames: vec![frame] };
                 self.state = State::InOther;
             }
-            (State::InOther, Some(frame)) if is_own() && self.last.frames.len() < MOST_FRAMES => {
+            (State::InOther, Some(frame)) if is_own() && self.last.frames.len() < MAX_FRAMES => {
                 self.last.frames.push(frame)
             }
             (State::InOther, _) if line.starts_with("goroutine ") => self.state = State::Outside,

@@ -61,7 +61,7 @@ impl Trace {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Sequence {
-    /// The places of their steps and of the faults, in order.
+    /// The indices of their steps and of the faults, in order.
     pub steps: Vec<usize>,
     /// Their messages, in the order of sending.
     pub arrows: Vec<Arrow>,
@@ -74,7 +74,7 @@ pub struct Sequence {
 #[non_exhaustive]
 #[allow(missing_docs)]
 pub struct Arrow {
-    /// The places of the steps that sent and received it.
+    /// The indices of the steps that sent and received it.
     pub sent: usize,
     pub received: Option<usize>,
     pub from: NodeId,

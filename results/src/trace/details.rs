@@ -59,8 +59,8 @@ pub struct Details {
     pub successors: BTreeMap<NodeId, NodeId>,
     /// None for foreign code, whose timers and syncs do not show what they are for.
     pub causes: Option<Causes>,
-    /// Whether shrinking has made this run. Its story then has every fault.
-    pub is_reduced: bool,
+    /// Whether shrinking has made this run. Its counterexample then has every fault.
+    pub is_shrunk: bool,
     /// The number of operations that shrinking has kept.
     pub kept_operations: usize,
     /// The violated properties that need no fault, although the search had some.
@@ -95,7 +95,7 @@ pub struct Details {
     pub first_violation: Option<u64>,
     /// The id and the description of each planted bug.
     pub bugs: Vec<(String, String)>,
-    /// The place of the first step that the run without these bugs does not have.
+    /// The index of the first step that the run without these bugs does not have.
     pub first_difference: Option<usize>,
 }
 

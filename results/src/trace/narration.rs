@@ -11,8 +11,8 @@ use std::fmt::{Arguments, Display};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Narration {
-    /// What the nodes did, in order, each with the place of its step.
-    pub deeds: Vec<(usize, Deed)>,
+    /// What the nodes did, in order, each with the index of its step.
+    pub actions: Vec<(usize, Action)>,
     /// By the index of a node: its variables after each step that has changed one.
     pub variables: Vec<Vec<(usize, Vec<Variable>)>>,
     /// By topic: the words for each text of the trace.
@@ -22,7 +22,7 @@ pub struct Narration {
 /// Something that a node did in a step, such as `votes for n2`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Deed {
+pub struct Action {
     /// Which reports show it.
     pub kind: DeedKind,
     /// A clause in the present tense, without its subject.
@@ -31,7 +31,7 @@ pub struct Deed {
     pub facts_before: usize,
 }
 
-/// How much a deed explains.
+/// How much an action explains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum DeedKind {
@@ -40,7 +40,7 @@ pub enum DeedKind {
     /// A decision, with the evidence on which it rests. The diagram of a small run shows it too.
     Choice,
     /// The node gives up, discards or refuses something, and says why. Such a step often sends and stores nothing,
-    /// so only its deed can get it a row.
+    /// so only its action can get it a row.
     Refusal,
 }
 
@@ -73,10 +73,10 @@ pub enum Topic {
 }
 
 impl Narration {
-    /// The deeds of the step at this index.
-    pub fn deeds_of(&self, index: usize) -> impl Iterator<Item = &Deed> {
-        let from = |index| self.deeds.partition_point(|(step, _)| *step < index);
-        self.deeds[from(index)..from(index + 1)].iter().map(|(_, deed)| deed)
+    /// The actions of the step at this index.
+    pub fn actions_of(&self, index: usize) -> impl Iterator<Item = &Action> {
+        let from = |index| self.actions.partition_point(|(step, _)| *step < index);
+        self.actions[from(index)..from(index + 1)].iter().map(|(_, action)| action)
     }
 
     /// The words for a text of the trace. None if the protocol has none.
@@ -95,7 +95,7 @@ impl Narration {
         }
     }
 
-    /// The changes of a node's variables, each with the place of its step.
+    /// The changes of a node's variables, each with the index of its step.
     pub fn changes(&self, node: NodeId) -> &[(usize, Vec<Variable>)] {
         let known = self.variables.get(node.index()).filter(|_| !node.is_client());
         known.map_or(&[], Vec::as_slice)
@@ -121,11 +121,11 @@ impl Narration {
     }
 }
 
-impl Deed {
-    /// A deed with these words.
+impl Action {
+    /// An action with these words.
     #[inline(never)]
-    pub fn new(kind: DeedKind, words: Arguments<'_>) -> Deed {
-        Deed { kind, words: words.to_string(), facts_before: 0 }
+    pub fn new(kind: DeedKind, words: Arguments<'_>) -> Action {
+        Action { kind, words: words.to_string(), facts_before: 0 }
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::id::NodeId;
 use serde::Serialize;
 
-/// The words in which stories and pages describe the facts of a protocol.
+/// The words in which counterexamples and pages describe the facts of a protocol.
 ///
 /// ```
 /// # use results::trace::Wording;

@@ -128,8 +128,8 @@ impl Calls {
             match all.iter_mut().find(|known| known.is_like(&called)) {
                 Some(known) => {
                     recurring.insert(known.number);
-                    for ([least, most], [time, _]) in known.times.iter_mut().zip(called.times) {
-                        (*least, *most) = (time.min(*least), time.max(*most));
+                    for ([min, max], [time, _]) in known.times.iter_mut().zip(called.times) {
+                        (*min, *max) = (time.min(*min), time.max(*max));
                     }
                 }
                 None => {

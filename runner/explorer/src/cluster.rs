@@ -147,7 +147,8 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
             }
 
             let (from, to) = link(letter);
-            let lies = has(state, LIE) && from != to && model.liars.contains(&NodeId(from));
+            let lies =
+                has(state, LIE) && from != to && model.byzantine_nodes.contains(&NodeId(from));
             for &(event, cost) in
                 &[(Event::Message(letter), 0), (Event::Lie(letter), LIE)][..=usize::from(lies)]
             {
@@ -312,7 +313,7 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
                 *node = tables.later(*node, clock)?;
             }
             if reduces {
-                *node = tables.reduced(*node, unused)?;
+                *node = tables.shrunk(*node, unused)?;
             }
         }
         Ok(())

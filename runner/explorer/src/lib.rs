@@ -30,7 +30,7 @@ pub use search::{Ended, Search, Watch, stages};
 use sim_core::{Fact, NodeId};
 
 /// The maximum number of nodes, of requests, and for each bound.
-pub const MOST: u8 = 15;
+pub const MAX: u8 = 15;
 
 /// The cluster that is explored.
 #[derive(Clone, Debug, Default)]
@@ -42,7 +42,7 @@ pub struct Model {
     /// How many nodes must give a client the same reply.
     pub matching: u32,
     /// The Byzantine nodes.
-    pub liars: Vec<NodeId>,
+    pub byzantine_nodes: Vec<NodeId>,
     /// The names of their lies.
     pub lies: Vec<&'static str>,
     /// Whether links are connections: ordered, without duplicates, and emptied by a crash.
@@ -81,6 +81,6 @@ impl Model {
     }
 
     fn tracks(&self, node: NodeId, fact: &Fact) -> bool {
-        !self.liars.contains(&node) && self.facts.contains(&Fact::EVENTS[fact.event()])
+        !self.byzantine_nodes.contains(&node) && self.facts.contains(&Fact::EVENTS[fact.event()])
     }
 }

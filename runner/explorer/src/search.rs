@@ -7,10 +7,9 @@ use crate::{Model, Reduction, Scope};
 use rayon::prelude::*;
 use results::explored::{Bounds, Stage};
 use rustc_hash::FxHashSet;
-use sim_core::CompactSort;
 use sim_core::drive::handlers::{Handlers, Sort};
 use sim_core::drive::order::{Happening, Order, Turn};
-use sim_core::{NodeId, Rng, Time};
+use sim_core::{CompactSort, NodeId, Rng, Time};
 use std::collections::VecDeque;
 
 /// The states that one thread expands at a time, and the number of such chunks between two looks at the limits.
@@ -20,15 +19,15 @@ const BATCH: usize = 32;
 const SHARDS: usize = 64;
 
 /// All bounds up to these, the smallest first.
-pub fn stages(most: Bounds) -> Vec<Bounds> {
+pub fn stages(max: Bounds) -> Vec<Bounds> {
     let mut all = vec![[0; 5]];
-    for (index, most) in most.all().into_iter().enumerate() {
+    for (index, max) in max.all().into_iter().enumerate() {
         let with = |value| {
             all.iter().map(move |known| {
                 std::array::from_fn(|at| if at == index { value } else { known[at] })
             })
         };
-        all = (0..=most).flat_map(with).collect();
+        all = (0..=max).flat_map(with).collect();
     }
     // Two events of one kind usually give more states than one each of two kinds.
     all.compact_sort_by_key(|bounds| (bounds.iter().sum::<u8>(), bounds.iter().copied().max()));
@@ -37,7 +36,7 @@ pub fn stages(most: Bounds) -> Vec<Bounds> {
 
 /// The caller of a search.
 pub trait Watch {
-    /// Runs these orders with the checkers. Returns the place of the first that fails.
+    /// Runs these orders with the checkers. Returns the index of the first that fails.
     fn judge(&mut self, orders: &[Order]) -> Option<usize>;
     /// Called from time to time. Returns why the search must stop.
     fn stops(&mut self, stage: &Stage) -> Option<String>;
@@ -220,7 +219,8 @@ impl Known {
     /// Adds the successors that are not known yet. After an error, it has added some of them.
     fn expand(
         &self,
-        (state, number): (&[u32], u32),
+        state: &[u32],
+        number: u32,
         next: &mut Vec<u32>,
         new: &mut States<(u64, Origin)>,
     ) -> Result<(), Missing> {
@@ -256,7 +256,7 @@ impl Known {
         }
 
         let requests = tables.model.requests.iter().map(|(text, _)| text.clone()).collect();
-        Order { requests, liars: tables.model.liars.clone(), turns }
+        Order { requests, byzantine_nodes: tables.model.byzantine_nodes.clone(), turns }
     }
 }
 
@@ -394,10 +394,10 @@ impl Search {
             let mut new = States::NONE;
             let mut next = Vec::new();
             let mut lacking = Vec::new();
-            for state in chunk.iter() {
-                let result = known.expand(state, &mut next, &mut new);
+            for (state, number) in chunk.iter() {
+                let result = known.expand(state, number, &mut next, &mut new);
                 if result.is_err() {
-                    lacking.push(state);
+                    lacking.push((state, number));
                 }
             }
             (new, lacking)
@@ -408,8 +408,8 @@ impl Search {
         let mut next = Vec::new();
         for (mut new, lacking) in expanded.collect::<Vec<_>>() {
             // Complete the tables for the states that the threads could not expand.
-            for state in lacking {
-                while let Err(missing) = known.expand(state, &mut next, &mut new) {
+            for (state, number) in lacking {
+                while let Err(missing) = known.expand(state, number, &mut next, &mut new) {
                     known.tables.add(missing, calls);
                 }
             }

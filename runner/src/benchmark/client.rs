@@ -18,7 +18,7 @@ const SHORTEST: Span = Span::millis(100);
 /// This many successes, one after the other, show that a service is slow by design.
 const FEWEST: usize = 5;
 /// A run counts at most this many unsent requests. This limits its memory.
-const MOST_UNSENT: u64 = 2_000_000;
+const MAX_UNSENT: u64 = 2_000_000;
 
 /// All its times are those of its [`Clock`].
 pub(super) struct Client {
@@ -92,14 +92,14 @@ impl Client {
         // Find the usual pace, which is the time between two requests. A client that was never served takes it.
         let paces = Vec::from_iter(all.iter().filter_map(|client| Some(client.pace?.0)));
         let common_pace = median(paces).unwrap_or(clients.think.to + delay * 2);
-        let least_pace = Span(window.end.0 / MOST_UNSENT * all.len() as u64 + 1);
+        let min_pace = Span(window.end.0 / MAX_UNSENT * all.len() as u64 + 1);
 
         // Give a pace only to clients that wait for each answer, because a stall blocks no others.
         let with_load =
             BTreeSet::from_iter(clients.random(operations.as_deref()).map(NodeId::client));
         for client in &mut all {
             let can_block = habits.blocks && with_load.contains(&client.id);
-            let pace = client.pace.unwrap_or(common_pace).max(least_pace);
+            let pace = client.pace.unwrap_or(common_pace).max(min_pace);
             client.pace = if can_block { Some(pace) } else { None };
         }
         all

@@ -18,8 +18,8 @@ pub(crate) struct Habits {
 }
 
 impl Habits {
-    pub(crate) fn of(entry: &dyn DynProtocol, clients: &Clients) -> Habits {
-        let are_of_programs = entry.info().adapter.has_blocking_clients();
+    pub(crate) fn of(protocol: &dyn DynProtocol, clients: &Clients) -> Habits {
+        let are_of_programs = protocol.info().adapter.has_blocking_clients();
         let waits_for_each = are_of_programs || clients.interval.is_none();
         Habits {
             // A client with a fixed number of operations sends them all, only later.

@@ -115,11 +115,11 @@ fn move_measures(mut measured: Outcome, outcome: &mut Outcome) {
 fn weighted_waits(clients: &[Client], has_sites: bool) -> Vec<Vec<Wait>> {
     let mut each = Vec::from_iter(clients.iter().map(waits::of));
 
-    let most = each.iter().map(Vec::len).max().unwrap_or(0) as u64;
+    let max = each.iter().map(Vec::len).max().unwrap_or(0) as u64;
     for (client, waits) in clients.iter().zip(&mut each) {
         let count = waits.len() as u64;
         if has_sites && client.pace.is_some() && count > 0 {
-            *waits = Vec::from_iter((0..most).map(|index| waits[(index * count / most) as usize]));
+            *waits = Vec::from_iter((0..max).map(|index| waits[(index * count / max) as usize]));
         }
     }
     each

@@ -92,7 +92,7 @@ fn add_unsent(
 
     // Find the least that a request would have waited. If the next three are slow too, the service has become slow.
     let fastest_later = later_calls.iter().take(3).map(|next| next.ended - next.called).min();
-    let least = fastest_later.unwrap_or(Span::ZERO).min(call.ended - call.called);
+    let min = fastest_later.unwrap_or(Span::ZERO).min(call.ended - call.called);
 
     // If this call got no response but the next one a quick response, the service came back at an unknown time between
     // them. Assume the middle. A client that does not retry would have lost the requests before that.
@@ -109,7 +109,7 @@ fn add_unsent(
         let is_read = client.calls[waits.len() % client.calls.len()].is_read;
         let (length, is_open) = match quick_other {
             Some(quick) if is_read != call.is_read => (quick.ended - quick.called, false),
-            _ if is_answered(call) => ((call.ended - due).max(least), false),
+            _ if is_answered(call) => ((call.ended - due).max(min), false),
             _ => same_kind.wait(call, due, window),
         };
         let is_lost = due < lost_until && !(quick_other.is_some() && is_read != call.is_read);

@@ -89,13 +89,13 @@ impl Corpus {
     /// Draws some kept inputs and returns the one whose run reached most.
     fn choose(&self, rng: &mut Rng) -> &Parent {
         let mut best = &self.kept[rng.index(self.kept.len())];
-        let mut most = self.worth(best);
+        let mut max = self.worth(best);
         for _ in 1..RIVALS {
             let rival = &self.kept[rng.index(self.kept.len())];
             let worth = self.worth(rival);
-            if worth > most {
+            if worth > max {
                 best = rival;
-                most = worth;
+                max = worth;
             }
         }
         best

@@ -13,7 +13,7 @@ mod mutate;
 pub mod share;
 
 use crate::run::{Case, Extras, Runner};
-use crate::tally::Collector;
+use crate::summarize::SummaryBuilder;
 use corpus::{Corpus, CorpusEntry, Input};
 use rayon::prelude::*;
 use scenarios::format::Scenario;
@@ -165,7 +165,7 @@ pub trait Watch: Sync {
 #[derive(Default)]
 pub struct SearchResult {
     /// The results of its runs.
-    pub collected: Collector,
+    pub collected: SummaryBuilder,
     /// The first seed that did not run completely, if the campaign was stopped.
     pub cut: Option<u64>,
     /// The number of runs from this seed on that are included.
@@ -323,12 +323,12 @@ impl<'a> Hunt<'a> {
 
         // Add the results in the order of the seeds, and keep the inputs that have reached new states.
         for (seed, run) in runs {
-            let Some((input, outcome, idle_bugs)) = run else { continue };
+            let Some((input, outcome, bugs_without_effect)) = run else { continue };
             result.after_cut += u64::from(cut.is_some_and(|cut| seed >= cut));
             let found = self.corpus.take(input, &outcome);
             result.kept.extend(found.filter(|found| result.collected.is_new(&found.states)));
             let expect = self.runner.expect(outcome.nodes);
-            result.collected.add_run(outcome, idle_bugs, &expect);
+            result.collected.add_run(outcome, bugs_without_effect, &expect);
         }
 
         let surplus = result.kept.len().saturating_sub(KEPT);
@@ -375,8 +375,9 @@ impl<'a> Hunt<'a> {
             self.last.fetch_min(number, Ordering::Relaxed);
         }
         self.watch.seen(&Run { target: self.index, number, case: &case, outcome: &outcome });
-        let idle_bugs = self.runner.idle_bugs(&case, &outcome, &|_| self.watch.is_stopped());
-        Some((Input::of(case), outcome, idle_bugs))
+        let bugs_without_effect =
+            self.runner.bugs_without_effect(&case, &outcome, &|_| self.watch.is_stopped());
+        Some((Input::of(case), outcome, bugs_without_effect))
     }
 }
 

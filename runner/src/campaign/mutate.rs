@@ -37,17 +37,17 @@ pub(super) fn mutate<'a>(
 
     // Half of the children get the faults of both inputs, and so may reach the states of both. Then change a few.
     if rng.below(2) == 0 {
-        input.plan.strikes.extend(other.plan.strikes.iter().cloned());
+        input.plan.faults.extend(other.plan.faults.iter().cloned());
     }
     for _ in 0..1 + rng.below(3) {
         change(&mut input.plan, other, rare, &fresh, runner, rng);
     }
 
     // Drop random faults, so that plans do not grow without a limit from one generation to the next.
-    let most_faults = 3 * fresh.plan.strikes.len().max(16);
-    while input.plan.strikes.len() > most_faults {
-        let index = rng.index(input.plan.strikes.len());
-        input.plan.strikes.swap_remove(index);
+    let max_faults = 3 * fresh.plan.faults.len().max(16);
+    while input.plan.faults.len() > max_faults {
+        let index = rng.index(input.plan.faults.len());
+        input.plan.faults.swap_remove(index);
     }
 
     let mut case = runner.case_of(&input);
@@ -67,35 +67,35 @@ fn change(
     runner: &Runner<'_>,
     rng: &mut Rng,
 ) {
-    let Plan { strikes, heal, .. } = plan;
+    let Plan { faults, heal, .. } = plan;
     let heal = *heal;
 
     match rng.below(7) {
         // Take the end of the plan from the other input.
         0 => {
             let at = Time(rng.below(heal.0.max(1)));
-            strikes.retain(|strike| strike.at < at);
-            strikes.extend(other.plan.strikes.iter().filter(|strike| strike.at >= at).cloned());
+            faults.retain(|fault| fault.at < at);
+            faults.extend(other.plan.faults.iter().filter(|fault| fault.at >= at).cloned());
         }
 
         // Add about a third of the newly drawn faults.
         1 => {
-            for strike in &fresh.plan.strikes {
+            for fault in &fresh.plan.faults {
                 if rng.below(3) == 0 {
-                    strikes.push(strike.clone());
+                    faults.push(fault.clone());
                 }
             }
         }
 
         // Remove about a third of the faults.
-        2 => strikes.retain(|_| rng.below(3) > 0),
+        2 => faults.retain(|_| rng.below(3) > 0),
 
         // Move one fault a little.
         3 => {
-            if let Some(index) = any(strikes, rng) {
+            if let Some(index) = any(faults, rng) {
                 let within = Span(heal.0 / 8 + 1);
-                let at = strikes[index].at.0.saturating_sub(within.0 / 2) + rng.below(within.0);
-                strikes[index].at = Time(at.min(heal.0.saturating_sub(1)));
+                let at = faults[index].at.0.saturating_sub(within.0 / 2) + rng.below(within.0);
+                faults[index].at = Time(at.min(heal.0.saturating_sub(1)));
             }
         }
 
@@ -108,33 +108,33 @@ fn change(
                 _ if moments.is_empty() => return,
                 _ => moments[rng.index(moments.len())].clone(),
             };
-            aim(strikes, &fresh.plan.strikes, &event, runner.entry(), heal, rng);
+            aim(faults, &fresh.plan.faults, &event, runner.protocol(), heal, rng);
         }
 
         // Repeat one fault at another time.
         _ => {
-            if let Some(index) = any(strikes, rng) {
-                let mut again = strikes[index].clone();
+            if let Some(index) = any(faults, rng) {
+                let mut again = faults[index].clone();
                 again.at = Time(rng.below(heal.0.max(1)));
-                strikes.push(again);
+                faults.push(again);
             }
         }
     }
-    number_anew(strikes);
+    number_anew(faults);
 }
 
 /// Adds faults that wait for an event, from this plan and from a newly drawn one. Most of them affect the node of the
 /// event.
 fn aim(
-    strikes: &mut Vec<PlannedFault>,
+    faults: &mut Vec<PlannedFault>,
     fresh: &[PlannedFault],
     event: &str,
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     heal: Time,
     rng: &mut Rng,
 ) {
     for _ in 0..1 + rng.below(3) {
-        let from = if rng.below(2) == 0 { fresh } else { &*strikes };
+        let from = if rng.below(2) == 0 { fresh } else { &*faults };
         let Some(mut planned) = any(from, rng).map(|index| from[index].clone()) else { continue };
 
         let before = rng.below(2) == 0;
@@ -143,25 +143,25 @@ fn aim(
         planned.on = Some(Moment { event: event.to_owned(), by: Vec::new(), nth, after, before });
         planned.at = Time(rng.below(heal.0.max(1)));
         if rng.below(3) > 0 {
-            nemesis::aim_at_doer(&mut planned.fault, entry);
+            nemesis::aim_at_doer(&mut planned.fault, protocol);
         }
-        strikes.push(planned);
+        faults.push(planned);
     }
 }
 
-fn any(strikes: &[PlannedFault], rng: &mut Rng) -> Option<usize> {
-    (!strikes.is_empty()).then(|| rng.index(strikes.len()))
+fn any(faults: &[PlannedFault], rng: &mut Rng) -> Option<usize> {
+    (!faults.is_empty()).then(|| rng.index(faults.len()))
 }
 
 /// Gives new ids to repetitions that share one, because an id selects random numbers.
-fn number_anew(strikes: &mut [PlannedFault]) {
-    let mut next = strikes.iter().map(|strike| strike.id.fault).max().unwrap_or(0);
+fn number_anew(faults: &mut [PlannedFault]) {
+    let mut next = faults.iter().map(|planned| planned.id.fault).max().unwrap_or(0);
     let mut seen = BTreeSet::new();
-    for strike in strikes {
-        if !seen.insert(strike.id) {
+    for planned in faults {
+        if !seen.insert(planned.id) {
             next += 1;
-            strike.id = FaultId { fault: next, nth: 1 };
-            seen.insert(strike.id);
+            planned.id = FaultId { fault: next, nth: 1 };
+            seen.insert(planned.id);
         }
     }
 }
@@ -172,25 +172,29 @@ fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
     // Keep only the faults that this case allows, and aim them at nodes that it has.
     let heal = case.plan.heal;
     let allowed = runner.allowed(case);
-    let has_tests = harness::Services::of(runner.entry(), &case.options_without_bugs).has_tests;
+    let has_tests = harness::Services::of(runner.protocol(), &case.options_without_bugs).has_tests;
     plan.heal = heal;
-    plan.strikes.retain(|strike| strike.at < heal && allowed.contains(&strike.fault.kind()));
-    for strike in &mut plan.strikes {
-        hit_who_is_there(strike, case.nodes + u32::from(has_tests));
+    plan.faults.retain(|fault| fault.at < heal && allowed.contains(&fault.fault.kind()));
+    for fault in &mut plan.faults {
+        hit_who_is_there(fault, case.nodes + u32::from(has_tests));
     }
 
     // Limit the Byzantine nodes and faulty clients, because two plans together may have more than each alone.
-    if let Some(most) = most_liars(runner.entry(), case) {
-        bound_liars(&mut plan.strikes, runner.entry(), most as usize);
+    if let Some(max) = max_byzantine_nodes(runner.protocol(), case) {
+        bound_byzantine_nodes(&mut plan.faults, runner.protocol(), max as usize);
     }
     let cluster = runner.cluster(case);
-    bound_spoilers(&mut plan.strikes, cluster.lying_clients() as usize);
+    bound_spoilers(&mut plan.faults, cluster.lying_clients() as usize);
 
     // Aim the faults away from the nodes that the scenario spares.
-    let hosts =
-        scenarios::services::Hosts::of(&case.scenario, runner.entry(), &case.options, case.nodes);
+    let hosts = scenarios::services::Hosts::of(
+        &case.scenario,
+        runner.protocol(),
+        &case.options,
+        case.nodes,
+    );
     scenarios::nemesis::spare::apply(
-        &mut plan.strikes,
+        &mut plan.faults,
         &hosts.spared(&case.scenario),
         &cluster,
         case.seed,
@@ -198,15 +202,15 @@ fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
 
     let beyond = case.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.beyond);
     if !beyond {
-        cluster.bound_drift(&mut plan.strikes);
+        cluster.bound_drift(&mut plan.faults);
     }
     plan
 }
 
 /// Replaces nodes that do not exist. Removes `doer` from faults that do not wait for an event.
-fn hit_who_is_there(strike: &mut PlannedFault, nodes: u32) {
-    let waits = strike.on.is_some();
-    strike.fault.each_targets(&mut |targets| {
+fn hit_who_is_there(fault: &mut PlannedFault, nodes: u32) {
+    let waits = fault.on.is_some();
+    fault.fault.each_targets(&mut |targets| {
         for target in targets {
             match target {
                 Target::Node(node) if !node.is_client() => *node = NodeId(node.0 % nodes),
@@ -218,39 +222,39 @@ fn hit_who_is_there(strike: &mut PlannedFault, nodes: u32) {
 }
 
 /// Adds no Byzantine node beyond the maximum.
-fn bound_liars(strikes: &mut [PlannedFault], entry: &dyn DynProtocol, most: usize) {
-    let mut liars: Vec<Target> = Vec::new();
-    for strike in strikes.iter_mut().filter(|strike| entry.info().makes_liars(strike.fault.kind()))
+fn bound_byzantine_nodes(faults: &mut [PlannedFault], protocol: &dyn DynProtocol, max: usize) {
+    let mut byzantine_nodes: Vec<Target> = Vec::new();
+    for fault in faults.iter_mut().filter(|fault| protocol.info().is_byzantine(fault.fault.kind()))
     {
-        for target in strike.fault.nodes().into_iter().flatten() {
-            if liars.contains(target) {
+        for target in fault.fault.nodes().into_iter().flatten() {
+            if byzantine_nodes.contains(target) {
                 continue;
             }
-            match liars.last() {
-                Some(known) if liars.len() >= most => *target = known.clone(),
-                _ => liars.push(target.clone()),
+            match byzantine_nodes.last() {
+                Some(known) if byzantine_nodes.len() >= max => *target = known.clone(),
+                _ => byzantine_nodes.push(target.clone()),
             }
         }
     }
 }
 
 /// Adds no faulty client beyond the maximum.
-fn bound_spoilers(strikes: &mut Vec<PlannedFault>, most: usize) {
+fn bound_spoilers(faults: &mut Vec<PlannedFault>, max: usize) {
     let mut spoilers = BTreeSet::new();
-    strikes.retain_mut(|strike| {
-        let Fault::BigMac { clients, .. } = &mut strike.fault else { return true };
+    faults.retain_mut(|fault| {
+        let Fault::BigMac { clients, .. } = &mut fault.fault else { return true };
         clients.retain(|client| {
             let Target::Node(client) = client else { return false };
-            spoilers.contains(client) || spoilers.len() < most && spoilers.insert(*client)
+            spoilers.contains(client) || spoilers.len() < max && spoilers.insert(*client)
         });
         !clients.is_empty()
     });
 }
 
 /// The maximum number of Byzantine nodes; none if there is no limit.
-fn most_liars(entry: &dyn DynProtocol, case: &Case<'_>) -> Option<u32> {
+fn max_byzantine_nodes(protocol: &dyn DynProtocol, case: &Case<'_>) -> Option<u32> {
     let nemesis = case.scenario.nemesis.as_ref()?;
-    let most = entry.contract(&case.options_without_bugs).max_byzantine(case.nodes)
+    let max = protocol.contract(&case.options_without_bugs).max_byzantine(case.nodes)
         + u32::from(nemesis.beyond);
-    (most > 0).then_some(most)
+    (max > 0).then_some(max)
 }

@@ -4,7 +4,7 @@ mod migration;
 
 use super::{Division, Search};
 use crate::failure::{Failure, json_error};
-use crate::tally::Collector;
+use crate::summarize::SummaryBuilder;
 use results::json::known::Known;
 use serde::{Deserialize, Serialize};
 use sim_core::bug::Bug;
@@ -71,7 +71,7 @@ pub struct Hunted {
     /// The kinds of fault that were possible.
     pub might: Vec<FaultKind>,
     /// The results of the runs.
-    pub collected: Collector,
+    pub collected: SummaryBuilder,
     /// The witnesses of the bugs, each with the seed of the campaign that found it.
     pub failures: Vec<(u64, Failure)>,
     /// The violations that have followed an earlier one in their run.

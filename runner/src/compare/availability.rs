@@ -79,7 +79,7 @@ fn correct_cause(outage: &mut Outage, runner: &Runner<'_>, case: &Case<'_>, outc
         return;
     }
     let has_majority = groups.iter().any(|group| 2 * group.len() > case.nodes as usize);
-    match runner.entry().quorums(&case.job(Extras::default()), &groups) {
+    match runner.protocol().quorums(&case.job(Extras::default()), &groups) {
         Some(answers) if !answers.contains(&true) => outage.cause = Cause::NoQuorum,
         None if !has_majority && outage.cause == Cause::DeadNode => outage.cause = Cause::Unknown,
         _ => {}
@@ -122,41 +122,41 @@ pub(super) fn declared(
     summary: &Summary,
     times: &[(String, String)],
 ) -> Declared {
-    let entry = runner.entry();
+    let protocol = runner.protocol();
     let mut declared = Declared::default();
     declared.fault_model = super::fault_model::of(runner);
     declared.escaped = escaped_faults(runner, summary);
 
     // The clients of a lock take turns, so their requests do not pile up.
-    let clients = u64::from(summary.most_clients());
+    let clients = u64::from(summary.max_clients());
     declared.fills_pipeline = Service::of(summary) != Service::Lock
-        && entry
+        && protocol
             .contract(runner.options())
             .pipeline
             .is_some_and(|limits| limits.per_message <= clients);
     if let Some(&nodes) = summary
         .nodes
         .first()
-        .filter(|_| !entry.info().is_foreign && runner.scenario.swarm.draw(0).is_empty())
+        .filter(|_| !protocol.info().is_foreign && runner.scenario.swarm.draw(0).is_empty())
     {
         declared.crashes = crashes(runner, nodes);
-        declared.byzantine_nodes = Some(entry.contract(runner.options()).max_byzantine(nodes));
+        declared.byzantine_nodes = Some(protocol.contract(runner.options()).max_byzantine(nodes));
     }
 
     let mut timeouts = Vec::from_iter(
-        entry
+        protocol
             .contract(runner.options())
             .timeouts
             .into_iter()
             .map(|(key, time)| (key.to_owned(), time)),
     );
     declared.timeout = timeouts.first().map(|timeout| timeout.1);
-    if crate::tally::slow_network::advice(runner, summary).is_some() {
+    if crate::summarize::slow_network::advice(runner, summary).is_some() {
         // The notes of the summary already name the timeout.
         timeouts.clear();
     }
     for (key, text) in times {
-        if key == "clients.timeout" || key.ends_with("timeout") && !entry.info().is_built_in {
+        if key == "clients.timeout" || key.ends_with("timeout") && !protocol.info().is_built_in {
             timeouts.extend(text.parse().map(|range: SpanRange| (key.clone(), range.from)));
         }
     }
@@ -175,8 +175,9 @@ fn escaped_faults(runner: &Runner<'_>, summary: &Summary) -> Vec<u32> {
         let has_always_missed = misses().map(|idle| idle.seeds).sum::<u64>() >= summary.seeds.run;
 
         // A fault that repeats can miss in each run and still hit, so no fault of its kind may have occurred.
-        let has_kind =
-            misses().any(|idle| summary.fired.iter().any(|fired| fired.kind == idle.kind));
+        let has_kind = misses().any(|idle| {
+            summary.fault_counts.iter().any(|fault_counts| fault_counts.kind == idle.kind)
+        });
         if has_always_missed && (line.repeat.is_none() || !has_kind) {
             escaped.push(line.id);
         }
@@ -189,7 +190,7 @@ fn crashes(runner: &Runner<'_>, nodes: u32) -> Option<u32> {
     let group = |has: &dyn Fn(u32) -> bool| {
         Vec::from_iter((0..nodes).filter(|node| has(*node)).map(NodeId))
     };
-    let promises = runner.entry().contract(runner.options()).promises();
+    let promises = runner.protocol().contract(runner.options()).promises();
     if nodes > SIZES[1]
         || !promises.iter().any(|promise| {
             promise.property != "no-panic" && promise.under.contains(&FaultKind::Crash)
@@ -207,7 +208,7 @@ fn crashes(runner: &Runner<'_>, nodes: u32) -> Option<u32> {
 
     // The largest group that is no quorum needs the fewest crashes.
     let case = Case { nodes, ..runner.sample_case(0) };
-    let answers = runner.entry().quorums(&case.job(Extras::default()), &groups)?;
+    let answers = runner.protocol().quorums(&case.job(Extras::default()), &groups)?;
     let too_small = groups.iter().zip(answers).filter(|(_, is_quorum)| !is_quorum);
     let largest = too_small.map(|(group, _)| group.len() as u32).max();
     (nodes - largest.unwrap_or(0)).checked_sub(1)

@@ -7,7 +7,7 @@ pub(super) type Axis = (String, Vec<String>);
 
 /// Returns the axes that vary independently. The first one names the alternatives, and the others the conditions.
 pub(super) fn of(runners: &[(String, Runner<'_>)]) -> Vec<Axis> {
-    let protocols = runners.iter().map(|(_, runner)| runner.entry().name().to_owned());
+    let protocols = runners.iter().map(|(_, runner)| runner.protocol().name().to_owned());
     let variants = runners
         .iter()
         .map(|(_, runner)| runner.scenario.variant.clone().unwrap_or_default().family);
@@ -33,7 +33,7 @@ pub(super) fn of(runners: &[(String, Runner<'_>)]) -> Vec<Axis> {
 
 /// Whether a swept key is an option of a protocol with named values, such as the form of an algorithm.
 fn is_named_option((key, values): &Axis, runners: &[(String, Runner<'_>)]) -> bool {
-    runners.iter().any(|(_, runner)| key.starts_with(runner.entry().name()))
+    runners.iter().any(|(_, runner)| key.starts_with(runner.protocol().name()))
         && values[0].starts_with(char::is_alphabetic)
 }
 
@@ -82,10 +82,10 @@ fn file(runners: &[(String, Runner<'_>)], index: usize) -> String {
         runners.iter().all(|(_, runner)| runner.name != *name || runner.external().is_none())
     };
     let file =
-        file.strip_suffix(&format!("+{}", own.entry().name())).filter(is_model).unwrap_or(file);
+        file.strip_suffix(&format!("+{}", own.protocol().name())).filter(is_model).unwrap_or(file);
 
     let is_same = |runner: &Runner<'_>| {
-        runner.name == own.name && runner.entry().name() == own.entry().name()
+        runner.name == own.name && runner.protocol().name() == own.protocol().name()
     };
     match runners[..index].iter().filter(|(_, runner)| is_same(runner)).count() {
         0 => file.to_owned(),

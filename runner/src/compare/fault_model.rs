@@ -18,23 +18,23 @@ const ANY_DRIFT: u32 = 1_000_000;
 
 /// Returns the label and the cell of each row. There are none if the protocol promises nothing of its own.
 pub(super) fn of(runner: &Runner<'_>) -> Vec<(&'static str, String)> {
-    let entry = runner.entry();
+    let protocol = runner.protocol();
     let options = runner.options();
-    let promises = entry.contract(options).promises();
+    let promises = protocol.contract(options).promises();
     if runner.external().is_some() || promises.iter().all(|promise| promise.property == "no-panic")
     {
         return Vec::new();
     }
 
     // A fault is tolerated if all promises hold under it.
-    let tolerated = entry.contract(options).tolerated_faults();
+    let tolerated = protocol.contract(options).tolerated_faults();
     let mut rows = Vec::new();
     for (label, kinds) in CLASSES {
         let cell = match kinds.iter().filter(|kind| tolerated.contains(kind)).count() {
             0 => "no".to_owned(),
             some if some < kinds.len() => "partly".to_owned(),
             // Such a node counts against the limit for Byzantine nodes.
-            _ if kinds.iter().all(|kind| entry.info().makes_liars(*kind)) => {
+            _ if kinds.iter().all(|kind| protocol.info().is_byzantine(*kind)) => {
                 "as Byzantine".to_owned()
             }
             _ => "yes".to_owned(),
@@ -42,14 +42,14 @@ pub(super) fn of(runner: &Runner<'_>) -> Vec<(&'static str, String)> {
         rows.push((label, cell));
     }
 
-    let drift = match entry.contract(options).max_drift() {
+    let drift = match protocol.contract(options).max_drift() {
         _ if !tolerated.contains(&ClockDrift) => "none".to_owned(),
         ANY_DRIFT.. => "any".to_owned(),
         ppm => format!("up to {}%", f64::from(ppm) / 10_000.0),
     };
     rows.push(("clock drift tolerated", drift));
 
-    let delay = match entry.contract(options).max_delay {
+    let delay = match protocol.contract(options).max_delay {
         Some((bound, _)) => bound.short(),
         None if tolerated.contains(&Delay) => "any".to_owned(),
         None => "not promised".to_owned(),

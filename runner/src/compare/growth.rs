@@ -100,7 +100,7 @@ fn closed_form(
     unit: Unit,
     points: &[Point],
 ) -> Option<Closed> {
-    let forms = runner.entry().info().closed_forms;
+    let forms = runner.protocol().info().closed_forms;
     let form = forms.iter().find(|form| key == "nodes" && form.measure == measure)?;
     let scale = if unit == Unit::Ratio { 1_000 } else { 1 };
     Some(Closed {

@@ -1,21 +1,21 @@
 //! The main properties of each service. A *probe* tests them: the contender's own scenario with one standard fault.
 
 use crate::run::{Extras, Runner};
-use crate::tally::counts;
+use crate::summarize::counts;
 use rayon::prelude::*;
 use scenarios::format::{self, Scenario, Setting};
 use sim_core::compared::service::Service::{self, Election, Lock, Store, Transactions};
 use sim_core::compared::service::has_leading_clients;
 use sim_core::compared::{Compared, Contender, Guarantee, Survival};
 use sim_core::fault::FaultKind;
-use sim_core::judge::{Claim, Source, State};
+use sim_core::judge::{Check, Source, State};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::summary::{SeedViolation, Summary};
 use std::collections::BTreeMap;
 
 /// A probe runs this many of the seeds, in clusters up to this size.
 const RUNS: usize = 3;
-const MOST_NODES: u32 = 16;
+const MAX_NODES: u32 = 16;
 
 struct Fault {
     name: &'static str,
@@ -80,7 +80,7 @@ pub trait Host: Sync {
 }
 
 /// Probes each contender. A property that none of them checks is left out. If a probe violates any promise, the summary
-/// of its contender gets a failed claim.
+/// of its contender gets a failed check.
 pub fn guarantees(
     compared: &mut Compared,
     runners: &[(String, Runner<'_>)],
@@ -118,7 +118,7 @@ pub fn guarantees(
                         .entry(fault.forms)
                         .or_insert_with(|| probe(contender, runner, fault, host, &mut files));
                     let runs = runs.as_deref().unwrap_or_default();
-                    add_results(&mut result, &property, (contender, runner), fault, runs);
+                    add_results(&mut result, &property, contender, runner, fault, runs);
                 }
                 None => result.is_unchecked = true,
             }
@@ -128,8 +128,8 @@ pub fn guarantees(
         if let Some(violation) = first_violation(runs, runner) {
             // The extra run has also tested the planted bugs.
             let summary = &mut contender.summary;
-            summary.open_claims.retain(|claim| claim.source != Source::Bug);
-            summary.open_claims.push(violation);
+            summary.untested.retain(|check| check.source != Source::Bug);
+            summary.untested.push(violation);
         }
         host.step();
     }
@@ -139,21 +139,21 @@ pub fn guarantees(
     all
 }
 
-/// The failed claim of the first promise that these runs have violated, with the command that replays it.
+/// The failed check of the first promise that these runs have violated, with the command that replays it.
 fn first_violation<'a>(
     runs: impl Iterator<Item = &'a (Outcome, String)>,
     runner: &Runner<'_>,
-) -> Option<Claim> {
+) -> Option<Check> {
     for (outcome, replay) in runs {
         let mut findings = outcome.findings.iter().filter(|finding| finding.promised);
         let is_violated = |finding: &&Finding| {
             finding.verdict == Verdict::Broken && counts(finding, &runner.scenario.expect)
         };
         if let Some(finding) = findings.find(is_violated) {
-            let mut claim = Claim::open(Source::Runs, &finding.property, &finding.why());
-            claim.state = State::Failed;
-            claim.seed = Some(outcome.seed);
-            return Some(claim.advising(replay));
+            let mut check = Check::open(Source::Runs, &finding.property, &finding.why());
+            check.state = State::Failed;
+            check.seed = Some(outcome.seed);
+            return Some(check.advising(replay));
         }
     }
     None
@@ -167,15 +167,15 @@ fn checked_property(
     names: &[&str],
 ) -> Option<String> {
     let summary = &contender.summary;
-    let tallies = names
+    let counts = names
         .iter()
-        .filter_map(|name| summary.properties.iter().find(|tally| tally.property == *name));
-    if let Some(tally) = tallies.min_by_key(|tally| tally.not_judged == summary.seeds.run) {
-        return Some(tally.property.clone());
+        .filter_map(|name| summary.properties.iter().find(|counts| counts.property == *name));
+    if let Some(counts) = counts.min_by_key(|counts| counts.not_judged == summary.seeds.run) {
+        return Some(counts.property.clone());
     }
 
     // The summary has no line for a promise that this load does not test.
-    let checked = &runner.entry().info().properties;
+    let checked = &runner.protocol().info().properties;
     let untested = names.iter().find(|name| words == "isolation" && checked.contains(name));
     untested.map(|name| (*name).to_owned())
 }
@@ -184,17 +184,22 @@ fn checked_property(
 fn add_results(
     result: &mut Survival,
     property: &str,
-    (contender, runner): (&Contender, &Runner<'_>),
+    contender: &Contender,
+    runner: &Runner<'_>,
     fault: &Fault,
     runs: &[(Outcome, String)],
 ) {
     // The scenario may have a harder form of the fault, such as a crash that wipes the disk.
-    let promises = runner.entry().contract(runner.options()).promises();
+    let promises = runner.protocol().contract(runner.options()).promises();
     let covers = |kind: FaultKind| {
         promises.iter().any(|promise| promise.property == property && promise.under.contains(&kind))
     };
-    let mut forms = contender.summary.fired.iter().filter(|fired| fired.kind.verb() == fault.kind);
-    result.is_promised = covers(fault.kind) && forms.all(|fired| covers(fired.kind));
+    let mut forms = contender
+        .summary
+        .fault_counts
+        .iter()
+        .filter(|fault_counts| fault_counts.kind.verb() == fault.kind);
+    result.is_promised = covers(fault.kind) && forms.all(|fault_counts| covers(fault_counts.kind));
 
     for (outcome, replay) in runs {
         add_run(result, property, outcome, replay);
@@ -222,7 +227,7 @@ fn probe<'a>(
 ) -> Option<Vec<(Outcome, String)>> {
     let summary = &contender.summary;
     let has_own_plan = runner.scenario.nemesis.is_some() || runner.scenario.operations.is_some();
-    if runner.external().is_some() || has_own_plan || *summary.nodes.last()? > MOST_NODES {
+    if runner.external().is_some() || has_own_plan || *summary.nodes.last()? > MAX_NODES {
         return None;
     }
 
@@ -255,9 +260,9 @@ fn probe<'a>(
 
 /// Returns the length of a quarter of a probe's run. The fault must outlast the timeouts, and the sessions of a lock.
 fn quarter_in_seconds(Contender { summary, declared, .. }: &Contender) -> u64 {
-    let least = if Service::of(summary) == Lock || has_leading_clients(summary) { 15 } else { 1 };
+    let min = if Service::of(summary) == Lock || has_leading_clients(summary) { 15 } else { 1 };
     let three_timeouts = declared.timeout.map_or(0, |time| (3 * time.0).div_ceil(1_000_000_000));
-    three_timeouts.clamp(least, 60)
+    three_timeouts.clamp(min, 60)
 }
 
 /// Runs a probe on the first seeds of its contender. Returns only the runs in which the fault has occurred.
@@ -331,12 +336,13 @@ fn add_own_runs(
         result.replay = first.replay.clone();
     } else if result.runs == 0 && !ONE_LEADER.contains(&property) {
         // Count the own runs with this fault, but only if the property has held in all runs.
-        let tally = summary.properties.iter().find(|tally| tally.property == property);
-        let has_always_held = tally.map_or(0, |tally| tally.held) == summary.seeds.run;
+        let counts = summary.properties.iter().find(|counts| counts.property == property);
+        let has_always_held = counts.map_or(0, |counts| counts.held) == summary.seeds.run;
         if has_always_held
-            && let Some(fired) = summary.fired.iter().find(|fired| fired.kind == kind)
+            && let Some(fault_counts) =
+                summary.fault_counts.iter().find(|fault_counts| fault_counts.kind == kind)
         {
-            result.runs = fired.seeds;
+            result.runs = fault_counts.seeds;
         }
     }
 
@@ -352,14 +358,17 @@ fn failures_under<'a>(
     property: &str,
     summary: &'a Summary,
 ) -> Vec<&'a SeedViolation> {
-    let is_only_kind = summary.fired.iter().all(|fired| fired.kind == kind);
-    let is_due_to_kind = |beyond: &[FaultKind]| {
-        !beyond.is_empty() && beyond.iter().all(|lifting| lifting.verb() == kind)
+    let is_only_kind = summary.fault_counts.iter().all(|fault_counts| fault_counts.kind == kind);
+    let is_due_to_kind = |uncovered_faults: &[FaultKind]| {
+        !uncovered_faults.is_empty()
+            && uncovered_faults.iter().all(|lifting| lifting.verb() == kind)
     };
     summary
         .broken
         .iter()
         .filter(|failure| failure.property == property)
-        .filter(|failure| failure.promised || is_only_kind || is_due_to_kind(&failure.beyond))
+        .filter(|failure| {
+            failure.promised || is_only_kind || is_due_to_kind(&failure.uncovered_faults)
+        })
         .collect()
 }

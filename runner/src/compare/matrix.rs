@@ -10,13 +10,13 @@
 //! A cell that would be live has no result if its faults had no effect, because the protocol then survived nothing.
 
 use crate::run::Runner;
-use crate::tally;
+use crate::summarize;
 use scenarios::format::Scenario;
 use sim_core::Span;
 use sim_core::fault::FaultKind;
-use sim_core::judge::{Claim, Excuse, Source};
+use sim_core::judge::{Check, Excuse, Source};
 use sim_core::matrix::{Cell, FaultClass, Matrix, Row, State};
-use sim_core::outcome::{Finding, Outcome, Rhythm, Samples, Verdict};
+use sim_core::outcome::{Finding, Outcome, Samples, TimeSeries, Verdict};
 use sim_core::summary::{SeedViolation, Summary};
 use sim_core::words::join;
 use std::collections::{BTreeMap, BTreeSet};
@@ -63,10 +63,10 @@ pub fn matrix(
     let mut doubts = Vec::new();
     let mut idle = Vec::new();
     for runner in runners {
-        let protocol = runner.entry().name();
+        let protocol = runner.protocol().name();
         let variant = runner.scenario.variant.as_ref().map_or("", |variant| variant.name.as_str());
         let Some(column) = faults.iter().position(|class| class.name == variant) else { continue };
-        let (cell, summary, claims) = cell(runner, seeds.clone(), stop, seen);
+        let (cell, summary, checks) = cell(runner, seeds.clone(), stop, seen);
         let row = match rows.iter().position(|row| row.protocol == protocol) {
             Some(row) => row,
             None => {
@@ -74,14 +74,14 @@ pub fn matrix(
                 let clients = runner.scenario.clients.count;
                 rows.push(Row {
                     protocol: protocol.to_owned(),
-                    about: runner.entry().info().about.to_owned(),
+                    about: runner.protocol().info().about.to_owned(),
                     setting: format!("{nodes} nodes, {clients} clients"),
                     cells: vec![Cell::default(); faults.len()],
                 });
                 rows.len() - 1
             }
         };
-        doubts.push(Doubts { row, index: column, has_faults: cell.struck > 0, claims });
+        doubts.push(Doubts { row, index: column, has_faults: cell.struck > 0, checks });
         rows[row].cells[column] = cell;
         idle.extend(why_not_applicable(runner.scenario, &summary).map(|why| (row, column, why)));
     }
@@ -104,7 +104,7 @@ pub fn matrix(
 /// A class can need several sorts of fault, such as lost writes and the crashes that reveal them. Each sort must have
 /// an effect, but one kind of it is enough: a node that equivocates is Byzantine even if it has nothing to forge.
 fn why_not_applicable(scenario: &Scenario, summary: &Summary) -> Option<String> {
-    if scenario.nemesis.is_some() && summary.fired.is_empty() {
+    if scenario.nemesis.is_some() && summary.fault_counts.is_empty() {
         return Some("no fault had an effect".to_owned());
     }
 
@@ -115,7 +115,7 @@ fn why_not_applicable(scenario: &Scenario, summary: &Summary) -> Option<String> 
         written.into_iter().partition(|kind| has_had_effect(*kind, summary));
     idle.retain(|kind| {
         let stands_in = |other: &FaultKind| {
-            sort(*other) == sort(*kind) || (*kind == FaultKind::FalseReply && other.makes_liars())
+            sort(*other) == sort(*kind) || (*kind == FaultKind::FalseReply && other.is_byzantine())
         };
         !effective.iter().any(stands_in)
     });
@@ -128,20 +128,22 @@ fn why_not_applicable(scenario: &Scenario, summary: &Summary) -> Option<String> 
 fn has_had_effect(kind: FaultKind, summary: &Summary) -> bool {
     // These count as injected when they start, even if their nodes then never use a disk.
     if matches!(kind, FaultKind::FullDisk | FaultKind::LyingSync | FaultKind::SlowDisk) {
-        let injected = summary.fired.iter().find(|fired| fired.kind == kind);
+        let injected = summary.fault_counts.iter().find(|fault_counts| fault_counts.kind == kind);
         let in_vain = summary.no_effect.iter().filter(|fault| fault.kind == kind);
-        return injected.is_some_and(|fired| fired.times > in_vain.map(|fault| fault.times).sum());
+        return injected.is_some_and(|fault_counts| {
+            fault_counts.times > in_vain.map(|fault| fault.times).sum()
+        });
     }
     !summary.missing_faults.contains(&kind)
 }
 
-/// Runs one cell. Also returns the summary of its runs, and for real servers the claims that the runs have left open.
+/// Runs one cell. Also returns the summary of its runs, and for real servers the checks that the runs have left open.
 fn cell(
     runner: &Runner<'_>,
     seeds: Range<u64>,
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
-) -> (Cell, Summary, Vec<Claim>) {
+) -> (Cell, Summary, Vec<Check>) {
     // Classify each seed as soon as it has run. The map puts the results back into the order of the seeds.
     let rules = Rules::of(runner);
     let by_seed: Mutex<BTreeMap<u64, Seed>> = Mutex::default();
@@ -161,39 +163,39 @@ fn cell(
     let cell = together(&results, has_kept_promises);
 
     // Collect what the runs of real servers have not tested, so that such a cell does not look live.
-    let mut open_claims = Vec::new();
+    let mut untested = Vec::new();
     if rules.has_servers {
-        open_claims.extend(summary.judgement().claims.into_iter().filter(Claim::withholds));
+        untested.extend(summary.judgement().checks.into_iter().filter(Check::withholds));
         if runner.scenario.nemesis.is_some() && cell.struck == 0 {
-            open_claims.push(Claim::open(Source::Runs, "faults", "none occurred"));
+            untested.push(Check::open(Source::Runs, "faults", "none occurred"));
         }
     }
-    (cell, summary, open_claims)
+    (cell, summary, untested)
 }
 
-/// A cell of real servers, with the claims that its runs have left open.
+/// A cell of real servers, with the checks that its runs have left open.
 struct Doubts {
     row: usize,
     index: usize,
     has_faults: bool,
-    claims: Vec<Claim>,
+    checks: Vec<Check>,
 }
 
 /// Programs that nothing has tested have not survived. But any class of faults can give evidence, such as an abort.
 fn withhold(rows: &mut [Row], all: &[Doubts]) {
     for own in all {
-        let stays_open = |claim: &&Claim| {
+        let stays_open = |check: &&Check| {
             let mut others = all.iter().filter(|other| other.row == own.row && other.has_faults);
-            claim.source != Source::Evidence
-                || others.all(|other| other.claims.iter().any(|theirs| theirs.name == claim.name))
+            check.source != Source::Evidence
+                || others.all(|other| other.checks.iter().any(|theirs| theirs.name == check.name))
         };
 
         let cell = &mut rows[own.row].cells[own.index];
-        if let Some(claim) =
-            own.claims.iter().find(stays_open).filter(|_| cell.state == State::Live)
+        if let Some(check) =
+            own.checks.iter().find(stays_open).filter(|_| cell.state == State::Live)
         {
             cell.state = State::Undecided;
-            cell.not_judged = Some((claim.name.clone(), claim.why.clone()));
+            cell.not_judged = Some((check.name.clone(), check.why.clone()));
         }
     }
 }
@@ -210,12 +212,12 @@ impl Seed {
             outcome.findings.iter().find(|found| found.verdict == Verdict::Unknown)
         {
             self.state = State::Undecided;
-            self.shown = Some(tally::breach(outcome, finding));
+            self.shown = Some(summarize::violation(outcome, finding));
         } else if let Some(finding) = excused.and_then(|(property, _)| outcome.finding(property)) {
             self.state = State::Blocked;
             self.is_stuck = true;
             self.promises.1 = false;
-            self.shown = Some(tally::breach(outcome, finding));
+            self.shown = Some(summarize::violation(outcome, finding));
         }
     }
 }
@@ -261,16 +263,16 @@ struct Rules {
 
 impl Rules {
     fn of(runner: &Runner<'_>) -> Rules {
-        let entry = runner.entry();
+        let protocol = runner.protocol();
         Rules {
-            liveness: entry.info().endings.to_vec(),
-            promised: entry
+            liveness: protocol.info().endings.to_vec(),
+            promised: protocol
                 .contract(runner.options())
                 .promises()
                 .iter()
                 .map(|promise| promise.property)
                 .collect(),
-            has_servers: entry.info().adapter.runs_servers(),
+            has_servers: protocol.info().adapter.runs_servers(),
         }
     }
 
@@ -306,7 +308,7 @@ impl Rules {
 
         // Show the violation, or else the standstill.
         let shown = match broken.or(stuck) {
-            Some(finding) => Some(tally::breach(outcome, finding)),
+            Some(finding) => Some(summarize::violation(outcome, finding)),
             None => standstill.map(|why| SeedViolation {
                 seed: outcome.seed,
                 property: "unavailable".into(),
@@ -342,16 +344,17 @@ fn time_without_service(outcome: &Outcome) -> Option<Span> {
 }
 
 /// Describes the outages if they took more than half of the time from the first fault to the end of the last.
-fn standstill(rhythm: &Rhythm, longest: Span) -> Option<String> {
-    let first = rhythm.struck.iter().position(|is_struck| *is_struck)?;
-    let last = rhythm.struck.iter().rposition(|is_struck| *is_struck)?;
-    let time = |bins: usize| Span(rhythm.bin.0.saturating_mul(bins as u64));
+fn standstill(time_series: &TimeSeries, longest: Span) -> Option<String> {
+    let first = time_series.struck.iter().position(|is_struck| *is_struck)?;
+    let last = time_series.struck.iter().rposition(|is_struck| *is_struck)?;
+    let time = |bins: usize| Span(time_series.bin.0.saturating_mul(bins as u64));
     let half = Some(time(last - first).0 / 2).filter(|half| *half > 0)?;
     if longest.0 > half {
         return Some(format!("clients waited for {} without a response", longest.short()));
     }
     // A rare success ends an outage, but does not make a protocol available.
-    let successes = Vec::from_iter((first..last).map(|bin| rhythm.ok.get(bin).map_or(0, |n| *n)));
+    let successes =
+        Vec::from_iter((first..last).map(|bin| time_series.ok.get(bin).map_or(0, |n| *n)));
     // Clients can also pause by themselves, so no gap counts for more than the longest wait.
     let gaps = successes.split(|n| *n > 0).map(|gap| time(gap.len()).min(longest));
     let outages = Vec::from_iter(gaps.filter(|gap| *gap >= OUTAGE));
@@ -369,8 +372,9 @@ mod tests {
     fn blocked(course: &str, longest: u64) -> Option<String> {
         let ok = course.chars().map(|it| u32::from(it == 'x')).collect();
         let struck = vec![true; course.len() + 1];
-        let rhythm = Rhythm { bin: Span::millis(500), ok, struck, ..Rhythm::default() };
-        standstill(&rhythm, Span::millis(longest))
+        let time_series =
+            TimeSeries { bin: Span::millis(500), ok, struck, ..TimeSeries::default() };
+        standstill(&time_series, Span::millis(longest))
     }
 
     #[test]

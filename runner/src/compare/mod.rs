@@ -21,7 +21,7 @@ pub use matrix::matrix;
 pub(crate) use terms::routes as describe_routes;
 
 use crate::run::{Case, Runner};
-use crate::tally::Collector;
+use crate::summarize::SummaryBuilder;
 use crate::{benchmark, measured};
 use scenarios::format::Statistic;
 use sim_core::Span;
@@ -30,7 +30,7 @@ use sim_core::compared::{Compared, Contender, Difference, Rhythms, own_measures}
 use sim_core::measure::{Measure, Unit, with_own};
 use sim_core::measured::Measured as Number;
 use sim_core::outage::Outage;
-use sim_core::outcome::{Outcome, Prediction, Rhythm, Samples};
+use sim_core::outcome::{Outcome, Prediction, Samples, TimeSeries};
 use sim_core::requests::Route;
 use sim_core::summary::Summary;
 use std::collections::{BTreeMap, BTreeSet};
@@ -53,7 +53,7 @@ const ACTIVITY: [&str; 6] =
 const FIRST_TURN: u64 = 8;
 
 /// The runs of a contender: all together, and by seed.
-type Runs = (Collector, Mutex<BTreeMap<u64, RunRecord>>);
+type Runs = (SummaryBuilder, Mutex<BTreeMap<u64, RunRecord>>);
 
 /// The measures of one seed by name.
 type Measured = BTreeMap<String, u64>;
@@ -61,7 +61,7 @@ type Measured = BTreeMap<String, u64>;
 /// What a comparison keeps of one run.
 struct RunRecord {
     measured: Measured,
-    rhythm: Rhythm,
+    time_series: TimeSeries,
     outages: Vec<Outage>,
     /// The response times among `measured` that are waits without an end.
     lower_bounds: Vec<String>,
@@ -102,7 +102,7 @@ impl RunRecord {
             measured,
             lower_bounds,
             routes: outcome.details.requests.routes,
-            rhythm: outcome.details.time_series.clone(),
+            time_series: outcome.details.time_series.clone(),
             predictions: outcome.details.predictions.clone(),
         }
     }
@@ -169,7 +169,7 @@ fn contender(
     summary: Summary,
     by_seed: BTreeMap<u64, RunRecord>,
 ) -> Contender {
-    let rhythms = together(by_seed.values().map(|run| &run.rhythm));
+    let rhythms = together(by_seed.values().map(|run| &run.time_series));
     let predictions: Vec<_> = by_seed.values().map(|run| &run.predictions[..]).collect();
     let theory = theory::beside(&predictions, &summary.own_measures, |name| {
         by_seed.values().filter_map(|run| run.measured.get(name).copied()).collect()
@@ -182,7 +182,7 @@ fn contender(
     let caveats = terms::caveats(runner, &summary, routes, &outages);
 
     let mut measured = by_seed.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
-    if !runner.entry().info().is_built_in {
+    if !runner.protocol().info().is_built_in {
         forget_unclaimed(&mut measured);
     }
 
@@ -289,9 +289,9 @@ fn in_turns(
 }
 
 /// Events over time, from the seeds whose time steps are as long as those of the first seed.
-fn together<'a>(each: impl Iterator<Item = &'a Rhythm>) -> Rhythms {
+fn together<'a>(each: impl Iterator<Item = &'a TimeSeries>) -> Rhythms {
     let mut all = Rhythms::default();
-    for Rhythm { bin, heal, ok, struck } in each {
+    for TimeSeries { bin, heal, ok, struck } in each {
         if all.ran.is_empty() {
             (all.bin, all.heal) = (*bin, *heal);
         }

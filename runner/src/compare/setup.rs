@@ -11,7 +11,7 @@ use sim_core::sites::Sites;
 use sim_core::words::{either, join};
 
 /// With more different values, a line only says that they differ.
-const MOST_VALUES: usize = 4;
+const MAX_VALUES: usize = 4;
 
 /// The families of fault that a reader may miss.
 type Family = (&'static str, fn(FaultKind) -> bool);
@@ -22,7 +22,7 @@ const FAMILIES: [Family; 7] = [
     ("pauses", |kind| kind == FaultKind::Pause),
     ("clock faults", |kind| kind.disturbs() == Disturbs::Clock),
     ("disk faults", |kind| matches!(kind.disturbs(), Disturbs::Disk | Disturbs::SyncedData)),
-    ("Byzantine nodes", FaultKind::makes_liars),
+    ("Byzantine nodes", FaultKind::is_byzantine),
 ];
 
 /// Returns the lines of the set-up, each as a name and a value. The first one says what varies.
@@ -68,15 +68,16 @@ pub(super) fn of(
 
 /// Lists the keys in the section of the protocol.
 fn protocol_options(runner: &Runner<'_>) -> String {
-    sections(runner, &format!("[{}]", runner.entry().name())).concat().join(", ")
+    sections(runner, &format!("[{}]", runner.protocol().name())).concat().join(", ")
 }
 
 /// Lists the families of faults that no contender has met.
 fn untried_faults(compared: &Compared) -> String {
-    let fired = || compared.contenders.iter().flat_map(|contender| &contender.summary.fired);
-    let untried = FAMILIES
-        .iter()
-        .filter(|(_, includes)| !fired().any(|fault| fault.times > 0 && includes(fault.kind)));
+    let fault_counts =
+        || compared.contenders.iter().flat_map(|contender| &contender.summary.fault_counts);
+    let untried = FAMILIES.iter().filter(|(_, includes)| {
+        !fault_counts().any(|fault| fault.times > 0 && includes(fault.kind))
+    });
     let names = Vec::from_iter(untried.map(|(name, _)| *name)).join(", ");
 
     let mut guarantees = compared.guarantees.iter().flat_map(|row| &row.results);
@@ -112,7 +113,7 @@ fn together<'a>(each: impl Iterator<Item = (&'a Contender, String)>) -> String {
     }
 
     values.iter_mut().filter(|group| group.0.is_empty()).for_each(|group| group.0 = "none".into());
-    let shown = if values.len() > MOST_VALUES { 1 } else { values.len() };
+    let shown = if values.len() > MAX_VALUES { 1 } else { values.len() };
     let mut lines = Vec::from_iter(
         values[..shown].iter().map(|(value, names)| format!("{}: {value}", join(names))),
     );
@@ -140,7 +141,7 @@ fn load_options(runner: &Runner<'_>) -> String {
 fn written_faults(runner: &Runner<'_>) -> String {
     let faults = sections(runner, "[[faults]]");
     let mut shown: Vec<String> =
-        faults.iter().take(MOST_VALUES).map(|keys| keys.join(", ")).collect();
+        faults.iter().take(MAX_VALUES).map(|keys| keys.join(", ")).collect();
     if faults.len() > shown.len() {
         shown.push(format!("and {} more", faults.len() - shown.len()));
     }
@@ -174,7 +175,7 @@ fn describe(sites: &Sites) -> String {
 }
 
 fn load(Contender { summary, .. }: &Contender, runner: &Runner<'_>) -> String {
-    match (summary.most_clients(), summary.listed) {
+    match (summary.max_clients(), summary.listed) {
         (0, _) => "no clients".to_owned(),
         (_, Some(written)) => drawn(&[written as u32], "scripted request"),
         _ => {
@@ -188,22 +189,22 @@ fn load(Contender { summary, .. }: &Contender, runner: &Runner<'_>) -> String {
 }
 
 fn faults(contender: &Contender) -> String {
-    let fired = contender.summary.fired.iter().filter(|fault| fault.times > 0);
-    let kinds = Vec::from_iter(fired.map(|fault| fault.kind.name()));
+    let fault_counts = contender.summary.fault_counts.iter().filter(|fault| fault.times > 0);
+    let kinds = Vec::from_iter(fault_counts.map(|fault| fault.kind.name()));
     if kinds.is_empty() { "none".to_owned() } else { kinds.join(", ") }
 }
 
 /// The options of a protocol that are times, and the timeout of its clients.
 pub(super) fn timeouts(runner: &Runner<'_>) -> Vec<(String, String)> {
-    let entry = runner.entry();
+    let protocol = runner.protocol();
     let mut all = Vec::new();
 
     // A product has defaults of its own.
     let product = runner.options().product;
     all.extend(product.map(|product| ("like".to_owned(), product.name.to_owned())));
     let mut options =
-        if product.is_some() { Default::default() } else { entry.format().defaults() };
-    options.extend(entry.format().write_options(runner.options()));
+        if product.is_some() { Default::default() } else { protocol.format().defaults() };
+    options.extend(protocol.format().write_options(runner.options()));
     for (key, value) in options {
         if let Some(text) = value.as_str()
             && text.parse::<SpanRange>().is_ok_and(|range| range.to.0 > 0)

@@ -16,14 +16,14 @@ const OPTIONS: [&str; 3] = ["batch", "in-flight", "reads"];
 
 /// Each setting with its key. `times` are the options that are times.
 pub(super) fn settings(runner: &Runner<'_>, times: &[(String, String)]) -> Vec<(String, String)> {
-    let entry = runner.entry();
+    let protocol = runner.protocol();
     let mut all = times.to_vec();
     all.retain(|(key, _)| key != "like");
 
     // A product has defaults of its own.
-    let mut options = entry.format().write_options(runner.options());
+    let mut options = protocol.format().write_options(runner.options());
     if runner.options().product.is_none() {
-        options = entry.format().defaults().into_iter().chain(options).collect();
+        options = protocol.format().defaults().into_iter().chain(options).collect();
     }
     for key in OPTIONS {
         if let Some(value) = options.get(key) {
@@ -34,12 +34,12 @@ pub(super) fn settings(runner: &Runner<'_>, times: &[(String, String)]) -> Vec<(
     let clients = &runner.scenario.clients;
     if clients.count > 0 {
         // The options of two protocols can have the same name and different meanings, so compare their effects.
-        if let Some(pipeline) = entry.contract(runner.options()).pipeline {
+        if let Some(pipeline) = protocol.contract(runner.options()).pipeline {
             all.push((PER_MESSAGE.to_owned(), pipeline.per_message.to_string()));
             all.push((IN_FLIGHT.to_owned(), pipeline.in_flight.to_string()));
         }
 
-        let patience = crate::benchmark::Habits::of(entry, clients).patience;
+        let patience = crate::benchmark::Habits::of(protocol, clients).patience;
         all.push(("clients.patience".to_owned(), patience.to_string()));
     }
     all
@@ -87,7 +87,7 @@ pub(super) fn caveats(
     }
 
     // Warn about random routes across sites, because the route then decides the latency of reads.
-    let is_store = runner.entry().info().service == Some(TypeId::of::<Kv>());
+    let is_store = runner.protocol().info().service == Some(TypeId::of::<Kv>());
     let [_, read_route] = routes;
     if is_store && read_route == Some(Route::Random) && runner.scenario.network.has_sites() {
         all.push(
@@ -98,14 +98,14 @@ pub(super) fn caveats(
     }
 
     // Warn about a load with lists if the protocol does not support them.
-    let entry = runner.entry();
+    let protocol = runner.protocol();
     let bank = runner.subject.load.as_ref().and_then(|load| load.options.downcast::<BankLoad>());
-    let has_lists = entry
+    let has_lists = protocol
         .contract(runner.options())
         .promises()
         .iter()
         .any(|promise| promise.property == "serializable");
-    if entry.info().is_built_in && !has_lists && bank.is_some_and(|load| load.lists > 0) {
+    if protocol.info().is_built_in && !has_lists && bank.is_some_and(|load| load.lists > 0) {
         all.push(
             "it does not support transactions on lists, so these abort; set `clients.load = \
              \"bank\"`"
@@ -114,22 +114,22 @@ pub(super) fn caveats(
     }
 
     // Warn if requests may wait for an option of the protocol, and not for the network or the disks.
-    let clients = u64::from(summary.most_clients());
+    let clients = u64::from(summary.max_clients());
     if let Some(pipeline) =
-        entry.contract(runner.options()).pipeline.filter(|it| it.in_flight < clients)
+        protocol.contract(runner.options()).pipeline.filter(|it| it.in_flight < clients)
     {
         all.push(format!(
             "only {} of the {clients} clients can have a request in flight, which may limit its speed; \
              raise `{}.{}`",
             pipeline.in_flight,
-            entry.name(),
+            protocol.name(),
             pipeline.option
         ));
     }
 
     // Warn if the cluster of a Byzantine protocol is too small to tolerate a fault.
-    let needed = entry.info().tolerating(1);
-    if entry.contract(runner.options()).max_byzantine(needed) > 0
+    let needed = protocol.info().tolerating(1);
+    if protocol.contract(runner.options()).max_byzantine(needed) > 0
         && summary.nodes.iter().any(|nodes| *nodes < needed)
     {
         all.push(format!("it needs {needed} nodes to tolerate one Byzantine node"));

@@ -3,7 +3,7 @@
 use super::Stops;
 use super::properties::Properties;
 use crate::run::{Case, Extras, Runner, bugs};
-use crate::tally::counts;
+use crate::summarize::counts;
 use explorer::Watch;
 use harness::Options;
 use harness::run::DETERMINISTIC;
@@ -68,10 +68,10 @@ impl<'a> Judge<'a> {
 pub(super) struct Found {
     /// The worst finding of each property, with its first order and the bounds of that.
     pub worst: BTreeMap<String, (Finding, Order, Bounds)>,
-    /// By the place in `reach`.
+    /// By the index in `reach`.
     pub reached: BTreeMap<usize, (Order, Bounds)>,
     /// The planted bugs that have not acted, each with the options without it.
-    pub idle_bugs: Vec<(String, Options)>,
+    pub bugs_without_effect: Vec<(String, Options)>,
     /// See [`Exploration`](super::Exploration).
     pub orders: u64,
     pub continued: u64,
@@ -97,13 +97,18 @@ pub(super) struct Watching<'a> {
 impl<'a> Watching<'a> {
     /// Whether a bug acts is known only if the judge `sees_each_step`.
     pub(crate) fn new(judge: &'a Judge<'a>, sees_each_step: bool, stops: Stops<'a>) -> Self {
-        let sound = |bug: String| {
-            bugs::without(judge.runner.entry(), &judge.case.options, &bug)
+        let without_bug = |bug: String| {
+            bugs::without(judge.runner.protocol(), &judge.case.options, &bug)
                 .map(|options| (bug, options))
         };
-        let idle_bugs =
-            judge.runner.bugs().into_iter().filter(|_| sees_each_step).filter_map(sound).collect();
-        let found = Found { idle_bugs, ..Found::default() };
+        let bugs_without_effect = judge
+            .runner
+            .bugs()
+            .into_iter()
+            .filter(|_| sees_each_step)
+            .filter_map(without_bug)
+            .collect();
+        let found = Found { bugs_without_effect, ..Found::default() };
         Watching {
             judge,
             stops,
@@ -172,7 +177,7 @@ impl<'a> Watching<'a> {
 
     /// Counts the run of an order, and adds its findings. Returns whether one of them ends the search.
     fn add_run(&mut self, Examined { findings, acting, ran_out }: Examined, order: &Order) -> bool {
-        self.found.idle_bugs.retain(|(bug, _)| !acting.contains(bug));
+        self.found.bugs_without_effect.retain(|(bug, _)| !acting.contains(bug));
         self.found.orders += 1;
         if order.continuation().is_some() {
             self.found.continued += 1;
@@ -197,8 +202,8 @@ struct Examined {
 }
 
 impl Judge<'_> {
-    /// Runs an order. `idle_bugs` are the bugs that have not acted yet, each with the options that lack it.
-    fn examine(&self, order: &Order, idle_bugs: &[(String, Options)]) -> Examined {
+    /// Runs an order. `bugs_without_effect` are the bugs that have not acted yet, each with the options that lack it.
+    fn examine(&self, order: &Order, bugs_without_effect: &[(String, Options)]) -> Examined {
         let (case, outcome) = self.run(order);
         let is_missed_goal =
             |finding: &Finding| finding.verdict == Verdict::Broken && self.is_goal(finding);
@@ -207,8 +212,9 @@ impl Judge<'_> {
         // A continuation is not a part of the search, so a bug counts there only if a goal is missed.
         let mut acting = Vec::new();
         if order.continuation().is_none() || misses_goal {
-            for (bug, sound) in idle_bugs {
-                if self.runner.is_same_with(sound.clone(), &case, &outcome, &()) != Some(true) {
+            for (bug, without_bug) in bugs_without_effect {
+                if self.runner.is_same_with(without_bug.clone(), &case, &outcome, &()) != Some(true)
+                {
                     acting.push(bug.clone());
                 }
             }
@@ -230,11 +236,11 @@ impl Watch for Watching<'_> {
 
             // Run the orders on all cores. After a missed goal, those that continue are skipped.
             let judge = self.judge;
-            let idle_bugs = &self.found.idle_bugs;
+            let bugs_without_effect = &self.found.bugs_without_effect;
             let has_missed = self.missed_at.is_some();
             let run = |order: &Order| {
                 let is_skipped = has_missed && order.continuation().is_some();
-                if is_skipped { None } else { Some(judge.examine(order, idle_bugs)) }
+                if is_skipped { None } else { Some(judge.examine(order, bugs_without_effect)) }
             };
             let results: Vec<Option<Examined>> = orders.par_iter().map(run).collect();
 

@@ -36,14 +36,14 @@ pub(super) fn tracked(property: &str) -> &'static [&'static str] {
 }
 
 /// The properties that only a run with true time can judge.
-pub(super) fn goals(entry: &dyn DynProtocol) -> Vec<&'static str> {
-    [entry.info().endings.clone(), vec!["leaders-agree", "highest-leads"]].concat()
+pub(super) fn goals(protocol: &dyn DynProtocol) -> Vec<&'static str> {
+    [protocol.info().endings.clone(), vec!["leaders-agree", "highest-leads"]].concat()
 }
 
 /// `[expect]`, with the `breaks` of `[explore]`.
 pub(super) fn expected(runner: &Runner<'_>, keys: &Explore) -> Result<Expect, String> {
     let mut expect = runner.scenario.expect.clone();
-    let known = &runner.entry().info().properties;
+    let known = &runner.protocol().info().properties;
     for name in keys.breaks.iter().flatten() {
         if !known.contains(&name.as_str()) {
             let help = near::did_you_mean(name, known.iter().copied());
@@ -75,19 +75,21 @@ impl Properties {
     pub(crate) fn of(
         runner: &Runner<'_>,
         case: &Case<'_>,
-        (expect, bounds): (Expect, Bounds),
-        (model, scope): (&Model, &Scope),
+        expect: Expect,
+        bounds: Bounds,
+        model: &Model,
+        scope: &Scope,
     ) -> Properties {
-        let entry = runner.entry();
-        let goals = goals(entry);
+        let protocol = runner.protocol();
+        let goals = goals(protocol);
         let is_late = case.nodes > 1 && !scope.is_timely;
-        let has_many_liars =
-            model.liars.len() > entry.contract(&case.options).max_byzantine(case.nodes) as usize;
+        let has_many_byzantine_nodes = model.byzantine_nodes.len()
+            > protocol.contract(&case.options).max_byzantine(case.nodes) as usize;
 
         // Keep the promises that cover each kind of fault for which the orders of the search stand.
         let mut promised = vec!["no-panic"];
         let mut unchecked = Vec::new();
-        for promise in entry.contract(&case.options).promises() {
+        for promise in protocol.contract(&case.options).promises() {
             let is_goal = goals.contains(&promise.property);
             let faults = [
                 (FaultKind::Delay, is_late),
@@ -98,7 +100,7 @@ impl Properties {
             ];
             // A search can delay a message for any time, which a protocol with a bound on delays does not cover.
             let is_covered = |kind: &FaultKind| match kind {
-                FaultKind::Delay if entry.contract(&case.options).max_delay.is_some() => false,
+                FaultKind::Delay if protocol.contract(&case.options).max_delay.is_some() => false,
                 _ => promise.under.contains(kind),
             };
 
@@ -107,7 +109,7 @@ impl Properties {
                 faults.iter().find(|(kind, occurs)| *occurs && !is_covered(kind))
             {
                 unchecked.push((property, format!("not promised under `{kind}`")));
-            } else if has_many_liars {
+            } else if has_many_byzantine_nodes {
                 unchecked.push((property, "not promised with this many Byzantine nodes".into()));
             } else {
                 promised.push(promise.property);

@@ -3,7 +3,7 @@
 use super::properties::{self, Properties, facts_of, goals};
 use crate::campaign::corpus::Input;
 use crate::run::{Case, Runner};
-use explorer::{MOST, Model, Scope, Sought};
+use explorer::{MAX, Model, Scope, Sought};
 use results::explored::Bounds;
 use scenarios::format::{Count, Expect, Explore, numbered};
 use scenarios::near;
@@ -12,7 +12,7 @@ use sim_core::fault::{FaultKind, Plan};
 use sim_core::settings::Transport;
 use sim_core::{Fact, NodeId, Time};
 
-/// The requests for the shipped services. The two of a list conflict.
+/// The requests for the built-in services. The two of a list conflict.
 const USUAL: [&[&str]; 5] = [
     &["put x 1", "get x"],
     &["propose 1 1", "propose 1 2"],
@@ -53,12 +53,13 @@ impl<'a> Setup<'a> {
         keys: &Explore,
         nodes: Option<u32>,
     ) -> Result<Setup<'a>, String> {
-        let entry = runner.entry();
+        let protocol = runner.protocol();
 
         // Refuse what the search cannot do: it copies and compares the states of nodes, and has no true time.
-        let refused = |why: &str| format!("{} cannot be explored: {why}; use `fuzz`", entry.name());
-        let Some(explorable) = entry.explorable() else {
-            let why = if entry.info().is_foreign {
+        let refused =
+            |why: &str| format!("{} cannot be explored: {why}; use `fuzz`", protocol.name());
+        let Some(explorable) = protocol.explorable() else {
+            let why = if protocol.info().is_foreign {
                 "the state of code that runs through an adapter cannot be copied or compared"
             } else {
                 "the search does not model elapsed time, and only some built-in protocols are \
@@ -67,7 +68,7 @@ impl<'a> Setup<'a> {
             return Err(refused(why));
         };
         let case = case(runner, nodes.or(keys.nodes))?;
-        let needs_clocks = entry.contract(&case.options).max_drift() < 1_000_000;
+        let needs_clocks = protocol.contract(&case.options).max_drift() < 1_000_000;
         if needs_clocks {
             return Err(refused("with these options, its promises depend on clocks"));
         }
@@ -77,7 +78,7 @@ impl<'a> Setup<'a> {
             Some(requests) => requests.clone(),
             None => usual_requests(runner)?,
         };
-        let promises = entry.contract(&case.options).promises();
+        let promises = protocol.contract(&case.options).promises();
         let survives_crash =
             promises.iter().any(|promise| promise.under.contains(&FaultKind::Crash));
         let bounds = bounds(keys, requests.len(), survives_crash)?;
@@ -86,8 +87,8 @@ impl<'a> Setup<'a> {
         // Decide what is checked, and which facts the states must track for that.
         let expect = properties::expected(runner, keys)?;
         let mut scope = scope(runner, &case, keys, &expect)?;
-        let properties = Properties::of(runner, &case, (expect, bounds), (&model, &scope));
-        model.facts = entry
+        let properties = Properties::of(runner, &case, expect, bounds, &model, &scope);
+        model.facts = protocol
             .info()
             .properties
             .clone()
@@ -98,7 +99,7 @@ impl<'a> Setup<'a> {
 
         // Use normal runs, which are slow, only for properties that do not follow from the facts of a state.
         let has_samples = model.samples > 0;
-        if entry.info().is_built_in {
+        if protocol.info().is_built_in {
             let has_facts = |name| facts_of(name).is_some_and(|facts| !facts.is_empty());
             scope.judges_steps =
                 has_samples && !promises.iter().any(|promise| has_facts(promise.property));
@@ -144,36 +145,36 @@ fn model(
     keys: &Explore,
     requests: &[String],
 ) -> Result<Model, String> {
-    let entry = runner.entry();
+    let protocol = runner.protocol();
     let requests = requests.iter().map(|text| request(runner, text, case.nodes));
     Ok(Model {
         nodes: case.nodes,
         requests: requests.collect::<Result<_, _>>()?,
-        liars: liars(runner, case, keys)?,
-        lies: entry.info().lies.iter().map(|(name, _)| *name).collect(),
+        byzantine_nodes: byzantine_nodes(runner, case, keys)?,
+        lies: protocol.info().lies.iter().map(|(name, _)| *name).collect(),
         has_streams: keys.ordered.unwrap_or(runner.scenario.network.transport == Transport::Stream),
-        tears: entry.contract(&case.options).tolerated_faults().contains(&FaultKind::TornCrash),
+        tears: protocol.contract(&case.options).tolerated_faults().contains(&FaultKind::TornCrash),
         // Shipped protocols draw in most steps, mainly for their timers.
-        draws: if entry.info().is_built_in { 32 } else { 256 },
-        samples: keys.samples.unwrap_or(if entry.info().is_built_in { 500 } else { 10_000 }),
+        draws: if protocol.info().is_built_in { 32 } else { 256 },
+        samples: keys.samples.unwrap_or(if protocol.info().is_built_in { 500 } else { 10_000 }),
         ..Model::default()
     })
 }
 
 /// The smallest cluster of the scenario, without drawn options and without faults.
 fn case<'a>(runner: &Runner<'a>, nodes: Option<u32>) -> Result<Case<'a>, String> {
-    let entry = runner.entry();
+    let protocol = runner.protocol();
     let scenario = runner.scenario;
     let nodes = nodes.unwrap_or_else(|| match &scenario.nodes {
         Count::Any(counts) => counts.iter().copied().min().unwrap_or(1),
-        count => scenarios::plan::nodes(count, entry, runner.options(), 0),
+        count => scenarios::plan::nodes(count, protocol, runner.options(), 0),
     });
-    let least = *entry.info().sizes.start();
-    let most = *entry.info().sizes.end().min(&MOST.into());
-    if !(least..=most).contains(&nodes) {
+    let min = *protocol.info().sizes.start();
+    let max = *protocol.info().sizes.end().min(&MAX.into());
+    if !(min..=max).contains(&nodes) {
         return Err(format!(
-            "{} cannot be explored with {nodes} nodes; choose {least} to {most}",
-            entry.name()
+            "{} cannot be explored with {nodes} nodes; choose {min} to {max}",
+            protocol.name()
         ));
     }
     let plan = Plan { heal: Time(scenario.duration.0), ..Plan::default() };
@@ -200,8 +201,8 @@ fn bounds(keys: &Explore, requests: usize, tolerates_crashes: bool) -> Result<Bo
 
     let names = ["requests"].into_iter().chain(Bounds::NAMES);
     let values = [requests].into_iter().chain(all.map(usize::from));
-    match names.zip(values).find(|(_, value)| *value > MOST.into()) {
-        Some((name, value)) => Err(format!("{value} {name} are too many; write at most {MOST}")),
+    match names.zip(values).find(|(_, value)| *value > MAX.into()) {
+        Some((name, value)) => Err(format!("{value} {name} are too many; write at most {MAX}")),
         None => Ok(Bounds::of(all)),
     }
 }
@@ -209,7 +210,7 @@ fn bounds(keys: &Explore, requests: usize, tolerates_crashes: bool) -> Result<Bo
 /// The requests if `[explore]` names none: those that the scenario lists, or else the first usual ones that the service
 /// can read.
 fn usual_requests(runner: &Runner<'_>) -> Result<Vec<String>, String> {
-    let entry = runner.entry();
+    let protocol = runner.protocol();
     let Some(load) = runner.load().filter(|_| runner.scenario.clients.count > 0) else {
         return Ok(Vec::new());
     };
@@ -217,16 +218,16 @@ fn usual_requests(runner: &Runner<'_>) -> Result<Vec<String>, String> {
         return Ok(listed.iter().map(|operation| operation.op.clone()).collect());
     }
 
-    let drawn = entry.format().example_ops(load).into_iter().take(2).collect();
+    let drawn = protocol.format().example_ops(load).into_iter().take(2).collect();
     let mut lists = USUAL
         .iter()
         .map(|list| Vec::from_iter(list.iter().map(ToString::to_string)))
         .chain([drawn]);
-    lists.find(|list| list.iter().all(|text| entry.format().read_op(text).is_some())).ok_or_else(
+    lists.find(|list| list.iter().all(|text| protocol.format().read_op(text).is_some())).ok_or_else(
         || {
             format!(
                 "the service of {} cannot read requests; implement `Service::read_op`",
-                entry.name()
+                protocol.name()
             )
         },
     )
@@ -241,12 +242,12 @@ fn request(runner: &Runner<'_>, text: &str, nodes: u32) -> Result<(String, Vec<N
         Some((operation, to)) => (operation.trim(), vec![node(to.trim(), nodes)?]),
         None => (text, (0..nodes).map(NodeId).collect()),
     };
-    let entry = runner.entry();
-    entry.format().read_op(operation).map(|_| (operation.to_owned(), to)).ok_or_else(|| {
-        let examples = entry.format().example_ops(load).join("; ");
+    let protocol = runner.protocol();
+    protocol.format().read_op(operation).map(|_| (operation.to_owned(), to)).ok_or_else(|| {
+        let examples = protocol.format().example_ops(load).join("; ");
         format!(
             "{} does not know the request `{operation}`; write one such as {examples}",
-            entry.name()
+            protocol.name()
         )
     })
 }
@@ -259,8 +260,12 @@ fn node(name: &str, nodes: u32) -> Result<NodeId, String> {
 }
 
 /// The Byzantine nodes of the search.
-fn liars(runner: &Runner<'_>, case: &Case<'_>, keys: &Explore) -> Result<Vec<NodeId>, String> {
-    let entry = runner.entry();
+fn byzantine_nodes(
+    runner: &Runner<'_>,
+    case: &Case<'_>,
+    keys: &Explore,
+) -> Result<Vec<NodeId>, String> {
+    let protocol = runner.protocol();
     let nodes = case.nodes;
     let names = match &keys.liars {
         Some(_) if keys.lies.is_none() => {
@@ -272,16 +277,16 @@ fn liars(runner: &Runner<'_>, case: &Case<'_>, keys: &Explore) -> Result<Vec<Nod
         None => vec!["n1".to_owned()],
     };
 
-    if entry.info().lies.is_empty() {
-        return Err(format!("{} defines no Byzantine messages; set `lies` to 0", entry.name()));
+    if protocol.info().lies.is_empty() {
+        return Err(format!("{} defines no Byzantine messages; set `lies` to 0", protocol.name()));
     }
 
-    let most = entry.contract(&case.options).max_byzantine(nodes);
-    if names.len() > most as usize && runner.scenario.expect.holds.is_empty() {
+    let max = protocol.contract(&case.options).max_byzantine(nodes);
+    if names.len() > max as usize && runner.scenario.expect.holds.is_empty() {
         let help = "name fewer, or require properties with `holds` in [expect]";
         return Err(format!(
-            "{} tolerates {most} Byzantine nodes among {nodes}; {help}",
-            entry.name()
+            "{} tolerates {max} Byzantine nodes among {nodes}; {help}",
+            protocol.name()
         ));
     }
     names.iter().map(|name| node(name, nodes)).collect()
@@ -336,16 +341,16 @@ fn scope(
     keys: &Explore,
     expect: &Expect,
 ) -> Result<Scope, String> {
-    let entry = runner.entry();
+    let protocol = runner.protocol();
     let mut scope = Scope::default();
-    if entry.contract(&case.options).given_nodes.is_some() {
+    if protocol.contract(&case.options).given_nodes.is_some() {
         return Err(
             "`explore` starts with empty disks; remove `start`, or use `run` or `fuzz`".into()
         );
     }
 
     // Messages are timely by default if the protocol assumes a limit on their delay.
-    scope.is_timely = keys.timely.unwrap_or(entry.contract(&case.options).max_delay.is_some());
+    scope.is_timely = keys.timely.unwrap_or(protocol.contract(&case.options).max_delay.is_some());
     scope.stays_down = keys.restarts == Some(false);
     if let Some(names) = &keys.crashing {
         let named: Vec<_> =
@@ -354,16 +359,19 @@ fn scope(
     }
 
     // By default, a user's protocol is searched for dead ends only if the scenario expects something of a goal.
-    let is_asked =
-        expect.holds.iter().chain(&expect.breaks).any(|name| goals(entry).contains(&name.as_str()));
-    scope.continues = keys.dead_ends.unwrap_or(entry.info().is_built_in || is_asked);
+    let is_asked = expect
+        .holds
+        .iter()
+        .chain(&expect.breaks)
+        .any(|name| goals(protocol).contains(&name.as_str()));
+    scope.continues = keys.dead_ends.unwrap_or(protocol.info().is_built_in || is_asked);
 
     for text in keys.reach.iter().flatten() {
         scope.sought.push(sought(text, case.nodes)?);
     }
     let count = scope.sought.len();
-    if count > MOST.into() {
-        return Err(format!("{count} events in `reach` are too many; write at most {MOST}"));
+    if count > MAX.into() {
+        return Err(format!("{count} events in `reach` are too many; write at most {MAX}"));
     }
     Ok(scope)
 }

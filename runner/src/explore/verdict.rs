@@ -3,11 +3,11 @@
 use super::Exploration;
 use super::judge::{Found, Judge};
 use super::properties::facts_of;
-use crate::tally::Collector;
+use crate::summarize::SummaryBuilder;
 use harness::run::DETERMINISTIC;
 use scenarios::format::FaultKinds;
 use sim_core::fault::FaultKind;
-use sim_core::judge::{Claim, Source};
+use sim_core::judge::{Check, Source};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::summary::{Expectation, Summary};
 use sim_core::words::join;
@@ -33,8 +33,8 @@ pub(super) fn conclude(
         result.stopped = None;
         result.fails_beyond.clear();
     } else if let Some(finding) = outcome.findings.iter().find(is_undecided) {
-        let is_unsteady = finding.property == DETERMINISTIC;
-        result.stopped = Some(if is_unsteady { UNSTEADY.into() } else { finding.why() });
+        let diverges = finding.property == DETERMINISTIC;
+        result.stopped = Some(if diverges { UNSTEADY.into() } else { finding.why() });
     }
     sort_properties(result, judge, &mut outcome);
 
@@ -44,20 +44,20 @@ pub(super) fn conclude(
         withdraw_holds(&mut outcome);
         result.idle_bounds.clear();
     }
-    result.idle_bugs = match result.stopped {
-        None => found.idle_bugs.iter().map(|(bug, _)| bug.clone()).collect(),
+    result.bugs_without_effect = match result.stopped {
+        None => found.bugs_without_effect.iter().map(|(bug, _)| bug.clone()).collect(),
         Some(_) => Vec::new(),
     };
 
     // Sum the search up like a run, and list the faults that it has not tried.
-    let mut summary = sum_up(outcome, &result.idle_bugs, judge);
+    let mut summary = sum_up(outcome, &result.bugs_without_effect, judge);
     summary.never = untried(judge);
     result.untried = summary.never.iter().map(ToString::to_string).collect();
 
     // What the user wrote must be part of the search.
     for bound in result.idle_bounds.iter().filter(|bound| set_bounds.contains(&bound.as_str())) {
         let name = format!("explore.{bound}");
-        summary.open_claims.push(Claim::open(Source::Setting, &name, "it had no effect"));
+        summary.untested.push(Check::open(Source::Setting, &name, "it had no effect"));
     }
     let faults = &judge.runner.scenario.faults;
     for &kind in &summary.never {
@@ -65,7 +65,7 @@ pub(super) fn conclude(
         let is_left_out = kind == FaultKind::Crash && set_bounds.contains(&"crashes");
         if !is_left_out && faults.iter().any(|line| line.what.kind() == kind) {
             let why = "`explore` cannot inject it";
-            summary.open_claims.push(Claim::open(Source::Fault, &Claim::of_kind(kind), why));
+            summary.untested.push(Check::open(Source::Fault, &Check::of_kind(kind), why));
         }
     }
 
@@ -113,14 +113,14 @@ fn withdraw_holds(outcome: &mut Outcome) {
 }
 
 /// Makes the summary of a search from its outcome.
-fn sum_up(outcome: Outcome, idle_bugs: &[String], judge: &Judge<'_>) -> Summary {
+fn sum_up(outcome: Outcome, bugs_without_effect: &[String], judge: &Judge<'_>) -> Summary {
     let expect = &judge.properties.expect;
-    let mut collector = Collector::default();
-    collector.add_run(outcome, idle_bugs.iter().cloned().collect(), expect);
+    let mut builder = SummaryBuilder::default();
+    builder.add_run(outcome, bugs_without_effect.iter().cloned().collect(), expect);
 
-    let mut summary = collector.sum_up_of(judge.runner, 0, (expect, 1));
+    let mut summary = builder.sum_up_of(judge.runner, 0, expect, 1);
     summary.missing_faults = Vec::new();
-    summary.open_claims.retain(|claim| claim.source != Source::Fault);
+    summary.untested.retain(|check| check.source != Source::Fault);
     summary
 }
 
@@ -192,7 +192,7 @@ fn untried(judge: &Judge<'_>) -> Vec<FaultKind> {
     match scenario.nemesis.as_ref().map(|nemesis| &nemesis.kinds) {
         Some(FaultKinds::These(these)) => kinds.extend(these),
         Some(FaultKinds::Promised) => {
-            kinds.extend(runner.entry().contract(runner.options()).tolerated_faults())
+            kinds.extend(runner.protocol().contract(runner.options()).tolerated_faults())
         }
         Some(FaultKinds::All) => kinds.extend(FaultKind::BASIC),
         None => {}
@@ -205,7 +205,7 @@ fn untried(judge: &Judge<'_>) -> Vec<FaultKind> {
         (
             FaultKind::Delay,
             runner
-                .entry()
+                .protocol()
                 .contract(runner.options())
                 .max_delay
                 .is_some_and(|bound| scenario.network.longest_delay() > bound.0),

@@ -5,7 +5,7 @@
 //! can only show failures that the protocol's promises cover.
 
 use crate::run::{Case, Extras, Runner};
-use crate::tally::counts;
+use crate::summarize::counts;
 use harness::Monitor;
 use scenarios::format::with_section;
 use sim_core::fault::{Fault, FaultId, FaultKind, Lasts, PlannedFault};
@@ -15,7 +15,7 @@ use sim_core::settings::NetworkSettings;
 use sim_core::{Chance, Time};
 
 /// A bug may need one of several excusing faults. So the written ones are also left out alone, or in this many groups.
-const MOST_GROUPS: usize = 8;
+const MAX_GROUPS: usize = 8;
 
 /// A control in which a promise has failed.
 pub(crate) struct Refutation<'a> {
@@ -153,7 +153,7 @@ fn outcome_of<'a, 'b>(
         return &tried[index].1;
     }
 
-    let outcome = runner.entry().run(&control.job(Extras::attempt()), monitor).outcome;
+    let outcome = runner.protocol().run(&control.job(Extras::attempt()), monitor).outcome;
     tried.push((control.clone(), outcome));
     &tried[tried.len() - 1].1
 }
@@ -182,7 +182,8 @@ impl Excuses<'_> {
     fn is_too_much(&self, planned: &PlannedFault) -> bool {
         let kind = planned.fault.kind();
         self.has(Excuse::TooMuchDrift) && kind == FaultKind::ClockDrift
-            || self.has(Excuse::TooManyByzantine) && self.runner.entry().info().makes_liars(kind)
+            || self.has(Excuse::TooManyByzantine)
+                && self.runner.protocol().info().is_byzantine(kind)
     }
 
     /// Whether a fault excuses the failure because it never heals.
@@ -190,7 +191,7 @@ impl Excuses<'_> {
         let kind = planned.fault.kind();
         let hinders =
             self.has(Excuse::TooFewNodes) || self.has(Excuse::EndlessFault) && !kind.is_crash();
-        planned.lasts == Lasts::Forever && hinders && !kind.makes_liars()
+        planned.lasts == Lasts::Forever && hinders && !kind.is_byzantine()
     }
 }
 
@@ -219,7 +220,7 @@ fn controls<'a>(
 
     // Leave out all of them, and then each group alone, because a bug may need some of them.
     all.push(without_faults(&base, &excusing));
-    let group_size = excusing.len().div_ceil(MOST_GROUPS).max(1);
+    let group_size = excusing.len().div_ceil(MAX_GROUPS).max(1);
     for group in excusing.chunks(group_size) {
         all.push(without_faults(&base, group));
     }
@@ -233,7 +234,7 @@ fn excusing_faults(case: &Case<'_>, base: &Case<'_>, excuses: &Excuses<'_>) -> V
     let mut ids = Vec::from_iter(case.scenario.faults.iter().map(|line| line.id));
     ids.dedup();
     ids.retain(|id| {
-        base.plan.strikes.iter().any(|planned| planned.id.fault == *id && is_excuse(planned))
+        base.plan.faults.iter().any(|planned| planned.id.fault == *id && is_excuse(planned))
     });
     ids
 }
@@ -241,7 +242,7 @@ fn excusing_faults(case: &Case<'_>, base: &Case<'_>, excuses: &Excuses<'_>) -> V
 /// Returns a copy of a case without the faults that have these ids.
 fn without_faults<'a>(case: &Case<'a>, ids: &[u32]) -> Case<'a> {
     let mut fewer = case.clone();
-    fewer.plan.strikes.retain(|planned| !ids.contains(&planned.id.fault));
+    fewer.plan.faults.retain(|planned| !ids.contains(&planned.id.fault));
     fewer
 }
 
@@ -251,13 +252,13 @@ fn within_assumptions<'a>(case: &Case<'a>, excuses: &Excuses<'_>) -> Case<'a> {
     let Excuses { runner, property, .. } = *excuses;
 
     // For `no-panic`, and for a property without a promise, only faults that hurt disks are removed.
-    let promises = runner.entry().contract(&case.options).promises();
+    let promises = runner.protocol().contract(&case.options).promises();
     let promise = promises.iter().find(|promise| promise.property == property);
     let is_uncovered = |kind: FaultKind| match promise {
         Some(promise) if property != "no-panic" => {
             kind != FaultKind::Timeout && !promise.under.contains(&kind)
         }
-        _ => kind.hurts_disks(),
+        _ => kind.loses_synced_data(),
     };
     let mut base = case.clone();
     remove_kinds(&mut base, &is_uncovered);
@@ -281,30 +282,30 @@ fn within_assumptions<'a>(case: &Case<'a>, excuses: &Excuses<'_>) -> Case<'a> {
 /// The control in which endless faults and the loss of the network heal. It has no faults that are too much.
 fn with_healing<'a>(case: &Case<'_>, base: &Case<'a>, excuses: &Excuses<'_>) -> Case<'a> {
     let mut healed = base.clone();
-    healed.plan.strikes.retain(|planned| !excuses.is_too_much(planned));
-    for planned in healed.plan.strikes.iter_mut().filter(|planned| excuses.is_endless(planned)) {
+    healed.plan.faults.retain(|planned| !excuses.is_too_much(planned));
+    for planned in healed.plan.faults.iter_mut().filter(|planned| excuses.is_endless(planned)) {
         planned.lasts = Lasts::UntilHealed;
     }
     if excuses.has(Excuse::LossyNetwork) {
         end_loss(&mut healed);
     }
 
-    // A scenario with endless faults may have a short `settle` only to end its runs soon.
+    // A scenario with endless faults may have a short `recovery_time` only to end its runs soon.
     let runner = excuses.runner;
-    let had_endless = case.plan.strikes.iter().any(|planned| excuses.is_endless(planned));
+    let had_endless = case.plan.faults.iter().any(|planned| excuses.is_endless(planned));
     if had_endless && runner.external().is_none() {
         let usual = runner
-            .entry()
+            .protocol()
             .contract(&case.options)
             .recovery_time(&case.job(Extras::default()).settings);
-        healed.scenario.to_mut().settle.take_if(|settle| *settle < usual);
+        healed.scenario.to_mut().recovery_time.take_if(|recovery_time| *recovery_time < usual);
     }
     healed
 }
 
 /// Removes these kinds of fault from the plan and from the network.
 fn remove_kinds(case: &mut Case<'_>, is_removed: &dyn Fn(FaultKind) -> bool) {
-    case.plan.strikes.retain(|planned| !is_removed(planned.fault.kind()));
+    case.plan.faults.retain(|planned| !is_removed(planned.fault.kind()));
     case.plan.messages.retain(|message| !is_removed(message.what.kind()));
     calm_network(case, is_removed);
 }
@@ -334,10 +335,10 @@ fn end_loss(case: &mut Case<'_>) {
         {
             *rate = std::mem::replace(chance, Chance::NEVER);
 
-            let last = case.plan.strikes.iter().map(|planned| planned.id.fault).max().unwrap_or(0);
+            let last = case.plan.faults.iter().map(|planned| planned.id.fault).max().unwrap_or(0);
             let id = FaultId { fault: last + 1, nth: 1 };
             let lasts = Lasts::UntilHealed;
-            case.plan.strikes.push(PlannedFault {
+            case.plan.faults.push(PlannedFault {
                 id,
                 at: Time::ZERO,
                 on: None,
@@ -358,9 +359,9 @@ fn keep_asking(runner: &Runner<'_>, case: &mut Case<'_>) {
         scenario.clients.others_random = scenario.operations.is_some();
     }
 
-    if let Some(load) = runner.entry().info().loads.first().filter(|_| case.load.is_none()) {
+    if let Some(load) = runner.protocol().info().loads.first().filter(|_| case.load.is_none()) {
         case.load = with_section(&Default::default(), |rest| {
-            runner.entry().format().read_load(load, rest).ok()
+            runner.protocol().format().read_load(load, rest).ok()
         });
         scenario.clients.load = Some((*load).to_owned());
     }

@@ -4,12 +4,11 @@
 //! and the *control*, which is the same run without that bug, shows that the run has no other. Such an entry accepts
 //! a run by its earliest violation, in any wording and with its consequences.
 
-use super::earliest;
-use super::known_failures;
 use super::known_failures::{Log, failures_of, set_aside_except, withdraw_evidence};
 use super::witness::{self, Witness};
+use super::{earliest, known_failures};
 use crate::run::{Case, Extras, Runner};
-use crate::tally::counts;
+use crate::summarize::counts;
 use scenarios::format::known_failures::Accepted;
 use sim_core::outcome::{Finding, Outcome, Verdict};
 
@@ -95,7 +94,7 @@ fn failure_of_control(
     control: &Case<'_>,
     removed: &[&str],
 ) -> Option<Finding> {
-    let mut outcome = runner.entry().run(&control.job(Extras::default()), &()).outcome;
+    let mut outcome = runner.protocol().run(&control.job(Extras::default()), &()).outcome;
     set_aside_except(runner, control, &mut outcome, None, removed);
 
     let failures = failures(runner, &outcome);

@@ -6,7 +6,7 @@
 use super::experiment;
 use crate::fingerprint::fingerprint;
 use crate::run::{Case, Extras, Runner, TraceDetail};
-use crate::tally::counts;
+use crate::summarize::counts;
 use scenarios::format::known_failures::Accepted;
 use sim_core::logs::{self, Weight};
 use sim_core::outcome::{Finding, Outcome, Verdict};
@@ -102,7 +102,7 @@ pub(super) fn set_aside_except(
     // Repeat the run with a trace only when an entry first asks for the log.
     let repeated = LazyCell::new(|| {
         let job = case.job(Extras::traced(TraceDetail::Steps));
-        runner.entry().run(&job, &()).trace.unwrap_or_default()
+        runner.protocol().run(&job, &()).trace.unwrap_or_default()
     });
     let log = || trace.unwrap_or_else(|| &repeated);
 

@@ -1,8 +1,8 @@
 //! Whether a measured value meets a limit. A wait that never ended, or that was given up, may have any length.
 
-use crate::tally::values::{Unended, Values};
-use crate::tally::{show_beside_limit, unit};
-use scenarios::format::{Bound, Expect, Op, Quantity, Statistic, Wanted};
+use crate::summarize::values::{Unended, Values};
+use crate::summarize::{show_beside_limit, unit};
+use scenarios::format::{Bound, Expect, MetricBound, Op, Quantity, Statistic};
 use sim_core::Span;
 use sim_core::measure::Unit;
 use sim_core::outcome::{Finding, Outcome, Samples, Verdict};
@@ -46,7 +46,7 @@ impl Reading {
     }
 
     /// None if the run has no value.
-    pub(crate) fn of_run(outcome: &Outcome, wanted: &Wanted) -> Option<Reading> {
+    pub(crate) fn of_run(outcome: &Outcome, wanted: &MetricBound) -> Option<Reading> {
         let unended = unended(outcome, &wanted.measure);
         let Some(Samples(samples)) = outcome.samples.get(&wanted.measure) else {
             let value = *outcome.counts.get(&wanted.measure)?;
@@ -92,12 +92,12 @@ pub(crate) fn quantity(unit: Unit, statistic: Option<Statistic>, value: u64) -> 
     }
 }
 
-pub(crate) fn is_met(wanted: &Wanted, unit: Unit, value: u64) -> bool {
+pub(crate) fn is_met(wanted: &MetricBound, unit: Unit, value: u64) -> bool {
     wanted.bound.holds(quantity(unit, wanted.statistic, value)).unwrap_or(false)
 }
 
 /// Whether a limit is met. Without a value, it is missed.
-pub(crate) fn meets(wanted: &Wanted, unit: Unit, reading: Option<Reading>) -> Option<bool> {
+pub(crate) fn meets(wanted: &MetricBound, unit: Unit, reading: Option<Reading>) -> Option<bool> {
     let Some(reading) = reading else { return Some(false) };
     if is_too_close(wanted, unit, reading) {
         return None;
@@ -115,26 +115,24 @@ pub(crate) fn is_mean_of_counts(unit: Unit, statistic: Option<Statistic>) -> boo
 }
 
 /// Whether the rounding of a percentile can decide a limit.
-pub(crate) fn is_too_close(wanted: &Wanted, unit: Unit, reading: Reading) -> bool {
+pub(crate) fn is_too_close(wanted: &MetricBound, unit: Unit, reading: Reading) -> bool {
     if reading.at_least == reading.value {
         return false;
     }
-    let [least, most] =
+    let [min, max] =
         [reading.at_least, reading.value].map(|value| quantity(unit, wanted.statistic, value));
 
     // Both ends can also have the same result if the limit lies between them as a whole.
     let bound = &wanted.bound;
     let has_limit_inside = match bound {
-        Bound::Is(Op::NotEqual, limit) => {
-            (least.amount()..=most.amount()).contains(&limit.amount())
-        }
-        _ => bound.is_too_small(least) && bound.is_too_large(most),
+        Bound::Is(Op::NotEqual, limit) => (min.amount()..=max.amount()).contains(&limit.amount()),
+        _ => bound.is_too_small(min) && bound.is_too_large(max),
     };
-    has_limit_inside || bound.holds(least) != bound.holds(most)
+    has_limit_inside || bound.holds(min) != bound.holds(max)
 }
 
 /// Whether a limit on all runs is about a percentile or a mean, which a few runs already estimate.
-pub(crate) fn is_estimated(wanted: &Wanted, unit: Unit) -> bool {
+pub(crate) fn is_estimated(wanted: &MetricBound, unit: Unit) -> bool {
     match wanted.statistic {
         None => unit == Unit::Ratio,
         Some(Statistic::Min | Statistic::Max | Statistic::Count) => false,
@@ -143,7 +141,7 @@ pub(crate) fn is_estimated(wanted: &Wanted, unit: Unit) -> bool {
 }
 
 /// Whether a limit on all runs fails whatever further runs measure.
-pub(crate) fn stays_missed(wanted: &Wanted, unit: Unit, value: u64) -> bool {
+pub(crate) fn stays_missed(wanted: &MetricBound, unit: Unit, value: u64) -> bool {
     let quantity = quantity(unit, wanted.statistic, value);
     match wanted.statistic {
         _ if is_estimated(wanted, unit) => false,
@@ -153,12 +151,12 @@ pub(crate) fn stays_missed(wanted: &Wanted, unit: Unit, value: u64) -> bool {
 }
 
 /// The limit that a failure has as its property.
-pub(crate) fn named<'a>(expect: &'a Expect, name: &str) -> Option<&'a Wanted> {
+pub(crate) fn named<'a>(expect: &'a Expect, name: &str) -> Option<&'a MetricBound> {
     expect.each.iter().chain(&expect.all).find(|wanted| wanted.to_string() == name)
 }
 
 /// Whether the value of a run is above the limit. Otherwise, a run that does less may miss the limit too.
-pub(crate) fn is_exceeded(outcome: &Outcome, wanted: &Wanted) -> bool {
+pub(crate) fn is_exceeded(outcome: &Outcome, wanted: &MetricBound) -> bool {
     let unit = unit(&wanted.measure, &outcome.details.own_measures);
     Reading::of_run(outcome, wanted).is_some_and(|reading| {
         wanted.bound.is_too_large(quantity(unit, wanted.statistic, reading.value))
@@ -166,7 +164,7 @@ pub(crate) fn is_exceeded(outcome: &Outcome, wanted: &Wanted) -> bool {
 }
 
 /// The result of a limit in one run. The words give each way to miss it its own fingerprint.
-pub(crate) fn finding(outcome: &Outcome, wanted: &Wanted) -> Finding {
+pub(crate) fn finding(outcome: &Outcome, wanted: &MetricBound) -> Finding {
     let unit = unit(&wanted.measure, &outcome.details.own_measures);
     let reading = Reading::of_run(outcome, wanted);
     let (verdict, why) = match (meets(wanted, unit, reading), reading) {
@@ -174,10 +172,10 @@ pub(crate) fn finding(outcome: &Outcome, wanted: &Wanted) -> Finding {
         (None, _) => (Verdict::NotJudged, "a wait has no known end".to_owned()),
         (_, None) => (Verdict::Broken, "the run has no such value".to_owned()),
         (_, Some(Reading { value, at_most, .. })) => {
-            let least = if at_most == Reading::ENDLESS { "at least " } else { "" };
+            let min = if at_most == Reading::ENDLESS { "at least " } else { "" };
             let side = if is_exceeded(outcome, wanted) { "is above" } else { "misses" };
             let value = show_beside_limit(wanted, unit, value);
-            (Verdict::Broken, format!("the run measured {least}`{value}`, which {side} the limit"))
+            (Verdict::Broken, format!("the run measured {min}`{value}`, which {side} the limit"))
         }
     };
 
@@ -187,7 +185,7 @@ pub(crate) fn finding(outcome: &Outcome, wanted: &Wanted) -> Finding {
 
 /// The limits that fail because of this run alone.
 pub(crate) fn missed(outcome: &Outcome, expect: &Expect) -> Vec<Finding> {
-    let is_lost = |wanted: &&Wanted| {
+    let is_lost = |wanted: &&MetricBound| {
         let unit = unit(&wanted.measure, &outcome.details.own_measures);
         !is_estimated(wanted, unit)
             && !expect.each.contains(wanted)
@@ -208,7 +206,7 @@ pub(crate) const STARTED: &str = "started";
 
 /// Whether a run counts for a limit. A known failure can end a run early. It then counts only for the limits that a
 /// longer run would miss too.
-pub(crate) fn is_judged(outcome: &Outcome, wanted: &Wanted) -> bool {
+pub(crate) fn is_judged(outcome: &Outcome, wanted: &MetricBound) -> bool {
     if outcome.finding(STARTED).is_some_and(|finding| finding.verdict == Verdict::Unknown) {
         return false;
     }

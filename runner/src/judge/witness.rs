@@ -59,9 +59,9 @@ pub(crate) fn of(runner: &Runner<'_>, options: &Options, entry: &Accepted) -> Op
     let question = Question {
         file,
         property: entry.property.clone(),
-        protocol: runner.entry().name(),
-        rust_type: runner.entry().info().type_name,
-        planted: runner.entry().planted(options),
+        protocol: runner.protocol().name(),
+        rust_type: runner.protocol().info().type_name,
+        planted: runner.protocol().planted(options),
     };
 
     let answers = || ANSWERS.lock().unwrap_or_else(PoisonError::into_inner);
@@ -98,7 +98,7 @@ fn ask(tested: &Runner<'_>, path: &str, question: &Question) -> Result<Witness, 
     };
 
     // A planted bug needs no run to show whether it is there.
-    let mut bugs = tested.entry().planted(&subject.options);
+    let mut bugs = tested.protocol().planted(&subject.options);
     bugs.extend(failure.iter().flat_map(|failure| failure.overrides.bugs.clone()));
     if let Some(bug) = bugs.iter().find(|bug| !planted.contains(bug)) {
         return Ok(Witness::Lacks(bug.clone()));

@@ -8,7 +8,7 @@ use sim_core::{Span, Time};
 use std::collections::BTreeSet;
 
 /// The run without faults lasts a quarter of the duration, but at least this long.
-const LEAST: Span = Span::secs(3);
+const MIN: Span = Span::secs(3);
 
 impl Runner<'_> {
     /// The name and the description of each pattern that a swarm has drawn. There are none if the faults of this case
@@ -23,7 +23,7 @@ impl Runner<'_> {
 
         // A slow start has changed the times.
         let [drawn, own] = [&plan, &case.plan].map(|plan| {
-            plan.strikes.iter().map(|planned| (&planned.fault, &planned.on, planned.lasts))
+            plan.faults.iter().map(|planned| (&planned.fault, &planned.on, planned.lasts))
         });
         let has_choice = patterns.len() > 1
             || case.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm);
@@ -38,7 +38,7 @@ impl Runner<'_> {
     }
 
     fn can_aim(&self) -> bool {
-        self.entry.info().adapter.has_unknown_messages() && !self.is_real_time()
+        self.protocol.info().adapter.has_unknown_messages() && !self.is_real_time()
     }
 
     fn aimed(&self, case: &Case<'_>) -> (Plan, Vec<(&'static str, &'static str)>) {
@@ -56,10 +56,10 @@ impl Runner<'_> {
     fn message_types(&self) -> &[String] {
         self.message_types.get_or_init(|| {
             let mut case = self.sample_case(0);
-            case.plan.strikes.clear();
-            let end = Time::ZERO + LEAST.max(Span(case.plan.heal.0 / 4));
+            case.plan.faults.clear();
+            let end = Time::ZERO + MIN.max(Span(case.plan.heal.0 / 4));
             let output =
-                self.entry.run(&case.job(Extras::traced(TraceDetail::Steps)), &|now| now >= end);
+                self.protocol.run(&case.job(Extras::traced(TraceDetail::Steps)), &|now| now >= end);
 
             let mut types = BTreeSet::new();
             for step in output.trace.iter().flat_map(|trace| &trace.steps) {

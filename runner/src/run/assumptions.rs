@@ -13,7 +13,7 @@ pub(super) fn add_notes(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outc
     }
 
     let has_model =
-        runner.entry().info().is_built_in || runner.entry().model(&case.options).is_some();
+        runner.protocol().info().is_built_in || runner.protocol().model(&case.options).is_some();
     if !has_model && outcome.verdict() == Verdict::Broken {
         timely_messages(runner, case, outcome);
         all_nodes(runner, case, outcome);
@@ -28,16 +28,16 @@ pub(super) fn needs_repeated_write(
     outcome: &Outcome,
     trace: &Trace,
 ) -> Vec<String> {
-    let entry = runner.entry();
+    let protocol = runner.protocol();
     let mut violated = runner.failures(outcome);
     violated.retain(|finding| {
         finding.verdict == Verdict::Broken
-            && !entry.info().endings.contains(&finding.property.as_str())
+            && !protocol.info().endings.contains(&finding.property.as_str())
     });
 
     let arrivals = &trace.details.write_arrivals;
     let has_repetition = BTreeSet::from_iter(arrivals.values()).len() < arrivals.len();
-    if entry.info().is_built_in || violated.is_empty() || !has_repetition {
+    if protocol.info().is_built_in || violated.is_empty() || !has_repetition {
         return Vec::new();
     }
 
@@ -45,7 +45,7 @@ pub(super) fn needs_repeated_write(
     if let Some(clients) = &mut job.clients {
         clients.policy.sends_writes_once = true;
     }
-    let control = entry.run(&job, &()).outcome;
+    let control = protocol.run(&job, &()).outcome;
     violated.retain(|finding| {
         control.finding(&finding.property).is_some_and(|same| same.verdict == Verdict::Holds)
     });
@@ -55,7 +55,7 @@ pub(super) fn needs_repeated_write(
 /// Adds a note if a run only failed to recover, and a random crash lasted for ever.
 fn all_nodes(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) {
     let first = first_random(&case.scenario);
-    let mut random = case.plan.strikes.iter().filter(|planned| planned.id.fault >= first);
+    let mut random = case.plan.faults.iter().filter(|planned| planned.id.fault >= first);
 
     // A violation without a step is a deadline that has passed.
     let is_late = |finding: &Finding| finding.step.is_none() && finding.at > Some(case.plan.heal);
@@ -77,15 +77,15 @@ fn all_nodes(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) {
 
 /// Adds a note if a failed promise does not cover delays, and the protocol declares no limit for them.
 fn timely_messages(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) {
-    let entry = runner.entry();
-    if entry.contract(&case.options).max_delay.is_some() {
+    let protocol = runner.protocol();
+    if protocol.contract(&case.options).max_delay.is_some() {
         return;
     }
 
     let has_failed = |name: &str| {
         outcome.finding(name).is_some_and(|finding| finding.verdict == Verdict::Broken)
     };
-    if entry
+    if protocol
         .contract(&case.options)
         .promises()
         .iter()

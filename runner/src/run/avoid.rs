@@ -17,13 +17,13 @@ impl Runner<'_> {
     ) -> Option<Case<'c>> {
         let mut options = case.options.clone();
         for bug in planted {
-            options = bugs::without(self.entry, &options, bug)?;
+            options = bugs::without(self.protocol, &options, bug)?;
         }
         if !avoid.is_empty() {
-            options = changed(self.entry, &options, avoid.get(self.entry.name())?).ok()?;
+            options = changed(self.protocol, &options, avoid.get(self.protocol.name())?).ok()?;
         }
 
-        let options = foreign::fitted(options, self.entry, self.scenario, &self.catalogue);
+        let options = foreign::fitted(options, self.protocol, self.scenario, &self.catalogue);
         Some(Case { options, ..case.clone() })
     }
 
@@ -37,11 +37,11 @@ impl Runner<'_> {
     ) -> Option<Scenario> {
         let mut scenario = self.scenario_of(case, property);
         let options = &mut scenario.subjects[0].options;
-        if let Some(sound) = self.without_bugs(options) {
-            *options = sound;
+        if let Some(without_bug) = self.without_bugs(options) {
+            *options = without_bug;
         }
         for bug in planted {
-            *options = self.entry.plant(options, bug)?;
+            *options = self.protocol.plant(options, bug)?;
         }
         Some(scenario)
     }
@@ -50,7 +50,8 @@ impl Runner<'_> {
 /// Refuses a known failure whose `avoid` names a protocol or an option that does not exist.
 pub(super) fn check(
     scenario: &Scenario,
-    (entry, options): (&dyn DynProtocol, &Options),
+    entry: &dyn DynProtocol,
+    options: &Options,
     catalogue: &Catalogue,
 ) -> Result<(), String> {
     for (name, known) in &scenario.known_failures {
@@ -68,19 +69,23 @@ pub(super) fn check(
     Ok(())
 }
 
-fn changed(entry: &dyn DynProtocol, options: &Options, keys: &Section) -> Result<Options, String> {
-    let mut section = entry.format().write_options(options);
-    lay(keys, &mut section);
+fn changed(
+    protocol: &dyn DynProtocol,
+    options: &Options,
+    keys: &Section,
+) -> Result<Options, String> {
+    let mut section = protocol.format().write_options(options);
+    overlay(keys, &mut section);
     with_section(&section, |section| {
-        entry.format().read_options(section).map_err(|e| e.message().to_owned())
+        protocol.format().read_options(section).map_err(|e| e.message().to_owned())
     })
 }
 
 /// Sets keys in a section. A table keeps its other keys.
-fn lay(keys: &Section, section: &mut Section) {
+fn overlay(keys: &Section, section: &mut Section) {
     for (key, value) in keys {
         match (value, section.get_mut(key)) {
-            (Value::Object(inner), Some(Value::Object(old))) => lay(inner, old),
+            (Value::Object(inner), Some(Value::Object(old))) => overlay(inner, old),
             _ => drop(section.insert(key.clone(), value.clone())),
         }
     }

@@ -13,26 +13,27 @@ use std::sync::Mutex;
 
 /// The bugs that have not acted in any run so far. Each costs a second run of each seed.
 #[derive(Debug, Default)]
-pub(super) struct Idle(Mutex<BTreeSet<String>>);
+pub(super) struct WithoutEffect(Mutex<BTreeSet<String>>);
 
-impl Idle {
-    pub(crate) fn of(bugs: Vec<String>) -> Idle {
-        Idle(Mutex::new(bugs.into_iter().collect()))
+impl WithoutEffect {
+    pub(crate) fn of(bugs: Vec<String>) -> WithoutEffect {
+        WithoutEffect(Mutex::new(bugs.into_iter().collect()))
     }
 }
 
 /// The options without one of their bugs. None if they do not plant it.
-pub(crate) fn without(entry: &dyn DynProtocol, options: &Options, bug: &str) -> Option<Options> {
-    entry.planted(options).iter().find(|id| *id == bug)?;
-    let mut section = entry.format().write_options(options);
+pub(crate) fn without(protocol: &dyn DynProtocol, options: &Options, bug: &str) -> Option<Options> {
+    protocol.planted(options).iter().find(|id| *id == bug)?;
+    let mut section = protocol.format().write_options(options);
     let lists = section.iter_mut().filter(|(key, _)| key.ends_with("bugs"));
     lists.filter_map(|(_, list)| list.as_array_mut()).for_each(|list| list.retain(|id| id != bug));
-    with_section(&section, |section| entry.format().read_options(section).ok())
+    with_section(&section, |section| protocol.format().read_options(section).ok())
 }
 
 impl Runner<'_> {
-    /// Returns the time of the violation that leads the story, or else of the last one. None without a violation.
-    fn time_of_story(outcome: &Outcome, trace: &Trace) -> Option<Time> {
+    /// Returns the time of the violation that leads the counterexample, or else of the last one. None without a
+    /// violation.
+    fn time_of_counterexample(outcome: &Outcome, trace: &Trace) -> Option<Time> {
         let failed = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
         let times = failed.map(|finding| {
             let is_lead = trace.details.lead.as_ref() == Some(&finding.property);
@@ -42,17 +43,18 @@ impl Runner<'_> {
     }
 
     /// The planted bugs that have acted neither in this run nor in an earlier one.
-    pub(crate) fn idle_bugs(
+    pub(crate) fn bugs_without_effect(
         &self,
         case: &Case<'_>,
         outcome: &Outcome,
         monitor: &dyn Monitor,
     ) -> BTreeSet<String> {
-        let known = || self.idle_bugs.0.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
-        let mut idle = known().clone();
-        idle.retain(|bug| self.is_same_without(bug, case, outcome, monitor) == Some(true));
-        known().retain(|bug| idle.contains(bug));
-        idle
+        let known =
+            || self.bugs_without_effect.0.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
+        let mut no_effect = known().clone();
+        no_effect.retain(|bug| self.is_same_without(bug, case, outcome, monitor) == Some(true));
+        known().retain(|bug| no_effect.contains(bug));
+        no_effect
     }
 
     fn is_same_without(
@@ -62,7 +64,7 @@ impl Runner<'_> {
         outcome: &Outcome,
         monitor: &dyn Monitor,
     ) -> Option<bool> {
-        self.is_same_with(without(self.entry, &case.options, bug)?, case, outcome, monitor)
+        self.is_same_with(without(self.protocol, &case.options, bug)?, case, outcome, monitor)
     }
 
     /// Returns whether other options give the same run, or none if it was cancelled.
@@ -110,21 +112,21 @@ impl Runner<'_> {
 impl Runner<'_> {
     /// The summary of one run, with the warnings that a report of many runs has.
     pub fn sum_up_one(&self, case: &Case<'_>, outcome: &Outcome) -> sim_core::summary::Summary {
-        let mut collector = crate::tally::Collector::default();
-        let idle_bugs = self.idle_bugs(case, outcome, &());
-        collector.add_run(outcome.clone(), idle_bugs, &self.expect(outcome.nodes));
-        collector.sum_up(self, case.seed)
+        let mut builder = crate::summarize::SummaryBuilder::default();
+        let bugs_without_effect = self.bugs_without_effect(case, outcome, &());
+        builder.add_run(outcome.clone(), bugs_without_effect, &self.expect(outcome.nodes));
+        builder.sum_up(self, case.seed)
     }
 
     /// Adds the planted bugs to the trace of a failed run, and the first step that the run without them does not have.
     pub fn mark_bugs(&self, case: &Case<'_>, outcome: &Outcome, trace: &mut Trace) {
-        let Some(until) = Self::time_of_story(outcome, trace) else { return };
+        let Some(until) = Self::time_of_counterexample(outcome, trace) else { return };
 
         // Name the bugs in the trace, and take them out of the options.
-        let known = self.entry.plantable_bugs();
+        let known = self.protocol.plantable_bugs();
         let mut options = Some(case.options.clone());
-        for id in self.entry.planted(&case.options) {
-            options = options.and_then(|options| without(self.entry, &options, &id));
+        for id in self.protocol.planted(&case.options) {
+            options = options.and_then(|options| without(self.protocol, &options, &id));
             if let Some(bug) = known.iter().find(|bug| bug.id == id) {
                 trace.details.bugs.push((id, bug.about.to_owned()));
             }
@@ -135,20 +137,22 @@ impl Runner<'_> {
         }
 
         // Run the same case without them, up to the violation, and compare the traces.
-        let sound = Case { options, ..case.clone() };
+        let without_bug = Case { options, ..case.clone() };
         let detail = TraceDetail::states_if(trace.is_showing());
-        let without_bugs = self.entry.run(&sound.job(Extras::traced(detail)), &|now| now > until);
+        let without_bugs =
+            self.protocol.run(&without_bug.job(Extras::traced(detail)), &|now| now > until);
         trace.details.first_difference =
             without_bugs.trace.and_then(|without_bugs| first_difference(trace, &without_bugs));
     }
 
     /// The options without their planted bugs. None if they have none.
     pub fn without_bugs(&self, options: &Options) -> Option<Options> {
-        let mut sound = None;
-        for id in self.entry.planted(options) {
-            sound = Some(without(self.entry, sound.as_ref().unwrap_or(options), &id)?);
+        let mut without_bug = None;
+        for id in self.protocol.planted(options) {
+            without_bug =
+                Some(without(self.protocol, without_bug.as_ref().unwrap_or(options), &id)?);
         }
-        sound
+        without_bug
     }
 }
 

@@ -35,8 +35,16 @@ pub struct Case<'a> {
 impl Case<'_> {
     /// Returns all inputs of the run, as a protocol takes them.
     pub fn job(&self, extras: Extras) -> Job<'_> {
-        let Scenario { clients, network, costs, clocks, settle, operations, expect, .. } =
-            self.scenario.as_ref();
+        let Scenario {
+            clients,
+            network,
+            costs,
+            clocks,
+            recovery_time: recovery,
+            operations,
+            expect,
+            ..
+        } = self.scenario.as_ref();
 
         // A case without clients has no load.
         let load = if clients.count > 0 { self.load.as_ref() } else { None };
@@ -66,7 +74,7 @@ impl Case<'_> {
             options: &self.options,
             clients: client_settings,
             plan: self.plan.clone(),
-            recovery_time: *settle,
+            recovery_time: *recovery,
             expected: [&expect.holds[..], &expect.breaks, &expect.checked].concat(),
             mode: self.mode.clone(),
             foreign: self.foreign.clone(),

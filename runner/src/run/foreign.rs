@@ -20,11 +20,11 @@ fn named(scenario: &Scenario) -> Vec<FaultKind> {
 /// Why a program cannot take the faults of a scenario.
 pub(super) fn refusal(
     scenario: &Scenario,
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     options: &Options,
     external: &External,
 ) -> Option<String> {
-    let adapter = entry.info().adapter;
+    let adapter = protocol.info().adapter;
     let lacks_client = adapter.runs_servers() && !adapter.services(options).has_client;
     if lacks_client && scenario.clients.count > 0 {
         let help = "name its program, or write clients.count = 0";
@@ -35,7 +35,7 @@ pub(super) fn refusal(
         .nemesis
         .as_ref()
         .is_some_and(|nemesis| !matches!(nemesis.kinds, FaultKinds::These(_)));
-    if has_others && entry.info().adapter.takes_only_named_faults() {
+    if has_others && protocol.info().adapter.takes_only_named_faults() {
         let help = "list them in [nemesis], for example kinds = [\"cut\"]";
         return Some(format!("a Maelstrom node gets only the random faults that you name; {help}"));
     }
@@ -48,12 +48,12 @@ pub(super) fn refusal(
 /// The options of foreign code under the faults of a scenario, and with the model of its algorithm.
 pub(super) fn fitted(
     mut options: Options,
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     scenario: &Scenario,
     catalogue: &Catalogue,
 ) -> Options {
     if scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm) {
-        options = entry.info().adapter.under_swarm(&options);
+        options = protocol.info().adapter.under_swarm(&options);
     }
-    entry.with_model(options, catalogue)
+    protocol.with_model(options, catalogue)
 }

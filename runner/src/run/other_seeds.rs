@@ -9,15 +9,21 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// If a pattern is mistyped, all these seeds run once more to find that out.
-const MOST_SEEDS: usize = 32;
+const MAX_SEEDS: usize = 32;
 
 #[derive(Default)]
 pub(super) struct Cache {
     /// The seeds of the whole command. Without them, those of the scenario count.
     seeds: OnceLock<Range<u64>>,
     has_patterns: OnceLock<bool>,
-    /// The last result, with the seeds and the start that it was made for.
-    last: Mutex<Option<(Range<u64>, sim_core::Span, Arc<[OtherSeed]>)>>,
+    last: Mutex<Option<Sampled>>,
+}
+
+/// The other seeds of a case, with the seeds and the start that they were made for.
+struct Sampled {
+    seeds: Range<u64>,
+    start: sim_core::Span,
+    others: Arc<[OtherSeed]>,
 }
 
 impl Runner<'_> {
@@ -29,26 +35,24 @@ impl Runner<'_> {
     /// Adds the other seeds to a case. `start` is the time that the servers need to start.
     pub(super) fn add_other_seeds(&self, case: &mut Case<'_>, start: sim_core::Span) {
         let cache = &self.other_seeds;
-        let has_patterns = || Services::of(self.entry, &self.options).has_patterns;
+        let has_patterns = || Services::of(self.protocol, &self.options).has_patterns;
         if !*cache.has_patterns.get_or_init(has_patterns) {
             return;
         }
 
         let seeds = cache.seeds.get().cloned().unwrap_or_else(|| self.scenario.own_seeds());
         let mut last = cache.last.lock().unwrap_or_else(PoisonError::into_inner);
-        last.take_if(|(known_seeds, known_start, _)| {
-            *known_seeds != seeds || *known_start != start
-        });
+        last.take_if(|known| known.seeds != seeds || known.start != start);
 
-        let (.., others) = last.get_or_insert_with(|| {
+        let sampled = last.get_or_insert_with(|| {
             let mut others = Vec::new();
-            for seed in seeds.clone().take(MOST_SEEDS) {
+            for seed in seeds.clone().take(MAX_SEEDS) {
                 let mut other = self.sample_case(seed);
                 self.move_behind_start(&mut other, start);
                 others.push(OtherSeed { seed, nodes: other.nodes, plan: other.plan });
             }
-            (seeds, start, others.into())
+            Sampled { seeds, start, others: others.into() }
         });
-        case.foreign.other_seeds = others.clone();
+        case.foreign.other_seeds = sampled.others.clone();
     }
 }

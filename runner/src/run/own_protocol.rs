@@ -3,6 +3,9 @@
 //! Such a protocol may not be deterministic, so its failures are repeated before they are reported. And the random
 //! faults, which know nothing about the protocol, may stop it for ever, so most seeds leave out those crashes. In a
 //! comparison, it may also lack the leader that the faults of the other protocols hit.
+//!
+//! Those crashes are found in a run of their own and removed from the plan, so failure files and shrinking see an
+//! ordinary plan.
 
 use super::{Case, Extras, Runner};
 use harness::run::repeat;
@@ -19,7 +22,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 /// elements has the same order in half of all runs.
 const THOROUGH_STEPS: u64 = 300_000;
 const FEWEST_REPETITIONS: u64 = 2;
-const MOST_REPETITIONS: u64 = 200;
+const MAX_REPETITIONS: u64 = 200;
 
 /// One of this many seeds is repeated although it has passed.
 const REPEATS_EVERY: u64 = 32;
@@ -40,7 +43,7 @@ pub(super) struct Known {
 
 impl Runner<'_> {
     fn is_own_process(&self) -> bool {
-        !self.entry.info().is_built_in && !self.entry.info().is_foreign
+        !self.protocol.info().is_built_in && !self.protocol.info().is_foreign
     }
 
     /// Repeats a run of a user's own protocol many times. If a repetition differs, the outcome gets a violation of
@@ -71,7 +74,7 @@ impl Runner<'_> {
         if !self.is_own_process() || has_order {
             return true;
         }
-        repeat(self.entry, &case.job(Extras::default()), outcome, times, monitor)
+        repeat(self.protocol, &case.job(Extras::default()), outcome, times, monitor)
     }
 
     /// Repeats a run of a search if it has failed, and some runs that have not. A search that passes would otherwise
@@ -102,7 +105,7 @@ impl Runner<'_> {
         if !stays_within_promises
             || case.seed % KEEPS_CRASHES == KEEPS_CRASHES - 1
             || !self.is_own_process()
-            || !self.entry.info().has_progress_condition
+            || !self.protocol.info().has_progress_condition
         {
             return;
         }
@@ -110,14 +113,15 @@ impl Runner<'_> {
         // Finding them costs a run, so first look whether this plan can have any.
         let first_random = plan::first_random(&case.scenario);
         let may_be_fatal = |planned: &PlannedFault| {
-            let is_final = planned.lasts == Lasts::Forever || planned.fault.kind().hurts_disks();
+            let is_final =
+                planned.lasts == Lasts::Forever || planned.fault.kind().loses_synced_data();
             planned.id.fault >= first_random
                 && planned.fault.kind().is_crash()
                 && (is_final || !self.survives_restarts())
         };
-        if case.plan.strikes.iter().any(may_be_fatal) {
-            let fatal = self.entry.fatal_crashes(&case.job(Extras::default()), first_random);
-            case.plan.strikes.retain(|planned| !fatal.contains(&planned.id));
+        if case.plan.faults.iter().any(may_be_fatal) {
+            let fatal = self.protocol.fatal_crashes(&case.job(Extras::default()), first_random);
+            case.plan.faults.retain(|planned| !fatal.contains(&planned.id));
         }
     }
 
@@ -127,7 +131,7 @@ impl Runner<'_> {
         let is_compared = case.scenario.subjects.len() > 1;
         is_compared
             && self.is_own_process()
-            && !self.entry.info().claims_roles
+            && !self.protocol.info().claims_roles
             && !self.has_leader()
     }
 
@@ -135,7 +139,7 @@ impl Runner<'_> {
         if !self.replaces_leader(case) {
             return;
         }
-        for planned in &mut case.plan.strikes {
+        for planned in &mut case.plan.faults {
             planned.fault.each_targets(&mut |targets| {
                 for target in
                     targets.iter_mut().filter(|target| **target == Target::The(Role::Leader))
@@ -149,8 +153,9 @@ impl Runner<'_> {
     fn has_leader(&self) -> bool {
         *self.own_protocol.has_leader.get_or_init(|| {
             let mut case = self.sample_case(0);
-            case.plan.strikes.clear();
-            let trace = self.entry.run(&case.job(Extras::traced(TraceDetail::Outline)), &()).trace;
+            case.plan.faults.clear();
+            let trace =
+                self.protocol.run(&case.job(Extras::traced(TraceDetail::Outline)), &()).trace;
 
             let mut effects =
                 trace.iter().flat_map(|trace| &trace.steps).flat_map(|step| &step.effects);
@@ -163,7 +168,7 @@ impl Runner<'_> {
             let mut case = self.sample_case(0);
             let at = Time::ZERO + Span::secs(1);
             case.plan.heal = at + Span::millis(1);
-            case.plan.strikes = vec![PlannedFault {
+            case.plan.faults = vec![PlannedFault {
                 id: FaultId { fault: 1, nth: 1 },
                 at,
                 on: None,
@@ -171,12 +176,12 @@ impl Runner<'_> {
                 lasts: Lasts::UntilHealed,
                 name: None,
             }];
-            self.entry.fatal_crashes(&case.job(Extras::default()), 1).is_empty()
+            self.protocol.fatal_crashes(&case.job(Extras::default()), 1).is_empty()
         })
     }
 }
 
 /// How often a thorough check repeats a run.
 fn repetitions(outcome: &Outcome) -> u64 {
-    (THOROUGH_STEPS / outcome.steps.max(1)).clamp(FEWEST_REPETITIONS, MOST_REPETITIONS)
+    (THOROUGH_STEPS / outcome.steps.max(1)).clamp(FEWEST_REPETITIONS, MAX_REPETITIONS)
 }

@@ -1,8 +1,8 @@
 //! The one way from a case to its outcome: simulate it, confirm it, decide what counts, and add notes and metrics.
 
-use super::{Case, Runner, assumptions, story};
+use super::{Case, Runner, assumptions, counterexample};
 use crate::judge::known_failures;
-use crate::tally::counts;
+use crate::summarize::counts;
 use crate::{benchmark, small};
 use harness::{Confirm, Extras, Latch, Monitor, RunMode, RunOutput, TraceDetail};
 use scenarios::format::{Expect, Scenario};
@@ -28,7 +28,7 @@ impl Runner<'_> {
 
         // Simulate. A cancellation during the adapter's second run leaves the first one whole.
         let first_run = FirstRun { runner: self, monitor: latch, has_ended: Cell::new(false) };
-        let mut output = self.entry.run(&case.job(extras), &first_run);
+        let mut output = self.protocol.run(&case.job(extras), &first_run);
         if latch.was_cancelled() && !first_run.has_ended.get() {
             cut_short(&mut output.outcome);
         }
@@ -43,7 +43,7 @@ impl Runner<'_> {
         // Repeat a small run with a trace, to find the costs of its operations. Other runs do not pay for this.
         if may_repeat() && output.trace.is_none() && small::is_small(self, case, &output.outcome) {
             let traced = Extras { trace: TraceDetail::Steps, ..extras };
-            let again = self.entry.run(&case.job(traced), latch);
+            let again = self.protocol.run(&case.job(traced), latch);
             if !latch.was_cancelled() {
                 small::add(case, &mut output.outcome, &mut again.trace.unwrap_or_default());
             }
@@ -64,13 +64,13 @@ impl Runner<'_> {
         self.test_excuses_and_known_failures(case, output, &|_| monitor.is_cancelled(end));
 
         let RunOutput { outcome, trace, .. } = output;
-        self.add_idle_faults(case, outcome);
+        self.add_faults_without_effect(case, outcome);
         assumptions::add_notes(self, case, outcome);
         self.add_benchmark(case, outcome);
 
         if let Some(trace) = trace {
             trace.details.breaks.clone_from(&case.scenario.expect.breaks);
-            story::add_details(self, case, outcome, trace);
+            counterexample::add_details(self, case, outcome, trace);
             if small::is_small(self, case, outcome) {
                 small::add(case, outcome, trace);
             }
@@ -92,7 +92,7 @@ impl Runner<'_> {
         let limited = each.iter().chain(all).map(|limit| &limit.measure);
         let mut expected = limited.chain(between.iter().map(|limit| &limit.measure));
 
-        let habits = || benchmark::Habits::of(self.entry, &case.scenario.clients);
+        let habits = || benchmark::Habits::of(self.protocol, &case.scenario.clients);
         if self.is_benchmark.load(Ordering::Relaxed)
             || expected.any(|name| benchmark::has_measure(name))
         {

@@ -1,7 +1,7 @@
 //! Runs a range of seeds on all cores.
 
-use super::{Case, Extras, Runner, Unsteady};
-use crate::tally::Collector;
+use super::{Case, Divergence, Extras, Runner};
+use crate::summarize::SummaryBuilder;
 use harness::run::DETERMINISTIC;
 use harness::{DigestDetail, Monitor};
 use rayon::prelude::*;
@@ -60,7 +60,7 @@ impl Runner<'_> {
         let case = self.monitored_case(seeds.start, with_progress);
         let outcome = self.run_case(&case, Extras::confirmed(), with_progress).outcome;
 
-        let mut first = Collector::default();
+        let mut first = SummaryBuilder::default();
         let has_unfit_test = outcome.program.has_unfit_test;
         if self.is_result(&outcome) {
             on_outcome(&case, &outcome);
@@ -92,33 +92,33 @@ impl Runner<'_> {
         seeds: Range<u64>,
         monitor: &(dyn Monitor + Sync),
         on_outcome: OnOutcome<'_>,
-    ) -> Collector {
-        let add_seed = |mut collector: Collector, seed| {
+    ) -> SummaryBuilder {
+        let add_seed = |mut builder: SummaryBuilder, seed| {
             let case = self.case(seed);
             let outcome = self.run_case(&case, Extras::confirmed(), monitor).outcome;
             if self.is_result(&outcome) {
                 on_outcome(&case, &outcome);
-                let idle_bugs = self.idle_bugs(&case, &outcome, monitor);
+                let bugs_without_effect = self.bugs_without_effect(&case, &outcome, monitor);
                 let expect = self.expect(outcome.nodes);
-                collector.add_run(outcome, idle_bugs, &expect);
+                builder.add_run(outcome, bugs_without_effect, &expect);
             }
-            collector
+            builder
         };
         seeds
             .into_par_iter()
             .take_any_while(|_| !monitor.is_cancelled(Time::ZERO))
-            .fold(Collector::default, add_seed)
-            .reduce(Collector::default, Collector::merge)
+            .fold(SummaryBuilder::default, add_seed)
+            .reduce(SummaryBuilder::default, SummaryBuilder::merge)
     }
 
     /// Runs every seed twice and returns the first one whose two runs differ.
-    pub fn run_twice(&self, seeds: Range<u64>, stop: &AtomicBool) -> Option<Unsteady> {
+    pub fn run_twice(&self, seeds: Range<u64>, stop: &AtomicBool) -> Option<Divergence> {
         let differs = |seed: &u64| {
             let digest_of = |extras| self.run(*seed, extras).outcome.digest;
             !stop.load(Ordering::Relaxed)
                 && digest_of(Extras::default()) != digest_of(self.second_run())
         };
-        seeds.into_par_iter().find_first(differs).map(|seed| self.unsteady(seed))
+        seeds.into_par_iter().find_first(differs).map(|seed| self.divergence(seed))
     }
 
     /// What a second run of a seed must record. A program starts anew in it, and takes nothing from the first one.
@@ -130,7 +130,7 @@ impl Runner<'_> {
     }
 
     /// Finds where the runs of a seed differ that is known to be not deterministic.
-    pub fn unsteady(&self, seed: u64) -> Unsteady {
+    pub fn divergence(&self, seed: u64) -> Divergence {
         let record = || {
             self.run(seed, Extras { digest: DigestDetail::EachStep, ..Extras::default() }).recording
         };
@@ -138,14 +138,14 @@ impl Runner<'_> {
             (Some(first), Some(second)) => first.first_difference(&second),
             _ => None,
         };
-        Unsteady { seed, step }
+        Divergence { seed, step }
     }
 }
 
 /// Whether the summary of a program's first seed shows that other seeds would fail in the same way.
 fn does_not_work(summary: &Summary, has_unfit_test: bool) -> bool {
     // After a fault, a panic or a failed start may be a real finding.
-    let causes = if summary.fired.is_empty() || has_unfit_test {
+    let causes = if summary.fault_counts.is_empty() || has_unfit_test {
         &["no-panic", "started", DETERMINISTIC][..]
     } else {
         &[DETERMINISTIC]

@@ -18,7 +18,7 @@ impl Runner<'_> {
         if !self.expects_metrics() && !self.is_compared.load(Ordering::Relaxed) {
             return options;
         }
-        self.entry.info().adapter.with_own_starts(&options).unwrap_or(options)
+        self.protocol.info().adapter.with_own_starts(&options).unwrap_or(options)
     }
 
     /// The `--set` that `replay` needs to repeat a run of `compare`. None if the scenario alone gives the same run.
@@ -26,7 +26,7 @@ impl Runner<'_> {
     pub fn setting_of_comparison(&self) -> Option<&'static str> {
         let is_changed = self.is_compared.load(Ordering::Relaxed)
             && !self.expects_metrics()
-            && self.entry.info().adapter.with_own_starts(&self.subject.options).is_some();
+            && self.protocol.info().adapter.with_own_starts(&self.subject.options).is_some();
         is_changed.then_some("server.seeds-per-start=1")
     }
 
@@ -38,7 +38,7 @@ impl Runner<'_> {
     /// Whether all faults may heal later than `duration` says.
     #[doc(hidden)]
     pub fn waits_for_start(&self) -> bool {
-        self.entry.info().adapter.runs_servers() && self.scenario.nemesis.is_some()
+        self.protocol.info().adapter.runs_servers() && self.scenario.nemesis.is_some()
     }
 
     /// The time for which the random faults of a case must wait. The monitor can cancel the run that measures it.
@@ -67,7 +67,7 @@ impl Runner<'_> {
         };
 
         let first = first_random(&case.scenario);
-        for fault in case.plan.strikes.iter_mut().filter(|planned| planned.id.fault >= first) {
+        for fault in case.plan.faults.iter_mut().filter(|planned| planned.id.fault >= first) {
             fault.at = fault.at + shift;
         }
         case.plan.heal = case.plan.heal + shift + longer.min(MINUTE);
@@ -89,7 +89,7 @@ impl Runner<'_> {
     fn measure_start(&self, monitor: &dyn Monitor) -> Span {
         let mut case = self.sample_case(0);
         case.mode = RunMode::UntilStarted;
-        let outcome = self.entry.run(&case.job(Extras::default()), monitor).outcome;
+        let outcome = self.protocol.run(&case.job(Extras::default()), monitor).outcome;
         Span(outcome.program.started_at.unwrap_or_default().0.next_multiple_of(Span::millis(100).0))
     }
 }

@@ -4,7 +4,7 @@ use super::{Case, Runner};
 use scenarios::format::{Count, FaultKinds, FaultLine, What};
 use scenarios::nemesis::{self, ClusterInfo};
 use sim_core::fault::{FaultKind, Lasts, PlannedFault, Random};
-use sim_core::judge::{Claim, Source};
+use sim_core::judge::{Check, Source};
 use sim_core::outcome::Outcome;
 
 impl Runner<'_> {
@@ -16,11 +16,11 @@ impl Runner<'_> {
             return None;
         }
 
-        let protocol = self.entry.name();
+        let protocol = self.protocol.name();
         for line in &self.scenario.faults {
             let name = name_of(line);
             if line.what.kind() == FaultKind::Forge
-                && self.entry.info().lacks_lies(FaultKind::Forge)
+                && self.protocol.info().lacks_lies(FaultKind::Forge)
             {
                 return Some(format!(
                     "{name} cannot occur, because {protocol} declares no false messages \
@@ -54,26 +54,26 @@ impl Runner<'_> {
     }
 
     /// The Byzantine faults that a user's protocol promises to tolerate, but that the nemesis cannot inject.
-    pub(crate) fn impossible_lies(&self) -> Vec<Claim> {
+    pub(crate) fn impossible_lies(&self) -> Vec<Check> {
         let Some(nemesis) = &self.scenario.nemesis else { return Vec::new() };
-        let section = format!("{}.", self.entry.name());
+        let section = format!("{}.", self.protocol.name());
         let draws_options = self.scenario.keys.drawn.iter().any(|key| key.starts_with(&section));
-        if self.entry.info().is_built_in || self.entry.info().is_foreign || draws_options {
+        if self.protocol.info().is_built_in || self.protocol.info().is_foreign || draws_options {
             return Vec::new();
         }
 
-        let promised = self.entry.contract(&self.options).tolerated_faults();
+        let promised = self.protocol.contract(&self.options).tolerated_faults();
         let possible = self.possible_kinds();
-        let mut claims = Vec::new();
+        let mut checks = Vec::new();
         for &kind in &promised {
-            let is_wanted = kind.makes_liars() && nemesis::is_asked_for(kind, nemesis, &promised);
-            if is_wanted && (!possible.contains(&kind) || self.entry.info().lacks_lies(kind)) {
+            let is_wanted = kind.is_byzantine() && nemesis::is_asked_for(kind, nemesis, &promised);
+            if is_wanted && (!possible.contains(&kind) || self.protocol.info().lacks_lies(kind)) {
                 let (why, advice) = self.why_impossible(kind);
                 let name = format!("the promised fault {kind}");
-                claims.push(Claim::open(Source::Fault, &name, &why).advising(&advice));
+                checks.push(Check::open(Source::Fault, &name, &why).advising(&advice));
             }
         }
-        claims
+        checks
     }
 
     /// The kinds of fault that the nemesis can draw in any size of the cluster.
@@ -81,7 +81,7 @@ impl Runner<'_> {
         let Some(nemesis) = &self.scenario.nemesis else { return Vec::new() };
         let mut kinds = Vec::new();
         for nodes in self.sizes() {
-            let cluster = ClusterInfo::of(self.scenario, self.entry, &self.options, nodes);
+            let cluster = ClusterInfo::of(self.scenario, self.protocol, &self.options, nodes);
             kinds.append(&mut nemesis::allowed(nemesis, &cluster));
         }
         kinds
@@ -90,29 +90,29 @@ impl Runner<'_> {
     fn sizes(&self) -> Vec<u32> {
         match &self.scenario.nodes {
             Count::Any(sizes) => sizes.clone(),
-            fixed => vec![scenarios::plan::nodes(fixed, self.entry, &self.options, 0)],
+            fixed => vec![scenarios::plan::nodes(fixed, self.protocol, &self.options, 0)],
         }
     }
 
     /// Why the nemesis cannot inject a kind of fault, and what to write.
     fn why_impossible(&self, kind: FaultKind) -> (String, String) {
-        let entry = self.entry;
+        let entry = self.protocol;
         let protocol = entry.name();
         let nodes = self.sizes().into_iter().max().unwrap_or_default();
         let enough = entry.info().tolerating(1);
-        let lacks_liars = entry.info().makes_liars(kind)
+        let lacks_byzantine_nodes = entry.info().is_byzantine(kind)
             && entry.contract(&self.options).max_byzantine(nodes) == 0;
-        let no_liars = format!("{protocol} tolerates no Byzantine node among {nodes}");
+        let no_byzantine_nodes = format!("{protocol} tolerates no Byzantine node among {nodes}");
 
         if !entry.contract(&self.options).tolerated_faults().contains(&kind)
             && !entry.info().lacks_lies(kind)
         {
             let why = format!("{protocol} does not promise to tolerate it");
             (why, "remove it, or write nemesis.beyond = true".into())
-        } else if lacks_liars && entry.contract(&self.options).max_byzantine(enough) > 0 {
-            (no_liars, format!("write nodes = {enough}"))
-        } else if lacks_liars && !entry.info().is_built_in {
-            (no_liars, "declare `byzantine_nodes` and `Byzantine::lies`".into())
+        } else if lacks_byzantine_nodes && entry.contract(&self.options).max_byzantine(enough) > 0 {
+            (no_byzantine_nodes, format!("write nodes = {enough}"))
+        } else if lacks_byzantine_nodes && !entry.info().is_built_in {
+            (no_byzantine_nodes, "declare `byzantine_nodes` and `Byzantine::lies`".into())
         } else if entry.info().lacks_lies(kind) {
             let why = format!("{protocol} declares no false messages");
             (why, "remove it, or declare `Byzantine::lies`".into())
@@ -121,39 +121,43 @@ impl Runner<'_> {
         }
     }
 
-    /// Adds an open claim for each fault of the scenario that has had no effect in this run.
-    pub(super) fn add_idle_faults(&self, case: &Case<'_>, outcome: &mut Outcome) {
+    /// Adds an open check for each fault of the scenario that has had no effect in this run.
+    pub(super) fn add_faults_without_effect(&self, case: &Case<'_>, outcome: &mut Outcome) {
         // Nobody wrote the faults of a regression, and a fix can change which of them have an effect.
         if self.regression().is_some() {
             return;
         }
 
         for line in &case.scenario.faults {
-            let idle = outcome.faults.no_effect.iter().filter(|idle| idle.id.fault == line.id);
-            let planned = case.plan.strikes.iter().filter(|planned| planned.id.fault == line.id);
+            let no_effect =
+                outcome.faults.no_effect.iter().filter(|no_effect| no_effect.id.fault == line.id);
+            let planned = case.plan.faults.iter().filter(|planned| planned.id.fault == line.id);
 
             if self.external().is_none()
                 && planned.clone().next().is_some_and(|first| stays_hidden(first, case))
             {
-                let claim =
-                    Claim::open(Source::Fault, &name_of(line), "only a restart shows its effect");
-                outcome.untested.push(claim.advising("add a `crash` of the node after it"));
+                let check =
+                    Check::open(Source::Fault, &name_of(line), "only a restart shows its effect");
+                outcome.untested.push(check.advising("add a `crash` of the node after it"));
                 continue;
             }
 
             // A run that ends early does not list the faults that it has never reached.
             let has_occurred = outcome.faults.counts.of(line.what.kind()) > 0;
             let may_have_acted = has_occurred || outcome.has_known_failure();
-            if may_have_acted && idle.clone().count() < planned.count() {
+            if may_have_acted && no_effect.clone().count() < planned.count() {
                 continue;
             }
 
-            let why = idle.map(|idle| idle.why.as_str()).next().unwrap_or("it did not occur");
+            let why = no_effect
+                .map(|no_effect| no_effect.why.as_str())
+                .next()
+                .unwrap_or("it did not occur");
             let advice = match line.on {
                 Some(_) => "change its event (`on`), or remove it",
                 None => "change its time or its targets, or remove it",
             };
-            outcome.untested.push(Claim::open(Source::Fault, &name_of(line), why).advising(advice));
+            outcome.untested.push(Check::open(Source::Fault, &name_of(line), why).advising(advice));
         }
     }
 }
@@ -170,7 +174,7 @@ fn stays_hidden(damage: &PlannedFault, case: &Case<'_>) -> bool {
         (kind.is_crash() || kind == FaultKind::Restart) && ends_later
     };
     matches!(damage.fault.kind(), FaultKind::BitRot | FaultKind::LyingSync)
-        && !case.plan.strikes.iter().any(may_restart_later)
+        && !case.plan.faults.iter().any(may_restart_later)
 }
 
 fn name_of(line: &FaultLine) -> String {

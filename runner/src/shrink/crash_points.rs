@@ -1,6 +1,6 @@
 //! Replaces the lucky time of a crash by the crash point that it has hit. A point is still there after an edit.
 
-use super::bench::Bench;
+use super::shrinker::Shrinker;
 use crate::run::Extras;
 use scenarios::edit::each_list;
 use scenarios::format::{Scenario, Wait};
@@ -50,7 +50,7 @@ fn at_point(scenario: &Scenario, index: usize, name: &str) -> Scenario {
     scenario
 }
 
-impl Bench<'_> {
+impl Shrinker<'_> {
     /// Lets the last crashes wait for a crash point, if they only work at their exact time.
     pub(super) fn prefer_crash_points(&mut self) {
         let faults = self.best.faults.iter().enumerate().rev();

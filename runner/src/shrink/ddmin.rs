@@ -10,7 +10,7 @@ pub fn ddmin<T: Clone>(items: Vec<T>, happens: impl FnMut(&[T]) -> bool) -> Vec<
 /// Like [`ddmin`], with a maximum number of parts. The result may still contain items that are not needed, but it is
 /// found quickly.
 pub fn ddmin_in<T: Clone>(
-    most: usize,
+    max: usize,
     items: Vec<T>,
     mut happens: impl FnMut(&[T]) -> bool,
 ) -> Vec<T> {
@@ -44,7 +44,7 @@ pub fn ddmin_in<T: Clone>(
                 kept = rest;
                 parts = (parts - 1).max(2);
             }
-            None if size == 1 || parts >= most => break,
+            None if size == 1 || parts >= max => break,
             None => parts = (parts * 2).min(kept.len()),
         }
     }

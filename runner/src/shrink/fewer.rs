@@ -1,8 +1,8 @@
 //! Fewer nodes and clients. Random delays depend on the names of links, and these depend on the number of nodes. So a
 //! smaller cluster has a different run, and other seeds are tried as well.
 
-use super::bench::{Bench, Code};
 use super::neighbours::{FEWEST_NODES, smallest_cluster};
+use super::shrinker::{Code, Shrinker};
 use super::{HUGE, HUNT, SEEDS};
 use scenarios::edit::chances;
 use scenarios::format::{Count, Scenario};
@@ -12,7 +12,7 @@ use std::ops::Range;
 /// Up to this number of elements, delta debugging with the same seed is enough.
 const FEW: usize = 6;
 
-impl Bench<'_> {
+impl Shrinker<'_> {
     /// Removes clients without requests, then nodes, starting with the smallest cluster.
     pub(super) fn remove_nodes_and_clients(&mut self) {
         if !self.runs_servers() || self.best.operations.as_ref().is_none_or(Vec::is_empty) {
@@ -30,11 +30,11 @@ impl Bench<'_> {
         }
 
         // Try the smallest cluster first, so that the first success is the best.
-        let mut least = smallest_cluster(entry, &self.best.subjects[0].options);
+        let mut min = smallest_cluster(entry, &self.best.subjects[0].options);
         if self.searched_steps.is_some() {
-            least = least.max(FEWEST_NODES);
+            min = min.max(FEWEST_NODES);
         }
-        for fewer in least..nodes {
+        for fewer in min..nodes {
             let smaller = self.best.with_nodes(fewer);
             if smaller.is_some_and(|smaller| self.keep_on_some_seed(smaller, SEEDS)) {
                 return;

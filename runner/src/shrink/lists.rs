@@ -2,8 +2,8 @@
 //! other.
 
 use super::Size;
-use super::bench::Bench;
 use super::ddmin::ddmin_in;
+use super::shrinker::Shrinker;
 use sim_core::{NodeId, ScriptedOperation};
 use std::collections::BTreeSet;
 
@@ -12,7 +12,7 @@ const STRETCHES: usize = 16;
 /// Up to this number of elements, every pair is tried.
 const FEW: usize = 12;
 
-impl Bench<'_> {
+impl Shrinker<'_> {
     /// Removes large parts of all three lists, where a few runs show that they are not needed.
     pub(super) fn remove_large_parts(&mut self) {
         self.fewer_stretches();
@@ -35,19 +35,19 @@ impl Bench<'_> {
     }
 
     /// Reduces each list alone, with a maximum number of parts.
-    fn fewer_in_parts(&mut self, most: usize) {
+    fn fewer_in_parts(&mut self, max: usize) {
         // Messages come first, because their faults depend on operations and on other faults.
         let messages = self.best.messages.clone();
-        ddmin_in(most, messages, |some| self.keep_with(|s| s.messages = some.to_vec()));
+        ddmin_in(max, messages, |some| self.keep_with(|s| s.messages = some.to_vec()));
 
         let faults = self.best.faults.clone();
-        ddmin_in(most, faults, |some| self.keep_with(|s| s.faults = some.to_vec()));
+        ddmin_in(max, faults, |some| self.keep_with(|s| s.faults = some.to_vec()));
 
         let operations = self.best.operations.clone().unwrap_or_default();
         if !operations.is_empty() {
             let keep =
                 |some: &[ScriptedOperation]| self.keep_with(|s| s.operations = Some(some.to_vec()));
-            ddmin_in(most, operations, keep);
+            ddmin_in(max, operations, keep);
         }
     }
 

@@ -1,7 +1,7 @@
 //! Draws the neighbours of a scenario: the same failure may occur there with fewer nodes, default settings, earlier
 //! faults or fewer elements. A neighbour gets only kinds of fault that the original scenario has.
 
-use super::bench::write_and_read;
+use super::shrinker::write_and_read;
 use super::starting_scenario;
 use crate::run::Runner;
 use harness::{DynProtocol, Options};
@@ -20,11 +20,11 @@ const RATES: [Chance; 3] = [Chance(30_000_000), Chance(100_000_000), Chance(300_
 
 /// The smallest cluster to which a failure may shrink. A Byzantine protocol keeps the size that tolerates one faulty
 /// node, because with f = 0 its quorums of f + 1 and 2f + 1 are the same.
-pub(super) fn smallest_cluster(entry: &dyn DynProtocol, options: &Options) -> u32 {
-    let sizes = &entry.info().sizes;
-    let tolerant = entry.info().tolerating(1);
+pub(super) fn smallest_cluster(protocol: &dyn DynProtocol, options: &Options) -> u32 {
+    let sizes = &protocol.info().sizes;
+    let tolerant = protocol.info().tolerating(1);
     let is_byzantine =
-        sizes.contains(&tolerant) && entry.contract(options).max_byzantine(tolerant) > 0;
+        sizes.contains(&tolerant) && protocol.contract(options).max_byzantine(tolerant) > 0;
     if is_byzantine { tolerant } else { *sizes.start() }
 }
 
@@ -161,17 +161,17 @@ impl<'a> Neighbours<'a> {
     }
 
     fn remove_nodes(&mut self, scenario: &mut Scenario) {
-        let least =
-            FEWEST_NODES.max(smallest_cluster(self.runner.entry(), &scenario.subjects[0].options));
+        let min = FEWEST_NODES
+            .max(smallest_cluster(self.runner.protocol(), &scenario.subjects[0].options));
         let nodes = scenario.node_count();
-        if nodes <= least {
+        if nodes <= min {
             return;
         }
 
         // Most failures need a cluster that tolerates one fault.
-        let usual = self.runner.entry().info().tolerating(1);
-        let mut fewer = least + self.rng.below(u64::from(nodes - least)) as u32;
-        if (least..nodes).contains(&usual) && !self.one_in(3) {
+        let usual = self.runner.protocol().info().tolerating(1);
+        let mut fewer = min + self.rng.below(u64::from(nodes - min)) as u32;
+        if (min..nodes).contains(&usual) && !self.one_in(3) {
             fewer = usual;
         }
         if !self.allows_nodes(scenario, fewer) {
@@ -191,7 +191,7 @@ impl<'a> Neighbours<'a> {
     /// Whether the options and the sites are valid with this number of nodes. A protocol may rely on that.
     fn allows_nodes(&mut self, scenario: &Scenario, nodes: u32) -> bool {
         let subject = &scenario.subjects[0];
-        let options = self.runner.entry().format().write_options(&subject.options);
+        let options = self.runner.protocol().format().write_options(&subject.options);
         let key =
             format!("{nodes} {options:?} {:?}", sim_core::sites::Sites::of(&scenario.network));
 
@@ -237,12 +237,12 @@ impl<'a> Neighbours<'a> {
 
     /// Resets all options of the protocol or some of them, except planted bugs.
     fn reset_options(&mut self, scenario: &mut Scenario) {
-        let mut keys = self.runner.entry().format().write_options(&scenario.subjects[0].options);
+        let mut keys = self.runner.protocol().format().write_options(&scenario.subjects[0].options);
         let rarity = 1 + self.rng.below(3);
         keys.retain(|key, _| key == "bugs" || !self.one_in(rarity));
 
         if let Some(options) =
-            with_section(&keys, |table| self.runner.entry().format().read_options(table).ok())
+            with_section(&keys, |table| self.runner.protocol().format().read_options(table).ok())
         {
             scenario.subjects[0].options = options;
         }
@@ -265,7 +265,7 @@ impl<'a> Neighbours<'a> {
         let options = &scenario.subjects[0].options;
         let hosts = scenarios::services::Hosts::of(
             scenario,
-            self.runner.entry(),
+            self.runner.protocol(),
             options,
             scenario.node_count(),
         );

@@ -1,6 +1,6 @@
 //! Ties each fault to the request that it has hit. After an edit of the program, its old time would miss that request.
 
-use super::bench::Bench;
+use super::shrinker::Shrinker;
 use scenarios::edit::each_list;
 use scenarios::format::{FaultLine, Scenario, Wait};
 use sim_core::cause::Hit;
@@ -9,7 +9,7 @@ use sim_core::foreign::CRASH_POINT;
 use sim_core::{Span, SpanRange};
 
 /// The most faults that are tied one by one.
-pub(super) const MOST_ALONE: usize = 4;
+pub(super) const MAX_ALONE: usize = 4;
 
 fn is_of(line: &FaultLine, hit: &Hit) -> bool {
     (line.id, line.nth) == (hit.fault.fault, hit.fault.nth)
@@ -33,7 +33,7 @@ fn tie(scenario: &mut Scenario, hit: &Hit) {
     line.at = SpanRange::exactly(start.min(line.at.from));
 }
 
-impl Bench<'_> {
+impl Shrinker<'_> {
     fn hit_requests(&self) -> Vec<Hit> {
         self.outcome.faults.hits.iter().filter(|hit| hit.request.is_some()).cloned().collect()
     }
@@ -46,7 +46,7 @@ impl Bench<'_> {
     /// Each fault moves a little when it is tied, and the later ones may then hit other requests.
     pub(super) fn tie_each_to_its_request(&mut self) {
         if !self.tie_all_to_requests() {
-            for hit in self.hit_requests().iter().rev().take(MOST_ALONE) {
+            for hit in self.hit_requests().iter().rev().take(MAX_ALONE) {
                 self.keep_with(|scenario| tie(scenario, hit));
             }
         }

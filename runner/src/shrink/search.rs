@@ -3,14 +3,15 @@
 //! Removing elements gets stuck, because each of them changes the timing of all that follows. This search therefore
 //! runs random neighbours of the best scenario, mostly with other seeds. It reduces each one that fails early enough,
 //! and continues from it if its cost is lower. The runs are sequential, so the result is always the same.
+//!
+//! Its work is limited by simulated steps, so that the result does not depend on the speed of the machine.
 
-use super::bench::{Bench, Code, Rig};
 use super::ddmin::from_the_end;
 use super::neighbours::Neighbours;
+use super::shrinker::{Code, Rig, Shrinker};
 use super::{HUGE, Size, work};
 use crate::run::{Extras, Runner};
-use harness::RandomEvents;
-use harness::{DynProtocol, RunOutput};
+use harness::{DynProtocol, RandomEvents, RunOutput};
 use scenarios::edit::named_nodes;
 use scenarios::format::Scenario;
 use sim_core::Span;
@@ -21,12 +22,12 @@ use std::cmp::min_by_key;
 const OF_A_FAULT: u64 = 100;
 const OF_A_MESSAGE: u64 = 80;
 const OF_AN_OPERATION: u64 = 50;
-/// An operation that names nodes, such as a change of members, brings a second protocol into the story.
+/// An operation that names nodes, such as a change of members, brings a second protocol into the counterexample.
 const OF_A_CHANGE: u64 = 250;
 const OF_AN_OPTION: u64 = 15;
 const OF_A_CLIENT: u64 = 5;
 const OF_A_NODE: u64 = 100;
-/// This counts for the square root of the steps, because a story leaves out most steps of a long run.
+/// This counts for the square root of the steps, because a counterexample leaves out most steps of a long run.
 const OF_STEPS: u64 = 20;
 
 /// Up to this cost, the search stays near the run that it has: three nodes, two faults and 100 steps.
@@ -40,9 +41,9 @@ const EXTRA_STEPS: u64 = 200;
 const STEPS_OF_A_START: u64 = 600;
 /// The work without a success after which the search tries something else, and after which it ends at the latest.
 const TURN: u64 = 80_000;
-const MOST_PATIENCE: u64 = 1_000_000;
+const MAX_PATIENCE: u64 = 1_000_000;
 /// The limit of work if the caller limits only the runs.
-const MOST_WORK: u64 = 10_000_000;
+const MAX_WORK: u64 = 10_000_000;
 
 /// A run with the violation.
 #[derive(Clone)]
@@ -73,7 +74,7 @@ impl Found {
 
     /// The work without a success after which the search ends. It grows steeply, so that the worst runs get most.
     fn patience(&self) -> u64 {
-        (self.cost().saturating_pow(3) / 2_000).min(MOST_PATIENCE)
+        (self.cost().saturating_pow(3) / 2_000).min(MAX_PATIENCE)
     }
 
     /// The part of the cost that removing elements hardly lowers.
@@ -84,42 +85,42 @@ impl Found {
 
 /// One search, with the runs and the work that it has used and may use.
 struct Search<'a> {
-    bench: &'a Bench<'a>,
-    entry: &'static dyn DynProtocol,
+    shrinker: &'a Shrinker<'a>,
+    protocol: &'static dyn DynProtocol,
     neighbours: Neighbours<'a>,
     runs: u64,
-    most_runs: u64,
+    max_runs: u64,
     work: u64,
-    most_work: u64,
+    max_work: u64,
 }
 
-impl Bench<'_> {
+impl Shrinker<'_> {
     /// Replaces the best scenario by the most readable one that a search finds. Its operations must be written out.
     pub(super) fn search_nearby(&mut self, runner: &Runner<'_>) {
         // Thousands of runs would take too long with real code.
-        if self.rig.code != Code::Model || runner.entry().info().is_foreign || self.is_spent() {
+        if self.rig.code != Code::Model || runner.protocol().info().is_foreign || self.is_spent() {
             return;
         }
 
         // Take only a part of the runs or of the work, and leave the rest for the steps that follow.
-        let (most_runs, most_work) = match &self.work {
+        let (max_runs, max_work) = match &self.work {
             Some(work) => (u64::MAX, work.left() / 4 * 3),
-            None => ((self.budget - self.runs) / 2, MOST_WORK),
+            None => ((self.budget - self.runs) / 2, MAX_WORK),
         };
         // Skip a search that would be too short, because plain removal then gains more.
-        if most_work < TURN / 2 || most_runs < 2 * FIRST_ATTEMPTS {
+        if max_work < TURN / 2 || max_runs < 2 * FIRST_ATTEMPTS {
             return;
         }
 
         let neighbours = Neighbours::new(runner, &self.best);
         let mut search = Search {
-            bench: self,
-            entry: runner.entry(),
+            shrinker: self,
+            protocol: runner.protocol(),
             neighbours,
             runs: 0,
-            most_runs,
+            max_runs,
             work: 0,
-            most_work,
+            max_work,
         };
         let found = search.best();
 
@@ -134,17 +135,17 @@ impl Bench<'_> {
 
 impl Search<'_> {
     fn is_spent(&self) -> bool {
-        self.runs >= self.most_runs || self.work >= self.most_work || self.bench.is_stopped()
+        self.runs >= self.max_runs || self.work >= self.max_work || self.shrinker.is_stopped()
     }
 
     /// Runs the whole search, and returns the run with the lowest cost.
     fn best(&mut self) -> Option<Found> {
         // Start from the failure itself, moved to an earlier time if possible.
-        let steps = self.bench.rig.steps_before(&self.bench.outcome);
-        let first = self.run(self.bench.best.clone(), steps)?;
+        let steps = self.shrinker.rig.steps_before(&self.shrinker.outcome);
+        let first = self.run(self.shrinker.best.clone(), steps)?;
         let early = self.earliest(first.clone());
-        let reduced = self.reduce(early, FIRST_ATTEMPTS);
-        let mut best = reduced.or_else(|| self.reduce(first, FIRST_ATTEMPTS))?;
+        let shrunk = self.reduce(early, FIRST_ATTEMPTS);
+        let mut best = shrunk.or_else(|| self.reduce(first, FIRST_ATTEMPTS))?;
 
         // Give up on a failure with very many messages. A later step keeps their cause as a probability.
         if best.scenario.messages.len() > HUGE {
@@ -177,15 +178,15 @@ impl Search<'_> {
     fn earliest(&mut self, mut best: Found) -> Found {
         // It takes no more work than the reduction that it can save.
         while !self.is_spent()
-            && self.work < (best.steps * FIRST_ATTEMPTS).min(self.most_work / 4)
-            && self.runs < self.most_runs / 4
+            && self.work < (best.steps * FIRST_ATTEMPTS).min(self.max_work / 4)
+            && self.runs < self.max_runs / 4
         {
             let candidate = self.neighbours.excerpt(best.scenario.duration);
             if let Some(mut found) = self.run(candidate, best.steps)
                 && found.cost_of_cluster() < best.cost_of_cluster()
             {
                 self.cut_end(&mut found);
-                if self.bench.is_writable(&found.scenario) {
+                if self.shrinker.is_writable(&found.scenario) {
                     best = found;
                 }
             }
@@ -204,7 +205,7 @@ impl Search<'_> {
             let Some(found) = self.try_neighbour(candidate, &best) else { continue };
 
             if found.cost() < best.cost() {
-                if !self.bench.is_writable(&found.scenario) {
+                if !self.shrinker.is_writable(&found.scenario) {
                     continue;
                 }
                 best = found.clone();
@@ -237,7 +238,7 @@ impl Search<'_> {
             if let Some(found) = self.run(candidate, best.steps.max(STEPS_OF_A_START))
                 && let Some(found) = self.reduce(found, ATTEMPTS)
                 && found.cost() < 2 * best.cost()
-                && self.bench.is_writable(&found.scenario)
+                && self.shrinker.is_writable(&found.scenario)
             {
                 return Some(found);
             }
@@ -258,9 +259,9 @@ impl Search<'_> {
         self.cut_end(&mut found);
 
         let last_run = self.runs + attempts;
-        let most_work = self.work + self.most_work / 8;
+        let max_work = self.work + self.max_work / 8;
         from_the_end(found.scenario.elements(), |elements| {
-            if self.runs >= last_run || self.work >= most_work {
+            if self.runs >= last_run || self.work >= max_work {
                 return false;
             }
             let mut candidate = found.scenario.clone();
@@ -297,7 +298,7 @@ impl Search<'_> {
 
     /// Removes all that follows the violation.
     fn cut_end(&mut self, found: &mut Found) {
-        let finding = found.outcome.finding(&self.bench.rig.wanted.property);
+        let finding = found.outcome.finding(&self.shrinker.rig.wanted.property);
         let Some(at) = finding.and_then(|finding| finding.at) else { return };
 
         let mut candidate = found.scenario.clone();
@@ -322,12 +323,13 @@ impl Search<'_> {
     /// The run of a candidate, if it has the violation, and not much later than its rival.
     fn run(&mut self, scenario: Scenario, rival_steps: u64) -> Option<Found> {
         let outcome = self.execute(&scenario, rival_steps, Extras::default())?.outcome;
-        let rig = &self.bench.rig;
+        let rig = &self.shrinker.rig;
         if !rig.is_wanted(&outcome) {
             return None;
         }
 
-        let options = self.entry.format().write_options(&scenario.subjects[0].options).len() as u64;
+        let options =
+            self.protocol.format().write_options(&scenario.subjects[0].options).len() as u64;
         Some(Found { steps: rig.steps_before(&outcome), options, scenario, outcome })
     }
 
@@ -341,7 +343,7 @@ impl Search<'_> {
             return None;
         }
 
-        let rig = &self.bench.rig;
+        let rig = &self.shrinker.rig;
         let limit = rival_steps * 3 / 2 + EXTRA_STEPS;
         let output = rig.try_within(limit, scenario, extras);
         let steps = output.as_ref().map_or(0, |output| output.outcome.steps);

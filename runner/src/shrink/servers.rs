@@ -4,8 +4,8 @@
 //! thread. So candidates run one at a time, keep their seed, and change late events first. Those that need a new start
 //! come last.
 
-use super::bench::Bench;
 use super::ddmin::from_the_end;
+use super::shrinker::Shrinker;
 use super::{End, ROUNDS, Size};
 use scenarios::format::with_section;
 use serde_json::{Value, json};
@@ -14,13 +14,13 @@ use sim_core::Span;
 /// The numbers of last operations that are tried alone. These runs are cheap, and often enough.
 const LAST: [usize; 3] = [4, 16, 64];
 
-impl Bench<'_> {
+impl Shrinker<'_> {
     /// Reduces a failure of real servers, with the steps that save the most time first.
     pub(super) fn rounds_for_servers(&mut self) -> End {
         self.tie_all_to_requests();
 
         // Remove faults, but reserve some runs: the remaining faults may hit other requests, and must be tied to these.
-        let reserved = (super::requests::MOST_ALONE as u64 + 1).min(self.budget / 4);
+        let reserved = (super::requests::MAX_ALONE as u64 + 1).min(self.budget / 4);
         self.budget -= reserved;
         self.remove_faults_and_time();
         self.budget += reserved;
@@ -78,29 +78,29 @@ impl Bench<'_> {
     /// Leaves out the weak rules of the disk and the choices of Linux that the failure does not need.
     fn simplify_machines(&mut self) {
         let subject = &self.best.subjects[0];
-        let Some(entry) = self.rig.catalogue.get(&subject.protocol) else { return };
-        let drawn = entry.info().adapter.choices(&subject.options, self.best.own_seeds().start);
+        let Some(protocol) = self.rig.catalogue.get(&subject.protocol) else { return };
+        let drawn = protocol.info().adapter.choices(&subject.options, self.best.own_seeds().start);
         let Some((disk, choices)) = drawn.split_first() else { return };
 
-        let written = entry.format().write_options(&subject.options);
+        let written = protocol.format().write_options(&subject.options);
         let mut never = written.get("never").and_then(Value::as_array).cloned().unwrap_or_default();
 
         // Prefer the rules of a common file system to the weakest ones that POSIX allows.
         if disk == "posix" {
-            self.keep_with_option(entry, "file-system", json!("ext4"));
+            self.keep_with_option(protocol, "file-system", json!("ext4"));
         }
 
         // Try to switch off all choices at once, and otherwise one by one.
         if choices.is_empty() {
             return;
         }
-        let needs_no_choice = self.keep_with_option(entry, "never", json!(["all"]));
+        let needs_no_choice = self.keep_with_option(protocol, "never", json!(["all"]));
         if needs_no_choice {
             return;
         }
         for choice in choices {
             never.push(json!(choice));
-            let still_fails = self.keep_with_option(entry, "never", json!(never));
+            let still_fails = self.keep_with_option(protocol, "never", json!(never));
             if !still_fails {
                 never.pop();
             }
@@ -110,14 +110,14 @@ impl Bench<'_> {
     /// Sets one option of the servers, and keeps it if the failure stays. Returns whether it was kept.
     fn keep_with_option(
         &mut self,
-        entry: &dyn harness::DynProtocol,
+        protocol: &dyn harness::DynProtocol,
         key: &str,
         value: Value,
     ) -> bool {
-        let mut keys = entry.format().write_options(&self.best.subjects[0].options);
+        let mut keys = protocol.format().write_options(&self.best.subjects[0].options);
         keys.insert(key.into(), value);
         let Some(options) =
-            with_section(&keys, |section| entry.format().read_options(section).ok())
+            with_section(&keys, |section| protocol.format().read_options(section).ok())
         else {
             return false;
         };

@@ -1,6 +1,6 @@
 //! Simpler text for the remaining scenario: rounder times, shorter faults, fewer targets, default options.
 
-use super::bench::Bench;
+use super::shrinker::Shrinker;
 use scenarios::edit::each_list;
 use scenarios::format::{LineLasts, Scenario, What, with_section};
 use sim_core::fault::{About, DiskLoss, Disturbance, Fault, Targets};
@@ -25,7 +25,7 @@ const FEW: usize = 16;
 const STEPS_FOR_SERVERS: [Span; 3] = [Span::secs(1), Span::millis(100), Span::millis(10)];
 const FEW_FOR_SERVERS: usize = 4;
 
-impl Bench<'_> {
+impl Shrinker<'_> {
     /// Everything that fewer or simpler keys can express.
     pub(super) fn simplify(&mut self) {
         if !self.runs_servers() {
@@ -71,7 +71,7 @@ impl Bench<'_> {
 
         // With less time, the tests of a correct application fail too.
         if !self.is_application() {
-            self.keep_with(|s| s.settle = None);
+            self.keep_with(|s| s.recovery_time = None);
         }
 
         if self.best.operations.is_some() || self.best.clients.count == 0 {
@@ -85,14 +85,17 @@ impl Bench<'_> {
 
     /// Default options of the protocol and of the load, key by key, except planted bugs.
     fn reset_options(&mut self) {
-        let Some(entry) = self.rig.catalogue.get(&self.best.subjects[0].protocol) else { return };
-        let written = entry.format().write_options(&self.best.subjects[0].options);
+        let Some(protocol) = self.rig.catalogue.get(&self.best.subjects[0].protocol) else {
+            return;
+        };
+        let written = protocol.format().write_options(&self.best.subjects[0].options);
         // With other arguments, a program or a server would be another system.
-        let is_external = entry.contract(&self.best.subjects[0].options).external().is_some();
+        let is_external = protocol.contract(&self.best.subjects[0].options).external().is_some();
         for key in written.keys().filter(|key| *key != "bugs" && !is_external) {
-            let mut fewer = entry.format().write_options(&self.best.subjects[0].options);
+            let mut fewer = protocol.format().write_options(&self.best.subjects[0].options);
             fewer.remove(key);
-            if let Some(options) = with_section(&fewer, |v| entry.format().read_options(v).ok()) {
+            if let Some(options) = with_section(&fewer, |v| protocol.format().read_options(v).ok())
+            {
                 self.keep_with(|s| s.subjects[0].options = options);
             }
         }
@@ -101,12 +104,13 @@ impl Bench<'_> {
         let Some(load) = self.best.clients.load.clone() else { return };
         let own = |scenario: &Scenario| {
             let options = scenario.subjects[0].load.as_ref();
-            options.map(|options| entry.format().write_load(&load, options)).unwrap_or_default()
+            options.map(|options| protocol.format().write_load(&load, options)).unwrap_or_default()
         };
         for key in own(&self.best).keys() {
             let mut fewer = own(&self.best);
             fewer.remove(key);
-            if let Some(options) = with_section(&fewer, |v| entry.format().read_load(&load, v).ok())
+            if let Some(options) =
+                with_section(&fewer, |v| protocol.format().read_load(&load, v).ok())
             {
                 self.keep_with(|s| s.subjects[0].load = Some(options));
             }
@@ -252,8 +256,8 @@ impl Bench<'_> {
 
     /// A shorter and rounder time that keeps the violation.
     fn shorten_time(&mut self, mut span: Span, set: &dyn Fn(&mut Scenario, Span)) {
-        let least = Span::millis(if self.runs_servers() { 200 } else { 1 });
-        while span > least && self.keep_with(|scenario| set(scenario, Span(span.0 / 2))) {
+        let min = Span::millis(if self.runs_servers() { 200 } else { 1 });
+        while span > min && self.keep_with(|scenario| set(scenario, Span(span.0 / 2))) {
             span = Span(span.0 / 2);
         }
         self.round_time(span, set);

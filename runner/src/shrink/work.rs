@@ -38,7 +38,7 @@ impl Work {
     }
 
     /// After these runs, the best scenario has this size. Returns the number of runs at which the work is used up.
-    pub(crate) fn budget(&mut self, runs: u64, (steps, elements): (u64, usize)) -> u64 {
+    pub(crate) fn budget(&mut self, runs: u64, steps: u64, elements: usize) -> u64 {
         self.left = self.left.saturating_sub((runs - self.paid).saturating_mul(self.price));
         (self.paid, self.price) = (runs, steps + OF_A_RUN + OF_AN_ELEMENT * elements as u64);
         runs + self.left / self.price
@@ -49,7 +49,7 @@ impl Work {
 #[test]
 fn a_shorter_run_leaves_more_runs() {
     let mut work = Work::of(100_000);
-    assert_eq!(work.budget(0, (8_500, 0)), 10);
-    assert_eq!(work.budget(4, (100, 100)), 34);
-    assert_eq!(work.budget(40, (100, 100)), 40);
+    assert_eq!(work.budget(0, 8_500, 0), 10);
+    assert_eq!(work.budget(4, 100, 100), 34);
+    assert_eq!(work.budget(40, 100, 100), 40);
 }

@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// The run is chosen among this many, with the lowest seeds.
-const MOST: usize = 1_000;
+const MAX: usize = 1_000;
 
 /// The runs by seed.
 #[derive(Default)]
@@ -32,7 +32,7 @@ impl Candidates {
 
     pub(crate) fn merge(&mut self, other: Candidates) {
         self.0.extend(other.0);
-        while self.0.len() > MOST {
+        while self.0.len() > MAX {
             self.0.pop_last();
         }
     }
@@ -40,11 +40,11 @@ impl Candidates {
     /// The run that has failed. Otherwise, of the runs that do what the scenario describes, the first with the most
     /// frequent results and costs.
     pub(crate) fn choose(&self, runner: &Runner<'_>, failed: Option<u64>) -> Option<SmallRun> {
-        let least = self.0.values().map(|candidate| candidate.missing).min()?;
+        let min = self.0.values().map(|candidate| candidate.missing).min()?;
         let fitting = self
             .0
             .values()
-            .filter(|candidate| candidate.missing == least)
+            .filter(|candidate| candidate.missing == min)
             .map(|candidate| &candidate.run);
         let usual = groups(groups(fitting, results).remove(0), costs)[0][0];
         let mut run = failed.map_or(Some(usual), |seed| Some(&self.0.get(&seed)?.run))?.clone();
@@ -53,7 +53,7 @@ impl Candidates {
         let shown = runner.run(run.seed, Extras::traced(TraceDetail::States));
         run.states = shown.outcome.details.small.map(|again| again.states).unwrap_or_default();
 
-        let is_given = runner.entry().contract(runner.options()).given_nodes.is_some();
+        let is_given = runner.protocol().contract(runner.options()).given_nodes.is_some();
         run.endings =
             self.endings(if is_given && run.operations.is_empty() { winners } else { results });
         if !run.operations.is_empty() && run.elections.iter().any(|election| !election.is_start_up)

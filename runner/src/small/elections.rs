@@ -43,18 +43,13 @@ impl Elections {
     }
 
     /// Notes a message that this step receives, after this many delays.
-    pub(crate) fn see_message(
-        &mut self,
-        election: usize,
-        (received, at): (usize, Time),
-        delays: u64,
-    ) {
+    pub(crate) fn on_message(&mut self, election: usize, received: usize, at: Time, delays: u64) {
         self.rows[election].ended = self.rows[election].ended.max(Some(at));
         self.last_step = self.last_step.max(received);
         self.rows[election].delays = self.rows[election].delays.max(delays);
     }
 
-    pub(crate) fn see_leader(&mut self, election: Option<usize>, at: Time, node: NodeId) {
+    pub(crate) fn on_leader(&mut self, election: Option<usize>, at: Time, node: NodeId) {
         self.leader = Some((node, false));
         let Some(election) = election else { return };
         self.is_undecided &= election + 1 < self.rows.len();
@@ -66,7 +61,7 @@ impl Elections {
     }
 
     /// Vain attempts against a working leader are no part of the election after its crash.
-    pub(crate) fn see_crash(&mut self, hit: &[NodeId]) {
+    pub(crate) fn on_crash(&mut self, hit: &[NodeId]) {
         if let Some((leader, is_hit @ false)) = &mut self.leader
             && hit.contains(leader)
         {

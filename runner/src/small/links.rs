@@ -13,7 +13,7 @@ pub(super) const REFUSAL: &str = "refusal";
 
 /// A message to one receiver.
 pub(super) struct Message<'a> {
-    /// The places of the steps that sent and received it, and of its effect in the first one.
+    /// The indices of the steps that sent and received it, and of its effect in the first one.
     pub sent: usize,
     pub received: Option<usize>,
     pub effect: usize,
@@ -63,7 +63,7 @@ impl<'a> Links<'a> {
         self.origins.get(&step).and_then(|all| all.get(effect).copied()).unwrap_or(step)
     }
 
-    /// Adds the messages that the step at the place `sent` sends, with requests and answers.
+    /// Adds the messages that the step at the index `sent` sends, with requests and answers.
     fn add_sent(&mut self, trace: &'a Trace, sent: usize, nodes: u32) {
         let step = &trace.steps[sent];
         let first = self.messages.len();
@@ -137,15 +137,15 @@ impl<'a> Links<'a> {
         let last =
             self.messages.iter().rposition(|message| message.received.is_some()).unwrap_or(0);
 
-        let mut liars: Vec<NodeId> = Vec::new();
+        let mut byzantine_nodes: Vec<NodeId> = Vec::new();
         for (step, sent) in trace.steps.iter().zip(&self.sent) {
             if let TraceCause::Fault { kind, hit, .. } = &step.cause
-                && kind.makes_liars()
+                && kind.is_byzantine()
             {
-                liars.extend(hit);
+                byzantine_nodes.extend(hit);
             }
             let may_withhold =
-                sent.start < last && step.node.is_some_and(|node| liars.contains(&node));
+                sent.start < last && step.node.is_some_and(|node| byzantine_nodes.contains(&node));
             for message in
                 self.messages[sent.clone()].iter_mut().filter(|message| message.received.is_none())
             {

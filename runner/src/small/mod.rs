@@ -23,31 +23,31 @@ use crate::run::{Case, Runner};
 use sim_core::ScriptedOperation;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Outcome, Samples};
-use sim_core::small::{MOST_STEPS, SmallRun};
+use sim_core::small::{MAX_STEPS, SmallRun};
 use sim_core::trace::Trace;
 
-const MOST_OPERATIONS: usize = 50;
-const MOST_NODES: u32 = 40;
+const MAX_OPERATIONS: usize = 50;
+const MAX_NODES: u32 = 40;
 /// The limits of a run without written operations.
-const MOST_FAULTS: usize = 10;
-const MOST_ELECTIONS: u64 = 6;
-const MOST_STEPS_OF_ELECTIONS: u64 = 20_000;
+const MAX_FAULTS: usize = 10;
+const MAX_ELECTIONS: u64 = 6;
+const MAX_STEPS_OF_ELECTIONS: u64 = 20_000;
 const STEPS_PER_NODE: u64 = 2_000;
 
 /// Whether a run has a few written operations, or is about a few elections.
 pub(crate) fn is_small(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> bool {
     let is_exact_order = case.mode.order().is_some();
-    if runner.entry().info().is_foreign
+    if runner.protocol().info().is_foreign
         || is_exact_order
-        || case.nodes > MOST_NODES
-        || outcome.steps > MOST_STEPS as u64
+        || case.nodes > MAX_NODES
+        || outcome.steps > MAX_STEPS as u64
     {
         return false;
     }
 
     // A run with written operations is small if there are only a few.
     if !written(case).is_empty() {
-        return written(case).len() <= MOST_OPERATIONS;
+        return written(case).len() <= MAX_OPERATIONS;
     }
 
     is_about_elections(runner, case, outcome)
@@ -57,19 +57,19 @@ pub(crate) fn is_small(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) 
 /// Whether a run has elections and few faults, and either its clients do nothing else or it sets an election up.
 fn is_about_elections(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> bool {
     let scenario = case.scenario.as_ref();
-    let has_few_faults = scenario.nemesis.is_none() && case.plan.strikes.len() <= MOST_FAULTS;
+    let has_few_faults = scenario.nemesis.is_none() && case.plan.faults.len() <= MAX_FAULTS;
     let has_campaigns = outcome.counts.get("campaigns") > Some(&0);
     let only_elects = scenario.clients.random(scenario.operations.as_deref()).next().is_none()
         || runner.load() == Some("who-leads");
     let is_set_up = outcome.faults.counts.of(FaultKind::Timeout) > 0
-        || runner.entry().contract(&case.options).given_nodes.is_some();
+        || runner.protocol().contract(&case.options).given_nodes.is_some();
     has_few_faults && has_campaigns && (only_elects || is_set_up)
 }
 
 /// Whether a run has few steps and few elections.
 fn is_short(case: &Case<'_>, outcome: &Outcome) -> bool {
-    let most_steps = MOST_STEPS_OF_ELECTIONS.max(STEPS_PER_NODE * u64::from(case.nodes));
-    outcome.steps <= most_steps && outcome.counts.get("elections") <= Some(&MOST_ELECTIONS)
+    let max_steps = MAX_STEPS_OF_ELECTIONS.max(STEPS_PER_NODE * u64::from(case.nodes));
+    outcome.steps <= max_steps && outcome.counts.get("elections") <= Some(&MAX_ELECTIONS)
 }
 
 /// Whether an expectation needs the costs of elections.

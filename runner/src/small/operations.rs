@@ -73,7 +73,7 @@ impl Operations {
     }
 
     /// Notes a step of a client, which comes after this many delays. Returns the operation that it starts or ends.
-    pub(crate) fn see_client(&mut self, trace: &Trace, index: usize, delays: u64) -> Option<usize> {
+    pub(crate) fn on_client(&mut self, trace: &Trace, index: usize, delays: u64) -> Option<usize> {
         let step = &trace.steps[index];
         let mut seen = None;
         let client = step.node?.index() as u32;
@@ -108,7 +108,7 @@ impl Operations {
         seen
     }
 
-    /// Starts the next written operation of a client, and returns its place. None if the client has none left.
+    /// Starts the next written operation of a client, and returns its index. None if the client has none left.
     fn start_call(&mut self, client: u32, at: sim_core::Time, text: &str) -> Option<usize> {
         let next = self.waiting.iter().position(|written| written.client == client)?;
         self.waiting.remove(next);
@@ -123,7 +123,7 @@ impl Operations {
     }
 
     /// Notes what a node claims while it works for these operations.
-    pub(crate) fn see_fact(
+    pub(crate) fn on_fact(
         &mut self,
         node: NodeId,
         fact: &Fact,
@@ -137,14 +137,14 @@ impl Operations {
             Fact::Undoes { transaction, step, .. } => (transaction, step, "compensates"),
             Fact::Declines { transaction, step, .. } => (transaction, step, "refuses"),
             Fact::Acquires { transaction } => {
-                return self.see_outcome(node, transaction, UNPREPARED);
+                return self.on_outcome(node, transaction, UNPREPARED);
             }
             Fact::Votes { transaction, yes } => {
-                return self.see_outcome(node, transaction, if yes { IN_DOUBT } else { "aborted" });
+                return self.on_outcome(node, transaction, if yes { IN_DOUBT } else { "aborted" });
             }
             Fact::Concludes { transaction, commits } => {
                 let state = if commits { "committed" } else { "aborted" };
-                return self.see_outcome(node, transaction, state);
+                return self.on_outcome(node, transaction, state);
             }
             _ => return,
         };
@@ -177,7 +177,7 @@ impl Operations {
         }
     }
 
-    fn see_outcome(&mut self, node: NodeId, transaction: u64, outcome: &'static str) {
+    fn on_outcome(&mut self, node: NodeId, transaction: u64, outcome: &'static str) {
         if let Some(operation) = self.of_transaction(transaction) {
             self.calls[operation].outcomes.entry(transaction).or_default().insert(node, outcome);
         }
@@ -199,8 +199,8 @@ impl Operations {
     pub(crate) fn receive(&mut self, operation: usize, message: &Message<'_>, delays: u64) {
         let call = &mut self.calls[operation];
         let phase = call.phase(message.kind);
-        let most = call.reached.entry((message.to, phase)).or_default();
-        *most = delays.max(*most);
+        let max = call.reached.entry((message.to, phase)).or_default();
+        *max = delays.max(*max);
     }
 
     /// A row for each written operation, without its messages and syncs.

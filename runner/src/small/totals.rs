@@ -147,7 +147,7 @@ fn shows_cause(run: &SmallRun, cause: &Cause, first_fault: Time) -> bool {
 }
 
 fn is_fault(cause: &TraceCause) -> bool {
-    matches!(cause, TraceCause::Fault { phase, .. } if *phase != FaultPhase::Idle)
+    matches!(cause, TraceCause::Fault { phase, .. } if *phase != FaultPhase::NoEffect)
 }
 
 /// Returns the steps that a diagram shows even without an arrow: faults, restarts, and steps with news.

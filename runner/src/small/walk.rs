@@ -113,7 +113,7 @@ impl<'a> Walk<'a> {
 
         // Let a client that calls or ends an operation work for that operation.
         let operation = if node.is_client() {
-            self.operations.see_client(trace, index, mark.delays)
+            self.operations.on_client(trace, index, mark.delays)
         } else {
             None
         };
@@ -176,7 +176,7 @@ impl<'a> Walk<'a> {
             TraceCause::Fault { kind, hit, phase, .. } => {
                 self.last_fault = Some(index);
                 if *phase == FaultPhase::Starts && kind.is_crash() {
-                    self.elections.see_crash(hit);
+                    self.elections.on_crash(hit);
                     self.timers.retain(|(node, _), _| !hit.contains(node));
                 }
                 self.begin(Cause::Idle)
@@ -240,9 +240,9 @@ impl<'a> Walk<'a> {
             }
             Fact::Leads { .. } => {
                 let election = self.elect(origin, false);
-                self.elections.see_leader(election, self.trace.steps[index].at, node);
+                self.elections.on_leader(election, self.trace.steps[index].at, node);
             }
-            _ => self.operations.see_fact(node, fact, &served, &self.trace.details.wording),
+            _ => self.operations.on_fact(node, fact, &served, &self.trace.details.wording),
         }
     }
 
@@ -317,8 +317,8 @@ impl<'a> Walk<'a> {
         // Add one delay for a message to another node, and note the arrival for an election.
         mark.delays += u64::from(message.from != message.to);
         if let (&Cause::Election(election), Some(received)) = (self.cause(mark), message.received) {
-            let arrival = (received, self.trace.steps[received].at);
-            self.elections.see_message(election, arrival, mark.delays);
+            let at = self.trace.steps[received].at;
+            self.elections.on_message(election, received, at, mark.delays);
         }
         mark
     }

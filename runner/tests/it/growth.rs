@@ -41,12 +41,12 @@ fn grows_faster(protocol: &str, load: Option<&str>) -> Option<String> {
 #[test]
 fn sized_a_step_costs_the_same_in_a_longer_run() {
     let mut faster = Vec::new();
-    for entry in support::one_in(12, protocols::all().0) {
-        let loads = &entry.info().loads;
+    for protocol in support::one_in(12, protocols::all().0) {
+        let loads = &protocol.info().loads;
         let bounded =
             loads.iter().filter(|load| !EVER_LARGER.contains(load)).map(|load| Some(*load));
         let all = bounded.chain(loads.is_empty().then_some(None));
-        faster.extend(all.filter_map(|load| grows_faster(entry.name(), load)));
+        faster.extend(all.filter_map(|load| grows_faster(protocol.name(), load)));
     }
     assert!(faster.is_empty(), "{faster:#?}");
 }
@@ -54,10 +54,10 @@ fn sized_a_step_costs_the_same_in_a_longer_run() {
 #[test]
 fn sized_the_work_follows_the_number_of_clients() {
     let mut faster = Vec::new();
-    for entry in support::one_in(8, protocols::all().0) {
-        let Some(&load) = entry.info().loads.first() else { continue };
-        let [few, many] = [4, 40].map(|clients| work(entry.name(), Some(load), 3, clients));
-        let factor = match entry.name() {
+    for protocol in support::one_in(8, protocols::all().0) {
+        let Some(&load) = protocol.info().loads.first() else { continue };
+        let [few, many] = [4, 40].map(|clients| work(protocol.name(), Some(load), 3, clients));
+        let factor = match protocol.name() {
             // Each step looks at all open transactions, and the wait-for graph has their square.
             "db-locks" => 7,
             // Each client can add a sibling to each message.
@@ -70,7 +70,7 @@ fn sized_the_work_follows_the_number_of_clients() {
         let allowed = factor * few.1 * many.0.max(10 * few.0);
         faster.extend(
             (many.0 * many.1 > allowed)
-                .then(|| format!("{}: {few:?}, then {many:?}", entry.name())),
+                .then(|| format!("{}: {few:?}, then {many:?}", protocol.name())),
         );
     }
     assert!(faster.is_empty(), "{faster:#?}");

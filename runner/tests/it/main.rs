@@ -8,8 +8,8 @@ mod restarts;
 mod senders;
 mod shrunk;
 mod stopwatch;
+mod summarize;
 mod swarms;
-mod tally;
 mod written;
 
 use protocols::all;

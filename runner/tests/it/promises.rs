@@ -46,7 +46,7 @@ fn rows() -> Vec<Row> {
     rows
 }
 
-fn shipped(name: &str, settings: &[String]) -> Scenario {
+fn built_in(name: &str, settings: &[String]) -> Scenario {
     let mut text = library::named(name).expect("a shipped scenario").text.to_owned();
     for setting in settings {
         text = setting.parse::<Setting>().unwrap().apply(&text).unwrap();
@@ -73,7 +73,7 @@ impl Row {
         settings.extend(self.settings.iter().map(ToString::to_string));
         settings.extend_from_slice(further);
 
-        let scenario = shipped(self.scenario, &settings);
+        let scenario = built_in(self.scenario, &settings);
         assert_eq!(model_of(&scenario.subjects[0].protocol), self.model());
         scenario
     }
@@ -113,7 +113,7 @@ fn promises_of(protocol: &str) -> BTreeSet<&'static str> {
     let mut promises = entry.contract(&entry.format().default_options()).promises();
 
     if MODELS.contains(&protocol) {
-        let swarm = shipped(&format!("{protocol}/swarm"), &[]);
+        let swarm = built_in(&format!("{protocol}/swarm"), &[]);
         let runner = runner(&swarm, &[]);
         for seed in 0..32 {
             promises.extend(entry.contract(&runner.sample_case(seed).options).promises());

@@ -8,14 +8,14 @@ use sim_core::fault::FaultKind;
 use sim_core::outcome::Verdict;
 use std::sync::atomic::AtomicBool;
 
-fn shipped(name: &str) -> Scenario {
-    let shipped = library::named(name).expect("it ships");
-    read(shipped.text.as_bytes(), name, &protocols::all()).expect("it is sound")
+fn built_in(name: &str) -> Scenario {
+    let built_in = library::named(name).expect("it ships");
+    read(built_in.text.as_bytes(), name, &protocols::all()).expect("it is sound")
 }
 
-/// Shrinks the first seed of a shipped scenario on which a planted bug violates a property.
+/// Shrinks the first seed of a built-in scenario on which a planted bug violates a property.
 fn shrinks(name: &str, bug: &str, property: &str, budget: u64) -> Shrunk {
-    shrinks_first(&shipped(name), &[bug.to_owned()], property, budget)
+    shrinks_first(&built_in(name), &[bug.to_owned()], property, budget)
 }
 
 /// Shrinks the first seed of a scenario that violates a property.
@@ -86,7 +86,7 @@ fn sized_the_result_has_the_same_violation_and_needs_every_part() {
 /// Shrinks one failure of a swarm scenario within the work that `fuzz` allows.
 fn shrinks_after_fuzz(protocol: &str, bug: &str, seed: u64, property: &str) -> Shrunk {
     let catalogue = protocols::all();
-    let scenario = shipped(&format!("{protocol}/swarm"));
+    let scenario = built_in(&format!("{protocol}/swarm"));
     let bugs = [bug.to_owned()];
     let runner = Runner::new(catalogue, "here", &scenario, &scenario.subjects[0], &bugs).unwrap();
 
@@ -245,7 +245,7 @@ fn the_same_failure_shrinks_to_the_same_scenario() {
 
 #[test]
 fn a_run_without_the_violation_is_refused() {
-    let scenario = shipped("raft/minority-leader");
+    let scenario = built_in("raft/minority-leader");
     let runner =
         Runner::new(protocols::all(), "here", &scenario, &scenario.subjects[0], &[]).unwrap();
     let case = runner.case(0);

@@ -1,4 +1,4 @@
-//! The shipped swarm tests, which `fuzz --protocol` runs.
+//! The built-in swarm tests, which `fuzz --protocol` runs.
 
 use runner::run::{Extras, Runner};
 use scenarios::format;
@@ -48,18 +48,23 @@ fn fuzz_runs_every_swarm_test() {
 #[ignore = "`.ci/run` runs it"]
 fn long_each_option_is_changed_by_a_swarm_test() {
     let (catalogue, mut never) = (protocols::all(), Vec::new());
-    for entry in catalogue.iter().filter(|entry| swarms(entry.name()).next().is_some()) {
+    for protocol in catalogue.iter().filter(|protocol| swarms(protocol.name()).next().is_some()) {
         let mut left =
-            BTreeSet::from_iter(entry.format().defaults().into_iter().map(|(key, _)| key));
+            BTreeSet::from_iter(protocol.format().defaults().into_iter().map(|(key, _)| key));
         left.retain(|key| !key.ends_with("bugs"));
-        for shipped in swarms(entry.name()) {
-            let scenario = format::read(shipped.text.as_bytes(), shipped.name, &catalogue).unwrap();
+        for built_in in swarms(protocol.name()) {
+            let scenario =
+                format::read(built_in.text.as_bytes(), built_in.name, &catalogue).unwrap();
             let runner =
-                Runner::new(catalogue, shipped.name, &scenario, &scenario.subjects[0], &[])
+                Runner::new(catalogue, built_in.name, &scenario, &scenario.subjects[0], &[])
                     .unwrap();
             for seed in 0..200 {
                 let options = runner.case(seed).options;
-                entry.format().write_options(&options).keys().for_each(|key| _ = left.remove(key));
+                protocol
+                    .format()
+                    .write_options(&options)
+                    .keys()
+                    .for_each(|key| _ = left.remove(key));
                 let of_product = options.product.map_or("", |product| product.options);
                 of_product
                     .parse::<toml::Table>()
@@ -69,18 +74,18 @@ fn long_each_option_is_changed_by_a_swarm_test() {
             }
         }
         if !left.is_empty() {
-            never.push((entry.name(), Vec::from_iter(left).join(" ")));
+            never.push((protocol.name(), Vec::from_iter(left).join(" ")));
         }
     }
     assert_eq!(Vec::from_iter(never.iter().map(|(name, keys)| (*name, keys.as_str()))), FIXED);
 }
 
 fn assert_holds(name: &str, property: &str, seeds: &[u64]) {
-    let (catalogue, shipped) =
+    let (catalogue, built_in) =
         (protocols::all(), LIBRARY.iter().find(|it| it.name == name).unwrap());
-    let scenario = format::read(shipped.text.as_bytes(), shipped.name, &catalogue).unwrap();
+    let scenario = format::read(built_in.text.as_bytes(), built_in.name, &catalogue).unwrap();
     let runner =
-        Runner::new(catalogue, shipped.name, &scenario, &scenario.subjects[0], &[]).unwrap();
+        Runner::new(catalogue, built_in.name, &scenario, &scenario.subjects[0], &[]).unwrap();
     for seed in seeds {
         let outcome = runner.run(*seed, Extras::default()).outcome;
         assert_eq!(outcome.finding(property).unwrap().verdict, Verdict::Holds, "seed {seed}");

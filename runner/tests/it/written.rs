@@ -1,11 +1,10 @@
 //! Scenarios that are written as files, and runs that are written as scenarios. Reading them gives the same again.
 
-use protocols::RunOutput;
-use protocols::all;
+use protocols::{RunOutput, all};
 use runner::explicit::explicit;
 use runner::run::{Case, Extras, Runner};
 use scenarios::format::{Scenario, read, schema, write};
-use scenarios::library::{LIBRARY, Shipped};
+use scenarios::library::{BuiltIn, LIBRARY};
 use sim_core::Chance;
 use sim_core::outcome::Outcome;
 use sim_core::settings::NetworkSettings;
@@ -38,8 +37,8 @@ fn options(scenario: &Scenario) -> String {
 
 #[test]
 fn sized_every_shipped_scenario_is_read_again_as_the_same() {
-    let alone = |shipped: &'static Shipped| {
-        let scenario = reads(shipped.text, shipped.name);
+    let alone = |built_in: &'static BuiltIn| {
+        let scenario = reads(built_in.text, built_in.name);
         let each: Vec<Scenario> = scenario.each().to_vec();
         each.into_iter().map(move |mut one| {
             // A written file includes the changes of its variant, but not the names of the other variants.
@@ -48,28 +47,28 @@ fn sized_every_shipped_scenario_is_read_again_as_the_same() {
             }
 
             // Nor does it repeat the default bounds of `explore`.
-            one.explore.timeouts.take_if(|most| *most == 1);
-            one.explore.duplicates.take_if(|most| *most == 0);
-            one.explore.lies.take_if(|most| *most == 0);
-            (shipped, one)
+            one.explore.timeouts.take_if(|max| *max == 1);
+            one.explore.duplicates.take_if(|max| *max == 0);
+            one.explore.lies.take_if(|max| *max == 0);
+            (built_in, one)
         })
     };
-    for (shipped, first) in support::one_in(10, LIBRARY).flat_map(alone) {
+    for (built_in, first) in support::one_in(10, LIBRARY).flat_map(alone) {
         let text = writes(&first, &["Written by a test".to_owned(), String::new()]);
-        let again = reads(&text, shipped.name);
+        let again = reads(&text, built_in.name);
         assert_eq!(format!("{first:?}"), format!("{again:?}"), "{text}");
         assert_eq!(options(&first), options(&again), "{text}");
         assert_eq!(writes(&again, &[]), writes(&first, &[]));
         assert!(text.starts_with("# Written by a test\n#\ntitle "), "{text}");
         for (mine, other) in first.subjects.iter().zip(&again.subjects) {
             let runner =
-                |scenario, subject| Runner::new(all(), shipped.name, scenario, subject, &[]);
+                |scenario, subject| Runner::new(all(), built_in.name, scenario, subject, &[]);
             let (mine, other) = (runner(&first, mine).unwrap(), runner(&again, other).unwrap());
             for seed in 0..3 {
                 let (mine, other) = (mine.case(seed), other.case(seed));
-                assert_eq!(mine.plan, other.plan, "{}", shipped.name);
+                assert_eq!(mine.plan, other.plan, "{}", built_in.name);
                 let settings = |case: &Case<'_>| case.job(Extras::default()).settings;
-                assert_eq!(settings(&mine), settings(&other), "{}", shipped.name);
+                assert_eq!(settings(&mine), settings(&other), "{}", built_in.name);
             }
         }
     }
@@ -93,23 +92,23 @@ fn slow_a_run_that_is_written_out_is_the_same_run_in_each_scenario() {
     written_runs_are_the_same(1);
 }
 
-/// Tries one in `every` shipped scenarios.
+/// Tries one in `every` built-in scenarios.
 fn written_runs_are_the_same(every: usize) {
-    for (index, shipped) in LIBRARY.iter().enumerate().step_by(every) {
-        let scenario = reads(shipped.text, shipped.name);
+    for (index, built_in) in LIBRARY.iter().enumerate().step_by(every) {
+        let scenario = reads(built_in.text, built_in.name);
         let subject = &scenario.subjects[index % scenario.subjects.len()];
-        let runner = Runner::new(all(), shipped.name, &scenario, subject, &[]).unwrap();
+        let runner = Runner::new(all(), built_in.name, &scenario, subject, &[]).unwrap();
         let seed = 3 + index as u64 % 4;
         let case = runner.case(seed);
         let alone = explicit(&runner, &case);
         let text = writes(&alone, &[]);
-        let again = reads(&text, shipped.name);
+        let again = reads(&text, built_in.name);
         assert_eq!(again.own_seeds(), seed..seed + 1);
         let course_again = Runner::new(all(), "", &again, &again.subjects[0], &[]).unwrap();
-        assert_eq!(course_again.case(seed).plan, case.plan, "{}\n{text}", shipped.name);
+        assert_eq!(course_again.case(seed).plan, case.plan, "{}\n{text}", built_in.name);
         let ran = runner.run(seed, Extras { random_events: true, ..Extras::default() });
-        assert_eq!(digest(&again), ran.outcome.digest, "{}\n{text}", shipped.name);
-        plays_back(again, &ran, shipped.name);
+        assert_eq!(digest(&again), ran.outcome.digest, "{}\n{text}", built_in.name);
+        plays_back(again, &ran, built_in.name);
     }
 }
 
@@ -184,11 +183,11 @@ fn sized_what_is_written_fits_the_schema() {
         let again = reads(&writes(&scenario, &[]), what);
         assert_eq!((scenario.messages.len(), &scenario.messages), (1, &again.messages), "{what}");
     }
-    for (index, shipped) in support::one_in(50, LIBRARY).enumerate() {
-        fits(shipped.text, shipped.name);
-        let scenario = reads(shipped.text, shipped.name);
+    for (index, built_in) in support::one_in(50, LIBRARY).enumerate() {
+        fits(built_in.text, built_in.name);
+        let scenario = reads(built_in.text, built_in.name);
         let subject = &scenario.subjects[index % scenario.subjects.len()];
-        let runner = Runner::new(all(), shipped.name, &scenario, subject, &[]).unwrap();
+        let runner = Runner::new(all(), built_in.name, &scenario, subject, &[]).unwrap();
         let case = runner.case(3);
         let ran = runner.run(3, Extras { random_events: true, ..Extras::default() });
         let written = ran.random_events.expect("it was asked for");
@@ -197,7 +196,7 @@ fn sized_what_is_written_fits_the_schema() {
             told.operations = Some(written.operations.into_iter().take(50).collect());
         }
         told.messages = written.messages.into_iter().take(50).collect();
-        fits(&writes(&told, &[]), shipped.name);
+        fits(&writes(&told, &[]), built_in.name);
     }
 }
 

@@ -66,9 +66,9 @@ impl Bound {
                 Some((from.amount()..=to.amount()).contains(&measured.amount()))
             }
             Bound::ClosedForm { over, gives } => {
-                let least = (*gives)? as f64;
+                let min = (*gives)? as f64;
                 let measured = measured.amount();
-                Some((least..=least * (1.0 + over / 100.0)).contains(&measured))
+                Some((min..=min * (1.0 + over / 100.0)).contains(&measured))
             }
         }
     }

@@ -25,8 +25,8 @@ pub(super) fn roles(
 ) -> (BTreeMap<String, Target>, BTreeMap<String, String>) {
     let mut shared = BTreeMap::new();
     let mut foreign = BTreeMap::new();
-    for entry in protocols {
-        for (role, target) in entry.info().roles.clone() {
+    for protocol in protocols {
+        for (role, target) in protocol.info().roles.clone() {
             let lacks = protocols.iter().find(|other| {
                 !other.info().roles.iter().any(|(name, means)| *name == role && *means == target)
             });
@@ -70,24 +70,21 @@ fn node_range(count: &Count, subjects: &[Chosen]) -> Result<Option<(u32, u32)>, 
 
     // Check each number against the limits of the simulator.
     if let Some(bad) = numbers.iter().find(|nodes| !limits::NODES.contains(nodes)) {
-        let most = grouped(u64::from(*limits::NODES.end()));
+        let max = grouped(u64::from(*limits::NODES.end()));
         let message = match bad {
             0 => "a cluster needs at least one node",
             _ => "the simulator cannot run this many nodes",
         };
-        return Err((
-            message.into(),
-            format!("write a number from 1 to {most}, such as nodes = 5"),
-        ));
+        return Err((message.into(), format!("write a number from 1 to {max}, such as nodes = 5")));
     }
 
     // Check each number against the sizes that its protocol supports.
     for (nodes, name, sizes) in possible_counts(count, subjects) {
         if !sizes.contains(&nodes) {
             let message = format!("{name} does not run on {nodes} nodes");
-            let least = grouped(u64::from(*sizes.start()));
-            let most = grouped(u64::from(*sizes.end()));
-            return Err((message, format!("it runs on {least} to {most} nodes")));
+            let min = grouped(u64::from(*sizes.start()));
+            let max = grouped(u64::from(*sizes.end()));
+            return Err((message, format!("it runs on {min} to {max} nodes")));
         }
     }
 
@@ -97,17 +94,17 @@ fn node_range(count: &Count, subjects: &[Chosen]) -> Result<Option<(u32, u32)>, 
 /// Returns for each protocol the number of nodes that tolerates this many faults. An error has a message and a help.
 fn sizes_that_tolerate(faults: u32, subjects: &[Chosen]) -> Result<Vec<u32>, (String, String)> {
     if faults > *limits::NODES.end() {
-        let most = grouped(u64::from(*limits::NODES.end()));
-        let help = format!("the maximum is {most} nodes; write nodes = {{ tolerate = 1 }}");
+        let max = grouped(u64::from(*limits::NODES.end()));
+        let help = format!("the maximum is {max} nodes; write nodes = {{ tolerate = 1 }}");
         return Err(("no cluster can tolerate that many faulty nodes".into(), help));
     }
 
     let mut sizes = Vec::new();
-    for (entry, _) in subjects {
+    for (protocol, _) in subjects {
         // A protocol returns the maximum if no number of nodes is enough.
-        let size = entry.info().tolerating(faults);
+        let size = protocol.info().tolerating(faults);
         if size == u32::MAX {
-            let name = entry.name();
+            let name = protocol.name();
             let message =
                 format!("{name} needs all its nodes, so no cluster size tolerates a faulty node");
             return Err((message, "write the number of nodes, such as nodes = 5".into()));
@@ -123,20 +120,20 @@ fn possible_counts(
     subjects: &[Chosen],
 ) -> Vec<(u32, &'static str, RangeInclusive<u32>)> {
     let mut all = Vec::new();
-    for (entry, _) in subjects {
+    for (protocol, _) in subjects {
         let counts = match count {
             Count::N(count) => vec![*count],
             Count::Any(counts) => counts.clone(),
-            Count::Tolerate(faults) => vec![entry.info().tolerating(*faults)],
+            Count::Tolerate(faults) => vec![protocol.info().tolerating(*faults)],
         };
         all.extend(
-            counts.into_iter().map(|count| (count, entry.name(), entry.info().sizes.clone())),
+            counts.into_iter().map(|count| (count, protocol.name(), protocol.info().sizes.clone())),
         );
     }
     all
 }
 
-/// Checks the settings of a nemesis. The places are those of `kinds`, `except`, `every`, `for`, `at-once` and
+/// Checks the settings of a nemesis. The indices are those of `kinds`, `except`, `every`, `for`, `at-once` and
 /// `moments`.
 pub(super) fn nemesis(
     nemesis: &Nemesis,
@@ -158,18 +155,18 @@ pub(super) fn nemesis(
 
     // Limit the number of faults, which is largest with the shortest pause.
     let step = nemesis.every.from;
-    let strikes = duration.map_or(0, |duration| steps(duration, step));
+    let faults = duration.map_or(0, |duration| steps(duration, step));
     if step == Span::ZERO {
         let wrong = Draft::at(every.clone(), "the time between two faults cannot be zero");
         found.say(wrong.help("write every = \"100ms\" or more"));
-    } else if strikes > limits::STRIKES {
-        let strikes = grouped(strikes);
-        let most = grouped(limits::STRIKES);
+    } else if faults > limits::STRIKES {
+        let faults = grouped(faults);
+        let max = grouped(limits::STRIKES);
         let wrong = Draft::at(
             every.clone(),
-            format!("the nemesis would inject up to {strikes} faults in a run"),
+            format!("the nemesis would inject up to {faults} faults in a run"),
         );
-        found.say(wrong.help(format!("the maximum is {most}; use a longer `every`")));
+        found.say(wrong.help(format!("the maximum is {max}; use a longer `every`")));
     }
 
     // Report keys that leave the faults without any effect.
@@ -234,7 +231,7 @@ fn check_named_kinds(
     true
 }
 
-/// Checks that a nemesis draws only faults that each protocol promises to survive, and that some are left. The places
+/// Checks that a nemesis draws only faults that each protocol promises to survive, and that some are left. The indices
 /// are those of `kinds` and `except`.
 fn check_promises(
     nemesis: &Nemesis,
@@ -248,14 +245,14 @@ fn check_promises(
         FaultKinds::Promised => &[],
     };
 
-    for (entry, options) in subjects {
+    for (protocol, options) in subjects {
         // Report uncovered kinds for the first protocol only, because the help is the same for all.
-        let survives = entry.contract(options).tolerated_faults();
+        let survives = protocol.contract(options).tolerated_faults();
         let uncovered =
             named.iter().filter(|kind| is_drawn(nemesis, kind) && !survives.contains(kind));
         let uncovered: Vec<&str> = uncovered.map(|kind| kind.name()).collect();
         if !uncovered.is_empty() {
-            let name = entry.model(options).unwrap_or(*entry).name();
+            let name = protocol.model(options).unwrap_or(*protocol).name();
             let message = format!("{name} does not promise to tolerate {}", uncovered.join(", "));
             let help = "write kinds = \"promised\", or add beyond = true to allow such faults";
             found.say(Draft::at(kinds.clone(), message).help(help));
@@ -265,7 +262,7 @@ fn check_promises(
         // Report an `except` that removes all that the protocol promises to survive.
         let has_kind_left = survives.iter().any(|kind| is_drawn(nemesis, kind));
         if nemesis.kinds == FaultKinds::Promised && !has_kind_left {
-            let name = entry.name();
+            let name = protocol.name();
             let message =
                 format!("`except` removes every kind of fault that {name} promises to tolerate");
             let help = "shorten `except`, or name other kinds and add beyond = true";
@@ -277,7 +274,8 @@ fn check_promises(
 /// Checks the key `partitions` of a nemesis.
 pub(super) fn partitions(
     nemesis: &Nemesis,
-    (interval, span): (Span, Range<usize>),
+    interval: Span,
+    span: Range<usize>,
     duration: Option<Span>,
     found: &mut Diagnostics,
 ) {
@@ -287,42 +285,42 @@ pub(super) fn partitions(
         let wrong = Draft::at(span, "`partitions` has no effect without the kind `cut`");
         return found.say(wrong.help("add \"cut\" to `kinds`, or remove `partitions`"));
     }
-    let least = Span(duration.unwrap_or_default().0 / limits::STRIKES).max(Span::millis(1));
-    if interval < least {
+    let min = Span(duration.unwrap_or_default().0 / limits::STRIKES).max(Span::millis(1));
+    if interval < min {
         let wrong = Draft::at(span, "this interval would cause too many partitions in a run");
-        found.say(wrong.help(format!("write partitions = \"{least}\" or more")));
+        found.say(wrong.help(format!("write partitions = \"{min}\" or more")));
     }
 }
 
 /// Whether faults can wait for this event.
-pub(super) fn has_event(entry: &dyn DynProtocol, event: &str) -> bool {
+pub(super) fn has_event(protocol: &dyn DynProtocol, event: &str) -> bool {
     let names_a_kind = event.starts_with("sends ") || event.starts_with("receives ");
-    (names_a_kind && entry.info().is_foreign)
+    (names_a_kind && protocol.info().is_foreign)
         || ((event.starts_with("logs ")
             || event.split(' ').next() == Some(sim_core::foreign::CRASH_POINT))
-            && entry.info().adapter.runs_servers())
-        || entry.info().events.iter().any(|known| known == event)
+            && protocol.info().adapter.runs_servers())
+        || protocol.info().events.iter().any(|known| known == event)
 }
 
 /// Why one of the protocols cannot take a kind of fault.
 pub(super) fn refusal(protocols: &[&dyn DynProtocol], kind: FaultKind) -> Option<String> {
-    protocols.iter().find_map(|entry| {
+    protocols.iter().find_map(|protocol| {
         Some(format!(
             "{} cannot take the fault `{kind}`: {}",
-            entry.name(),
-            entry.info().refuses(kind)?
+            protocol.name(),
+            protocol.info().refuses(kind)?
         ))
     })
 }
 
 /// Checks the events that a nemesis waits for.
 fn moments(nemesis: &Nemesis, span: &Range<usize>, subjects: &[Chosen], found: &mut Diagnostics) {
-    for (entry, _) in subjects {
-        let events = &entry.info().events;
-        let strange = nemesis.moments.iter().find(|moment| !has_event(*entry, moment));
+    for (protocol, _) in subjects {
+        let events = &protocol.info().events;
+        let strange = nemesis.moments.iter().find(|moment| !has_event(*protocol, moment));
         if let Some(event) = strange {
-            let message = format!("{} has no event `{}`", entry.name(), clip(event, 60));
-            found.say(Draft::at(span.clone(), message).help(event_suggestion(event, &events)));
+            let message = format!("{} has no event `{}`", protocol.name(), clip(event, 60));
+            found.say(Draft::at(span.clone(), message).help(event_suggestion(event, events)));
         }
     }
     if !nemesis.moments.is_empty() && !nemesis.swarm {
@@ -335,7 +333,7 @@ fn moments(nemesis: &Nemesis, span: &Range<usize>, subjects: &[Chosen], found: &
 pub(super) struct Run<'a> {
     pub(super) subjects: &'a [Chosen],
     pub(super) duration: &'a Option<(Span, Range<usize>)>,
-    pub(super) settle: &'a Option<(Span, Range<usize>)>,
+    pub(super) recovery_time: &'a Option<(Span, Range<usize>)>,
     pub(super) clients: &'a Clients,
     /// The number of clients that draw their operations.
     pub(super) random_clients: u32,
@@ -353,21 +351,24 @@ impl Run<'_> {
     ) {
         // Limit the virtual time of a run, which includes its recovery time.
         let Some((duration, at)) = self.duration else { return };
-        let settle = self.settle.as_ref().map_or(Span::ZERO, |(settle, _)| *settle);
-        let length = *duration + settle;
+        let recovery_time =
+            self.recovery_time.as_ref().map_or(Span::ZERO, |(recovery_time, _)| *recovery_time);
+        let length = *duration + recovery_time;
         if length > limits::LENGTH {
             let wrong = Draft::at(at.clone(), "a run can last one year at most");
-            let settle = self.settle.as_ref().map(|(_, at)| at.clone());
+            let recovery_time = self.recovery_time.as_ref().map(|(_, at)| at.clone());
             found.say(
-                wrong.also(settle, "together with this").help("shorten `duration` or `settle`"),
+                wrong
+                    .also(recovery_time, "together with this")
+                    .help("shorten `duration` or `settle`"),
             );
             return;
         }
 
         // Limit how often timers expire. Even in an idle cluster, the shortest timer of each node does so all the time.
-        for (entry, options) in self.subjects {
-            let name = entry.name();
-            let tick = entry.contract(options).shortest_timer;
+        for (protocol, options) in self.subjects {
+            let name = protocol.name();
+            let tick = protocol.contract(options).shortest_timer;
             let expiries = steps(length, tick).saturating_mul(u64::from(self.nodes));
             if expiries > limits::RINGS {
                 let times = if tick == Span::ZERO { "endless".into() } else { grouped(expiries) };
@@ -378,8 +379,8 @@ impl Run<'_> {
                 );
                 let wrong = Draft::at(at.clone(), message);
                 let wrong = wrong.also(spans.get(name).cloned(), "the timer is set here");
-                let most = grouped(limits::RINGS);
-                let help = format!("the maximum is {most}; use a shorter run or a longer timer");
+                let max = grouped(limits::RINGS);
+                let help = format!("the maximum is {max}; use a shorter run or a longer timer");
                 found.say(wrong.help(help));
             }
         }
@@ -416,9 +417,8 @@ impl Run<'_> {
         };
         let wrong = Draft::at(at.clone(), message);
         let wrong = wrong.also(spans.get("clients").cloned(), "clients are set here");
-        let most = grouped(limits::OPERATIONS);
-        found
-            .say(wrong.help(format!("the maximum is {most}; raise `think` or limit `operations`")));
+        let max = grouped(limits::OPERATIONS);
+        found.say(wrong.help(format!("the maximum is {max}; raise `think` or limit `operations`")));
     }
 }
 

@@ -110,14 +110,14 @@ fn client_count(
     found: &mut Diagnostics,
 ) -> u32 {
     let Some(count) = &shared.count else {
-        let all_serve = protocols.iter().all(|entry| !entry.info().loads.is_empty());
+        let all_serve = protocols.iter().all(|protocol| !protocol.info().loads.is_empty());
         return if are_wanted && all_serve { 4 } else { 0 };
     };
 
     if *count.get_ref() > limits::CLIENTS {
-        let most = grouped(u64::from(limits::CLIENTS));
+        let max = grouped(u64::from(limits::CLIENTS));
         let wrong = Draft::at(count.span(), "the simulator cannot run this many clients");
-        found.say(wrong.help(format!("the maximum is {most}")));
+        found.say(wrong.help(format!("the maximum is {max}")));
     }
     *count.get_ref()
 }
@@ -147,12 +147,12 @@ fn load(
     found: &mut Diagnostics,
 ) -> Option<Option<String>> {
     // Report the first protocol that serves no clients, or lacks the named load.
-    for entry in protocols {
-        let known = &entry.info().loads;
+    for protocol in protocols {
+        let known = &protocol.info().loads;
         if known.is_empty() {
             let load_at = own.load.as_ref().map(Spanned::span);
             let at = load_at.or(own.count.as_ref().map(Spanned::span))?;
-            let message = format!("{} serves no clients", entry.name());
+            let message = format!("{} serves no clients", protocol.name());
             found.say(Draft::at(at, message).help("remove [clients]"));
             return None;
         }
@@ -160,8 +160,8 @@ fn load(
             && !known.contains(&load.get_ref().as_str())
         {
             let message =
-                format!("{} has no workload `{}`", entry.name(), clip(load.get_ref(), 60));
-            found.say(Draft::at(load.span(), message).help(suggestion(load.get_ref(), &known)));
+                format!("{} has no workload `{}`", protocol.name(), clip(load.get_ref(), 60));
+            found.say(Draft::at(load.span(), message).help(suggestion(load.get_ref(), known)));
             return None;
         }
     }
@@ -173,10 +173,11 @@ fn load(
     // one service may also share another one, because each can declare the loads that it serves.
     let first = protocols.first()?;
     let mut candidates = first.info().loads.clone();
-    if protocols.iter().any(|entry| entry.info().service != first.info().service) {
+    if protocols.iter().any(|protocol| protocol.info().service != first.info().service) {
         candidates.truncate(1);
     }
-    let is_shared = |load: &&str| protocols.iter().all(|entry| entry.info().loads.contains(load));
+    let is_shared =
+        |load: &&str| protocols.iter().all(|protocol| protocol.info().loads.contains(load));
     Some(candidates.into_iter().find(is_shared).map(str::to_owned))
 }
 
@@ -192,12 +193,12 @@ fn load_options(
     let mut loads = Vec::new();
     let mut failed = false;
 
-    for entry in protocols {
+    for protocol in protocols {
         // Without a common load, each protocol uses its own default.
-        let load = load.or(entry.info().loads.first().copied()).unwrap_or_default();
-        if !entry.info().loads.contains(&load) {
-            let known = entry.info().loads.join(", ");
-            let message = format!("{} has no workload `{load}`", entry.name());
+        let load = load.or(protocol.info().loads.first().copied()).unwrap_or_default();
+        if !protocol.info().loads.contains(&load) {
+            let known = protocol.info().loads.join(", ");
+            let message = format!("{} has no workload `{load}`", protocol.name());
             found.say(Draft::at(span.clone(), message).help(format!("choose from {known}")));
             failed = true;
         }
@@ -209,9 +210,9 @@ fn load_options(
         }
 
         // Read the options. The other keys of `[clients]` serve only as suggestions for a misspelt key.
-        let further = entry.format().further_client_keys();
+        let further = protocol.format().further_client_keys();
         let other_keys: Vec<&str> = further.iter().map(String::as_str).chain(OWN).collect();
-        let read = |value: Value<'_>| entry.format().read_load(load, value);
+        let read = |value: Value<'_>| protocol.format().read_load(load, value);
         let options = section("clients", rest.clone(), &other_keys, read, found);
         failed = options.is_none();
         loads.push(options);

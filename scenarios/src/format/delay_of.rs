@@ -28,10 +28,10 @@ pub(super) fn read(
     };
 
     // Foreign code does not declare its kinds of message, so any name is accepted for it.
-    let kinds = protocols.iter().flat_map(|entry| entry.info().kinds);
+    let kinds = protocols.iter().flat_map(|protocol| protocol.info().kinds);
     let kinds: Vec<String> = kinds.map(ToString::to_string).collect();
     let are_declared =
-        !protocols.is_empty() && !protocols.iter().any(|entry| entry.info().is_foreign);
+        !protocols.is_empty() && !protocols.iter().any(|protocol| protocol.info().is_foreign);
 
     for (kind, kind_delay) in table {
         if found.full() {

@@ -1,9 +1,6 @@
 //! Reads the bytes of a file as a scenario.
 
-use super::Nemesis;
 use super::check::Run;
-use super::clients;
-use super::encoding;
 use super::expect::{self, Expect, Known};
 use super::file::{Chosen, File, Nodes, options_of};
 use super::keys::Keys;
@@ -15,7 +12,7 @@ use super::target::NameScope;
 use super::value::read as value;
 use super::variants::Variants;
 use super::written::Around;
-use super::{migration, sites, slips};
+use super::{Nemesis, clients, encoding, migration, sites, slips};
 use crate::near::ABBREVIATED;
 use harness::{Catalogue, DynProtocol, Options, Services};
 use sim_core::measure::with_own;
@@ -50,12 +47,16 @@ pub fn read(
 ///
 /// # Errors
 /// As for [`read`].
-pub fn read_options(text: &str, path: &str, entry: &dyn DynProtocol) -> Result<Options, Problems> {
+pub fn read_options(
+    text: &str,
+    path: &str,
+    protocol: &dyn DynProtocol,
+) -> Result<Options, Problems> {
     let mut found = Diagnostics::default();
     let (table, errors) = DeTable::parse_recoverable(text);
     slips::report(text, &errors, &mut found);
     let section = Spanned::new(table.span(), DeValue::Table(table.into_inner()));
-    let options = errors.is_empty().then(|| options_of(entry, section, &mut found)).flatten();
+    let options = errors.is_empty().then(|| options_of(protocol, section, &mut found)).flatten();
     match found.finish(path, text) {
         Some(problems) => Err(problems),
         None => Ok(options.expect("a section without errors has options")),
@@ -197,7 +198,7 @@ fn document<'t>(
     let names: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
     let variants = Variants::take(&mut table, text, &names, found);
     let variant_names = Vec::from_iter(variants.list().into_iter().map(|variant| variant.name));
-    let (variant, axes) = which.and_then(|which| variants.lay(which, &mut table)).unzip();
+    let (variant, axes) = which.and_then(|which| variants.overlay(which, &mut table)).unzip();
 
     // Do the same with the choices of `[swarm]`. Only the file as it is written keeps its keys and its swarm.
     let is_as_written = choices.is_empty();
@@ -205,7 +206,7 @@ fn document<'t>(
     keys.axes = axes.unwrap_or_default();
     let swarm_keys = Laid::take(&mut table, &names, found);
     let swarm = if is_as_written { swarm_keys.swarm(text, which) } else { Swarm::default() };
-    swarm_keys.lay(choices, &mut table);
+    swarm_keys.overlay(choices, &mut table);
 
     // Read the keys of the top level. The sites must wait until the nodes and the clients are known.
     let sites = sites::Written::take(&mut table);
@@ -213,7 +214,7 @@ fn document<'t>(
     let title = file.title(found);
     let claim = file.take("claim").and_then(|(_, claim)| value(claim, found));
     let duration = file.duration(found);
-    let settle = file.span("settle", found);
+    let recovery_time = file.span("settle", found);
     let seeds = file.seeds(found);
     let seed = file.seed(found);
 
@@ -243,10 +244,10 @@ fn document<'t>(
     let run = Run {
         subjects: &system.subjects,
         duration: &duration,
-        settle: &settle,
+        recovery_time: &recovery_time,
         clients: &clients,
         random_clients: clients.random(operations.as_deref()).count() as u32,
-        nodes: system.nodes.as_ref().map_or(1, |nodes| nodes.most),
+        nodes: system.nodes.as_ref().map_or(1, |nodes| nodes.max),
     };
     run.check(&network, &costs, &file.spans, found);
 
@@ -256,7 +257,7 @@ fn document<'t>(
         subjects: subjects(system.subjects, loads),
         nodes: system.nodes?.count,
         duration: duration?.0,
-        settle: settle.map(|(settle, _)| settle),
+        recovery_time: recovery_time.map(|(recovery_time, _)| recovery_time),
         seeds,
         seed,
         network,
@@ -307,31 +308,31 @@ impl System {
     fn read(file: &mut File<'_>, catalogue: &Catalogue, found: &mut Diagnostics) -> System {
         let (protocols, names_at) = file.protocols(catalogue, found);
         sim_core::id::name_nodes_from(
-            protocols.first().map_or(1, |entry| entry.info().adapter.first_node()),
+            protocols.first().map_or(1, |protocol| protocol.info().adapter.first_node()),
         );
-        let servers = protocols.iter().find(|entry| runs_servers(**entry));
-        let written_servers = servers.and_then(|entry| file.section_of(*entry));
+        let servers = protocols.iter().find(|protocol| runs_servers(**protocol));
+        let written_servers = servers.and_then(|protocol| file.section_of(*protocol));
         let mut subjects = file.options(&protocols, &names_at, found);
-        for (entry, options) in &mut subjects {
-            *options = entry.with_model(options.clone(), catalogue);
+        for (protocol, options) in &mut subjects {
+            *options = protocol.with_model(options.clone(), catalogue);
         }
 
         // The services of real servers can give the number of nodes, and they give the nodes their labels.
-        let servers = subjects.iter().find(|(entry, _)| runs_servers(*entry));
+        let servers = subjects.iter().find(|(protocol, _)| runs_servers(*protocol));
         let services = match servers {
-            Some((entry, options)) => Some(Services::of(*entry, options)),
-            None if protocols.iter().any(|entry| runs_servers(*entry)) => None,
+            Some((protocol, options)) => Some(Services::of(*protocol, options)),
+            None if protocols.iter().any(|protocol| runs_servers(*protocol)) => None,
             None => Some(Services::default()),
         };
         let nodes = file.nodes(&subjects, services.as_ref(), found);
         if let (Some(servers), Some(written), Some(nodes)) = (servers, written_servers, &nodes)
             && found.is_empty()
         {
-            super::node_names::check(servers, written, nodes.least, found);
+            super::node_names::check(servers, written, nodes.min, found);
         }
         let has_names = services.is_some();
         let services = services.unwrap_or_default();
-        services.label_nodes(nodes.as_ref().map_or(0, |nodes| nodes.most));
+        services.label_nodes(nodes.as_ref().map_or(0, |nodes| nodes.max));
 
         System { protocols, subjects, nodes, services, has_names }
     }
@@ -361,7 +362,7 @@ impl System {
         let roles = self
             .protocols
             .iter()
-            .flat_map(|entry| entry.info().roles.clone())
+            .flat_map(|protocol| protocol.info().roles.clone())
             .map(|role| role.0)
             .collect();
         let cluster =
@@ -378,7 +379,7 @@ impl System {
     ) -> NameScope<'a> {
         let System { protocols, subjects, nodes, services, has_names } = self;
         let mut scope =
-            super::file::scope(text, (protocols, services), nodes.as_ref(), (clients, network));
+            super::file::scope(text, protocols, services, nodes.as_ref(), clients, network);
         scope.add_services(subjects);
 
         // A scope without protocols accepts any name.
@@ -411,12 +412,12 @@ impl System {
 
         // Put the protocols' own measures first, because hints list only the first names.
         let own: Vec<_> =
-            protocols.iter().flat_map(|entry| entry.info().measures.clone()).collect();
+            protocols.iter().flat_map(|protocol| protocol.info().measures.clone()).collect();
         let mut measures = with_own(&own);
         measures.sort_by_key(|measure| own.iter().all(|declared| declared.measure != *measure));
 
         // Accept unknown names that may be rules of real servers, which state their rules only while they run.
-        let are_servers = protocols.iter().all(|entry| runs_servers(*entry));
+        let are_servers = protocols.iter().all(|protocol| runs_servers(*protocol));
         let is_rule = |name: &str| {
             let is_sentence =
                 name.contains(|letter: char| !letter.is_ascii_lowercase() && letter != '-');
@@ -424,14 +425,14 @@ impl System {
         };
 
         // Collect all that the two sections may name, and read them.
-        let closed_forms = protocols.iter().map(|entry| {
-            let forms = entry.info().closed_forms.iter();
-            (entry.name(), forms.map(|form| form.measure).collect())
+        let closed_forms = protocols.iter().map(|protocol| {
+            let forms = protocol.info().closed_forms.iter();
+            (protocol.name(), forms.map(|form| form.measure).collect())
         });
         let known = Known {
             properties: protocols
                 .iter()
-                .map(|entry| (entry.name(), entry.info().properties.clone()))
+                .map(|protocol| (protocol.name(), protocol.info().properties.clone()))
                 .collect(),
             variants,
             closed_forms: closed_forms.collect(),
@@ -448,8 +449,8 @@ impl System {
     }
 }
 
-fn runs_servers(entry: &dyn DynProtocol) -> bool {
-    entry.info().adapter.runs_servers()
+fn runs_servers(protocol: &dyn DynProtocol) -> bool {
+    protocol.info().adapter.runs_servers()
 }
 
 /// The protocols with their options and the options of their loads.

@@ -21,8 +21,8 @@ pub(super) fn checked<'t>(bytes: &'t [u8], path: &str) -> Result<Cow<'t, str>, P
 
     if bytes.len() > limits::FILE {
         let size = limits::grouped(bytes.len() as u64);
-        let most = limits::grouped(limits::FILE as u64);
-        let wrong = format!("the file has {size} bytes; the maximum is {most}");
+        let max = limits::grouped(limits::FILE as u64);
+        let wrong = format!("the file has {size} bytes; the maximum is {max}");
         return refuse(Draft::whole(wrong), "");
     }
 

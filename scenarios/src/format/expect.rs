@@ -23,16 +23,16 @@ pub struct Expect {
     /// that is made from one run keeps here what the original expected to break.
     pub checked: Vec<String>,
     /// Bounds for every single run.
-    pub each: Vec<Wanted>,
+    pub each: Vec<MetricBound>,
     /// Bounds for all runs together.
-    pub all: Vec<Wanted>,
+    pub all: Vec<MetricBound>,
     /// Comparisons between the protocols or variants of the scenario, over all runs.
     pub between: Vec<Comparison>,
 }
 
 /// A bound on a measure.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Wanted {
+pub struct MetricBound {
     /// The measure's name.
     pub measure: String,
     /// The statistic, for a measure with many values in a run; none for a measure with one value.
@@ -84,7 +84,7 @@ impl Statistic {
     }
 }
 
-impl fmt::Display for Wanted {
+impl fmt::Display for MetricBound {
     /// `elections >= 2`, `failover.p99 < 2s`, `blocked.max 10s..11s`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.measure)?;
@@ -196,7 +196,7 @@ impl Known<'_> {
     }
 
     /// Reads `[expect.each]` or `[expect.all]`; `of` says which.
-    fn bounds(&self, of: &str, value: Value<'_>, found: &mut Diagnostics) -> Vec<Wanted> {
+    fn bounds(&self, of: &str, value: Value<'_>, found: &mut Diagnostics) -> Vec<MetricBound> {
         let span = value.span();
         let DeValue::Table(table) = value.into_inner() else {
             let wrong = Draft::at(span, format!("`{of}` is a section that lists metrics"));
@@ -256,7 +256,7 @@ impl Known<'_> {
         &self,
         measure: Measure,
         value: Value<'_>,
-        wanted: &mut Vec<Wanted>,
+        wanted: &mut Vec<MetricBound>,
         found: &mut Diagnostics,
     ) {
         let name = measure.name;
@@ -293,7 +293,7 @@ impl Known<'_> {
         statistic: Option<Statistic>,
         value: Value<'_>,
         found: &mut Diagnostics,
-    ) -> Option<Wanted> {
+    ) -> Option<MetricBound> {
         let span = value.span();
         let bound: Bound = read(value, found)?;
 
@@ -311,7 +311,7 @@ impl Known<'_> {
         if let Bound::ClosedForm { .. } = bound {
             self.closed_form(name, span, found);
         }
-        Some(Wanted { measure: name.to_owned(), statistic, bound })
+        Some(MetricBound { measure: name.to_owned(), statistic, bound })
     }
 
     /// Reports a protocol that has no formula for a measure with the bound `closed-form`.
@@ -330,7 +330,7 @@ impl Known<'_> {
         &self,
         measure: Measure,
         table: DeTable<'_>,
-        wanted: &mut Vec<Wanted>,
+        wanted: &mut Vec<MetricBound>,
         found: &mut Diagnostics,
     ) {
         for (key, value) in table {

@@ -1,9 +1,6 @@
 //! Reads the keys and sections of a file, one after the other.
 
-use super::check;
 use super::fault::FaultLine;
-use super::like;
-use super::limits;
 use super::line::{self, Bounds, Unresolved};
 use super::problem::{Diagnostics, Draft, clip};
 use super::scenario::{Clients, Count, Nemesis, SEEDS};
@@ -11,6 +8,7 @@ use super::target::NameScope;
 use super::value::{
     TOP, Value, nothing, parse, plain, read as value, section, suggestion, unknown,
 };
+use super::{check, like, limits};
 use crate::nemesis::crash_points::CrashPoints;
 use harness::catalogue::LIKE;
 use harness::{Catalogue, DynProtocol, Options, Services};
@@ -35,9 +33,9 @@ pub(super) struct Nodes {
     /// As the file has it.
     pub(super) count: Count,
     /// The smallest number that a seed may draw.
-    pub(super) least: u32,
+    pub(super) min: u32,
     /// The largest.
-    pub(super) most: u32,
+    pub(super) max: u32,
     /// The place of `nodes` in the file.
     pub(super) span: Range<usize>,
 }
@@ -158,9 +156,9 @@ impl<'t> File<'t> {
         let span = written.span();
         let Some(seeds) = value::<u64>(written, found) else { return SEEDS };
         if !limits::SEEDS.contains(&seeds) {
-            let most = limits::grouped(*limits::SEEDS.end());
+            let max = limits::grouped(*limits::SEEDS.end());
             let wrong = Draft::at(span, "this number of seeds is out of range");
-            found.say(wrong.help(format!("write a number from 1 to {most}, such as seeds = 100")));
+            found.say(wrong.help(format!("write a number from 1 to {max}, such as seeds = 100")));
         }
         seeds
     }
@@ -236,8 +234,8 @@ impl<'t> File<'t> {
     }
 
     /// The section of a protocol as it is written. [`File::options`] consumes it.
-    pub(super) fn section_of(&self, entry: &dyn DynProtocol) -> Option<Value<'t>> {
-        let (.., value) = self.sections.iter().find(|(name, ..)| name == entry.name())?;
+    pub(super) fn section_of(&self, protocol: &dyn DynProtocol) -> Option<Value<'t>> {
+        let (.., value) = self.sections.iter().find(|(name, ..)| name == protocol.name())?;
         Some(value.clone())
     }
 
@@ -290,7 +288,7 @@ impl<'t> File<'t> {
             if count > 0 {
                 let (first_protocol, _) = subjects[0];
                 let span = self.spans.get(first_protocol.name()).cloned().unwrap_or_default();
-                return Some(Nodes { count: Count::N(count), least: count, most: count, span });
+                return Some(Nodes { count: Count::N(count), min: count, max: count, span });
             }
             let help = "add nodes = 5, or nodes = { tolerate = 1 } to tolerate one faulty node";
             found.say(Draft::whole("`nodes` is missing").help(help));
@@ -299,17 +297,18 @@ impl<'t> File<'t> {
 
         let span = written.span();
         let count: Count = value(written, found)?;
-        let (least, most) = check::nodes(&count, &span, subjects, found)?;
+        let (min, max) = check::nodes(&count, &span, subjects, found)?;
 
         // Report a number that differs from that of the given start states.
-        let mut given =
-            subjects.iter().filter_map(|(entry, options)| entry.contract(options).given_nodes);
-        if let Some(given) = given.find(|given| (least, most) != (*given, *given)) {
+        let mut given = subjects
+            .iter()
+            .filter_map(|(protocol, options)| protocol.contract(options).given_nodes);
+        if let Some(given) = given.find(|given| (min, max) != (*given, *given)) {
             let wrong = Draft::at(span.clone(), format!("`start` has the states of {given} nodes"));
             found.say(wrong.help(format!("write nodes = {given}, or give each node a state")));
         }
 
-        let nodes = Nodes { count, least, most, span };
+        let nodes = Nodes { count, min, max, span };
         if let Some(services) = services {
             check_nodes_of_services(&nodes, services, found);
         }
@@ -387,7 +386,7 @@ impl<'t> File<'t> {
         // Then look up their nodes and events, and check their times.
         scope.names = lines.iter().filter_map(|line| line.name.clone()).collect();
         let mut bounds =
-            Bounds { duration, protocols: scope.entries, strikes: 0, ids: BTreeMap::new() };
+            Bounds { duration, protocols: scope.entries, faults: 0, ids: BTreeMap::new() };
         let mut faults = Vec::new();
         for line in lines {
             if found.full() {
@@ -407,11 +406,12 @@ impl<'t> File<'t> {
         let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
         let written = table.remove("crash-points")?;
 
-        if let Some(entry) = scope.entries.iter().find(|entry| !entry.info().adapter.runs_servers())
+        if let Some(protocol) =
+            scope.entries.iter().find(|protocol| !protocol.info().adapter.runs_servers())
         {
             let wrong = format!(
                 "{} has no crash points, because only unmodified programs have them",
-                entry.name()
+                protocol.name()
             );
             found.say(
                 Draft::at(written.span(), wrong)
@@ -439,7 +439,7 @@ impl<'t> File<'t> {
     pub(super) fn aim(&mut self, scope: &NameScope<'_>, found: &mut Diagnostics) -> Option<bool> {
         let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
         let written = table.remove("aim")?;
-        if scope.entries.iter().any(|entry| !entry.info().adapter.has_unknown_messages()) {
+        if scope.entries.iter().any(|protocol| !protocol.info().adapter.has_unknown_messages()) {
             let wrong = Draft::at(
                 written.span(),
                 "`aim` is only for Maelstrom nodes, whose messages have a `type`",
@@ -529,7 +529,7 @@ impl<'t> File<'t> {
         let location = partitions.span();
         let interval = super::value::read(partitions, found);
         if let Some(interval) = interval {
-            check::partitions(&nemesis, (interval, location), duration, found);
+            check::partitions(&nemesis, interval, location, duration, found);
         }
         Some(Nemesis { partitions: interval, ..nemesis })
     }
@@ -537,13 +537,13 @@ impl<'t> File<'t> {
 
 /// Reads the section of a protocol.
 pub(super) fn options_of(
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     value: Value<'_>,
     found: &mut Diagnostics,
 ) -> Option<Options> {
-    let further = entry.format().further_keys();
+    let further = protocol.format().further_keys();
     let further: Vec<&str> = further.iter().map(String::as_str).collect();
-    section(entry.name(), value, &further, |value| entry.format().read_options(value), found)
+    section(protocol.name(), value, &further, |value| protocol.format().read_options(value), found)
 }
 
 /// Checks the key `format`. Returns nothing after an error.
@@ -564,21 +564,21 @@ fn check_format(format: &Value<'_>, found: &mut Diagnostics) -> Option<()> {
 
 /// Reports a number of nodes that differs from that of the terminals, or leaves a service without a node.
 fn check_nodes_of_services(nodes: &Nodes, services: &Services, found: &mut Diagnostics) {
-    let Nodes { least, most, .. } = *nodes;
-    if services.has_terminals && (least, most) != (services.nodes, services.nodes) {
+    let Nodes { min, max, .. } = *nodes;
+    if services.has_terminals && (min, max) != (services.nodes, services.nodes) {
         let wrong = Draft::at(
             nodes.span.clone(),
             "`nodes` differs from the number of commands in `terminals`",
         );
         found.say(wrong.help("remove `nodes`"));
-    } else if services.is_application() && (least < services.nodes || least < most) {
+    } else if services.is_application() && (min < services.nodes || min < max) {
         let message = "this number of nodes does not fit the services or their tests";
         let help = format!("remove `nodes`, or write one number of at least {}", services.nodes);
         found.say(Draft::at(nodes.span.clone(), message).help(help));
     }
 }
 
-/// Reports a topology that is not shipped, and one beside the key `delay`.
+/// Reports a topology that is not built-in, and one beside the key `delay`.
 fn check_topology(
     topology: &str,
     at: Range<usize>,
@@ -599,13 +599,17 @@ fn check_topology(
 /// Collects the names that faults can use.
 pub(super) fn scope<'t>(
     text: &'t str,
-    (protocols, services): (&'t [&'t dyn DynProtocol], &'t Services),
+    protocols: &'t [&'t dyn DynProtocol],
+    services: &'t Services,
     nodes: Option<&Nodes>,
-    (clients, network): (&Clients, &NetworkSettings),
+    clients: &Clients,
+    network: &NetworkSettings,
 ) -> NameScope<'t> {
     let (roles, foreign) = check::roles(protocols);
-    let kinds = protocols.iter().flat_map(|entry| entry.info().kinds).map(ToString::to_string);
-    let lies = protocols.iter().flat_map(|entry| entry.info().lies).map(|(lie, _)| lie.to_string());
+    let kinds =
+        protocols.iter().flat_map(|protocol| protocol.info().kinds).map(ToString::to_string);
+    let lies =
+        protocols.iter().flat_map(|protocol| protocol.info().lies).map(|(lie, _)| lie.to_string());
 
     NameScope {
         kinds: kinds.collect(),
@@ -614,11 +618,11 @@ pub(super) fn scope<'t>(
         text,
 
         // Faults may name only the nodes that every seed has.
-        nodes: nodes.map(|nodes| nodes.least),
+        nodes: nodes.map(|nodes| nodes.min),
         nodes_at: nodes.map(|nodes| nodes.span.clone()),
         clients: clients.count,
         topology: Sites::of(network),
-        shipped: network.topology.as_deref().and_then(Topology::named),
+        built_in: network.topology.as_deref().and_then(Topology::named),
         roles,
         foreign,
         protocols: check::listed(protocols),

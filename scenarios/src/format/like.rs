@@ -24,8 +24,8 @@ pub(super) fn read<'t>(
     for product_name in names {
         let Some(name) = value::<String>(product_name.clone(), found) else { continue };
         let mut is_known = false;
-        for (entry, chosen) in protocols.iter().zip(&mut chosen) {
-            if !entry
+        for (protocol, chosen) in protocols.iter().zip(&mut chosen) {
+            if !protocol
                 .format()
                 .products()
                 .iter()
@@ -37,7 +37,7 @@ pub(super) fn read<'t>(
             is_known = true;
             let earlier = chosen.replace(product_name.clone());
             if let Some(earlier) = earlier {
-                let wrong = format!("`{}` can imitate only one product at a time", entry.name());
+                let wrong = format!("`{}` can imitate only one product at a time", protocol.name());
                 let wrong =
                     Draft::at(product_name.span(), wrong).also(Some(earlier.span()), "the other");
                 found.say(wrong.help("remove one of them, or compare them with [variants]"));
@@ -54,7 +54,7 @@ pub(super) fn read<'t>(
 fn unknown(written: &Value<'_>, name: &str, protocols: &[&dyn DynProtocol]) -> Draft {
     let mut known: Vec<&str> = protocols
         .iter()
-        .flat_map(|entry| entry.format().products())
+        .flat_map(|protocol| protocol.format().products())
         .map(|product| product.name)
         .collect();
     known.dedup();

@@ -99,13 +99,13 @@ pub(super) struct Unresolved<'t> {
 
 /// The limits and names that a fault is checked against.
 pub(super) struct Bounds<'a> {
-    /// How long faults may occur, and the place of `duration`.
+    /// How long faults may occur, and the index of `duration`.
     pub(super) duration: Option<(Span, Range<usize>)>,
     /// The protocols of the scenario.
     pub(super) protocols: &'a [&'a dyn DynProtocol],
     /// How often the faults so far occur, with all repetitions.
-    pub(super) strikes: u64,
-    /// For each id so far: its repetitions, whether it repeats by itself, and its place.
+    pub(super) faults: u64,
+    /// For each id so far: its repetitions, whether it repeats by itself, and its index.
     pub(super) ids: BTreeMap<u32, Vec<(u32, bool, Range<usize>)>>,
 }
 
@@ -246,7 +246,7 @@ fn name(name: &Spanned<String>, id: u32, scope: &mut NameScope<'_>, found: &mut 
 }
 
 impl When {
-    /// Checks the times of a fault, and joins them with what it does. `id` is its place in the file.
+    /// Checks the times of a fault, and joins them with what it does. `id` is its index in the file.
     fn resolve(
         self,
         id: u32,
@@ -297,9 +297,9 @@ impl When {
             if let Some(number) = number
                 && !limits::IDS.contains(number.get_ref())
             {
-                let most = limits::grouped(u64::from(*limits::IDS.end()));
+                let max = limits::grouped(u64::from(*limits::IDS.end()));
                 let wrong =
-                    Draft::at(number.span(), format!("`{key}` is a number from 1 to {most}"));
+                    Draft::at(number.span(), format!("`{key}` is a number from 1 to {max}"));
                 found.say(wrong.help("remove it; only `splitbrain shrink` needs it"));
                 return (place_in_file, 1);
             }
@@ -312,7 +312,7 @@ impl When {
             found.say(wrong.also(Some(every.span()), "it repeats").help("remove `nth`"));
         }
 
-        // By default, the id is the place in the file.
+        // By default, the id is the index in the file.
         let span = id.map_or(span, Spanned::span);
         let id = id.map_or(place_in_file, |id| *id.get_ref());
         let nth = nth.map_or(1, |n| *n.get_ref());
@@ -378,7 +378,7 @@ impl When {
         found: &mut Diagnostics,
     ) -> Option<Repeat> {
         let Some(every) = &self.every else {
-            bounds.strikes += 1;
+            bounds.faults += 1;
             if let Some(until) = &self.until {
                 let wrong = "`until` ends repetitions, and this fault has no `every`";
                 let help = "add every = \"1s\"; to set how long the fault lasts, write `for`";
@@ -411,28 +411,28 @@ impl When {
         }
 
         if until < Time::NEVER {
-            let strikes = 1 + limits::steps(Span(until.0.saturating_sub(at.from.0)), step);
-            count_strikes(strikes, every.span(), bounds, found);
+            let faults = 1 + limits::steps(Span(until.0.saturating_sub(at.from.0)), step);
+            count_faults(faults, every.span(), bounds, found);
         }
         Some(Repeat { every: *every.get_ref(), until })
     }
 }
 
 /// Adds the occurrences of a repeated fault to the total of all faults, and reports a total above the limit.
-fn count_strikes(strikes: u64, at: Range<usize>, bounds: &mut Bounds<'_>, found: &mut Diagnostics) {
-    bounds.strikes = bounds.strikes.saturating_add(strikes);
-    if bounds.strikes <= limits::STRIKES {
+fn count_faults(faults: u64, at: Range<usize>, bounds: &mut Bounds<'_>, found: &mut Diagnostics) {
+    bounds.faults = bounds.faults.saturating_add(faults);
+    if bounds.faults <= limits::STRIKES {
         return;
     }
 
-    let times = limits::grouped(strikes);
-    let most = limits::grouped(limits::STRIKES);
+    let times = limits::grouped(faults);
+    let max = limits::grouped(limits::STRIKES);
     let wrong = Draft::at(at, format!("this fault occurs up to {times} times"));
-    let help = format!("all faults together may occur {most} times; use a longer `every`");
+    let help = format!("all faults together may occur {max} times; use a longer `every`");
     found.say(wrong.help(help));
 
     // Start the count again, so that later faults are not blamed.
-    bounds.strikes = 0;
+    bounds.faults = 0;
 }
 
 impl Moment {

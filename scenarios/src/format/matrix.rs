@@ -13,7 +13,7 @@ use toml::de::{DeTable, DeValue};
 /// The section that has the text of each file, by its path.
 pub(super) const SECTION: &str = "matrices";
 /// The largest file, in bytes. It must fit into a scenario.
-pub const MOST_BYTES: usize = 768 << 10;
+pub const MAX_BYTES: usize = 768 << 10;
 /// If no round trip between two sites is longer, numbers without a unit may be seconds.
 const SUSPICIOUS: Span = Span::millis(3);
 

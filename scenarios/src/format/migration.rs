@@ -10,11 +10,11 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 /// Up to version 0.11, `shrink` wrote this into the title, after the property.
-const REDUCED: &str = " fails: reduced from ";
+const SHRUNK: &str = " fails: reduced from ";
 
 /// Whether `shrink` of any version has written this title.
 pub fn is_title_of_shrink(title: &str) -> bool {
-    stored_text::reduced_property(title).is_some() || title.contains(REDUCED)
+    stored_text::reduced_property(title).is_some() || title.contains(SHRUNK)
 }
 
 /// Applies all rules to the table of a file.
@@ -27,7 +27,7 @@ pub(super) fn migrate(table: &mut DeTable<'_>, found: &mut Diagnostics) {
 fn move_property_out_of_title(table: &mut DeTable<'_>) {
     let Some(title) = table.get("title") else { return };
     let span = title.span();
-    let Some((property, _)) = title.get_ref().as_str().and_then(|text| text.split_once(REDUCED))
+    let Some((property, _)) = title.get_ref().as_str().and_then(|text| text.split_once(SHRUNK))
     else {
         return;
     };

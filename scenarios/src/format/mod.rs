@@ -35,7 +35,6 @@ mod file;
 mod guesses;
 mod keys;
 pub mod known_failures;
-mod lay;
 mod like;
 mod line;
 #[doc(hidden)]
@@ -44,6 +43,7 @@ mod migration;
 mod node_names;
 #[doc(hidden)]
 pub mod other_name;
+mod overlay;
 mod problem;
 mod regression;
 mod scenario;
@@ -66,7 +66,7 @@ pub use bound::{Bound, Op, Quantity};
 pub use comparison::Comparison;
 pub use document::{drawn, read, read_options};
 pub use encoding::text_of;
-pub use expect::{Expect, Statistic, Wanted};
+pub use expect::{Expect, MetricBound, Statistic};
 pub use explore::Explore;
 pub use fault::{FaultLine, Leap, LineLasts, Repeat, Wait, What};
 pub use keys::Keys;

@@ -9,20 +9,21 @@ use toml::de::Error;
 
 /// Reports the first key in the `written` section that does not fit a cluster of this many nodes.
 pub(super) fn check(
-    (entry, options): &Chosen,
+    (protocol, options): &Chosen,
     written: Value<'_>,
     nodes: u32,
     found: &mut Diagnostics,
 ) {
-    let adapter = entry.info().adapter;
+    let adapter = protocol.info().adapter;
     if adapter.validate_cluster(options, nodes).is_none() {
         return;
     }
 
     // `section` finds the place of the key by reading parts of the section.
-    let read = |value| match adapter.validate_cluster(&entry.format().read_options(value)?, nodes) {
-        Some(why) => Err(Error::custom(why)),
-        None => Ok(()),
-    };
-    section(entry.name(), written, &[], read, found);
+    let read =
+        |value| match adapter.validate_cluster(&protocol.format().read_options(value)?, nodes) {
+            Some(why) => Err(Error::custom(why)),
+            None => Ok(()),
+        };
+    section(protocol.name(), written, &[], read, found);
 }

@@ -36,15 +36,14 @@ pub fn own_protocol_for(
     rust_type: Option<&str>,
     catalogue: &Catalogue,
 ) -> Option<&'static dyn DynProtocol> {
-    let has_type = |entry: &&dyn DynProtocol| {
-        rust_type.is_some_and(|it| is_same_type(it, entry.info().type_name))
+    let has_type = |protocol: &&dyn DynProtocol| {
+        rust_type.is_some_and(|it| is_same_type(it, protocol.info().type_name))
     };
-    let best = catalogue
-        .iter()
-        .filter(has_type)
-        .min_by_key(|entry| (rust_type != Some(entry.info().type_name), entry.name() != name));
+    let best = catalogue.iter().filter(has_type).min_by_key(|protocol| {
+        (rust_type != Some(protocol.info().type_name), protocol.name() != name)
+    });
     match best {
-        Some(entry) => (entry.name() != name).then_some(entry),
+        Some(protocol) => (protocol.name() != name).then_some(protocol),
         None => only_candidate(name, catalogue),
     }
 }
@@ -59,9 +58,11 @@ fn only_candidate(name: &str, catalogue: &Catalogue) -> Option<&'static dyn DynP
     }
 
     let mut own = Vec::from_iter(catalogue.iter());
-    own.retain(|entry| !entry.info().is_built_in && !["program", "server"].contains(&entry.name()));
+    own.retain(|protocol| {
+        !protocol.info().is_built_in && !["program", "server"].contains(&protocol.name())
+    });
     if own.len() > 1 || is_built_in(name) {
-        own.retain(|entry| name_of_type(entry.info().type_name) == name);
+        own.retain(|protocol| name_of_type(protocol.info().type_name) == name);
     }
     if own.len() == 1 { own.pop() } else { None }
 }

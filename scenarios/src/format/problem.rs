@@ -148,7 +148,7 @@ struct Fix {
 }
 
 impl Draft {
-    /// An error at this place.
+    /// An error at this index.
     pub(super) fn at(span: Range<usize>, message: impl Into<String>) -> Draft {
         Draft { at: Some(span), ..Draft::whole(message) }
     }
@@ -194,7 +194,7 @@ impl Draft {
     }
 }
 
-/// The line around a place of the file, with other text at that place; only this text if the line is longer than
+/// The line around a place of the file, with other text at that index; only this text if the line is longer than
 /// `longest`. A string keeps its quotes.
 fn corrected(text: &str, at: &Range<usize>, with: &str, longest: usize) -> String {
     let Some(old) = text.get(at.clone()) else { return with.to_owned() };
@@ -305,10 +305,10 @@ impl Mark {
     }
 }
 
-/// The first `most` characters of a text, on one line. Names come from the file and may have any length.
-pub(super) fn clip(text: &str, most: usize) -> String {
+/// The first `max` characters of a text, on one line. Names come from the file and may have any length.
+pub(super) fn clip(text: &str, max: usize) -> String {
     let mut clipped: String =
-        text.chars().take(most).map(|c| if c.is_control() { ' ' } else { c }).collect();
+        text.chars().take(max).map(|c| if c.is_control() { ' ' } else { c }).collect();
     if clipped.len() < text.len() {
         clipped.push('…');
     }

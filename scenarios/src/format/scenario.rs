@@ -30,7 +30,7 @@ pub struct Scenario {
     /// How long faults may occur. Then all of them heal.
     pub duration: Span,
     /// How long the cluster then has to recover. Default: set by the protocol.
-    pub settle: Option<Span>,
+    pub recovery_time: Option<Span>,
     /// The number of seeds, from 0; 1 if the file names one seed.
     pub seeds: u64,
     /// The only seed to run, if the file names one.
@@ -80,7 +80,7 @@ impl Scenario {
             subjects: vec![subject],
             nodes: Count::N(nodes),
             duration,
-            settle: None,
+            recovery_time: None,
             seeds: SEEDS,
             seed: None,
             network: NetworkSettings::default(),
@@ -102,14 +102,14 @@ impl Scenario {
         }
     }
 
-    /// Whether a kind of fault has occurred, if the kinds did for which `fired` is true. A partition may consist of
-    /// one-way cuts.
+    /// Whether a kind of fault has occurred, if the kinds did for which `fault_counts` is true. A partition may consist
+    /// of one-way cuts.
     #[doc(hidden)]
-    pub fn has_occurred(&self, kind: FaultKind, fired: &dyn Fn(FaultKind) -> bool) -> bool {
+    pub fn has_occurred(&self, kind: FaultKind, fault_counts: &dyn Fn(FaultKind) -> bool) -> bool {
         let has_partitions =
             self.nemesis.as_ref().is_some_and(|nemesis| nemesis.partitions.is_some());
         let is_partition = kind == FaultKind::Cut && has_partitions;
-        fired(kind) || is_partition && fired(FaultKind::OneWayCut)
+        fault_counts(kind) || is_partition && fault_counts(FaultKind::OneWayCut)
     }
 
     /// Whether `nemesis.forever = false` rules out that a node is lost for good.
@@ -123,12 +123,12 @@ impl Scenario {
     }
 
     /// Lets this thread print the names of nodes as a protocol has them with these options.
-    pub fn name_nodes(&self, entry: &dyn harness::DynProtocol, options: &Options) {
-        sim_core::id::name_nodes_from(entry.info().adapter.first_node());
-        if entry.info().is_foreign {
-            harness::Services::of(entry, options).label_nodes(crate::plan::nodes(
+    pub fn name_nodes(&self, protocol: &dyn harness::DynProtocol, options: &Options) {
+        sim_core::id::name_nodes_from(protocol.info().adapter.first_node());
+        if protocol.info().is_foreign {
+            harness::Services::of(protocol, options).label_nodes(crate::plan::nodes(
                 &self.nodes,
-                entry,
+                protocol,
                 options,
                 0,
             ));

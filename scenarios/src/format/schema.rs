@@ -2,8 +2,8 @@
 
 use super::clients::Section;
 use super::expect::Statistic;
-use super::lay::DRAWN;
 use super::line::When;
+use super::overlay::DRAWN;
 use super::target::Nodes;
 use super::variants::ALSO;
 use super::verb::is_bare;
@@ -29,21 +29,21 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
     add_run_keys(&mut keys, catalogue, &mut generator);
     add_workload_keys(&mut keys, catalogue, &mut generator);
     add_result_keys(&mut keys, catalogue, &mut generator);
-    for entry in catalogue.iter() {
-        let about = format!("The options of {}.", entry.name());
+    for protocol in catalogue.iter() {
+        let about = format!("The options of {}.", protocol.name());
         add_key(
             &mut keys,
-            entry.name(),
+            protocol.name(),
             &about,
-            entry.format().options_schema(&mut generator).to_value(),
+            protocol.format().options_schema(&mut generator).to_value(),
         );
     }
     add_overrides(&mut keys, &generator);
 
     // A file needs its size, or variants that give it. The services of real servers give the number of nodes.
     let mut sized = vec![vec!["nodes", "duration"], vec!["variants"], vec!["sweep"]];
-    let with_services = catalogue.iter().filter(|entry| entry.info().adapter.runs_servers());
-    sized.extend(with_services.map(|entry| vec![entry.name(), "duration"]));
+    let with_services = catalogue.iter().filter(|protocol| protocol.info().adapter.runs_servers());
+    sized.extend(with_services.map(|protocol| vec![protocol.name(), "duration"]));
     let sized = Vec::from_iter(sized.iter().map(|keys| json!({ "required": keys })));
 
     let mut whole = json!({
@@ -167,8 +167,10 @@ fn add_workload_keys(
         operations,
     );
 
-    let products =
-        catalogue.iter().flat_map(|entry| entry.format().products()).map(|product| product.name);
+    let products = catalogue
+        .iter()
+        .flat_map(|protocol| protocol.format().products())
+        .map(|product| product.name);
     let product = json!({ "enum": products.collect::<BTreeSet<_>>() });
     let about = "The real product whose defaults and limits the protocol should use, such as \
         `\"zookeeper-3.8\"`. This is short for `like` in the section of the protocol. With \
@@ -318,8 +320,7 @@ fn arguments(verb: Verb, generator: &mut SchemaGenerator) -> Value {
 
 /// The values that one argument of a fault may have.
 fn argument_value(value: ArgumentValue<'_>, generator: &mut SchemaGenerator) -> Value {
-    let number =
-        |least: i64, most: i64| json!({ "type": "integer", "minimum": least, "maximum": most });
+    let number = |min: i64, max: i64| json!({ "type": "integer", "minimum": min, "maximum": max });
     match value {
         ArgumentValue::One(_)
         | ArgumentValue::Some(_)
@@ -418,9 +419,9 @@ fn clients(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     // Collect the names and the keys of all loads.
     let mut load_keys = BTreeMap::new();
     let mut loads: Vec<String> = Vec::new();
-    for entry in catalogue.iter() {
-        for load in entry.info().loads.clone() {
-            let schema = entry.format().load_schema(generator).to_value();
+    for protocol in catalogue.iter() {
+        for load in protocol.info().loads.clone() {
+            let schema = protocol.format().load_schema(generator).to_value();
             add_load_keys(&mut load_keys, resolved(&schema, generator));
             if !loads.iter().any(|known| known == load) {
                 loads.push(load.to_string());
@@ -491,8 +492,8 @@ fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
 
     // The protocol is not known here, so the properties of all protocols are allowed.
     let mut properties: Vec<&str> = Vec::new();
-    for entry in catalogue.iter() {
-        properties.extend(entry.info().properties.clone());
+    for protocol in catalogue.iter() {
+        properties.extend(protocol.info().properties.clone());
     }
     properties.sort_unstable();
     properties.dedup();

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use toml::de::{DeTable, DeValue};
 
-const MOST_SITES: usize = 32;
+const MAX_SITES: usize = 32;
 const LONGEST: Span = Span::secs(60);
 /// The default round trip inside a site.
 const WITHIN: Span = Span::micros(500);
@@ -118,9 +118,9 @@ impl<'t> Written<'t> {
                 .collect(),
             _ => Vec::new(),
         };
-        if !(1..=MOST_SITES).contains(&all.len()) {
+        if !(1..=MAX_SITES).contains(&all.len()) {
             let why = format!(
-                "the network needs 1 to {MOST_SITES} sites; write sites = {{ west = \"n1 n2\", east = \"n3\" }}"
+                "the network needs 1 to {MAX_SITES} sites; write sites = {{ west = \"n1 n2\", east = \"n3\" }}"
             );
             return Err(wrong(at, &why));
         }
@@ -131,12 +131,12 @@ impl<'t> Written<'t> {
         Ok(all)
     }
 
-    /// Reads the round trips between the sites. They come from a shipped topology, from a table in the file, or from a
+    /// Reads the round trips between the sites. They come from a built-in topology, from a table in the file, or from a
     /// matrix.
     fn trips(
         &self,
         sites: &[Site<'_, '_>],
-        shipped: Option<Sites>,
+        built_in: Option<Sites>,
         assumptions: &mut Vec<String>,
         found: &mut Diagnostics,
     ) -> Result<Trips, Draft> {
@@ -149,8 +149,8 @@ impl<'t> Written<'t> {
 
         // Start with the round trips of the topology, if the file names one.
         let mut known = KnownTrips { sites, trips: Trips::new(), names: Vec::new() };
-        if let Some(shipped) = shipped {
-            known.add_topology(shipped);
+        if let Some(built_in) = built_in {
+            known.add_topology(built_in);
         }
 
         // Add those that the file gives itself, which it may do only without a topology.
@@ -250,7 +250,7 @@ fn place(sites: &mut Sites, listed: &[Site<'_, '_>], cluster: &Cluster<'_>) -> R
     };
 
     if !nodes.is_empty() {
-        for node in (0..cluster.nodes.most).map(NodeId) {
+        for node in (0..cluster.nodes.max).map(NodeId) {
             sites.nodes.push(*nodes.get(&node.index()).ok_or_else(|| missing(node, "nodes"))?);
         }
     }
@@ -311,13 +311,13 @@ impl KnownTrips<'_> {
     }
 
     /// Adds the round trips of a topology, which has one-way delays, row by row.
-    fn add_topology(&mut self, shipped: Sites) {
-        let count = shipped.names.len();
-        for (at, SpanRange { from, to }) in shipped.delays.iter().enumerate() {
+    fn add_topology(&mut self, built_in: Sites) {
+        let count = built_in.names.len();
+        for (at, SpanRange { from, to }) in built_in.delays.iter().enumerate() {
             let trip = SpanRange { from: *from * 2, to: *to * 2 };
-            self.add(&shipped.names[at / count], &shipped.names[at % count], trip);
+            self.add(&built_in.names[at / count], &built_in.names[at % count], trip);
         }
-        self.names = shipped.names;
+        self.names = built_in.names;
     }
 
     /// Adds the round trips of a table with entries such as `west.east = "65ms"`.
@@ -398,7 +398,7 @@ fn existing_members(
     at: Range<usize>,
     cluster: &Cluster<'_>,
 ) -> Result<Vec<NodeId>, Draft> {
-    let nodes = cluster.nodes.most;
+    let nodes = cluster.nodes.max;
     let clients = cluster.clients;
     let exists = |member: &NodeId| {
         (member.index() as u32) < if member.is_client() { clients } else { nodes }

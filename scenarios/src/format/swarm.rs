@@ -16,8 +16,8 @@
 //! One seed in 16 also draws the keys of `[swarm.rare]`, all of them together, and they replace the other values. This
 //! suits large clusters, which are slow, and settings that matter only in combination.
 
-use super::lay::{DRAWN, Key, OfLists, lay, walk};
 use super::limits;
+use super::overlay::{DRAWN, Key, OfLists, overlay, walk};
 use super::problem::{Diagnostics, Draft};
 use sim_core::random::{Rng, Stream, key};
 use std::fmt;
@@ -154,10 +154,10 @@ impl<'t> Laid<'t> {
     }
 
     /// Puts the chosen values into the table of a file.
-    pub(super) fn lay(mut self, choices: &[Option<usize>], table: &mut DeTable<'t>) {
+    pub(super) fn overlay(mut self, choices: &[Option<usize>], table: &mut DeTable<'t>) {
         for (Key { path, at, value }, choice) in self.draws.iter_mut().zip(choices) {
             let Some(index) = choice.filter(|index| *index < value.len()) else { continue };
-            lay(&path[usize::from(path[0] == RARE)..], at, value.swap_remove(index), table);
+            overlay(&path[usize::from(path[0] == RARE)..], at, value.swap_remove(index), table);
         }
     }
 }

@@ -69,7 +69,7 @@ pub(super) struct NameScope<'t> {
     pub(super) clients: u32,
     /// The topology of the network.
     pub(super) topology: Option<sim_core::sites::Sites>,
-    pub(super) shipped: Option<&'static Topology>,
+    pub(super) built_in: Option<&'static Topology>,
     /// The roles that every protocol of the scenario has.
     pub(super) roles: BTreeMap<String, Target>,
     /// Roles that only some of them have, each with a protocol that lacks it.
@@ -99,8 +99,8 @@ pub(super) struct NameScope<'t> {
 impl NameScope<'_> {
     /// Lets faults name the services that all these protocols have.
     pub(super) fn add_services(&mut self, subjects: &[Chosen]) {
-        for (index, (entry, options)) in subjects.iter().enumerate() {
-            let hosts = crate::services::hosts(*entry, options, *entry.info().sizes.start());
+        for (index, (protocol, options)) in subjects.iter().enumerate() {
+            let hosts = crate::services::hosts(*protocol, options, *protocol.info().sizes.start());
             if index == 0 {
                 self.hosted.extend(hosts.iter().map(|(name, _)| name.clone()));
             }
@@ -111,10 +111,10 @@ impl NameScope<'_> {
         }
 
         // If the options have errors, their services are unknown, and any word may be one.
-        let lists_services = |entry: &&dyn DynProtocol| {
-            let defaults = entry.format().read_options(super::value::nothing());
+        let lists_services = |protocol: &&dyn DynProtocol| {
+            let defaults = protocol.format().read_options(super::value::nothing());
             defaults.is_ok_and(|options| {
-                !entry.contract(&options).hosts(*entry.info().sizes.start()).is_empty()
+                !protocol.contract(&options).hosts(*protocol.info().sizes.start()).is_empty()
             })
         };
         if subjects.len() < self.entries.len() && self.entries.iter().any(lists_services) {
@@ -225,7 +225,7 @@ impl NameScope<'_> {
         kinds: Vec<Spanned<String>>,
         found: &mut Diagnostics,
     ) -> Option<Vec<String>> {
-        let are_declared = !self.entries.iter().any(|entry| entry.info().is_foreign);
+        let are_declared = !self.entries.iter().any(|protocol| protocol.info().is_foreign);
         for kind in kinds.iter().filter(|_| are_declared) {
             known("message kind", kind, &self.kinds, found)?;
         }
@@ -455,7 +455,7 @@ impl NameScope<'_> {
     /// The site at this index in the topology, from 0. It must have a node in every run.
     fn site(&self, word: &str, index: u32) -> Result<Target, Draft> {
         // One of the scenario's own sites may have only clients, or be used by another variant.
-        match self.nodes.filter(|nodes| *nodes <= index && self.shipped.is_some()) {
+        match self.nodes.filter(|nodes| *nodes <= index && self.built_in.is_some()) {
             None => Ok(Target::Site(word.to_owned())),
             Some(nodes) => Err(Draft::at(0..0, format!("no node is at the site `{word}`"))
                 .also(self.nodes_at.clone(), format!("{nodes} nodes"))
@@ -469,7 +469,7 @@ impl NameScope<'_> {
     /// The error for a site of another topology.
     fn site_elsewhere(&self, word: &str) -> Option<Draft> {
         let other = TOPOLOGIES.iter().find(|topology| topology.sites.contains(&word))?;
-        let (message, help) = match self.shipped {
+        let (message, help) = match self.built_in {
             None if self.topology.is_some() => return None,
             Some(own) => (
                 format!("the topology `{}` has no site `{word}`", own.name),

@@ -44,7 +44,7 @@ pub(super) const TOP: [&str; 27] = [
 ];
 
 /// The maximum number of keys with one name among which an error is searched.
-const MOST_ALIKE: usize = 20;
+const MAX_ALIKE: usize = 20;
 
 /// Reads a value as a type, with the errors of serde.
 pub(super) fn parse<'t, T: Deserialize<'t>>(value: Value<'t>) -> Result<T, Error> {
@@ -124,12 +124,12 @@ fn inner_span<'t>(
     let (path, _) = error.message().strip_prefix("in `")?.split_once('`')?;
     let key = path.rsplit('.').next().filter(|_| error.span().is_none())?;
     let mut rest = section.clone();
-    (0..MOST_ALIKE)
+    (0..MAX_ALIKE)
         .map_while(|_| Some((remove(&mut rest, key)?, rest.clone())))
         .find_map(|(span, rest)| (!stays(rest)).then_some(span))
 }
 
-/// Removes the first key with this name, at any depth. Returns the place of its value.
+/// Removes the first key with this name, at any depth. Returns the index of its value.
 fn remove(value: &mut Value<'_>, key: &str) -> Option<Range<usize>> {
     match value.get_mut() {
         DeValue::Table(table) => match table.remove(key) {

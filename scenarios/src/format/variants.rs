@@ -13,8 +13,8 @@
 //! The file names each variant. A sweep makes names from the key and the value: `nodes-5`. If a file has both, every
 //! variant is swept: `lease-nodes-5`. Each variant can be run and replayed alone: `reads@lease-nodes-5`.
 
-use super::lay::{DRAWN, Key, OfLists, lay, walk};
 use super::limits;
+use super::overlay::{DRAWN, Key, OfLists, overlay, walk};
 use super::problem::{Diagnostics, Draft, clip};
 use super::value::unknown;
 use std::borrow::Cow;
@@ -117,7 +117,11 @@ impl<'t> Variants<'t> {
     }
 
     /// Applies the changes of one variant to the file.
-    pub(super) fn lay(mut self, which: usize, table: &mut DeTable<'t>) -> Option<(Variant, Axes)> {
+    pub(super) fn overlay(
+        mut self,
+        which: usize,
+        table: &mut DeTable<'t>,
+    ) -> Option<(Variant, Axes)> {
         if which >= self.all.len() {
             return None;
         }
@@ -139,7 +143,7 @@ impl<'t> Variants<'t> {
                 }
                 _ => {}
             }
-            lay(&path, &at, value, table);
+            overlay(&path, &at, value, table);
         }
         Some((variant, axes))
     }
@@ -237,7 +241,7 @@ fn not_here(at: Range<usize>, key: &str, known: Vec<&str>) -> Draft {
 }
 
 /// Reads `[sweep]`: keys, each with its list of values.
-#[allow(clippy::type_complexity)] // a key with a value for each of its places
+#[allow(clippy::type_complexity)] // a key with a value for each of its indices
 fn lists<'t>(
     at: Range<usize>,
     section: Spanned<DeValue<'t>>,

@@ -27,7 +27,7 @@ pub(super) fn is_bare(arguments: &[Argument<'_>]) -> bool {
 /// A fault whose arguments are not read yet.
 pub(super) struct Verb<'t> {
     word: fault::Verb,
-    /// The place of the key.
+    /// The index of the key.
     pub(super) key: Range<usize>,
     value: Value<'t>,
 }
@@ -105,7 +105,7 @@ impl<'t> Verb<'t> {
 
         // Only foreign code has files that a fault can damage.
         let Fault::Damage { .. } = self.word.fault() else { return None };
-        let model = scope.entries.iter().find(|entry| !entry.info().is_foreign)?;
+        let model = scope.entries.iter().find(|protocol| !protocol.info().is_foreign)?;
         let message =
             format!("{} stores records and not files, so it has no file to damage", model.name());
         Some(Draft::at(self.key.clone(), message).help(format!("write {}", kind.example())))
@@ -262,8 +262,8 @@ impl Reader<'_, '_> {
         if limits.contains(&number) {
             return Some(number);
         }
-        let (least, most) = limits.into_inner();
-        let help = format!("`{key}` is a number from {least} to {most}");
+        let (min, max) = limits.into_inner();
+        let help = format!("`{key}` is a number from {min} to {max}");
         self.found.say(Draft::at(span, wrong).help(help));
         None
     }

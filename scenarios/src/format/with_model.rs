@@ -23,7 +23,7 @@ const OF_CLIENTS: [&str; 5] = ["count", "think", "interval", "rate", "timeout"];
 const EQUALS: [(&str, &str); 2] = [("freeze", "pause"), ("stop", "kill")];
 
 /// Rewrites the text of a scenario for another protocol. None if it has variants, or if its nodes count from zero.
-pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn DynProtocol) -> Option<String> {
+pub fn with_model(text: &str, scenario: &Scenario, protocol: &dyn DynProtocol) -> Option<String> {
     let counts_from_zero = scenario.subjects.iter().any(|subject| subject.protocol == "program");
     if counts_from_zero || !scenario.variants.is_empty() || scenario.variant.is_some() {
         return None;
@@ -44,17 +44,17 @@ pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn DynProtocol) -> O
         }
         table.retain(|key, _| KEPT.contains(&key));
     } else {
-        adapt_to_other_model(&mut table, &mut clients, scenario, entry);
+        adapt_to_other_model(&mut table, &mut clients, scenario, protocol);
     }
 
     // Keep the number of clients. Leave out a zero, except for an election, which has work without clients.
-    if scenario.clients.count > 0 || entry.info().loads == ["who-leads"] {
+    if scenario.clients.count > 0 || protocol.info().loads == ["who-leads"] {
         clients.insert("count".into(), scenario.clients.count.into());
     } else {
         clients.remove("count");
     }
 
-    table.insert("protocol".into(), entry.name().into());
+    table.insert("protocol".into(), protocol.name().into());
     table.insert("clients".into(), clients.into());
     if let Count::N(nodes) = scenario.nodes {
         table.insert("nodes".into(), nodes.into());
@@ -99,15 +99,15 @@ fn replace_server_faults(table: &mut Table) {
 }
 
 /// The options of the file's protocol, if the model is another form of it.
-fn options_of_form(table: &Table, scenario: &Scenario, entry: &dyn DynProtocol) -> Table {
+fn options_of_form(table: &Table, scenario: &Scenario, protocol: &dyn DynProtocol) -> Table {
     let own = scenario
         .subjects
         .iter()
-        .find(|subject| crate::library::is_form(entry.name(), &subject.protocol));
+        .find(|subject| crate::library::is_form(protocol.name(), &subject.protocol));
     let options = own.and_then(|subject| table.get(&subject.protocol)?.as_table());
 
     let mut options = options.cloned().unwrap_or_default();
-    let known = entry.format().defaults();
+    let known = protocol.format().defaults();
     options.retain(|key, _| known.contains_key(key) && key != "bugs");
     options
 }

@@ -35,10 +35,10 @@ pub fn write(
     let catalogue = catalogue.as_ref();
     let mut protocols = Vec::new();
     for subject in &scenario.subjects {
-        let Some(entry) = catalogue.get(&subject.protocol) else {
+        let Some(protocol) = catalogue.get(&subject.protocol) else {
             return Err(format!("there is no protocol `{}`", subject.protocol));
         };
-        protocols.push(entry);
+        protocols.push(protocol);
     }
     let first = *protocols.first().ok_or("the scenario runs no protocol")?;
     scenario.name_nodes(first, &scenario.subjects[0].options);
@@ -52,9 +52,9 @@ pub fn write(
     }
     out.push_str(&head(scenario)?);
 
-    for (entry, subject) in protocols.iter().zip(&scenario.subjects) {
-        let mut block = Block::section(entry.name());
-        block.options(&entry.format().write_options(&subject.options));
+    for (protocol, subject) in protocols.iter().zip(&scenario.subjects) {
+        let mut block = Block::section(protocol.name());
+        block.options(&protocol.format().write_options(&subject.options));
         block.end(&mut out);
     }
 
@@ -128,8 +128,8 @@ fn head(scenario: &Scenario) -> Result<String, String> {
     block.value("nodes", count(&scenario.nodes));
 
     block.text("duration", &scenario.duration.to_string());
-    if let Some(settle) = scenario.settle {
-        block.text("settle", &settle.to_string());
+    if let Some(recovery_time) = scenario.recovery_time {
+        block.text("settle", &recovery_time.to_string());
     }
 
     // The numbers of TOML have a sign, so not every seed fits.
@@ -299,7 +299,7 @@ fn clients(
         guests,
     } = &scenario.clients;
 
-    let serves = protocols.iter().all(|entry| !entry.info().loads.is_empty());
+    let serves = protocols.iter().all(|protocol| !protocol.info().loads.is_empty());
     let mut block = Block::section("clients");
 
     // The defaults of the number and of the load depend on the protocols.

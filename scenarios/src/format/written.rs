@@ -152,7 +152,7 @@ impl Around<'_> {
         // A numbered node must exist in the smallest cluster that a seed can draw.
         let shown = clip(word, 60);
         let wrong = if let Some(number) = numbered(word, 'n') {
-            let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
+            let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.min);
             if let Some(node) = number.and_then(NodeId::numbered)
                 && node.0 < nodes
             {
@@ -259,10 +259,10 @@ impl Around<'_> {
         }
 
         let request = self.without_node(&written, found)?;
-        if let Some(entry) =
-            self.protocols.iter().find(|entry| entry.format().read_op(request).is_none())
+        if let Some(protocol) =
+            self.protocols.iter().find(|protocol| protocol.format().read_op(request).is_none())
         {
-            found.say(self.unknown_request(*entry, &written));
+            found.say(self.unknown_request(*protocol, &written));
             return None;
         }
 
@@ -270,7 +270,7 @@ impl Around<'_> {
         let objection = self
             .subjects
             .iter()
-            .find_map(|(entry, options)| entry.contract(options).validate_operation(request));
+            .find_map(|(protocol, options)| protocol.contract(options).validate_operation(request));
         if let Some(why) = objection {
             found.say(super::sites::wrong(written.span(), &why));
         }
@@ -281,14 +281,14 @@ impl Around<'_> {
     }
 
     /// Returns the error for a request that a protocol does not know, with some that its load would draw.
-    fn unknown_request(&self, entry: &dyn DynProtocol, written: &Spanned<String>) -> Draft {
-        let name = entry.name();
+    fn unknown_request(&self, protocol: &dyn DynProtocol, written: &Spanned<String>) -> Draft {
+        let name = protocol.name();
         let text = clip(written.get_ref(), 60);
         let wrong = Draft::at(written.span(), format!("{name} does not know the request `{text}`"));
 
-        let default_load = entry.info().loads.first().copied();
+        let default_load = protocol.info().loads.first().copied();
         let load = self.clients.load.as_deref().or(default_load).unwrap_or_default();
-        let examples: Vec<String> = entry.format().example_ops(load);
+        let examples: Vec<String> = protocol.format().example_ops(load);
         if examples.is_empty() {
             wrong.help(format!("{name} serves no clients"))
         } else {
@@ -304,8 +304,8 @@ impl Around<'_> {
     ) -> Option<&'t str> {
         // `@` may also be a part of the request itself.
         let text = written.get_ref();
-        let is_part = |entry: &&dyn DynProtocol| {
-            entry.format().read_op(text).is_some_and(|shown| shown.contains('@'))
+        let is_part = |protocol: &&dyn DynProtocol| {
+            protocol.format().read_op(text).is_some_and(|shown| shown.contains('@'))
         };
         if !text.contains('@') || self.protocols.iter().all(is_part) {
             return Some(text);
@@ -313,8 +313,8 @@ impl Around<'_> {
 
         // Only the clients of a model can be sent to a node, and every seed must have that node.
         let (request, node) = ScriptedOperation::split(text);
-        let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
-        if self.protocols.iter().any(|entry| entry.info().is_foreign) {
+        let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.min);
+        if self.protocols.iter().any(|protocol| protocol.info().is_foreign) {
             let message = "the clients of this protocol choose their nodes themselves";
             found.say(Draft::at(written.span(), message).help("remove `@` and the node"));
             return None;
@@ -366,11 +366,11 @@ impl TroubleKey {
     }
 }
 
-/// Reads a list of at most `most` tables. The result has the lines that `check` accepts.
+/// Reads a list of at most `max` tables. The result has the lines that `check` accepts.
 fn lines<'t, L: Deserialize<'t>, T>(
     name: &str,
     (key, list): (Range<usize>, Value<'t>),
-    most: usize,
+    max: usize,
     check: impl Fn(L, Range<usize>, &mut Diagnostics) -> Option<T>,
     found: &mut Diagnostics,
 ) -> Option<Vec<T>> {
@@ -380,12 +380,12 @@ fn lines<'t, L: Deserialize<'t>, T>(
         return None;
     };
 
-    if tables.len() > most {
+    if tables.len() > max {
         let count = limits::grouped(tables.len() as u64);
-        let most = limits::grouped(most as u64);
+        let max = limits::grouped(max as u64);
         found.say(
             Draft::at(key, format!("`{name}` has {count} entries"))
-                .help(format!("the maximum is {most}")),
+                .help(format!("the maximum is {max}")),
         );
         return None;
     }

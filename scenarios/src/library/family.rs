@@ -6,12 +6,12 @@ use harness::{Catalogue, DynProtocol};
 use std::collections::BTreeSet;
 use toml::{Table, Value};
 
-/// Protocols with one service, and the shipped scenario that compares them.
+/// Protocols with one service, and the built-in scenario that compares them.
 struct Family {
     /// One of the protocols.
     member: &'static str,
     scenario: &'static str,
-    /// The title of the shipped scenario states its result. This one states only its faults.
+    /// The title of the built-in scenario states its result. This one states only its faults.
     title: &'static str,
 }
 
@@ -73,7 +73,7 @@ pub struct Chosen {
 
 /// Whether two protocols offer their clients the same. Locks do so with different operations.
 pub fn have_same_service(first: &dyn DynProtocol, second: &dyn DynProtocol) -> bool {
-    let is_lock = |entry: &dyn DynProtocol| entry.info().loads.contains(&"lock");
+    let is_lock = |protocol: &dyn DynProtocol| protocol.info().loads.contains(&"lock");
     let is_same = first.info().service.is_some() && first.info().service == second.info().service;
 
     is_same && !first.info().loads.is_empty() || is_lock(first) && is_lock(second)
@@ -125,7 +125,7 @@ impl Family {
         }
     }
 
-    /// The shipped scenario with these protocols in place of its own.
+    /// The built-in scenario with these protocols in place of its own.
     fn scenario_for(&self, protocols: &[&dyn DynProtocol]) -> String {
         let names = names_of(protocols);
         let mut title = self.title.to_owned();
@@ -134,9 +134,9 @@ impl Family {
         // Leave the choice of the workload to the reader if a protocol does not serve that of the scenario.
         if let Some(clients) = table.get_mut("clients").and_then(Value::as_table_mut)
             && let Some(load) = clients.get("load").and_then(Value::as_str)
-            && protocols
-                .iter()
-                .any(|entry| !entry.info().is_built_in && !entry.info().loads.contains(&load))
+            && protocols.iter().any(|protocol| {
+                !protocol.info().is_built_in && !protocol.info().loads.contains(&load)
+            })
         {
             clients.remove("load");
         }
@@ -157,7 +157,7 @@ impl Family {
 
 fn general(protocols: &[&dyn DynProtocol]) -> String {
     let mut table = parsed(GENERAL);
-    if protocols.iter().all(|entry| !entry.info().loads.is_empty()) {
+    if protocols.iter().all(|protocol| !protocol.info().loads.is_empty()) {
         table.extend(parsed(QUICK_RETRIES));
     }
 
@@ -186,13 +186,13 @@ fn add_lock_variants(table: &mut Table, protocols: &[&dyn DynProtocol]) {
 
 /// The value of `like` that gives each protocol the settings of its product, if it has one.
 fn products(protocols: &[&dyn DynProtocol]) -> Value {
-    let products = protocols.iter().filter_map(|entry| entry.format().products().first());
+    let products = protocols.iter().filter_map(|protocol| protocol.format().products().first());
     let names: BTreeSet<&str> = products.map(|product| product.name).collect();
 
     Vec::from_iter(names).into()
 }
 
-/// The nodes, clients and faults of a shipped scenario, and its options for the named protocols.
+/// The nodes, clients and faults of a built-in scenario, and its options for the named protocols.
 fn set_up(scenario: &str, names: &[&str]) -> Table {
     let mut table = parsed(named(scenario).expect("this scenario is shipped").text);
 

@@ -9,18 +9,18 @@ pub fn fitting_forms(
     catalogue: Catalogue,
     protocols: &[&'static dyn DynProtocol],
 ) -> Option<Vec<&'static dyn DynProtocol>> {
-    let forms = |entry: &'static dyn DynProtocol| {
-        [entry]
+    let forms = |protocol: &'static dyn DynProtocol| {
+        [protocol]
             .into_iter()
-            .chain(catalogue.iter().filter(move |form| is_form(form.name(), entry.name())))
+            .chain(catalogue.iter().filter(move |form| is_form(form.name(), protocol.name())))
     };
     let with_service_of =
         |model: &'static dyn DynProtocol| -> Option<Vec<&'static dyn DynProtocol>> {
-            let fitting = |entry| forms(entry).find(|form| have_same_service(model, *form));
+            let fitting = |protocol| forms(protocol).find(|form| have_same_service(model, *form));
             protocols.iter().copied().map(fitting).collect()
         };
     let replaced = |all: &Vec<&'static dyn DynProtocol>| {
-        all.iter().zip(protocols).filter(|(form, entry)| form.name() != entry.name()).count()
+        all.iter().zip(protocols).filter(|(form, protocol)| form.name() != protocol.name()).count()
     };
     protocols.iter().copied().flat_map(forms).filter_map(with_service_of).min_by_key(replaced)
 }

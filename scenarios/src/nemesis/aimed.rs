@@ -2,7 +2,7 @@
 //! and its decision lasts milliseconds, so a fault that comes by the clock rarely meets it.
 
 use super::draft::{Draft, Setup, cut};
-use super::{MOST, allowed, numbered};
+use super::{MAX, allowed, numbered};
 use sim_core::drive::replay::text_hash;
 use sim_core::fault::{DiskLoss, Fault, FaultKind, Lasts, Links, Moment, PlannedFault, Target};
 use sim_core::random::Rng;
@@ -61,7 +61,7 @@ fn draw(
 ) -> Vec<PlannedFault> {
     let mut faults = Vec::new();
     let mut at = Time::ZERO + rng.within(Span::ZERO, Span::millis(200));
-    while at.0 < duration.0 && faults.len() < MOST {
+    while at.0 < duration.0 && faults.len() < MAX {
         // A quick restart meets the messages that are still on their way. A long fault outlasts the timeouts.
         // None lasts longer than a fifth of the duration or 0.6 s, whichever is more. `every` and `for` do not apply.
         let lasts = match (kind, rng.below(8)) {

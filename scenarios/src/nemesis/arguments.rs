@@ -1,6 +1,6 @@
 //! Draws the arguments of a random fault.
 
-use super::liars::Liars;
+use super::byzantine_nodes::ByzantineNodes;
 use super::{Hunt, between, percent};
 use sim_core::fault::{ArgumentValue, DiskLoss, Disturbs, Fault, FaultKind, Targets};
 use sim_core::random::Rng;
@@ -26,12 +26,12 @@ impl Hunt<'_> {
         kind: FaultKind,
         room: u32,
         beyond: bool,
-        liars: &Liars,
+        byzantine_nodes: &ByzantineNodes,
         rng: &mut Rng,
     ) -> Option<Fault> {
         let byzantine = match kind.disturbs() {
-            Disturbs::Honesty | Disturbs::Identity => Some(vec![liars.node(rng)?]),
-            Disturbs::Requests => Some(liars.clients(rng)),
+            Disturbs::Honesty | Disturbs::Identity => Some(vec![byzantine_nodes.node(rng)?]),
+            Disturbs::Requests => Some(byzantine_nodes.clients(rng)),
             Disturbs::Process
             | Disturbs::Links
             | Disturbs::Messages
@@ -65,13 +65,13 @@ impl Hunt<'_> {
 
             // Only Byzantine nodes choose the receivers and the kinds of message.
             (ArgumentValue::Others(nodes), _) => {
-                if kind.makes_liars() && rng.below(2) == 0 {
+                if kind.is_byzantine() && rng.below(2) == 0 {
                     let count = between(1, self.nodes.saturating_sub(1).max(1), rng);
                     *nodes = self.nodes_of(count, rng);
                 }
             }
             (ArgumentValue::Kinds(kinds), _) => {
-                if kind.makes_liars() && rng.below(3) == 0 {
+                if kind.is_byzantine() && rng.below(3) == 0 {
                     let chosen = rng.choose(self.kinds_of_message(), 1);
                     *kinds = chosen.into_iter().map(str::to_owned).collect();
                 }
@@ -112,8 +112,8 @@ impl Hunt<'_> {
     /// A clock drift that the protocol tolerates, or ten times as much and at least 1 % more.
     fn drift(&self, beyond: bool, rng: &mut Rng) -> i32 {
         let bound = self.words.contract(self.options).max_drift();
-        let most = if beyond { bound.saturating_mul(10).max(10_000) } else { bound };
-        let ppm = between(1, most.clamp(1, 500_000), rng) as i32;
+        let max = if beyond { bound.saturating_mul(10).max(10_000) } else { bound };
+        let ppm = between(1, max.clamp(1, 500_000), rng) as i32;
         if rng.below(2) == 0 { ppm } else { -ppm }
     }
 }
@@ -127,6 +127,6 @@ fn millis(range: RangeInclusive<u32>, rng: &mut Rng) -> SpanRange {
 
 /// From 10 ms to 5 s. Small and large jumps are equally likely, because they cause different failures.
 fn leap(rng: &mut Rng) -> Span {
-    let (least, most) = [(10, 100), (100, 1_000), (1_000, 5_000)][rng.index(3)];
-    rng.within(Span::millis(least), Span::millis(most))
+    let (min, max) = [(10, 100), (100, 1_000), (1_000, 5_000)][rng.index(3)];
+    rng.within(Span::millis(min), Span::millis(max))
 }

@@ -1,13 +1,13 @@
 //! Each link of a program delivers its messages in bursts, at its own times. Rounds then overlap with their retries,
 //! and nodes see them in different orders, as most mistakes in consensus need.
 
-use super::{ClusterInfo, MOST, numbered};
+use super::{ClusterInfo, MAX, numbered};
 use sim_core::fault::{DiskLoss, Fault, FaultKind, Lasts, Links, PlannedFault, Sides, Target};
 use sim_core::random::Rng;
 use sim_core::{NodeId, Span, Time};
 
 /// In a larger cluster, only the links among this many nodes have bursts.
-const MOST_NODES: u32 = 5;
+const MAX_NODES: u32 = 5;
 
 /// Draws the faults of a seed, numbered from `next`.
 pub(super) fn draw(
@@ -21,7 +21,7 @@ pub(super) fn draw(
 
     // Each direction of each link has its own series of holds. `due` has the next time of each series.
     let nodes =
-        Vec::from_iter((0..cluster.nodes.min(MOST_NODES)).map(|node| Target::Node(NodeId(node))));
+        Vec::from_iter((0..cluster.nodes.min(MAX_NODES)).map(|node| Target::Node(NodeId(node))));
     let mut due = Vec::new();
     for from in &nodes {
         for to in nodes.iter().filter(|to| *to != from) {
@@ -51,7 +51,7 @@ fn merge_series(
 ) -> Vec<PlannedFault> {
     let mut faults = Vec::new();
     while let Some((at, fault)) = due.iter_mut().min_by_key(|(at, _)| *at) {
-        if at.0 >= duration.0 || faults.len() >= MOST {
+        if at.0 >= duration.0 || faults.len() >= MAX {
             break;
         }
 

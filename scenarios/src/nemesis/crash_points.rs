@@ -13,7 +13,7 @@ use sim_core::{Rng, Span, Time};
 pub const KINDS: [FaultKind; 4] =
     [FaultKind::TornCrash, FaultKind::TornCrash, FaultKind::Crash, FaultKind::Kill];
 /// The most of these crashes in a run.
-const MOST: u64 = 1_000;
+const MAX: u64 = 1_000;
 
 /// The value of `nemesis.crash-points`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
@@ -30,7 +30,7 @@ impl Draft<'_> {
         // A program needs some data first, and some of its points need a long life.
         let every = Span::millis([10, 30, 100][rng.index(3)]);
         let start = self.time(0, 50, rng);
-        self.at_points(&self.allowed_of(&KINDS), (start, every), &[], rng);
+        self.at_points(&self.allowed_of(&KINDS), start, every, &[], rng);
     }
 
     pub(super) fn some_crash_points(&mut self, rng: &mut Rng) {
@@ -43,13 +43,14 @@ impl Draft<'_> {
         if rng.below(3) > 0 {
             kinds.extend(self.allowed_of(&[FaultKind::IoError, FaultKind::FullDisk]));
         }
-        self.at_points(&kinds, (Time::ZERO, every), &by, rng);
+        self.at_points(&kinds, Time::ZERO, every, &by, rng);
     }
 
     pub(super) fn few_crash_points(&mut self, rng: &mut Rng) {
         self.at_points(
             &self.allowed_of(&KINDS),
-            (Time::ZERO + self.part(10), self.part(6)),
+            Time::ZERO + self.part(10),
+            self.part(6),
             &[],
             rng,
         );
@@ -74,11 +75,12 @@ impl Draft<'_> {
     fn at_points(
         &mut self,
         kinds: &[FaultKind],
-        (mut at, every): (Time, Span),
+        mut at: Time,
+        every: Span,
         by: &[Target],
         rng: &mut Rng,
     ) {
-        let every = every.0.max(self.cluster.duration.0 / MOST).max(2);
+        let every = every.0.max(self.cluster.duration.0 / MAX).max(2);
         while at.0 < self.cluster.duration.0 {
             let fault = fault_of(kinds[rng.index(kinds.len())], vec![Target::Doer]);
             let down = rng.within(Span::millis(1), Span(every / 4).max(Span::millis(2)));

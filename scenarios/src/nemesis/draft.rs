@@ -1,7 +1,7 @@
 //! What the patterns of a seed may use, and the faults that they have drawn so far.
 
 use super::crash_points::CrashPoints;
-use super::{ClusterInfo, MOST, allowed, numbered};
+use super::{ClusterInfo, MAX, allowed, numbered};
 use crate::format::{Nemesis, Scenario};
 use sim_core::fault::{Fault, FaultKind, Lasts, Moment, PlannedFault, Sides, Target};
 use sim_core::{NodeId, Rng, Span, Time};
@@ -121,7 +121,7 @@ impl Draft<'_> {
     pub(super) fn trim(&mut self) {
         let Setup { cluster, nemesis, .. } = self.setup;
         self.faults.retain(|fault| fault.at.0 < cluster.duration.0);
-        self.faults.truncate(MOST);
+        self.faults.truncate(MAX);
         if !nemesis.beyond {
             cluster.bound_drift(&mut self.faults);
         }

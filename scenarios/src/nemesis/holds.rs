@@ -2,7 +2,7 @@
 //! reach the node, so their reads meet its old state.
 
 use super::draft::{Draft, Setup};
-use super::{MOST, NAMED};
+use super::{MAX, NAMED};
 use checkers::model::decisions::DecisionLoad;
 use checkers::model::kv::KvLoad;
 use harness::Options;
@@ -31,7 +31,7 @@ impl Draft<'_> {
         let mut at = Time::ZERO;
         loop {
             at = at + rng.within(Span::millis(20), Span::millis(400));
-            if at.0 >= cluster.duration.0 || self.faults.len() >= MOST {
+            if at.0 >= cluster.duration.0 || self.faults.len() >= MAX {
                 return;
             }
             let mut others =

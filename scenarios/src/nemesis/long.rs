@@ -16,7 +16,7 @@ pub(crate) fn nemesis(
     seed: u64,
 ) -> Nemesis {
     let mut nemesis = usual.clone();
-    // The scenarios of shipped protocols and of programs have their own times.
+    // The scenarios of built-in protocols and of programs have their own times.
     let is_own = !cluster.words.info().is_built_in
         && cluster.words.contract(cluster.options).external().is_none();
     let is_drawn = Rng::named(key(seed, Stream::Nemesis), u64::MAX - 32).below(2) == 0;
@@ -40,9 +40,10 @@ fn scaled(time: Span, recovery: Span) -> Span {
 }
 
 fn recovery_time(scenario: &Scenario, cluster: &ClusterInfo<'_>) -> Span {
-    let Scenario { network, costs, clocks, settle, .. } = scenario;
+    let Scenario { network, costs, clocks, recovery_time, .. } = scenario;
     let ClusterInfo { nodes, clients, .. } = *cluster;
     let settings =
         Settings { nodes, clients, network: network.clone(), costs: *costs, clocks: *clocks };
-    settle.unwrap_or_else(|| cluster.words.contract(cluster.options).recovery_time(&settings))
+    recovery_time
+        .unwrap_or_else(|| cluster.words.contract(cluster.options).recovery_time(&settings))
 }

@@ -21,6 +21,7 @@ mod actions;
 mod aimed;
 mod arguments;
 mod bursts;
+mod byzantine_nodes;
 mod conditions;
 pub mod crash_points;
 mod draft;
@@ -28,7 +29,6 @@ mod facts;
 mod hard_cases;
 mod holds;
 pub mod late;
-mod liars;
 pub(crate) mod long;
 pub(crate) mod no_disk;
 mod outages;
@@ -42,9 +42,9 @@ pub mod spare;
 mod style;
 mod table;
 
+use self::byzantine_nodes::ByzantineNodes;
 use self::draft::Draft;
 pub(crate) use self::draft::Setup;
-use self::liars::Liars;
 pub use self::long::duration as default_duration;
 pub(crate) use self::profile::Profile;
 use self::style::NemesisStyle;
@@ -60,7 +60,7 @@ use sim_core::{Chance, NodeId, Span, SpanRange, Time};
 use std::ops::RangeInclusive;
 
 /// The maximum number of faults of a nemesis.
-const MOST: usize = limits::STRIKES as usize;
+const MAX: usize = limits::STRIKES as usize;
 
 /// Up to this number of nodes, a cut lists each node. In larger clusters it names majorities and roles.
 const NAMED: u32 = 100;
@@ -86,7 +86,7 @@ impl<'a> ClusterInfo<'a> {
     /// A protocol with these options on this number of nodes, in a scenario.
     pub fn of(
         scenario: &Scenario,
-        entry: &'a dyn DynProtocol,
+        protocol: &'a dyn DynProtocol,
         options: &'a Options,
         nodes: u32,
     ) -> ClusterInfo<'a> {
@@ -94,7 +94,7 @@ impl<'a> ClusterInfo<'a> {
         let duration = *duration;
         let clients = clients.count;
         let drift_ppm = clocks.drift_ppm;
-        ClusterInfo { words: entry, options, nodes, duration, clients, drift_ppm }
+        ClusterInfo { words: protocol, options, nodes, duration, clients, drift_ppm }
     }
 
     pub(crate) fn services(&self) -> Services {
@@ -108,7 +108,7 @@ impl<'a> ClusterInfo<'a> {
         if has_roles { self.words.info().roles.clone() } else { Vec::new() }
     }
 
-    /// The kinds of message that nodes send each other, without those of added options.
+    /// The kinds of message that nodes send each other, without those of optional mechanisms.
     fn kinds_of_message(&self) -> &'static [&'static str] {
         let all = self.words.info().kinds;
         &all[..all.len() - self.words.info().optional_kinds.len()]
@@ -121,23 +121,23 @@ impl<'a> ClusterInfo<'a> {
 
     /// Removes clock drift beyond the amount that the protocol tolerates. All faults at one time count together if they
     /// may affect the same node. Only `beyond` allows more.
-    pub fn bound_drift(&self, strikes: &mut Vec<PlannedFault>) {
+    pub fn bound_drift(&self, faults: &mut Vec<PlannedFault>) {
         let bound = self.words.contract(self.options).max_drift();
         if bound >= UNBOUNDED {
             return;
         }
 
-        let most = bound.saturating_sub(self.drift_ppm) as i32;
+        let max = bound.saturating_sub(self.drift_ppm) as i32;
         let mut drifts: Vec<(Time, Time, i32, Targets)> = Vec::new();
-        strikes.retain_mut(|strike| {
-            let from = strike.at;
-            let until = self.ends(strike);
-            let Fault::ClockDrift { ppm, nodes } = &mut strike.fault else { return true };
+        faults.retain_mut(|fault| {
+            let from = fault.at;
+            let until = self.ends(fault);
+            let Fault::ClockDrift { ppm, nodes } = &mut fault.fault else { return true };
 
             let meanwhile = drifts.iter().filter(|(began, ends, _, others)| {
                 *began < until && from < *ends && may_meet(nodes, others)
             });
-            let left = most.saturating_sub(meanwhile.map(|drift| drift.2).sum());
+            let left = max.saturating_sub(meanwhile.map(|drift| drift.2).sum());
             *ppm = (*ppm).clamp(-left.max(0), left.max(0));
             drifts.push((from, until, ppm.abs(), nodes.clone()));
             *ppm != 0
@@ -145,9 +145,9 @@ impl<'a> ClusterInfo<'a> {
     }
 
     /// The latest end of a fault.
-    fn ends(&self, strike: &PlannedFault) -> Time {
-        match strike.lasts {
-            Lasts::For(lasts) if strike.on.is_none() => strike.at + lasts,
+    fn ends(&self, fault: &PlannedFault) -> Time {
+        match fault.lasts {
+            Lasts::For(lasts) if fault.on.is_none() => fault.at + lasts,
             _ => Time::NEVER,
         }
     }
@@ -190,7 +190,7 @@ pub fn draw(
 
 // The numbers of a nemesis's random generators. Those of its single faults count from 1.
 const RNG_TIMES: u64 = 0;
-const RNG_LIARS: u64 = u64::MAX;
+const RNG_BYZANTINE: u64 = u64::MAX;
 const RNG_STYLE: u64 = u64::MAX - 1;
 const RNG_LOST_NODE: u64 = u64::MAX - 2;
 const RNG_ALWAYS_LYING: u64 = u64::MAX - 3;
@@ -213,9 +213,12 @@ impl Draft<'_> {
         }
 
         // Draw the Byzantine nodes once for all nemeses, so that there are never too many.
-        let liars = Liars::draw(cluster, nemesis.beyond, &mut Rng::named(stream, RNG_LIARS));
+        let byzantine_nodes =
+            ByzantineNodes::draw(cluster, nemesis.beyond, &mut Rng::named(stream, RNG_BYZANTINE));
         if nemesis.swarm && allowed.contains(&FaultKind::Forge) {
-            for drawn in liars.conspiracy(cluster, &mut Rng::named(stream, RNG_CONSPIRACY)) {
+            for drawn in
+                byzantine_nodes.conspiracy(cluster, &mut Rng::named(stream, RNG_CONSPIRACY))
+            {
                 self.faults.push(numbered(drawn, &mut self.next));
             }
         }
@@ -236,10 +239,16 @@ impl Draft<'_> {
             let kinds = subset(allowed, &mut clock);
 
             // Draw its faults. The first nemesis of a swarm may also take a node away for ever.
-            let hunt =
-                Hunt { cluster, style: &style, nemesis, kinds: &kinds, liars: &liars, stream };
-            let room = MOST.saturating_sub(self.faults.len());
-            let mut drawn = hunt.strikes(clock, &mut self.next, room);
+            let hunt = Hunt {
+                cluster,
+                style: &style,
+                nemesis,
+                kinds: &kinds,
+                byzantine_nodes: &byzantine_nodes,
+                stream,
+            };
+            let room = MAX.saturating_sub(self.faults.len());
+            let mut drawn = hunt.faults(clock, &mut self.next, room);
             if nemesis.swarm && which == 0 && !cluster.services().is_application() {
                 style.lose_one_for_good(
                     &mut drawn,
@@ -255,9 +264,9 @@ impl Draft<'_> {
     fn add_drawn(&mut self, kind: FaultKind, at: Time, lasts: Span, rng: &mut Rng) {
         let Setup { nemesis, cluster, .. } = self.setup;
         let style = &NemesisStyle::steady(nemesis);
-        let liars = &Liars::draw(cluster, nemesis.beyond, rng);
-        let hunt = Hunt { cluster, style, nemesis, kinds: &[], liars, stream: 0 };
-        if let Some(fault) = hunt.draw_fault(&[kind], 1, nemesis.beyond, liars, rng) {
+        let byzantine_nodes = &ByzantineNodes::draw(cluster, nemesis.beyond, rng);
+        let hunt = Hunt { cluster, style, nemesis, kinds: &[], byzantine_nodes, stream: 0 };
+        if let Some(fault) = hunt.draw_fault(&[kind], 1, nemesis.beyond, byzantine_nodes, rng) {
             self.add(at, None, fault, Lasts::For(lasts));
         }
     }
@@ -273,9 +282,11 @@ pub fn allowed(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
 
     // Without `beyond`, stay within what the protocol promises to survive.
     if !nemesis.beyond {
-        let has_liars = || cluster.words.contract(cluster.options).max_byzantine(cluster.nodes) > 0;
+        let has_byzantine_nodes =
+            || cluster.words.contract(cluster.options).max_byzantine(cluster.nodes) > 0;
         kinds.retain(|kind| {
-            survives.contains(kind) && (!cluster.words.info().makes_liars(*kind) || has_liars())
+            survives.contains(kind)
+                && (!cluster.words.info().is_byzantine(*kind) || has_byzantine_nodes())
         });
     }
     kinds
@@ -353,9 +364,9 @@ fn subset(kinds: &[FaultKind], rng: &mut Rng) -> Vec<FaultKind> {
 struct Down(Vec<(Time, u32)>);
 
 impl Down {
-    fn room(&mut self, most: u32, now: Time) -> u32 {
+    fn room(&mut self, max: u32, now: Time) -> u32 {
         self.0.retain(|(until, _)| *until > now);
-        self.0.iter().fold(most, |room, (_, nodes)| room.saturating_sub(*nodes))
+        self.0.iter().fold(max, |room, (_, nodes)| room.saturating_sub(*nodes))
     }
 
     fn add(&mut self, nodes: u32, until: Time) {
@@ -382,7 +393,7 @@ struct Hunt<'a> {
     nemesis: &'a Nemesis,
     /// The kinds of fault that it uses.
     kinds: &'a [FaultKind],
-    liars: &'a Liars,
+    byzantine_nodes: &'a ByzantineNodes,
     /// Its random generator.
     stream: u64,
 }
@@ -396,22 +407,22 @@ impl<'a> std::ops::Deref for Hunt<'a> {
 
 impl Hunt<'_> {
     /// Draws all its faults, up to a maximum, with ids from `next`. `clock` draws the times.
-    fn strikes(&self, mut clock: Rng, next: &mut u32, most: usize) -> Vec<PlannedFault> {
-        let Hunt { style, nemesis, kinds, liars, stream, .. } = *self;
-        let mut strikes = Vec::new();
+    fn faults(&self, mut clock: Rng, next: &mut u32, max: usize) -> Vec<PlannedFault> {
+        let Hunt { style, nemesis, kinds, byzantine_nodes, stream, .. } = *self;
+        let mut faults = Vec::new();
         if kinds.is_empty() {
-            return strikes;
+            return faults;
         }
 
         // Draw one fault after the other. `down` limits how many nodes are out of service at once.
         let mut down = Down::default();
         let mut drawn_so_far: u64 = 0;
         let mut at = style.out_of_calm(Time::ZERO + style.every.draw(&mut clock));
-        while at.0 < self.duration.0 && strikes.len() < most {
+        while at.0 < self.duration.0 && faults.len() < max {
             let mut rng = Rng::named(stream, drawn_so_far + 1);
             let length = style.lasts.draw(&mut rng);
             let room = down.room(style.at_once, at);
-            let fault = self.draw_fault(kinds, room, nemesis.beyond, liars, &mut rng);
+            let fault = self.draw_fault(kinds, room, nemesis.beyond, byzantine_nodes, &mut rng);
             if let Some(mut fault) = fault {
                 down.add(self.nodes_taken_down(&mut fault), at + length);
                 drawn_so_far += 1;
@@ -420,9 +431,9 @@ impl Hunt<'_> {
                 let lasts = Self::draw_end(fault.kind(), length, &mut rng);
                 let planned = numbered((at, fault, lasts), next);
                 if nemesis.swarm {
-                    strikes.extend(style.strikes(planned, self.cluster, &mut rng));
+                    faults.extend(style.faults(planned, self.cluster, &mut rng));
                 } else {
-                    strikes.push(planned);
+                    faults.push(planned);
                 }
             }
             at = style.out_of_calm(at + style.every.draw(&mut clock).max(Span(1)));
@@ -430,14 +441,17 @@ impl Hunt<'_> {
 
         // For a swarm, add nodes that always lie, and ghosts: old messages that arrive very late.
         if nemesis.swarm {
-            let mut more =
-                self.always_lying(kinds, liars, &mut Rng::named(stream, RNG_ALWAYS_LYING));
+            let mut more = self.always_lying(
+                kinds,
+                byzantine_nodes,
+                &mut Rng::named(stream, RNG_ALWAYS_LYING),
+            );
             if kinds.contains(&FaultKind::Delay) {
                 more.extend(self.ghosts(&mut Rng::named(stream, RNG_GHOSTS)));
             }
-            strikes.extend(more.into_iter().map(|drawn| numbered(drawn, next)));
+            faults.extend(more.into_iter().map(|drawn| numbered(drawn, next)));
         }
-        strikes
+        faults
     }
 
     /// Draws when a fault ends. A third of the Byzantine behaviour lasts for ever, also after all other faults heal.
@@ -457,17 +471,17 @@ impl Hunt<'_> {
         kinds: &[FaultKind],
         room: u32,
         beyond: bool,
-        liars: &Liars,
+        byzantine_nodes: &ByzantineNodes,
         rng: &mut Rng,
     ) -> Option<Fault> {
         let fits: Vec<FaultKind> =
             kinds.iter().copied().filter(|kind| room > 0 || !kind.takes_down()).collect();
         let kind = *fits.get(rng.index(fits.len()))?;
-        let mut fault = self.fault(kind, room, beyond, liars, rng)?;
-        if self.words.info().makes_liars(kind) && !kind.is_lie() {
+        let mut fault = self.fault(kind, room, beyond, byzantine_nodes, rng)?;
+        if self.words.info().is_byzantine(kind) && !kind.is_lie() {
             // Only the disks of Byzantine nodes may be damaged: the other nodes need theirs to continue.
-            let liar = liars.node(rng)?;
-            fault.each_targets(&mut |targets| *targets = vec![liar.clone()]);
+            let byzantine = byzantine_nodes.node(rng)?;
+            fault.each_targets(&mut |targets| *targets = vec![byzantine.clone()]);
         }
         Some(fault)
     }
@@ -480,17 +494,17 @@ impl Hunt<'_> {
         }
         let every = [60, 150, 400][rng.index(3)];
         let longest = [400, 1_500, 5_000][rng.index(3)];
-        let mut strikes = Vec::new();
+        let mut faults = Vec::new();
         let mut at = Time::ZERO;
         loop {
             at = at + rng.within(Span::millis(every / 2), Span::millis(every * 2));
             if at.0 >= self.duration.0 {
-                return strikes;
+                return faults;
             }
             let by = SpanRange::millis(150, longest);
             let fault = Fault::Delay { of: self.links(rng).into(), by };
             let lasts = Lasts::For(rng.within(Span::millis(1), Span::millis(30)));
-            strikes.push((at, fault, lasts));
+            faults.push((at, fault, lasts));
         }
     }
 
@@ -548,9 +562,9 @@ impl Hunt<'_> {
     }
 }
 
-/// A number from `least` to `most`.
-fn between(least: u32, most: u32, rng: &mut Rng) -> u32 {
-    least + rng.below(u64::from(most.saturating_sub(least)) + 1) as u32
+/// A number from `min` to `max`.
+fn between(min: u32, max: u32, rng: &mut Rng) -> u32 {
+    min + rng.below(u64::from(max.saturating_sub(min)) + 1) as u32
 }
 
 fn percent(range: RangeInclusive<u32>, rng: &mut Rng) -> Chance {

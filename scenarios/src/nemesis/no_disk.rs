@@ -25,7 +25,7 @@ pub(crate) fn apply(
     let model = cluster.words.model(cluster.options).unwrap_or(cluster.words);
     let tolerated =
         (1..cluster.nodes).take_while(|down| model.info().tolerating(*down) <= cluster.nodes);
-    let most = if scenario.needs_all_nodes() { 0 } else { tolerated.count().max(1) };
+    let max = if scenario.needs_all_nodes() { 0 } else { tolerated.count().max(1) };
 
     // Take all crashes out and shuffle them. Put those first for which a pattern has chosen a node to stay down.
     let crashes = Vec::from_iter(faults.extract_if(.., |planned| planned.fault.kind().is_crash()));
@@ -34,7 +34,7 @@ pub(crate) fn apply(
     indices.sort_by_key(|index| crashes[*index].lasts != Lasts::Forever);
 
     // Put the first ones back, each for ever and at a single node.
-    for index in indices.into_iter().take(most) {
+    for index in indices.into_iter().take(max) {
         let mut crash = PlannedFault { lasts: Lasts::Forever, ..crashes[index].clone() };
         crash.fault.each_targets(&mut |targets| {
             targets.truncate(1);

@@ -74,7 +74,7 @@ pub(super) fn draw(
     let mut shape = SHAPES[seed as usize % 4 + if seed % 4 == 3 { rng.index(2) } else { 0 }];
 
     let mut faults = Vec::new();
-    while at.0 < cluster.duration.0 && faults.len() < super::MOST {
+    while at.0 < cluster.duration.0 && faults.len() < super::MAX {
         lasts = lasts.max(Span(1));
         for sides in cuts(shape, cluster, rng) {
             faults.push(numbered((at, Fault::Cut { sides }, Lasts::For(lasts)), &mut next));

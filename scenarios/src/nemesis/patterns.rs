@@ -23,8 +23,8 @@ impl Draft<'_> {
     pub(super) fn clocks_at_the_bound(&mut self, rng: &mut Rng) {
         let ClusterInfo { words, options, nodes, drift_ppm, duration, .. } = self.cluster;
         let bound = words.contract(options).max_drift();
-        let most = bound.saturating_sub(drift_ppm) as i32;
-        self.faults.retain(|strike| strike.fault.kind() != FaultKind::ClockDrift);
+        let max = bound.saturating_sub(drift_ppm) as i32;
+        self.faults.retain(|planned| planned.fault.kind() != FaultKind::ClockDrift);
 
         let longest = [1_000, 2_500, 6_000][rng.index(3)];
         let all: Vec<u32> = (0..nodes).collect();
@@ -36,7 +36,7 @@ impl Draft<'_> {
             let lasts = rng.within(Span::millis(longest / 2), Span::millis(longest));
 
             for node in &all {
-                let ppm = if few.contains(node) == are_slow { -most } else { most };
+                let ppm = if few.contains(node) == are_slow { -max } else { max };
                 let fault = Fault::ClockDrift { nodes: vec![Target::Node(NodeId(*node))], ppm };
                 self.add(at, None, fault, Lasts::For(lasts));
             }
@@ -124,7 +124,7 @@ impl Draft<'_> {
         }
     }
 
-    pub(super) fn earlier_lives(&mut self, rng: &mut Rng) {
+    pub(super) fn earlier_incarnations(&mut self, rng: &mut Rng) {
         let node = self.node(rng);
         let longest = [30, 150, 600][rng.index(3)];
         let mut at = Time::ZERO;

@@ -1,7 +1,7 @@
 //! Patterns for real servers whose faults come by the clock. The [table](super::table) describes each of them.
 
 use super::draft::{Draft, Setup, fault_of, moment};
-use super::{ClusterInfo, MOST, allowed, between};
+use super::{ClusterInfo, MAX, allowed, between};
 use sim_core::fault::FaultKind::{self, Crash, Cut, Freeze, FullDisk, IoError, Kill, OneWayCut};
 use sim_core::fault::{Fault, Lasts, Links, Moment, Sides, Target};
 use sim_core::foreign::CRASH_POINT;
@@ -9,7 +9,7 @@ use sim_core::{Chance, NodeId, Rng, Span, SpanRange, Time};
 
 pub(super) const TROUBLES: [FaultKind; 3] = [IoError, FullDisk, Freeze];
 /// The maximum number of parts of a run with an unsteady network. Further services share a part.
-const MOST_PARTS: usize = 4;
+const MAX_PARTS: usize = 4;
 
 impl Setup<'_> {
     /// The clients, and the node of the tests.
@@ -111,7 +111,7 @@ impl Draft<'_> {
         let mut nodes = self.targets();
         let first = rng.index(nodes.len());
         nodes.rotate_left(first);
-        let parts = nodes.chunks(nodes.len().div_ceil(MOST_PARTS));
+        let parts = nodes.chunks(nodes.len().div_ceil(MAX_PARTS));
         let mut at = Time::ZERO + self.part(10);
         let lasts = Span(self.part(90).0 / parts.len() as u64);
         for senders in parts {
@@ -155,7 +155,7 @@ impl Draft<'_> {
         // A single node can be cut off from its clients, too.
         let allowed = allowed(nemesis, &ClusterInfo { nodes: cluster.nodes + 1, ..*cluster });
         let mut at = Time::ZERO + nemesis.every.draw(rng);
-        while at.0 < cluster.duration.0 && !all.is_empty() && self.faults.len() < MOST {
+        while at.0 < cluster.duration.0 && !all.is_empty() && self.faults.len() < MAX {
             let node = all[rng.index(all.len())];
             let lasts = nemesis.lasts.draw(rng);
             let kind =

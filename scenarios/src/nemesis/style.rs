@@ -160,7 +160,7 @@ impl NemesisStyle {
 
     /// The repetitions of a fault, and the event that they wait for. Only a fault that comes and goes has more than
     /// one.
-    pub(super) fn strikes(
+    pub(super) fn faults(
         &self,
         mut planned: PlannedFault,
         cluster: &ClusterInfo<'_>,
@@ -190,7 +190,7 @@ impl NemesisStyle {
     /// of an important event.
     pub(super) fn lose_one_for_good(
         &self,
-        strikes: &mut [PlannedFault],
+        faults: &mut [PlannedFault],
         cluster: &ClusterInfo<'_>,
         rng: &mut Rng,
     ) {
@@ -198,12 +198,12 @@ impl NemesisStyle {
             return;
         }
 
-        let single = |strike: &&mut PlannedFault| {
-            let Fault::Crash { nodes, .. } = &strike.fault else { return false };
-            let kind = strike.fault.kind();
+        let single = |fault: &&mut PlannedFault| {
+            let Fault::Crash { nodes, .. } = &fault.fault else { return false };
+            let kind = fault.fault.kind();
             kind == FaultKind::Crash && nodes.len() == 1 && nodes[0] != Target::Minority
         };
-        let Some(last) = strikes.iter_mut().rev().find(single) else { return };
+        let Some(last) = faults.iter_mut().rev().find(single) else { return };
         last.lasts = Lasts::Forever;
         // The repetitions of a fault that comes and goes follow the other faults.
         if last.id.nth == 1 && rng.below(2) == 0 && !self.moments.is_empty() {
@@ -216,8 +216,8 @@ impl NemesisStyle {
         if let Fault::Delay { by, .. } = &mut planned.fault
             && rng.chance(self.stale)
         {
-            let least = 300 + rng.below(700);
-            *by = SpanRange::millis(least, least + rng.below(3_000));
+            let min = 300 + rng.below(700);
+            *by = SpanRange::millis(min, min + rng.below(3_000));
             planned.lasts = Lasts::For(rng.within(Span::millis(1), Span::millis(50)));
         }
     }
@@ -269,7 +269,7 @@ impl NemesisStyle {
 /// links of that node. Byzantine nodes stay the same, and clock errors do not depend on events.
 pub fn aim_at_doer(fault: &mut Fault, words: &dyn DynProtocol) {
     let kind = fault.kind();
-    if kind.is_lie() || words.info().makes_liars(kind) || kind == FaultKind::ClockDrift {
+    if kind.is_lie() || words.info().is_byzantine(kind) || kind == FaultKind::ClockDrift {
         return;
     }
     if let Some(messages) = fault.messages() {
@@ -296,25 +296,25 @@ fn flap(planned: &PlannedFault, rng: &mut Rng) -> Vec<PlannedFault> {
     let times = 2 + rng.below(7) as u32;
     let round = Span((all.0 / u64::from(times)).max(2));
     let on = Span((round.0 * (1 + rng.below(3)) / 4).max(1));
-    let strike = |nth: u32| PlannedFault {
+    let fault = |nth: u32| PlannedFault {
         id: FaultId { nth, ..planned.id },
         at: planned.at + round * u64::from(nth - 1),
         lasts: Lasts::For(on),
         ..planned.clone()
     };
-    (1..=times).map(strike).collect()
+    (1..=times).map(fault).collect()
 }
 
 /// Nodes that are cut off one by one, and come back in another order.
 fn swizzle(planned: &PlannedFault, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<PlannedFault> {
     let Lasts::For(all) = planned.lasts else { return vec![planned.clone()] };
-    let most = cluster.nodes.min(16);
-    let count = 2 + rng.below(u64::from(most - 1)) as usize;
+    let max = cluster.nodes.min(16);
+    let count = 2 + rng.below(u64::from(max - 1)) as usize;
     let nodes: Vec<u32> = (0..cluster.nodes).collect();
     let nodes = rng.choose(&nodes, count);
 
     let half = Span((all.0 / 2).max(1));
-    let strike = |(nth, node): (u32, u32), rng: &mut Rng| {
+    let occurrence = |(nth, node): (u32, u32), rng: &mut Rng| {
         let begins = rng.within(Span::ZERO, half);
         let ends = all + rng.within(Span::ZERO, half);
         let groups = vec![vec![Target::Node(NodeId(node))], vec![Target::Rest]];
@@ -326,7 +326,7 @@ fn swizzle(planned: &PlannedFault, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> 
             ..planned.clone()
         }
     };
-    (1..).zip(nodes).map(|numbered| strike(numbered, rng)).collect()
+    (1..).zip(nodes).map(|numbered| occurrence(numbered, rng)).collect()
 }
 
 /// A range in percent.

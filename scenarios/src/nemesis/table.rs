@@ -1,6 +1,8 @@
 //! All patterns of random faults. A seed has one main pattern, and any number of additions.
 //!
 //! The lists in `docs/catalogue/swarm.md` come from this table.
+//!
+//! Do not add a row just to catch one bug that was missed, because all rows compete for the same seeds.
 
 use super::conditions::{
     can_lose_most_nodes, can_lose_node, can_try, exchanges_json, has_algorithm, has_crashes,
@@ -277,7 +279,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         about: "A node restarts quickly, and responses from before its crash arrive after its \
                 first new requests. Not for unmodified programs.",
         applies: |setup| swarm_with(setup, 2, &[Crash, Delay]) && !setup.has_servers(),
-        generate: |draft, rng| draft.earlier_lives(rng),
+        generate: |draft, rng| draft.earlier_incarnations(rng),
     },
     Pattern {
         name: "torn-steps",
@@ -292,7 +294,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "long-absence",
         share: Added { seeds: OneIn(16), to: MIXED, stream: 22 },
-        about: "One node is cut off for most of the run, and then has much to catch up on. Not for \
+        about: "One node is cut off for max of the run, and then has much to catch up on. Not for \
                 unmodified programs.",
         applies: |setup| swarm_with(setup, 2, &[Cut]) && !setup.has_servers(),
         generate: |draft, rng| draft.long_absence(rng),
@@ -385,7 +387,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "short-holds",
         share: Added { seeds: OneIn(2), to: MIXED, stream: 41 },
-        about: "If at least three of four operations are reads, the messages to one node are held \
+        about: "If at min three of four operations are reads, the messages to one node are held \
                 back, and then arrive in order.",
         applies: |setup| {
             setup.nemesis.swarm
@@ -429,7 +431,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "at-facts",
         share: Added { seeds: OfTen(facts::SEEDS), to: ANY, stream: 43 },
-        about: "A server fails just as it logs an event, such as a vote, at most until the end of \
+        about: "A server fails just as it logs an event, such as a vote, at max until the end of \
                 `duration`. The leader fails too, sometimes forever. This replaces the earlier \
                 faults.",
         applies: |setup| {
@@ -504,7 +506,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "actions",
         share: Added { seeds: AllButOneIn(3), to: ANY, stream: 54 },
-        about: "Up to four of the servers' actions run, and a fault follows half of them. At most \
+        about: "Up to four of the servers' actions run, and a fault follows half of them. At max \
                 one action removes its node.",
         applies: |setup| setup.has_servers() && !setup.random_actions().is_empty(),
         generate: |draft, rng| draft.run_actions(rng),

@@ -1,10 +1,10 @@
-//! The shipped scenarios: each is valid and shows what its title says, and together they cover what the library must
+//! The built-in scenarios: each is valid and shows what its title says, and together they cover what the library must
 //! show.
 
 use rayon::prelude::*;
 use runner::run::{Extras, Runner};
 use scenarios::format::{Scenario, read};
-use scenarios::library::{LIBRARY, Shipped, named, topic};
+use scenarios::library::{BuiltIn, LIBRARY, named, topic};
 use sim_core::Span;
 use sim_core::outcome::Verdict;
 use std::collections::BTreeSet;
@@ -98,9 +98,9 @@ const CLAIMS: [&str; 82] = [
     "zookeeper-znodes",
 ];
 
-fn scenario(shipped: &Shipped) -> Scenario {
+fn scenario(built_in: &BuiltIn) -> Scenario {
     let words = crate::all();
-    read(shipped.text.as_bytes(), shipped.name, &words)
+    read(built_in.text.as_bytes(), built_in.name, &words)
         .unwrap_or_else(|problems| panic!("{problems}"))
 }
 
@@ -127,7 +127,7 @@ fn every_file_of_the_library_is_carried_under_its_name() {
         let name = name.to_string_lossy().replace('\\', "/");
         assert!(topic(&name).is_some(), "{name} has no topic");
         let text = std::fs::read_to_string(&path).expect("it is text");
-        assert_eq!(named(&name).map(|shipped| shipped.text), Some(text.as_str()), "{name}");
+        assert_eq!(named(&name).map(|built_in| built_in.text), Some(text.as_str()), "{name}");
     }
 }
 
@@ -135,7 +135,7 @@ fn every_file_of_the_library_is_carried_under_its_name() {
 #[ignore = "`.ci/run` runs it"]
 fn long_every_claim_is_shown() {
     let shown: BTreeSet<String> =
-        LIBRARY.iter().filter_map(|shipped| scenario(shipped).claim).collect();
+        LIBRARY.iter().filter_map(|built_in| scenario(built_in).claim).collect();
     let missing: Vec<&str> = CLAIMS.into_iter().filter(|claim| !shown.contains(*claim)).collect();
     assert!(missing.is_empty(), "nothing shows {missing:?}");
 }
@@ -144,15 +144,15 @@ fn long_every_claim_is_shown() {
 #[ignore = "`.ci/run` runs it"]
 fn long_no_two_scenarios_have_one_title_and_each_expects_something() {
     let mut titles = BTreeSet::new();
-    for shipped in LIBRARY {
-        let scenario = scenario(shipped);
+    for built_in in LIBRARY {
+        let scenario = scenario(built_in);
         for one in scenario.each() {
             let bounds = one.expect.each.len() + one.expect.all.len();
-            assert!(bounds > 0, "{} expects nothing that is measured", shipped.name);
+            assert!(bounds > 0, "{} expects nothing that is measured", built_in.name);
         }
-        assert!(titles.insert(scenario.title.clone()), "{}: {}", shipped.name, scenario.title);
-        let first = shipped.text.lines().next();
-        assert_eq!(first, Some("#:schema ../../scenario.schema.json"), "{}", shipped.name);
+        assert!(titles.insert(scenario.title.clone()), "{}: {}", built_in.name, scenario.title);
+        let first = built_in.text.lines().next();
+        assert_eq!(first, Some("#:schema ../../scenario.schema.json"), "{}", built_in.name);
     }
 }
 
@@ -171,13 +171,13 @@ fn slow_every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
 /// Runs the first seeds of all scenarios, and repeats seed 0 of one in `repeat_every` scenarios. Expectations that need
 /// all seeds of a scenario are left to `splitbrain run`.
 fn hold_and_repeat(seeds: u64, repeat_every: usize) {
-    LIBRARY.par_iter().enumerate().for_each(|(index, shipped)| {
-        let scenario = scenario(shipped);
+    LIBRARY.par_iter().enumerate().for_each(|(index, built_in)| {
+        let scenario = scenario(built_in);
         // The table has 200 cells, so one seed of each is enough.
         let seeds = if scenario.members().count() > 50 { 1 } else { seeds };
         for (scenario, subject) in scenario.members() {
-            let runner = Runner::new(crate::all(), shipped.name, scenario, subject, &[])
-                .unwrap_or_else(|problem| panic!("{}: {problem}", shipped.name));
+            let runner = Runner::new(crate::all(), built_in.name, scenario, subject, &[])
+                .unwrap_or_else(|problem| panic!("{}: {problem}", built_in.name));
             // `.ci/thorough` runs the largest clusters.
             if runner.case(0).nodes > 10_000 {
                 continue;
@@ -188,13 +188,13 @@ fn hold_and_repeat(seeds: u64, repeat_every: usize) {
                     first.get_or_init(|| outcome.digest);
                 }
             });
-            assert_eq!(summary.seeds.held, seeds, "{}: {:?}", shipped.name, summary.broken);
+            assert_eq!(summary.seeds.held, seeds, "{}: {:?}", built_in.name, summary.broken);
             for expectation in summary.expectations {
-                assert_ne!(expectation.met, Some(false), "{}: {expectation:?}", shipped.name);
+                assert_ne!(expectation.met, Some(false), "{}: {expectation:?}", built_in.name);
             }
             if index % repeat_every == 0 {
                 let again = runner.run(0, Extras::default()).outcome.digest;
-                assert_eq!(first.get(), Some(&again), "{}", shipped.name);
+                assert_eq!(first.get(), Some(&again), "{}", built_in.name);
             }
         }
     });
@@ -204,9 +204,10 @@ fn hold_and_repeat(seeds: u64, repeat_every: usize) {
 #[test]
 fn no_promise_holds_with_too_many_byzantine_nodes() {
     let scenario = scenario(named("survival/matrix").expect("it ships"));
-    let (_, many_liars) = scenario.called("survival/matrix@many-liars");
-    let subject = many_liars.subjects.iter().find(|one| one.protocol == "multi-paxos");
-    let runner = Runner::new(crate::all(), "", &many_liars, subject.expect("it runs"), &[]);
+    let (_, many_byzantine_nodes) = scenario.called("survival/matrix@many-liars");
+    let subject = many_byzantine_nodes.subjects.iter().find(|one| one.protocol == "multi-paxos");
+    let runner =
+        Runner::new(crate::all(), "", &many_byzantine_nodes, subject.expect("it runs"), &[]);
     let outcome = runner.expect("no bugs").run(2, Extras::default()).outcome;
     let finding = outcome.finding("learner-consistency").expect("it is checked");
     assert_eq!((finding.verdict, finding.promised), (Verdict::Holds, false), "{finding:?}");
@@ -216,11 +217,11 @@ fn no_promise_holds_with_too_many_byzantine_nodes() {
 /// answers.
 #[test]
 fn requests_after_the_last_fault_get_an_answer() {
-    let shipped = named("pbft/swarm").expect("it ships");
+    let built_in = named("pbft/swarm").expect("it ships");
     let text = "title = 't'\nprotocol = 'pbft'\nnodes = 4\nduration = '1s'
                 pbft = { timeout = '12s', longest-timeout = '12s' }
                 faults = [{ at = '900ms', crash = 'n1', for = 'forever' }]";
-    let scenario = scenario(&Shipped { text, ..*shipped });
+    let scenario = scenario(&BuiltIn { text, ..*built_in });
     let runner = Runner::new(crate::all(), "", &scenario, &scenario.subjects[0], &[]);
     let outcome = runner.expect("no bugs").run(0, Extras::default()).outcome;
     assert_eq!(outcome.finding("live-again").expect("it is checked").verdict, Verdict::Holds);

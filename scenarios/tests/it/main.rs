@@ -1,5 +1,6 @@
 //! Tests of scenario files as their authors use them.
 
+mod built_in;
 mod delays;
 mod errors;
 mod hostile;
@@ -9,7 +10,6 @@ mod plans;
 mod reads;
 mod reference;
 mod schema;
-mod shipped;
 mod slips;
 mod swarm;
 mod variants;

@@ -84,9 +84,9 @@ fn forms(at: &Value, whole: &Value) -> Vec<String> {
         Some("string") => word("text"),
         Some("object") => word("table"),
         Some("integer") => word(&match (at["minimum"].as_u64(), at["maximum"].as_u64()) {
-            (Some(least @ 1..), Some(most)) => format!("number from {least} to {}", spaced(most)),
-            (Some(least @ 1..), None) => format!("number from {least}"),
-            (_, Some(most)) => format!("number up to {}", spaced(most)),
+            (Some(min @ 1..), Some(max)) => format!("number from {min} to {}", spaced(max)),
+            (Some(min @ 1..), None) => format!("number from {min}"),
+            (_, Some(max)) => format!("number up to {}", spaced(max)),
             (_, None) => "number".to_owned(),
         }),
         Some("array") => word(match forms(&at["items"], whole).first().map(String::as_str) {
@@ -174,18 +174,18 @@ fn common_sections() -> Sections {
 }
 
 /// The section of a protocol, the lists of tables in it, and the options of its loads.
-fn add_protocol(all: &mut Sections, entry: &dyn DynProtocol, whole: &Value) {
-    let name = entry.name();
+fn add_protocol(all: &mut Sections, protocol: &dyn DynProtocol, whole: &Value) {
+    let name = protocol.name();
     let mut section = resolved(&whole["properties"][name], whole).clone();
     // Protocols that share a schema may differ in their defaults.
-    for (key, default) in entry.format().defaults() {
+    for (key, default) in protocol.format().defaults() {
         if let Some(one) = section["properties"].get_mut(&key) {
             one["default"] = default;
             all.insert(format!("{name}.{key}"), rows(&one["items"], whole, |_| false));
         }
     }
     let mut own = rows(&section, whole, |_| false);
-    for product in entry.format().products() {
+    for product in protocol.format().products() {
         let values: toml::Table = product.options.parse().expect("TOML");
         for (key, value) in values {
             let row = own.iter_mut().find(|row| row.key == key).expect("an option");
@@ -193,10 +193,10 @@ fn add_protocol(all: &mut Sections, entry: &dyn DynProtocol, whole: &Value) {
         }
     }
     all.insert(name.to_owned(), own);
-    if !entry.info().loads.is_empty() {
+    if !protocol.info().loads.is_empty() {
         // The section `clients` of the schema mixes all loads, so this takes the part that it is made of.
         let mut generator = SchemaSettings::draft07().for_deserialize().into_generator();
-        let mut load = entry.format().load_schema(&mut generator).to_value();
+        let mut load = protocol.format().load_schema(&mut generator).to_value();
         load["definitions"] = generator.take_definitions(true).into();
         let is_shared = |key: &str| ["backoff", "jitter"].contains(&key);
         let shared = rows(&load, &load, |key| !is_shared(key));
@@ -343,23 +343,23 @@ fn the_tables_of_the_manual_have_every_option_as_the_schema_describes_it() {
 #[test]
 fn the_defaults_of_protocols_and_loads_are_those_of_the_reader() {
     let (all, mut wrong) = (sections(), Vec::new());
-    for entry in protocols::all().iter() {
-        let name = entry.name();
-        let loads = entry.info().loads.first().map(|load| (format!("load {name}"), Some(*load)));
+    for protocol in protocols::all().iter() {
+        let name = protocol.name();
+        let loads = protocol.info().loads.first().map(|load| (format!("load {name}"), Some(*load)));
         for (section, load) in loads.into_iter().chain([(name.to_owned(), None)]) {
             for row in all[&section].iter().filter(|row| row.default.starts_with('`')) {
                 let line = format!("{} = {}", row.key, row.default.trim_matches('`'));
                 let table = DeTable::parse(&line).expect("TOML");
                 let table = Spanned::new(table.span(), DeValue::Table(table.into_inner()));
                 let changed = match load {
-                    Some(load) => entry
+                    Some(load) => protocol
                         .format()
                         .read_load(load, table)
-                        .map(|it| entry.format().write_load(load, &it)),
-                    None => entry
+                        .map(|it| protocol.format().write_load(load, &it)),
+                    None => protocol
                         .format()
                         .read_options(table)
-                        .map(|it| entry.format().write_options(&it)),
+                        .map(|it| protocol.format().write_options(&it)),
                 };
                 if !changed.as_ref().is_ok_and(|keys| keys.is_empty()) {
                     wrong.push(format!("{section}: {line} gives {changed:?}"));

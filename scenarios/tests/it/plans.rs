@@ -22,7 +22,7 @@ fn times_are_drawn_from_their_ranges() {
     for seed in 0..50 {
         let plan = draw(&scenario, seed);
         assert_eq!(plan.heal, Time(20_000_000_000));
-        let cut = &plan.strikes[0];
+        let cut = &plan.faults[0];
         assert!((4_000_000_000..=6_000_000_000).contains(&cut.at.0));
         assert_eq!(cut.lasts, Lasts::For(Span::secs(5)));
         seen.insert(cut.at);
@@ -34,17 +34,17 @@ fn times_are_drawn_from_their_ranges() {
 #[test]
 fn repetitions_are_numbered_and_end() {
     let plan = draw(&good(FLAPPING), 7);
-    let times: Vec<Time> = plan.strikes.iter().map(|strike| strike.at).collect();
+    let times: Vec<Time> = plan.faults.iter().map(|fault| fault.at).collect();
     assert_eq!(times[0], Time(2_000_000_000));
     assert!((17..=25).contains(&times.len()), "{} strikes", times.len());
     for pair in times.windows(2) {
         assert!((400_000_000..=600_000_000).contains(&pair[1].since(pair[0]).0));
     }
     assert!(times.iter().all(|at| *at < Time(12_000_000_000)));
-    let numbers: Vec<u32> = plan.strikes.iter().map(|strike| strike.id.nth).collect();
+    let numbers: Vec<u32> = plan.faults.iter().map(|fault| fault.id.nth).collect();
     assert_eq!(numbers, (1..=numbers.len() as u32).collect::<Vec<_>>());
     let lengths: BTreeSet<String> =
-        plan.strikes.iter().map(|strike| format!("{:?}", strike.lasts)).collect();
+        plan.faults.iter().map(|fault| format!("{:?}", fault.lasts)).collect();
     assert!(lengths.len() > 10, "each repetition draws its own length");
 }
 
@@ -54,9 +54,9 @@ fn removing_a_fault_changes_no_other() {
     for out in 0..whole.faults.len() {
         let mut fewer = whole.clone();
         fewer.faults.remove(out);
-        let mut strikes = draw(&whole, 3).strikes;
-        strikes.remove(out);
-        assert_eq!(draw(&fewer, 3).strikes, strikes);
+        let mut faults = draw(&whole, 3).faults;
+        faults.remove(out);
+        assert_eq!(draw(&fewer, 3).faults, faults);
     }
 }
 
@@ -66,8 +66,8 @@ fn faults_of_the_file_do_not_change_the_nemesis() {
     let mut fewer = whole.clone();
     fewer.faults.clear();
     let made_up = |scenario: &Scenario| -> Vec<(Time, Fault, Lasts)> {
-        let strikes = draw(scenario, 5).strikes.into_iter().skip(scenario.faults.len());
-        strikes.map(|strike| (strike.at, strike.fault, strike.lasts)).collect()
+        let faults = draw(scenario, 5).faults.into_iter().skip(scenario.faults.len());
+        faults.map(|fault| (fault.at, fault.fault, fault.lasts)).collect()
     };
     assert!(made_up(&whole).len() > 5);
     assert_eq!(made_up(&whole), made_up(&fewer));
@@ -76,7 +76,7 @@ fn faults_of_the_file_do_not_change_the_nemesis() {
 #[test]
 fn clocks_jump_in_both_directions() {
     let scenario = good(VERBS);
-    let leap = |seed| match &draw(&scenario, seed).strikes[16].fault {
+    let leap = |seed| match &draw(&scenario, seed).faults[16].fault {
         Fault::ClockJump { by, back, .. } => (*by, *back),
         other => panic!("{other:?}"),
     };
@@ -106,22 +106,22 @@ fn a_nemesis_uses_promised_kinds_within_its_times() {
     for seed in 0..300 {
         let plan = draw(&scenario, seed);
         let mut last = Time::ZERO;
-        for strike in &plan.strikes {
-            assert!(promised.contains(&strike.fault.kind()));
-            assert!(strike.at < plan.heal);
-            let gap = strike.at.since(last);
+        for fault in &plan.faults {
+            assert!(promised.contains(&fault.fault.kind()));
+            assert!(fault.at < plan.heal);
+            let gap = fault.at.since(last);
             assert!(gap >= Span::millis(500), "{gap}");
-            last = strike.at;
-            if let Lasts::For(span) = strike.lasts {
+            last = fault.at;
+            if let Lasts::For(span) = fault.lasts {
                 assert!((Span::millis(100)..=Span::secs(5)).contains(&span));
             }
-            if let Fault::ClockDrift { ppm, .. } = strike.fault {
+            if let Fault::ClockDrift { ppm, .. } = fault.fault {
                 assert!(ppm != 0 && ppm.abs() <= 500);
             }
-            kinds.insert(strike.fault.kind());
+            kinds.insert(fault.fault.kind());
         }
-        let ids: BTreeSet<u32> = plan.strikes.iter().map(|strike| strike.id.fault).collect();
-        assert_eq!(ids.len(), plan.strikes.len());
+        let ids: BTreeSet<u32> = plan.faults.iter().map(|fault| fault.id.fault).collect();
+        assert_eq!(ids.len(), plan.faults.len());
     }
     let expected: BTreeSet<FaultKind> =
         promised.into_iter().filter(|kind| *kind != FaultKind::Restart).collect();
@@ -140,9 +140,9 @@ fn a_nemesis_takes_down_no_more_than_it_may_at_once() {
         let nodes = plan::nodes(&scenario.nodes, words, &subject.options, seed);
         let plan = draw(&scenario, seed);
         let mut down: Vec<(Time, u32)> = Vec::new();
-        for strike in &plan.strikes {
-            down.retain(|(until, _)| *until > strike.at);
-            let weight = match &strike.fault {
+        for fault in &plan.faults {
+            down.retain(|(until, _)| *until > fault.at);
+            let weight = match &fault.fault {
                 Fault::Crash { nodes: hit, .. } | Fault::Pause { nodes: hit } => {
                     assert_eq!(hit.len(), 1);
                     if hit[0] == Target::Minority { (nodes - 1) / 2 } else { 1 }
@@ -150,10 +150,10 @@ fn a_nemesis_takes_down_no_more_than_it_may_at_once() {
                 Fault::Cut { .. } => 1,
                 _ => continue,
             };
-            let Lasts::For(span) = strike.lasts else { panic!("it lasts") };
-            down.push((strike.at + span, weight));
+            let Lasts::For(span) = fault.lasts else { panic!("it lasts") };
+            down.push((fault.at + span, weight));
             let sum: u32 = down.iter().map(|(_, weight)| weight).sum();
-            assert!(sum <= 2, "seed {seed}: {sum} nodes down at {}", strike.at);
+            assert!(sum <= 2, "seed {seed}: {sum} nodes down at {}", fault.at);
             full += u32::from(sum == 2);
         }
     }
@@ -164,7 +164,7 @@ fn a_nemesis_takes_down_no_more_than_it_may_at_once() {
 fn seeds_differ_in_the_kinds_that_they_use() {
     let scenario = good(SOAK);
     let kinds = |seed| -> BTreeSet<FaultKind> {
-        draw(&scenario, seed).strikes.iter().map(|strike| strike.fault.kind()).collect()
+        draw(&scenario, seed).faults.iter().map(|fault| fault.fault.kind()).collect()
     };
     let sizes: Vec<usize> = (0..200).map(|seed| kinds(seed).len()).collect();
     let alone = sizes.iter().filter(|size| **size == 1).count();
@@ -179,12 +179,12 @@ fn beyond_the_promises_every_kind_occurs() {
     let mut kinds = BTreeSet::new();
     for seed in 0..300 {
         let plan = draw(&scenario, seed);
-        for strike in &plan.strikes {
-            kinds.insert(strike.fault.kind());
-            match &strike.fault {
+        for fault in &plan.faults {
+            kinds.insert(fault.fault.kind());
+            match &fault.fault {
                 Fault::ClockJump { by, .. } => {
                     assert!((Span::millis(10)..=Span::secs(5)).contains(by));
-                    assert_eq!(strike.lasts, Lasts::UntilHealed);
+                    assert_eq!(fault.lasts, Lasts::UntilHealed);
                 }
                 Fault::SlowDisk { factor, .. } => assert!((5..=50).contains(factor)),
                 Fault::Cut { sides } => assert_eq!(sides.groups.len(), 2),

@@ -12,7 +12,7 @@ claim    = "minority-leader"
 protocol = "raft"
 nodes    = 5
 duration = "20s"
-settle   = "10s"
+recovery_time   = "10s"
 seeds    = 100
 
 [raft]
@@ -167,7 +167,7 @@ fn every_section_is_read() {
     let scenario = good(DEPOSED);
     assert_eq!(scenario.claim.as_deref(), Some("minority-leader"));
     assert_eq!((scenario.nodes, scenario.seeds), (Count::N(5), 100));
-    assert_eq!((scenario.duration, scenario.settle), (Span::secs(20), Some(Span::secs(10))));
+    assert_eq!((scenario.duration, scenario.recovery_time), (Span::secs(20), Some(Span::secs(10))));
     let subject = &scenario.subjects[0];
     let raft: &Raft = subject.options.get();
     assert_eq!(raft.election_timeout, SpanRange::millis(100, 200));
@@ -191,7 +191,7 @@ fn every_section_is_read() {
 #[test]
 fn what_is_left_out_has_its_default() {
     let scenario = good(FLAPPING);
-    assert_eq!((scenario.seeds, scenario.settle), (100, None));
+    assert_eq!((scenario.seeds, scenario.recovery_time), (100, None));
     assert_eq!(scenario.nodes, Count::Any(vec![3, 5]));
     assert_eq!((scenario.clients.count, scenario.clients.load.as_deref()), (4, Some("kv")));
     assert!(scenario.nemesis.is_none());

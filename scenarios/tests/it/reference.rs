@@ -399,8 +399,8 @@ fn the_page_lists_what_protocols_and_runs_have() {
     assert_eq!(names("Protocol"), known);
     for (row, protocol) in of(&rows, "Protocol").zip(words.iter()) {
         let [name, nodes, tolerate, roles, loads] = &row.cells[..] else { panic!("five columns") };
-        let (least, most) = protocol.info().sizes.clone().into_inner();
-        assert_eq!(nodes.replace(' ', ""), format!("{least}to{most}"), "{name}");
+        let (min, max) = protocol.info().sizes.clone().into_inner();
+        assert_eq!(nodes.replace(' ', ""), format!("{min}to{max}"), "{name}");
         assert_eq!(codes(loads), protocol.info().loads, "{name}");
         assert_eq!(
             codes(roles),

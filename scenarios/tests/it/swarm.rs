@@ -70,11 +70,11 @@ fn a_value_that_does_not_fit_the_others_is_left_out() {
     assert!(one.network.topology.is_none(), "the first of the two stays");
 }
 
-fn strikes(nemesis: &Nemesis, seed: u64) -> Vec<PlannedFault> {
-    strikes_at(&good(SOAK), 5, nemesis, seed)
+fn faults(nemesis: &Nemesis, seed: u64) -> Vec<PlannedFault> {
+    starts_at(&good(SOAK), 5, nemesis, seed)
 }
 
-fn strikes_at(scenario: &Scenario, nodes: u32, nemesis: &Nemesis, seed: u64) -> Vec<PlannedFault> {
+fn starts_at(scenario: &Scenario, nodes: u32, nemesis: &Nemesis, seed: u64) -> Vec<PlannedFault> {
     let subject = &scenario.subjects[0];
     let catalogue = CATALOGUE;
     let words = catalogue.get(&subject.protocol).expect("a protocol");
@@ -98,7 +98,7 @@ fn partitions_replace_the_random_cuts_and_are_written_back() {
     let again = good(&format::write(&scenario, &CATALOGUE, &[]).expect("a text"));
     let plan = |scenario: &Scenario| {
         let entry = CATALOGUE.get("raft").expect("a protocol");
-        scenarios::plan::draw(scenario, entry, &scenario.subjects[0].options, 3, 5).strikes
+        scenarios::plan::draw(scenario, entry, &scenario.subjects[0].options, 3, 5).faults
     };
     assert_eq!(plan(&scenario), plan(&again));
     let (cuts, crashes): (Vec<_>, Vec<_>) =
@@ -119,24 +119,24 @@ fn swarms_use_every_style_and_end_in_time() {
     let (mut aimed, mut at_doer, mut flapping, mut swizzled) = (0, 0, 0, 0);
     let mut counts = BTreeSet::new();
     for seed in 0..400 {
-        let strikes = strikes(&swarm, seed);
-        assert_eq!(strikes, self::strikes(&swarm, seed));
-        let ids: BTreeSet<_> = strikes.iter().map(|strike| strike.id).collect();
-        assert_eq!(ids.len(), strikes.len(), "seed {seed}: each repetition has its own id");
-        counts.insert(strikes.len());
-        for strike in &strikes {
-            assert!(strike.id.nth == 1 || strike.on.is_none());
-            assert!(!matches!(strike.lasts, Lasts::For(Span::ZERO)));
-            let mut fault = strike.fault.clone();
+        let faults = faults(&swarm, seed);
+        assert_eq!(faults, self::faults(&swarm, seed));
+        let ids: BTreeSet<_> = faults.iter().map(|planned| planned.id).collect();
+        assert_eq!(ids.len(), faults.len(), "seed {seed}: each repetition has its own id");
+        counts.insert(faults.len());
+        for planned in &faults {
+            assert!(planned.id.nth == 1 || planned.on.is_none());
+            assert!(!matches!(planned.lasts, Lasts::For(Span::ZERO)));
+            let mut fault = planned.fault.clone();
             fault.each_targets(&mut |targets| {
                 let at = targets.iter().filter(|target| **target == Target::Doer).count();
                 at_doer += at;
-                assert!(at == 0 || strike.on.is_some());
+                assert!(at == 0 || planned.on.is_some());
             });
-            aimed += u32::from(strike.on.is_some());
-            let again = strike.id.nth > 1;
-            flapping += u32::from(again && strike.fault.kind() != FaultKind::Cut);
-            swizzled += u32::from(again && strike.fault.kind() == FaultKind::Cut);
+            aimed += u32::from(planned.on.is_some());
+            let again = planned.id.nth > 1;
+            flapping += u32::from(again && planned.fault.kind() != FaultKind::Cut);
+            swizzled += u32::from(again && planned.fault.kind() == FaultKind::Cut);
         }
     }
     assert!(aimed > 500 && at_doer > 200, "{aimed} aimed, {at_doer} at whose event it was");
@@ -149,8 +149,8 @@ fn only_swarms_make_partial_cuts() {
     for is_swarm in [true, false] {
         let nemesis = Nemesis { swarm: is_swarm, ..Nemesis::default() };
         let (mut partial, mut company, mut aimed) = (0, 0, 0);
-        for strike in (0..400).flat_map(|seed| strikes(&nemesis, seed)) {
-            let Fault::Cut { sides } = &strike.fault else { continue };
+        for fault in (0..400).flat_map(|seed| faults(&nemesis, seed)) {
+            let Fault::Cut { sides } = &fault.fault else { continue };
             let [one, other] = &sides.groups[..] else { continue };
             let doers =
                 [one, other].into_iter().filter(|side| side.contains(&Target::Doer)).count();
@@ -178,12 +178,12 @@ fn only_disks_of_byzantine_nodes_are_damaged() {
         good("title = \"Byzantine nodes\"\nprotocol = \"pbft\"\nnodes = 7\nduration = \"9s\"");
     let (mut kinds, mut both) = (BTreeSet::new(), 0);
     for seed in 0..300 {
-        let (mut liars, mut hurt) = (BTreeSet::new(), BTreeSet::new());
-        for PlannedFault { mut fault, .. } in strikes_at(&scenario, 7, &nemesis, seed) {
+        let (mut byzantine_nodes, mut hurt) = (BTreeSet::new(), BTreeSet::new());
+        for PlannedFault { mut fault, .. } in starts_at(&scenario, 7, &nemesis, seed) {
             let kind = fault.kind();
             kinds.insert(kind);
-            let who = if kind.hurts_disks() { &mut hurt } else { &mut liars };
-            if kind.makes_liars() || kind.hurts_disks() {
+            let who = if kind.loses_synced_data() { &mut hurt } else { &mut byzantine_nodes };
+            if kind.is_byzantine() || kind.loses_synced_data() {
                 let mut first = true;
                 fault.each_targets(&mut |targets| {
                     // The receivers of false messages come second.
@@ -193,15 +193,18 @@ fn only_disks_of_byzantine_nodes_are_damaged() {
                 });
             }
         }
-        assert!(liars.union(&hurt).count() <= 2, "seed {seed}: {liars:?} {hurt:?}");
-        both += usize::from(!liars.is_empty() && !hurt.is_empty());
+        assert!(
+            byzantine_nodes.union(&hurt).count() <= 2,
+            "seed {seed}: {byzantine_nodes:?} {hurt:?}"
+        );
+        both += usize::from(!byzantine_nodes.is_empty() && !hurt.is_empty());
     }
     for kind in [FaultKind::WipedCrash, FaultKind::LyingSync, FaultKind::BitRot, FaultKind::Twins] {
         assert!(kinds.contains(&kind), "{kind:?}");
     }
     assert!(both > 100, "{both} of 300 have both");
-    for strike in strikes_at(&scenario, 3, &nemesis, 1) {
-        assert!(!strike.fault.kind().hurts_disks(), "of three none may forget");
+    for planned in starts_at(&scenario, 3, &nemesis, 1) {
+        assert!(!planned.fault.kind().loses_synced_data(), "of three none may forget");
     }
 }
 
@@ -212,11 +215,11 @@ fn byzantine_nodes_cooperate_in_some_seeds() {
     let conspiracies = |nemesis: &Nemesis| {
         let conspire = |seed: &u64| {
             let mut told = BTreeMap::<String, BTreeSet<String>>::new();
-            for strike in strikes_at(&scenario, 7, nemesis, *seed) {
-                let Fault::Lie { nodes, lie: Lie::Forge(Some(lie)), about } = &strike.fault else {
+            for fault in starts_at(&scenario, 7, nemesis, *seed) {
+                let Fault::Lie { nodes, lie: Lie::Forge(Some(lie)), about } = &fault.fault else {
                     continue;
                 };
-                if (strike.at, strike.lasts) == (Time::ZERO, Lasts::Forever) && *about == always() {
+                if (fault.at, fault.lasts) == (Time::ZERO, Lasts::Forever) && *about == always() {
                     told.entry(format!("{nodes:?}")).or_default().insert(lie.clone());
                 }
             }
@@ -243,16 +246,16 @@ fn always() -> About {
 #[test]
 fn only_swarms_wait_for_events() {
     for seed in 0..50 {
-        let strikes = strikes(&Nemesis::default(), seed);
-        assert!(strikes.iter().all(|strike| strike.on.is_none() && strike.id.nth == 1));
-        assert!(strikes.iter().all(|strike| strike.at < Time(20_000_000_000)));
+        let faults = faults(&Nemesis::default(), seed);
+        assert!(faults.iter().all(|fault| fault.on.is_none() && fault.id.nth == 1));
+        assert!(faults.iter().all(|fault| fault.at < Time(20_000_000_000)));
     }
 }
 
 #[test]
 fn swarms_let_clocks_drift_apart_up_to_the_bound() {
     let drifts_apart = |nemesis: &Nemesis, seed: u64| {
-        let drifts = strikes(nemesis, seed).into_iter().filter_map(|strike| match strike.fault {
+        let drifts = faults(nemesis, seed).into_iter().filter_map(|fault| match fault.fault {
             Fault::ClockDrift { ppm, .. } => Some(ppm),
             _ => None,
         });
@@ -270,14 +273,14 @@ fn swarms_let_clocks_drift_apart_up_to_the_bound() {
 #[test]
 fn swarms_strike_the_leader_when_a_node_is_back() {
     let chained = |seed: &u64| {
-        let strikes = strikes(&Nemesis { swarm: true, ..Nemesis::default() }, *seed);
+        let faults = faults(&Nemesis { swarm: true, ..Nemesis::default() }, *seed);
         let follows = |pair: &[PlannedFault]| {
             let [first, then] = pair else { return false };
             let crashes = |fault: &Fault| matches!(fault, Fault::Crash { nodes, .. } if *nodes == [Target::Doer]);
             let is_boot = then.on.as_ref().is_some_and(|on| on.event == "boots");
             crashes(&first.fault) && first.on.is_some() && first.at == then.at && is_boot
         };
-        strikes.windows(2).any(follows)
+        faults.windows(2).any(follows)
     };
     let count = (0..200).filter(chained).count();
     assert!((25..80).contains(&count), "{count} of 200");
@@ -316,6 +319,6 @@ fn swarms_keep_messages_until_their_receiver_has_restarted() {
         _ => false,
     };
     let swarm = Nemesis { swarm: true, ..Nemesis::default() };
-    let count = (0..200).filter(|seed| strikes(&swarm, *seed).windows(2).any(outlives)).count();
+    let count = (0..200).filter(|seed| faults(&swarm, *seed).windows(2).any(outlives)).count();
     assert!((20..50).contains(&count), "{count} of 200");
 }

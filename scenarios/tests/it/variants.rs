@@ -59,7 +59,10 @@ fn a_sweep_takes_each_value_in_turn_and_every_variant_is_swept() {
     assert_eq!(scenario.variants.len(), 8);
     let (name, one) = scenario.called("here@b-nodes-5-settle-9s");
     let variant = one.variant.clone().expect("a variant");
-    assert_eq!((name, one.nodes.clone(), one.settle), ("here", Count::N(5), Some(Span::secs(9))));
+    assert_eq!(
+        (name, one.nodes.clone(), one.recovery_time),
+        ("here", Count::N(5), Some(Span::secs(9)))
+    );
     assert_eq!((variant.family.as_str(), variant.swept), ("b", vec![("nodes".to_owned(), 5.0)]));
 }
 

@@ -171,7 +171,7 @@ impl Words {
         };
         if self.name == "pbft" {
             info.lies = &[("wrong-view", ""), ("bad-newview", "")];
-            info.makes_liars = |kind| kind.makes_liars() || kind.hurts_disks();
+            info.is_byzantine = |kind| kind.is_byzantine() || kind.loses_synced_data();
         }
         info
     }

@@ -3,7 +3,7 @@
 
 use super::stable::stable_hash;
 use crate::context::Target;
-use crate::seal::{Liar, Seal, Spoiled};
+use crate::seal::{ByzantineNode, Seal, Spoiled};
 use crate::{
     Answer, Context, Effect, Fact, NodeId, Process, Reply, Request, RequestId, Rng, Service, Span,
     Time,
@@ -242,9 +242,9 @@ impl<P: Process> Handlers for Numbered<P> {
     ) -> Vec<u32> {
         let mut numbers = Vec::new();
         if const { !P::BYZANTINE.lies.is_empty() } {
-            let mut liar = Liar { id, nodes: self.ctx.nodes, rng };
+            let mut byzantine = ByzantineNode { id, nodes: self.ctx.nodes, rng };
             for forged in
-                (P::BYZANTINE.lie)(name, &self.messages.0[message as usize], to, &mut liar)
+                (P::BYZANTINE.lie)(name, &self.messages.0[message as usize], to, &mut byzantine)
                     .unwrap_or_default()
             {
                 numbers.push(self.messages.number(forged));

@@ -11,7 +11,8 @@ pub struct Order {
     /// The only operation of each client.
     pub requests: Vec<String>,
     /// The Byzantine nodes.
-    pub liars: Vec<NodeId>,
+    #[serde(rename = "liars")]
+    pub byzantine_nodes: Vec<NodeId>,
     /// The events.
     pub turns: Vec<Turn>,
 }

@@ -124,7 +124,7 @@ struct Stage {
 }
 
 /// Maximum number of messages that one command delivers.
-const MOST: u32 = 10_000;
+const MAX: u32 = 10_000;
 
 impl Stage {
     fn new(words: &[&str], create: &Create<'_>) -> Result<Self, String> {
@@ -326,11 +326,11 @@ impl Stage {
 
     /// Delivers messages until none is left between these nodes, or between all nodes if the list is empty.
     fn deliver_all(&mut self, among: &[NodeId]) -> Result<(), String> {
-        for _ in 0..MOST {
+        for _ in 0..MAX {
             let Some(number) = self.cluster.next_delivery(among) else { return Ok(()) };
             self.fire(number)?;
         }
-        Err(format!("stopped after {MOST} events, because messages keep causing new messages"))
+        Err(format!("stopped after {MAX} events, because messages keep causing new messages"))
     }
 
     fn drop_all(&mut self, to: Option<NodeId>) {

@@ -5,7 +5,7 @@
 use super::{FileId, FileSystem, ROOT};
 use std::io::ErrorKind::{self, *};
 
-const MOST_LINKS: usize = 40;
+const MAX_LINKS: usize = 40;
 const LONGEST_NAME: usize = 255;
 
 pub struct Found<Entry> {
@@ -117,7 +117,7 @@ pub fn resolve<T: Tree>(tree: &T, text: &str, follows: bool) -> Result<Found<T::
         match tree.leads_to(&entry) {
             Some(target) if may_follow => {
                 links += 1;
-                require::<T>(links <= MOST_LINKS, TooManyLinks)?;
+                require::<T>(links <= MAX_LINKS, TooManyLinks)?;
                 path.truncate(*parent_length);
                 if target.starts_with('/') {
                     walked.truncate(1);

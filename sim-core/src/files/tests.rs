@@ -349,7 +349,7 @@ fn overwrites_and_removed_files_take_no_space_and_bounded_memory() {
         assert_eq!(files.usage(), (2, 1 << 20));
         assert!(
             files.files.len() < 40
-                && files.files[&id].excess(write_back::MOST_PAST * 5 / 4).is_none()
+                && files.files[&id].excess(write_back::MAX_PAST * 5 / 4).is_none()
         );
     }
 }

@@ -8,8 +8,8 @@ const COMMIT: Span = Span::secs(5);
 /// Linux's `dirty_expire_centisecs`, and one `dirty_writeback_centisecs`.
 const EXPIRY: Span = Span::secs(35);
 /// The memory for overwritten bytes that a crash could bring back, and as much for removed files.
-pub(super) const MOST_PAST: usize = 32 << 20;
-const MOST_UNCOMMITTED: usize = 20_000;
+pub(super) const MAX_PAST: usize = 32 << 20;
+const MAX_UNCOMMITTED: usize = 20_000;
 
 impl FileSystem {
     /// Lets the time pass.
@@ -36,7 +36,7 @@ impl FileSystem {
     pub(super) fn count_memory(&mut self, bytes: usize) {
         // Check only now and then, because the check looks at all files.
         self.uncounted += bytes;
-        if self.uncounted < MOST_PAST / 8 {
+        if self.uncounted < MAX_PAST / 8 {
             return;
         }
         self.uncounted = 0;
@@ -45,7 +45,7 @@ impl FileSystem {
         let removed: u64 =
             self.files.values().filter(|file| !file.takes_space()).map(Content::used).sum();
         let waiting = self.uncommitted();
-        if removed > MOST_PAST as u64 || waiting.len() > MOST_UNCOMMITTED {
+        if removed > MAX_PAST as u64 || waiting.len() > MAX_UNCOMMITTED {
             let middle = waiting.get(waiting.len() / 2);
             self.commit(middle.map_or(0, |stamp| stamp.number + 1));
         }
@@ -58,7 +58,7 @@ impl FileSystem {
             self.files.iter().filter(|(_, file)| file.is_dirty()).map(|(id, _)| *id),
         );
         for id in &dirty {
-            let share = MOST_PAST / dirty.len();
+            let share = MAX_PAST / dirty.len();
             let Some(until) = self.files.get(id).and_then(|file| file.excess(share)) else {
                 continue;
             };

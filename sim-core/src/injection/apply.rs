@@ -1,6 +1,6 @@
 //! How a fault starts and heals.
 
-use super::no_effect::{TOO_LATE, UNFELT, changes_nothing};
+use super::no_effect::{NO_EFFECT, TOO_LATE, changes_nothing};
 use super::schedule::Active;
 use super::targets::{Miss, kinds_named};
 use super::{Cluster, Hardware, Hit};
@@ -98,7 +98,7 @@ impl dyn Cluster + '_ {
         // Keep a lasting fault active until it heals. Note the life (the count of starts and crashes) of each target,
         // to see then whether it has crashed or restarted.
         if fault.kind().lasts() {
-            let hit = targets.iter().map(|node| (*node, self.view().life(*node))).collect();
+            let hit = targets.iter().map(|node| (*node, self.view().incarnation(*node))).collect();
             let is_permanent = lasts == Lasts::Forever;
             self.env().faults.active.push(Active { number, index, hit, words, is_permanent });
             if let Lasts::For(span) = lasts {
@@ -143,9 +143,9 @@ impl dyn Cluster + '_ {
 
         // Apply the fault. Some protocols count a node with a damaged disk as Byzantine.
         self.apply_fault(fault, number, hit, targets, rng);
-        if kind.hurts_disks() && self.makes_liars(kind) {
+        if kind.loses_synced_data() && self.is_byzantine(kind) {
             for node in servers() {
-                self.becomes_liar(*node, kind);
+                self.becomes_byzantine(*node, kind);
             }
         }
 
@@ -153,7 +153,7 @@ impl dyn Cluster + '_ {
         let is_per_message = matches!(kind.disturbs(), Disturbs::Messages | Disturbs::Honesty);
         if !is_per_message {
             let env = self.env();
-            env.fired.count(kind, env.now);
+            env.fault_counts.count(kind, env.now);
         }
 
         // Report the fault before breaking the streams, so that observers see it before the messages that it loses.
@@ -231,7 +231,7 @@ impl dyn Cluster + '_ {
 
             // Byzantine faults.
             Fault::Lie { lie, about, .. } => {
-                self.begin_lie(number, targets, (fault.kind(), lie), about, rng)
+                self.begin_lie(number, targets, fault.kind(), lie, about, rng)
             }
             Fault::BigMac { at, .. } => {
                 nodes.for_each(|client| self.spoil(client, self.view().readers(at, rng)))
@@ -266,16 +266,19 @@ impl dyn Cluster + '_ {
         let PlannedFault { id, fault, .. } = env.faults.get(active.index).clone();
 
         // Report a fault that has affected no message.
-        if env.is_unfelt(number) {
-            env.faults.had_no_effect(active.index, UNFELT);
+        if env.has_no_effect(number) {
+            env.faults.had_no_effect(active.index, NO_EFFECT);
         }
 
         // Find the targets that have not crashed or restarted since. For the others, a crash or a pause has ended.
         let targets: Vec<NodeId> = active.hit.iter().map(|(node, _)| *node).collect();
-        let same_life = active.hit.iter().filter(|(node, life)| self.view().life(*node) == *life);
-        let same_life: Vec<NodeId> = same_life.map(|(node, _)| *node).collect();
+        let same_incarnation = active
+            .hit
+            .iter()
+            .filter(|(node, incarnation)| self.view().incarnation(*node) == *incarnation);
+        let same_incarnation: Vec<NodeId> = same_incarnation.map(|(node, _)| *node).collect();
 
-        let stopped = self.undo_fault(&fault, number, &targets, &same_life);
+        let stopped = self.undo_fault(&fault, number, &targets, &same_incarnation);
         let words = format!("healed: {}", active.words);
         self.report(id, fault.kind(), FaultPhase::Heals, &targets, &words);
 
@@ -283,12 +286,12 @@ impl dyn Cluster + '_ {
         match stopped {
             Stopped::Nothing => {}
             Stopped::Processes => {
-                for node in same_life {
+                for node in same_incarnation {
                     self.restart(node);
                 }
             }
             Stopped::Steps => {
-                for node in same_life {
+                for node in same_incarnation {
                     // Another fault may still pause the node.
                     if *self.pauses(node) == 0 {
                         self.resume(node);
@@ -304,19 +307,19 @@ impl dyn Cluster + '_ {
         }
     }
 
-    /// Reverts what `apply_fault` changed. `same_life` has the targets that have not crashed or restarted since.
+    /// Reverts what `apply_fault` changed. `same_incarnation` has the targets that have not crashed or restarted since.
     fn undo_fault(
         &mut self,
         fault: &Fault,
         number: u64,
         targets: &[NodeId],
-        same_life: &[NodeId],
+        same_incarnation: &[NodeId],
     ) -> Stopped {
         match fault {
             // Faults that have stopped some work.
             Fault::Crash { .. } | Fault::Kill { .. } => return Stopped::Processes,
             Fault::Pause { .. } => {
-                for node in same_life {
+                for node in same_incarnation {
                     *self.pauses(*node) = self.pauses(*node).saturating_sub(1);
                 }
                 return Stopped::Steps;
@@ -409,7 +412,7 @@ impl dyn Cluster + '_ {
         faults.had_no_effect(index, why);
         let id = faults.get(index).id;
         let kind = faults.get(index).fault.kind();
-        self.report(id, kind, FaultPhase::Idle, &[], &format!("{kind} has no effect: {why}"));
+        self.report(id, kind, FaultPhase::NoEffect, &[], &format!("{kind} has no effect: {why}"));
     }
 
     /// Shows a fault to the observers, as a step of its own.
@@ -499,7 +502,7 @@ impl Environment {
     /// Turns the machine of a client on or off.
     fn turn_client(&mut self, client: NodeId, on: bool) {
         let machine = &mut self.clients[client.index()];
-        (machine.is_down, machine.life) = (!on, machine.life + 1);
+        (machine.is_down, machine.incarnation) = (!on, machine.incarnation + 1);
     }
 
     /// Applies a fault to messages.

@@ -15,15 +15,15 @@
 //! | `healthy` | the nodes that are well while some faults never heal |
 
 mod apply;
+mod byzantine_nodes;
 mod healthy;
-mod liars;
 mod no_effect;
 mod power;
 mod schedule;
 mod targets;
 mod timeouts;
 
-pub(crate) use liars::{Behaviour, Liars};
+pub(crate) use byzantine_nodes::{Behaviour, ByzantineNodes};
 pub use no_effect::never_acts;
 pub(crate) use schedule::{Pattern, Schedule};
 
@@ -93,8 +93,8 @@ pub(crate) trait Cluster {
     /// Sends the messages that waited for a cut or a hold, in their old order, if no other one blocks their link.
     fn send_stalled(&mut self);
     fn spoil(&mut self, client: NodeId, readers: Spoiled);
-    fn makes_liars(&self, kind: FaultKind) -> bool;
-    fn mark_liar(&mut self, node: NodeId);
+    fn is_byzantine(&self, kind: FaultKind) -> bool;
+    fn mark_byzantine(&mut self, node: NodeId);
     /// Adds a machine that runs a copy of this node.
     fn add_twin(&mut self, node: NodeId);
     fn schedule_heal(&mut self, at: Time, number: u64);

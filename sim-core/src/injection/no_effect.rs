@@ -9,32 +9,32 @@ use crate::time::{Chance, Span};
 
 pub(super) const NO_EVENT: &str = "its event did not happen";
 pub(super) const TOO_LATE: &str = "all faults had healed before it could start";
-pub(super) const UNFELT: &str = "it affected no message";
+pub(super) const NO_EFFECT: &str = "it affected no message";
 
 impl Environment {
     /// The faults that had no effect, with their kinds and the reasons. This includes faults that are still active
     /// but have not affected any message so far.
     pub fn without_effect(&self) -> Vec<NoEffect> {
         let faults = &self.faults;
-        let over = faults.idle.iter().zip(&faults.reasons);
+        let over = faults.no_effect.iter().zip(&faults.reasons);
         let over = over.map(|(id, (kind, why))| (*id, *kind, *why));
-        let unfelt = faults.active.iter().filter(|active| self.is_unfelt(active.number));
-        let unfelt = unfelt.map(|active| {
+        let no_effect = faults.active.iter().filter(|active| self.has_no_effect(active.number));
+        let no_effect = no_effect.map(|active| {
             let planned = faults.get(active.index);
-            (planned.id, planned.fault.kind(), UNFELT)
+            (planned.id, planned.fault.kind(), NO_EFFECT)
         });
-        let all = over.chain(unfelt);
+        let all = over.chain(no_effect);
         all.map(|(id, kind, why)| NoEffect { id, kind, why: why.to_owned() }).collect()
     }
 
     /// Whether a fault is over, and has had no effect.
     pub fn has_missed(&self, id: crate::fault::FaultId) -> bool {
-        self.faults.idle.contains(&id)
+        self.faults.no_effect.contains(&id)
     }
 
     /// Whether a fault that concerns single messages has not affected any.
-    pub(super) fn is_unfelt(&self, number: u64) -> bool {
-        self.network.is_unfelt(number) || self.liars.is_unfelt(number)
+    pub(super) fn has_no_effect(&self, number: u64) -> bool {
+        self.network.has_no_effect(number) || self.byzantine_nodes.has_no_effect(number)
     }
 }
 

@@ -27,11 +27,11 @@ impl dyn Cluster + '_ {
         let words = self.inject(id, number, &fault, &vec![vec![node]], &[node], &mut rng);
 
         // Add the crash to the plan, so that it heals like any other fault.
-        let hit = vec![(node, self.view().nodes.life(node))];
+        let hit = vec![(node, self.view().nodes.incarnation(node))];
         let faults = &mut self.env().faults;
-        let index = faults.plan.strikes.len() as u32;
+        let index = faults.plan.faults.len() as u32;
         let lasts = Lasts::For(off);
-        faults.plan.strikes.push(PlannedFault { id, at, on: None, fault, lasts, name: None });
+        faults.plan.faults.push(PlannedFault { id, at, on: None, fault, lasts, name: None });
         faults.active.push(Active { number, index, hit, words, is_permanent: false });
         self.schedule_heal(at + off, number);
     }

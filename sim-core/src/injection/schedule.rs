@@ -164,7 +164,7 @@ pub(crate) struct Schedule {
     /// No fault starts before this time.
     pub(super) quiet_until: Time,
     /// Faults without an effect.
-    pub idle: Vec<FaultId>,
+    pub no_effect: Vec<FaultId>,
     /// Their kinds, and why they had no effect.
     pub(super) reasons: Vec<(FaultKind, &'static str)>,
 }
@@ -175,13 +175,13 @@ impl Schedule {
             let known = fault.on.as_ref().and_then(|on| Pattern::read(&on.event, kinds, index));
             known.unwrap_or(Pattern::Unknown)
         };
-        let patterns = (0..).zip(&plan.strikes).map(pattern).collect();
+        let patterns = (0..).zip(&plan.faults).map(pattern).collect();
         let topology = Sites::of(&settings.network);
         Schedule { key: key(seed, Stream::Fault), patterns, topology, plan, ..Schedule::default() }
     }
 
     pub(crate) fn get(&self, index: u32) -> &PlannedFault {
-        &self.plan.strikes[index as usize]
+        &self.plan.faults[index as usize]
     }
 
     /// When all faults heal. A plan without this time never heals.
@@ -197,7 +197,7 @@ impl Schedule {
 
     /// Lets a fault wait for its event.
     pub(super) fn wait(&mut self, fault: u32) {
-        let Some(on) = &self.plan.strikes[fault as usize].on else { return };
+        let Some(on) = &self.plan.faults[fault as usize].on else { return };
         let pattern = self.patterns[fault as usize];
         self.awaited |= pattern.bit();
         self.tickets += 1;
@@ -259,7 +259,7 @@ impl Schedule {
     }
 
     pub(super) fn had_no_effect(&mut self, index: u32, why: &'static str) {
-        self.idle.push(self.get(index).id);
+        self.no_effect.push(self.get(index).id);
         self.reasons.push((self.get(index).fault.kind(), why));
     }
 

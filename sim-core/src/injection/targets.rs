@@ -128,8 +128,12 @@ impl View<'_> {
     }
 
     /// The number of starts and crashes of a node or a client.
-    pub(super) fn life(&self, node: NodeId) -> u32 {
-        if node.is_client() { self.env.clients[node.index()].life } else { self.nodes.life(node) }
+    pub(super) fn incarnation(&self, node: NodeId) -> u32 {
+        if node.is_client() {
+            self.env.clients[node.index()].incarnation
+        } else {
+            self.nodes.incarnation(node)
+        }
     }
 
     /// The number of nodes that targets such as `all` cover.

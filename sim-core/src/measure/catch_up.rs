@@ -57,7 +57,7 @@ impl CatchUp {
     }
 
     /// Updates the lag of the nodes after a fault has started or ended.
-    pub(crate) fn see_faults(
+    pub(crate) fn on_faults(
         &mut self,
         (faults, changes): (&Faults, &Changes),
         (servers, leader): (&[NodeId], Option<NodeId>),

@@ -7,7 +7,7 @@ use crate::process::NodeId;
 use crate::time::{Span, Time};
 
 /// The groups take quadratic time.
-const MOST_NODES: usize = 128;
+const MAX_NODES: usize = 128;
 
 impl Measures {
     /// Describes a wait of the clients as an outage: its likely cause, and how it ended.
@@ -47,7 +47,7 @@ impl Measures {
         };
 
         // If a small cluster was divided, list its parts.
-        if past.is_divided() && self.nodes <= MOST_NODES {
+        if past.is_divided() && self.nodes <= MAX_NODES {
             outage.groups = Some(distinct_groups(self.nodes, &|from, to| past.reaches(from, to)));
         }
         outage

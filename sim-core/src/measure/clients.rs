@@ -87,7 +87,7 @@ impl ClientSide {
         }
     }
 
-    pub(crate) fn see_stops(&mut self, changes: &super::faults::Changes, at: Time) {
+    pub(crate) fn on_stops(&mut self, changes: &super::faults::Changes, at: Time) {
         let stops = &mut self.requests.stops;
         for client in changes.stopped.iter().filter(|node| node.is_client()) {
             stops.push((*client, at..Time::NEVER));

@@ -63,7 +63,7 @@ impl Elections {
         self.winner.take_if(|winner| *winner == node);
     }
 
-    pub(crate) fn see_fault(&mut self) {
+    pub(crate) fn on_fault(&mut self) {
         self.winner = None;
     }
 

@@ -87,7 +87,7 @@ impl Faults {
     pub(crate) fn note(&mut self, step: &FaultStep<'_>) -> Option<Changes> {
         self.note_hindrance(step);
         let changes = match step.phase {
-            FaultPhase::Idle => return None,
+            FaultPhase::NoEffect => return None,
             FaultPhase::Starts => self.start(step),
             FaultPhase::Heals => self.heal(step)?,
         };

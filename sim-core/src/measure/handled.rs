@@ -34,7 +34,7 @@ impl Handled {
     }
 
     /// The count of the busiest node.
-    pub(crate) fn most(&mut self) -> u64 {
+    pub(crate) fn max(&mut self) -> u64 {
         self.count();
         self.counts.iter().max().copied().unwrap_or(0)
     }

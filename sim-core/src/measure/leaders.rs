@@ -233,7 +233,8 @@ impl Leaders {
     pub(crate) fn decides(
         &mut self,
         node: NodeId,
-        (slot, epoch): (u64, u64),
+        slot: u64,
+        epoch: u64,
         at: Time,
         outages: &Outages,
     ) {
@@ -276,7 +277,7 @@ impl Leaders {
     }
 
     /// A fault has started or ended.
-    pub(crate) fn see_faults(
+    pub(crate) fn on_faults(
         &mut self,
         (faults, changes): (&Faults, &Changes),
         servers: &[NodeId],
@@ -340,7 +341,8 @@ impl Leaders {
     /// nothing has no failover.
     pub(crate) fn finish(
         mut self,
-        (end, outages): (Time, &Outages),
+        end: Time,
+        outages: &Outages,
         has_decided: bool,
         outcome: &mut Outcome,
     ) {

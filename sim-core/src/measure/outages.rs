@@ -119,8 +119,10 @@ impl Outages {
     /// an answer has caused this.
     pub(crate) fn asks(
         &mut self,
-        (id, to): (RequestId, NodeId),
-        (has_session, is_redirected): (bool, bool),
+        id: RequestId,
+        to: NodeId,
+        has_session: bool,
+        is_redirected: bool,
         at: Time,
     ) {
         let mut last = None;
@@ -161,9 +163,11 @@ impl Outages {
     /// `healed` takes the place of the last fault in a run without any.
     pub(crate) fn succeeds(
         &mut self,
-        (id, is_read): (RequestId, bool),
+        id: RequestId,
+        is_read: bool,
         at: Time,
-        (faults, healed): (&Faults, Time),
+        faults: &Faults,
+        healed: Time,
     ) {
         let Some((called, sent, _)) = self.open.remove(&id) else { return };
         // An answer to an earlier request may have been on its way when the fault started.
@@ -204,7 +208,7 @@ impl Outages {
         }
     }
 
-    pub(crate) fn see_faults(&mut self, faults: &Faults, changes: &Changes, at: Time) {
+    pub(crate) fn on_faults(&mut self, faults: &Faults, changes: &Changes, at: Time) {
         self.recovered = None;
         self.open.retain(|id, _| faults.is_running(id.client) || faults.is_paused(id.client));
         let is_waiting = self.is_waiting(faults);
@@ -270,8 +274,10 @@ impl Outages {
     /// With `is_unserved`, the cluster did not serve its clients at the end of the run.
     pub(crate) fn finish(
         self,
-        (end, is_unserved): (Time, bool),
-        (faults, healed): (&Faults, Time),
+        end: Time,
+        is_unserved: bool,
+        faults: &Faults,
+        healed: Time,
         outcome: &mut Outcome,
     ) {
         let first_request = self.first_request.unwrap_or_default();

@@ -1,7 +1,7 @@
 //! Disturbances of single messages: those that still have to happen, and those that have happened. Link and time of
 //! sending identify a message.
 
-use crate::fault::{Disturbance, FaultKind, Fired, Trouble};
+use crate::fault::{Disturbance, FaultCounts, FaultKind, Trouble};
 use crate::process::NodeId;
 use crate::time::{Span, Time};
 use rustc_hash::FxHashMap;
@@ -84,7 +84,12 @@ impl Journal {
 }
 
 /// Whether a disturbance of this kind is recorded for a message. It counts as a fault of this kind.
-pub(super) fn is_recorded(kind: FaultKind, known: &[Trouble], at: Time, fired: &mut Fired) -> bool {
+pub(super) fn is_recorded(
+    kind: FaultKind,
+    known: &[Trouble],
+    at: Time,
+    fired: &mut FaultCounts,
+) -> bool {
     let occurs = known.iter().any(|trouble| trouble.kind() == kind);
     if occurs {
         fired.count(kind, at);
@@ -97,7 +102,7 @@ pub(super) fn known_span(
     kind: FaultKind,
     known: &[Trouble],
     at: Time,
-    fired: &mut Fired,
+    fired: &mut FaultCounts,
 ) -> Option<Span> {
     is_recorded(kind, known, at, fired).then(|| {
         let of_kind = known.iter().filter(|trouble| trouble.kind() == kind);
@@ -106,7 +111,7 @@ pub(super) fn known_span(
 }
 
 /// The recorded copy of a message. If there are several, their delays add up.
-pub(super) fn known_copy(known: &[Trouble], at: Time, fired: &mut Fired) -> Option<Trouble> {
+pub(super) fn known_copy(known: &[Trouble], at: Time, fired: &mut FaultCounts) -> Option<Trouble> {
     let span = known_span(FaultKind::Duplicate, known, at, fired)?;
     let is_stale = known.iter().any(|trouble| matches!(trouble, Trouble::Stale(_)));
     Some(if is_stale { Trouble::Stale(span) } else { Trouble::Again(span) })

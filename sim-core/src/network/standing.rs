@@ -26,7 +26,7 @@ impl Network {
     }
 
     /// Whether a fault on links has not affected any message.
-    pub(crate) fn is_unfelt(&self, number: u64) -> bool {
+    pub(crate) fn has_no_effect(&self, number: u64) -> bool {
         self.faults.iter().any(|fault| fault.number == number && !fault.is_felt.get())
     }
 

@@ -14,7 +14,7 @@ fn network(change: impl FnOnce(&mut NetworkSettings)) -> Network {
 }
 
 fn arrivals(network: &mut Network, count: usize) -> Vec<Fate> {
-    let mut fired = Fired::default();
+    let mut fired = FaultCounts::default();
     (0..count).map(|_| network.fate(sent(0, 1, Time::ZERO), &mut fired)).collect()
 }
 
@@ -28,7 +28,7 @@ fn ordered_datagrams_keep_their_order_and_are_lost_in_a_cut() {
         let arrival = |number: u64| {
             let (now, size, kind) = (Time(number * 1_000), 10, None);
             let sent = Sent { from: 0, to: 1, now, leaves: now, size, kind, is_unique: false };
-            match network.fate(sent, &mut Fired::default()) {
+            match network.fate(sent, &mut FaultCounts::default()) {
                 Fate::Arrives { at, .. } => Some(at),
                 Fate::Lost(_) => None,
             }
@@ -45,7 +45,7 @@ fn ordered_datagrams_keep_their_order_and_are_lost_in_a_cut() {
 fn messages_on_one_link_change_nothing_on_another() {
     let (mut quiet, mut busy) = (network(|_| {}), network(|_| {}));
     for _ in 0..100 {
-        busy.fate(sent(2, 3, Time::ZERO), &mut Fired::default());
+        busy.fate(sent(2, 3, Time::ZERO), &mut FaultCounts::default());
     }
     assert_eq!(arrivals(&mut quiet, 10), arrivals(&mut busy, 10));
 }
@@ -106,8 +106,8 @@ fn recorded_disturbances_can_be_replayed() {
             LinkFault::Duplicate(Chance::percent(5), Some(late)),
         );
         wild.write_out();
-        let mut fired = Fired::default();
-        let send = |network: &mut Network, fired: &mut Fired| {
+        let mut fired = FaultCounts::default();
+        let send = |network: &mut Network, fired: &mut FaultCounts| {
             let links = [(0, 1), (1, 0), (0, 5), (6, 2)];
             // Several messages are sent at each instant.
             let all = (0..400).map(|i| (links[i % 4], Time(i as u64 / 12 * 1_000_000)));
@@ -118,7 +118,7 @@ fn recorded_disturbances_can_be_replayed() {
         let mut tame = network(|n| n.transport = transport);
         tame.disturb(wild.written());
         tame.write_out();
-        let mut again = Fired::default();
+        let mut again = FaultCounts::default();
         assert_eq!(send(&mut tame, &mut again), fates);
         assert_eq!(again, fired);
         assert_eq!(tame.written(), wild.written());
@@ -140,7 +140,7 @@ fn a_disturbance_finds_its_message_by_time() {
     let losses = |times: &[u64]| {
         let mut network = network(|_| {});
         network.disturb(&[lost(7, 2), lost(3, 1)]);
-        let fate = |ms: &u64| network.fate(sent(0, 1, at(*ms)), &mut Fired::default());
+        let fate = |ms: &u64| network.fate(sent(0, 1, at(*ms)), &mut FaultCounts::default());
         let is_lost = |fate: Fate| matches!(fate, Fate::Lost(LostTo::Chance));
         times.iter().map(fate).map(is_lost).collect::<Vec<bool>>()
     };
@@ -157,7 +157,7 @@ fn disturbances_on_unknown_links_are_ignored() {
     assert!(network.plain);
     network.disturb(&[lost(NodeId(0), NodeId::client(1))]);
     assert_eq!(
-        network.fate(sent(0, 6, Time::ZERO), &mut Fired::default()),
+        network.fate(sent(0, 6, Time::ZERO), &mut FaultCounts::default()),
         Fate::Lost(LostTo::Chance)
     );
 }
@@ -194,7 +194,8 @@ fn a_fault_can_affect_only_some_kinds_of_message() {
     let votes = Traffic { links: LinkSet::All, kinds: Some(vec![3]) };
     network.add_fault(1, votes, LinkFault::Loss(Chance::ALWAYS));
     let mut is_lost = |kind| {
-        let fate = network.fate(Sent { kind, ..sent(0, 1, Time::ZERO) }, &mut Fired::default());
+        let fate =
+            network.fate(Sent { kind, ..sent(0, 1, Time::ZERO) }, &mut FaultCounts::default());
         fate == Fate::Lost(LostTo::Chance)
     };
     assert_eq!([Some(2), Some(3), None].map(&mut is_lost), [false, true, false]);
@@ -206,14 +207,15 @@ fn a_copy_can_arrive_much_later() {
     let at = |ms: u64| Time(ms * 1_000_000);
     let again = |sent_at: Time| {
         let mut calm = network(|_| {});
-        let Fate::Arrives { at: first, .. } = calm.fate(sent(0, 1, sent_at), &mut Fired::default())
+        let Fate::Arrives { at: first, .. } =
+            calm.fate(sent(0, 1, sent_at), &mut FaultCounts::default())
         else {
             unreachable!("nothing is lost here")
         };
         let mut network = network(|_| {}).healing_at(Some(at(10_000)));
         let by = Some(SpanRange::millis(3_000, 3_000));
         network.add_fault(1, LinkSet::All.into(), LinkFault::Duplicate(Chance::ALWAYS, by));
-        let mut fired = Fired::default();
+        let mut fired = FaultCounts::default();
         let fate = network.fate(sent(0, 1, sent_at), &mut fired);
         let Fate::Arrives { at, again: Some(again) } = fate else { panic!("{fate:?}") };
         assert_eq!(at, first);
@@ -232,7 +234,7 @@ fn faults_do_not_delay_messages_that_are_sent_again_after_they_healed() {
     let mut network = network(|n| n.transport = Transport::Stream).healing_at(Some(heal));
     network.add_fault(1, LinkSet::All.into(), LinkFault::Loss(Chance::ALWAYS));
     network.add_fault(2, LinkSet::All.into(), LinkFault::Delay(SpanRange::millis(5_000, 5_000)));
-    let fate = network.fate(sent(0, 1, Time(6_700_000_000)), &mut Fired::default());
+    let fate = network.fate(sent(0, 1, Time(6_700_000_000)), &mut FaultCounts::default());
     let Fate::Arrives { at, .. } = fate else { panic!("{fate:?}") };
     assert!(heal < at && at < heal + Span::millis(500), "{at}");
 }
@@ -246,7 +248,7 @@ fn recorded_delays_end_when_all_faults_heal() {
     for transport in [Transport::Datagram, Transport::Stream] {
         let network = network(|n| n.transport = transport).healing_at(Some(heal));
         let mut network = network.disturbed_by(&[late(9), late(8)]);
-        let fate = network.fate(sent(0, 1, at), &mut Fired::default());
+        let fate = network.fate(sent(0, 1, at), &mut FaultCounts::default());
         let Fate::Arrives { at, .. } = fate else { panic!("{fate:?}") };
         assert!(heal < at && at < heal + Span::millis(500), "{transport:?}: {at}");
     }
@@ -262,7 +264,7 @@ fn the_delay_of_a_kind_replaces_that_of_the_network() {
             .with_kinds(&delay, KindNames::named(&["slow", "other", "fast"]));
         assert_eq!(network.arrival(0, 1, Time::ZERO), None, "the short way ignores the kind");
         for (kind, millis) in [(Some(0), 70), (Some(1), 5), (Some(2), 1), (None, 5)] {
-            let mut fired = Fired::default();
+            let mut fired = FaultCounts::default();
             let fate = network.fate(Sent { kind, ..sent(0, 1, Time::ZERO) }, &mut fired);
             let at = Time::ZERO + Span::millis(millis);
             let again = (duplicate == Chance::ALWAYS).then(|| at + Span::millis(millis));

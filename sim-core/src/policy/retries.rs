@@ -21,8 +21,8 @@ impl Backoff {
     pub fn pause(&self, failures: u32, rng: &mut Rng) -> Option<Span> {
         let SpanRange { from, to } = self.backoff?;
         let full = Span(from.0.saturating_mul(1 << failures.saturating_sub(1).min(63))).min(to);
-        let least = if self.jitter { Span::micros(1).min(full) } else { full };
-        Some(SpanRange { from: least, to: full }.draw(rng))
+        let min = if self.jitter { Span::micros(1).min(full) } else { full };
+        Some(SpanRange { from: min, to: full }.draw(rng))
     }
 }
 

@@ -1,17 +1,16 @@
 //! The parts of a [`Process`] that most protocols do not need. They are constants, so they cost nothing at run time.
 
 use super::{NodeId, Op, Process};
-use crate::seal::Liar;
+use crate::seal::ByzantineNode;
 use crate::time::Span;
 use crate::trace::{Label, LogEntry, Variable};
-use crate::{NodeSet, Purpose, Wording};
-use crate::{Service, Status};
+use crate::{NodeSet, Purpose, Service, Status, Wording};
 
 /// The messages that a Byzantine node sends to a node instead of a message: none, the message itself, or others in the
 /// node's own name. The first argument is the name of the lie. None if this lie does not apply to the message.
-type Lie<M> = fn(&str, &M, NodeId, &mut Liar<'_>) -> Option<Vec<M>>;
+type Lie<M> = fn(&str, &M, NodeId, &mut ByzantineNode<'_>) -> Option<Vec<M>>;
 /// Like [`Lie`], but it also gets an earlier message of the same kind that a Byzantine node sent.
-type MixedLie<M> = fn(&str, &M, &M, NodeId, &mut Liar<'_>) -> Option<Vec<M>>;
+type MixedLie<M> = fn(&str, &M, &M, NodeId, &mut ByzantineNode<'_>) -> Option<Vec<M>>;
 type Rival<P> = fn(&P, &<P as Process>::Message) -> Option<<P as Process>::Message>;
 type ElectionTimer<P> = fn(&P) -> Option<(<P as Process>::Timer, Span)>;
 type Resets<P> = fn(&P) -> Vec<(NodeId, <P as Process>::Message)>;
@@ -101,7 +100,7 @@ type LogEnd<P> = fn(&P) -> Vec<LogEntry>;
 pub struct Phrases<P: Process> {
     /// What a message says beside its kind, in a few words: `yes`.
     pub message: fn(&P::Message) -> String,
-    /// What it means that a timer expires: `hears from no leader`. Empty if the node's deeds say enough.
+    /// What it means that a timer expires: `hears from no leader`. Empty if the node's actions say enough.
     pub timer: fn(P::Timer) -> &'static str,
     /// The name of a record: `the vote for n2 in term 3`.
     pub record: fn(&P::Record) -> String,
@@ -152,7 +151,7 @@ impl<P: Process> Reporting<P> {
         Reporting { wording, ..self }
     }
 
-    /// The nodes whose votes made this one the leader of an epoch. Without this, stories name no voters.
+    /// The nodes whose votes made this one the leader of an epoch. Without this, counterexamples name no voters.
     pub const fn voters(self, voters: fn(&P, u64) -> Option<NodeSet>) -> Self {
         Reporting { voters, ..self }
     }

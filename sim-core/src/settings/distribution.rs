@@ -184,8 +184,8 @@ impl Delay {
                 return Err(format!("`{lower}` is set twice; remove one of the two"));
             }
             if pair[0].1 > pair[1].1 {
-                let least = pair[0].1;
-                return Err(format!("`{higher}` is below `{lower}`; make it at least {least}"));
+                let min = pair[0].1;
+                return Err(format!("`{higher}` is below `{lower}`; make it at least {min}"));
             }
         }
         Ok(Delay::Percentiles(Percentiles(list)))

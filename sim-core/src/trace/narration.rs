@@ -21,10 +21,10 @@ pub(super) fn add_step<P: Process>(
     let is_showing = trace.is_showing();
     let narration = &mut trace.details.narration;
 
-    // At the end of a sync, no code of the node has run, so the deeds are those of an earlier step.
+    // At the end of a sync, no code of the node has run, so the actions are those of an earlier step.
     if !matches!(step.cause, Cause::Synced) {
-        for deed in nodes.deeds.iter().flatten() {
-            narration.deeds.push((index, deed.clone()));
+        for action in nodes.actions.iter().flatten() {
+            narration.actions.push((index, action.clone()));
         }
     }
     if let (Cause::Timer(timer), TraceCause::Timer { text }) = (&step.cause, cause) {

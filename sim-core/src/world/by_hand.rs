@@ -86,7 +86,7 @@ impl<P: Process> World<P> {
 
     /// Ends all Byzantine behaviour.
     pub fn honest_now(&mut self) {
-        self.env.liars.behaviours.clear();
+        self.env.byzantine_nodes.behaviours.clear();
     }
 
     /// Cuts the links between groups of nodes. If `one_way`, only those from the first group to the others.

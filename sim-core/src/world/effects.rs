@@ -15,7 +15,7 @@ use crate::service::Service;
 use crate::settings::Transport;
 use crate::time::{Span, Time};
 
-/// The first timers of a node keep their places, because they are usually set again.
+/// The first timers of a node keep their indices, because they are usually set again.
 const LASTING_TIMERS: usize = 8;
 
 impl<P: Process> World<P> {
@@ -35,7 +35,7 @@ impl<P: Process> World<P> {
             self.take_files(machine, &mut ctx);
         }
         if ctx.is_narrating() {
-            self.take_deeds(&mut ctx);
+            self.take_actions(&mut ctx);
         }
         self.release(machine, event, cause, leaves, &mut ctx.effects, observer);
         self.context = Some(ctx);
@@ -43,8 +43,8 @@ impl<P: Process> World<P> {
 
     #[cold]
     #[inline(never)]
-    fn take_deeds(&mut self, ctx: &mut Context<P>) {
-        self.nodes.deeds = ctx.deeds.replace(Vec::new());
+    fn take_actions(&mut self, ctx: &mut Context<P>) {
+        self.nodes.actions = ctx.actions.replace(Vec::new());
     }
 
     /// Shows a step to the observers and carries out those of its effects that need not wait for a sync.
@@ -133,8 +133,8 @@ impl<P: Process> World<P> {
         if const { is_foreign::<P>() } && to.is_client() {
             return self.send_foreign(NodeId(machine), to, message, leaves, observer);
         }
-        if !self.env.liars.is_empty() {
-            return self.send_among_liars(machine, to, message, leaves, observer);
+        if !self.env.byzantine_nodes.is_empty() {
+            return self.send_among_byzantine(machine, to, message, leaves, observer);
         }
 
         // Foreign code can send messages that do not travel over the network.
@@ -253,7 +253,7 @@ impl<P: Process> World<P> {
         observer: &mut dyn Observer<P>,
     ) {
         let node = &mut self.nodes.list[machine as usize];
-        let life = node.life;
+        let incarnation = node.incarnation;
         let is_paused = node.paused > 0;
 
         // Ignore the end of a sync that was given up, for example in a crash.
@@ -270,14 +270,14 @@ impl<P: Process> World<P> {
             extras.inbox.push_back((event, Event::Released { node: machine }));
             return;
         }
-        self.release_held(machine, life, event, observer);
+        self.release_held(machine, incarnation, event, observer);
     }
 
     /// Carries out the effects that waited for writes which are now on disk.
     pub(super) fn release_held(
         &mut self,
         machine: Machine,
-        life: u32,
+        incarnation: u32,
         event: u64,
         observer: &mut dyn Observer<P>,
     ) {
@@ -296,7 +296,7 @@ impl<P: Process> World<P> {
         self.spare = ready;
 
         // The remaining barriers need another sync, unless a fault has just crashed the node.
-        if waits && self.nodes.list[machine as usize].life == life {
+        if waits && self.nodes.list[machine as usize].incarnation == incarnation {
             self.start_sync(machine);
         }
     }
@@ -330,7 +330,7 @@ impl<P: Process> World<P> {
             Effect::Reply { id, mut answer } => {
                 // A Byzantine node may change, delay or drop its answer.
                 let mut leaves = leaves;
-                if !self.env.liars.is_empty() {
+                if !self.env.byzantine_nodes.is_empty() {
                     let is_sent = self.alter_answer(machine, id, &mut answer, &mut leaves);
                     if !is_sent {
                         return;
@@ -490,7 +490,7 @@ impl<P: Process> World<P> {
             && matches!(&event, Event::Request { request, .. } if !P::Service::is_read(&request.op));
         let now = self.env.now;
         let sent = Sent { from: source, to: target, now, leaves, size, kind, is_unique };
-        match self.env.network.fate(sent, &mut self.env.fired) {
+        match self.env.network.fate(sent, &mut self.env.fault_counts) {
             Fate::Arrives { at, again } => {
                 if let Some(again) = again {
                     self.push(again, copy(&event));

@@ -15,8 +15,8 @@ use crate::time::{Span, Time};
 
 impl<P: Process> World<P> {
     /// Faults that had no effect.
-    pub fn idle_faults(&self) -> &[FaultId] {
-        &self.env.faults.idle
+    pub fn faults_without_effect(&self) -> &[FaultId] {
+        &self.env.faults.no_effect
     }
 
     /// See [`Environment::without_effect`].
@@ -43,7 +43,7 @@ impl<P: Process> World<P> {
     pub fn only_nodes(&self, healthy: &[NodeId]) -> Nodes<P> {
         let copies = self.nodes.copies.clone();
         let config = self.nodes.config.clone();
-        let mut nodes = Nodes { list: Vec::new(), copies, config, deeds: None, ..self.nodes };
+        let mut nodes = Nodes { list: Vec::new(), copies, config, actions: None, ..self.nodes };
         for node in &self.nodes.list {
             let identity = self.nodes.identity(nodes.list.len() as Machine);
             nodes.list.push(node.copy(healthy.binary_search(&identity).is_ok()));
@@ -60,7 +60,7 @@ impl<P: Process> World<P> {
         observer: &mut dyn Observer<P>,
     ) -> bool {
         let Some((from, to)) = event.link(&self.nodes) else { return false };
-        let Environment { network, fired, now, .. } = &mut self.env;
+        let Environment { network, fault_counts: fired, now, .. } = &mut self.env;
         let source = network.address(from);
         let target = network.address(to);
         if const { is_foreign::<P>() } && is_local::<P>(from, to) {
@@ -189,7 +189,7 @@ impl<P: Process> Cluster for Observed<'_, P> {
         let node = &mut self.0.nodes.list[machine as usize];
         node.process = None;
         node.timers.clear();
-        node.life += 1;
+        node.incarnation += 1;
         (node.busy, node.paused, node.role, node.epoch) = (Time::ZERO, 0, Role::Follower, 0);
         if let Some(extras) = &mut node.extras {
             extras.held.clear();
@@ -299,11 +299,11 @@ impl<P: Process> Cluster for Observed<'_, P> {
         self.0.clients[client.index()].spoiled = readers;
     }
 
-    fn makes_liars(&self, kind: FaultKind) -> bool {
-        World::<P>::makes_liars(kind)
+    fn is_byzantine(&self, kind: FaultKind) -> bool {
+        World::<P>::is_byzantine(kind)
     }
 
-    fn mark_liar(&mut self, node: NodeId) {
+    fn mark_byzantine(&mut self, node: NodeId) {
         self.0.nodes.list[node.index()].lies = true;
     }
 

@@ -79,8 +79,9 @@ impl<P: Process> Event<P> {
 impl<P: Process> World<P> {
     pub(super) fn boot_library(&mut self, client: NodeId, observer: &mut dyn Observer<P>) {
         // The library draws without changing the operations that the client draws.
-        let life = self.env.clients[client.index()].life;
-        let rng = Rng::named(self.env.client_streams[client.index()].position(), life.into());
+        let incarnation = self.env.clients[client.index()].incarnation;
+        let rng =
+            Rng::named(self.env.client_streams[client.index()].position(), incarnation.into());
         let mut ctx = self.library_context(client, rng);
         let Some(process) = (hooks::<P>().boot_library)(&self.nodes.config, &mut ctx) else {
             return;

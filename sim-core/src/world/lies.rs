@@ -10,7 +10,7 @@ use crate::injection::Behaviour;
 use crate::observe::{Machine, Observer};
 use crate::process::{Data, NodeId, Process, Reply};
 use crate::random::Rng;
-use crate::seal::Liar;
+use crate::seal::ByzantineNode;
 use crate::service::{Answer, RequestId, Service};
 use crate::time::{Chance, Time};
 use std::mem::discriminant;
@@ -47,8 +47,9 @@ impl<P: Process> Memory<P> {
         match lie {
             // Let the message name the random stream, so that the draws are the same for all of its receivers.
             Lie::Equivocate => {
-                let mut liar = Liar { id, nodes, rng: &mut Rng::named(*key, stable_hash(message)) };
-                equivocate(sender, message, to, *rate, &mut liar)
+                let mut byzantine =
+                    ByzantineNode { id, nodes, rng: &mut Rng::named(*key, stable_hash(message)) };
+                equivocate(sender, message, to, *rate, &mut byzantine)
             }
 
             // The other lies draw for each message and receiver whether they apply.
@@ -58,8 +59,10 @@ impl<P: Process> Memory<P> {
                 let old = self.recall(*machine, message, rng)?;
                 Some(vec![copy(message), old])
             }
-            Lie::Forge(None) => any_lie::<P>(message, to, &mut Liar { id, nodes, rng }),
-            Lie::Forge(Some(name)) => self.forge(name, message, to, &mut Liar { id, nodes, rng }),
+            Lie::Forge(None) => any_lie::<P>(message, to, &mut ByzantineNode { id, nodes, rng }),
+            Lie::Forge(Some(name)) => {
+                self.forge(name, message, to, &mut ByzantineNode { id, nodes, rng })
+            }
 
             // The callers handle delays and false replies.
             Lie::Dawdle(_) | Lie::FalseReply => None,
@@ -73,16 +76,16 @@ impl<P: Process> Memory<P> {
         name: &str,
         message: &P::Message,
         to: NodeId,
-        liar: &mut Liar<'_>,
+        byzantine: &mut ByzantineNode<'_>,
     ) -> Option<Vec<P::Message>> {
-        let forged = (P::BYZANTINE.lie)(name, message, to, liar);
+        let forged = (P::BYZANTINE.lie)(name, message, to, byzantine);
 
         // Some lies combine the message with an earlier one of the same kind.
         if const { P::BYZANTINE.mixed_lies > 0 } && forged.is_none() && mixes::<P>(name) {
             let kind = P::kind(message);
             self.by_kind.resize_with(self.by_kind.len().max(kind + 1), Vec::new);
             let earlier = another(&mut self.by_kind[kind], message)?;
-            return (P::BYZANTINE.mixed_lie)(name, message, &earlier, to, liar);
+            return (P::BYZANTINE.mixed_lie)(name, message, &earlier, to, byzantine);
         }
         forged
     }
@@ -112,20 +115,22 @@ fn equivocate<P: Process>(
     message: &P::Message,
     to: NodeId,
     rate: Chance,
-    liar: &mut Liar<'_>,
+    byzantine: &mut ByzantineNode<'_>,
 ) -> Option<Vec<P::Message>> {
     // If the protocol can build a rival of the message, one side of the cluster gets the rival.
     if const { P::BYZANTINE.rival.is_some() }
         && let (Some(rival_of), Some(sender)) = (P::BYZANTINE.rival, sender)
         && let Some(rival) = rival_of(sender, message)
     {
-        let is_deceived = liar.rng.chance(rate) && gets_rival(liar.id, to, liar.nodes, liar.rng);
+        let is_deceived = byzantine.rng.chance(rate)
+            && gets_rival(byzantine.id, to, byzantine.nodes, byzantine.rng);
         return if is_deceived { Some(vec![rival]) } else { None };
     }
 
     // Otherwise one random bit for each receiver decides whether it gets a wrong message.
-    let is_deceived = liar.rng.chance(rate) && liar.rng.bits() >> (to.index() % 64) & 1 == 1;
-    if is_deceived { Some(any_lie::<P>(message, to, liar).unwrap_or_default()) } else { None }
+    let is_deceived =
+        byzantine.rng.chance(rate) && byzantine.rng.bits() >> (to.index() % 64) & 1 == 1;
+    if is_deceived { Some(any_lie::<P>(message, to, byzantine).unwrap_or_default()) } else { None }
 }
 
 /// Divides the other nodes into two random sides, neither of them empty.
@@ -156,24 +161,24 @@ fn another<T: Data>(earlier: &mut Vec<T>, value: &T) -> Option<T> {
 impl<P: Process> World<P> {
     /// The number of nodes that were Byzantine by this time, whether or not they had sent a wrong message. Checkers
     /// ignore a node from the start of the fault on.
-    pub fn liars(&self, by: Time) -> u32 {
-        self.became_liars(by).count() as u32
+    pub fn byzantine_nodes(&self, by: Time) -> u32 {
+        self.became_byzantine(by).count() as u32
     }
 
     /// The kinds of fault that had made these nodes Byzantine.
-    pub fn became_liars(&self, by: Time) -> impl Iterator<Item = FaultKind> {
-        self.env.became_liars(by)
+    pub fn became_byzantine(&self, by: Time) -> impl Iterator<Item = FaultKind> {
+        self.env.became_byzantine(by)
     }
 
     /// Whether a fault of this kind makes a node Byzantine.
-    pub fn makes_liars(kind: FaultKind) -> bool {
-        kind.makes_liars() || P::BYZANTINE.disk_loss_is_byzantine && kind.hurts_disks()
+    pub fn is_byzantine(kind: FaultKind) -> bool {
+        kind.is_byzantine() || P::BYZANTINE.disk_loss_is_byzantine && kind.loses_synced_data()
     }
 
     /// Sends a message if its sender may be Byzantine or any node has a copy. Lies apply one after the other, each to
     /// the first message that the previous one left.
     #[cold]
-    pub(super) fn send_among_liars(
+    pub(super) fn send_among_byzantine(
         &mut self,
         machine: Machine,
         to: NodeId,
@@ -287,12 +292,12 @@ fn mixes<P: Process>(lie: &str) -> bool {
 fn any_lie<P: Process>(
     message: &P::Message,
     to: NodeId,
-    liar: &mut Liar<'_>,
+    byzantine: &mut ByzantineNode<'_>,
 ) -> Option<Vec<P::Message>> {
     if const { P::BYZANTINE.lies.is_empty() } {
         return None;
     }
     let lies = &P::BYZANTINE.lies[..P::BYZANTINE.lies.len() - P::BYZANTINE.mixed_lies];
-    let lies = liar.rng.choose(lies, lies.len());
-    lies.into_iter().find_map(|(name, _)| (P::BYZANTINE.lie)(name, message, to, liar))
+    let lies = byzantine.rng.choose(lies, lies.len());
+    lies.into_iter().find_map(|(name, _)| (P::BYZANTINE.lie)(name, message, to, byzantine))
 }

@@ -8,7 +8,7 @@ use crate::drive::order::{Forgery, Happening, Order, Turn, time_after};
 use crate::drive::stable::stable_hash;
 use crate::fault::{Fault, FaultId, FaultKind, Target};
 use crate::observe::{Cause, ClientCause, ClientStep, FaultPhase, Observer};
-use crate::seal::{Liar, Spoiled};
+use crate::seal::{ByzantineNode, Spoiled};
 use crate::service::{Answer, ClientEffect, Ending, Service};
 use crate::{NodeId, Process, Rng, Time};
 
@@ -34,9 +34,9 @@ impl<P: Process> World<P> {
     pub fn follow(&mut self, order: &Order, observer: &mut dyn Observer<P>) -> bool {
         let count = self.env.settings.nodes;
         // The Byzantine nodes are known from the start.
-        for liar in &order.liars {
-            if liar.0 < count {
-                Observed(self, observer).cluster().becomes_liar(*liar, FaultKind::Forge);
+        for byzantine in &order.byzantine_nodes {
+            if byzantine.0 < count {
+                Observed(self, observer).cluster().becomes_byzantine(*byzantine, FaultKind::Forge);
             }
         }
 
@@ -104,10 +104,10 @@ impl<P: Process> World<P> {
             // Timers and messages are already in the queue, but a request is a new event.
             Happening::Timer { hash } => self.take_timer(machine, hash)?,
             Happening::Message { from, hash, stays, ref lie } => {
-                self.take_message((from, turn.node), hash, stays, lie, observer)?
+                self.take_message(from, turn.node, hash, stays, lie, observer)?
             }
             Happening::Request { client } => {
-                let event = self.ask_once(order, (client, turn.node), is_repeated, observer)?;
+                let event = self.ask_once(order, client, turn.node, is_repeated, observer)?;
                 self.env.event_id += 1;
                 (self.env.event_id, event)
             }
@@ -137,7 +137,8 @@ impl<P: Process> World<P> {
     #[inline(always)]
     fn take_message(
         &mut self,
-        (sender, receiver): (NodeId, NodeId),
+        sender: NodeId,
+        receiver: NodeId,
         hash: u64,
         stays: bool,
         lie: &Option<Forgery>,
@@ -161,9 +162,12 @@ impl<P: Process> World<P> {
             && let (Some(Forgery { name, draws, part }), Event::Message { message, .. }) =
                 (lie, &mut event)
         {
-            let mut liar =
-                Liar { id: sender, nodes: self.env.settings.nodes, rng: &mut Rng::at(*draws) };
-            let forged = (P::BYZANTINE.lie)(name, message, receiver, &mut liar)?;
+            let mut byzantine = ByzantineNode {
+                id: sender,
+                nodes: self.env.settings.nodes,
+                rng: &mut Rng::at(*draws),
+            };
+            let forged = (P::BYZANTINE.lie)(name, message, receiver, &mut byzantine)?;
             *message = copy(forged.get(*part)?);
             let words = format!("make {sender} send a wrong message to {receiver}: {name}");
             self.announce(FaultKind::Forge, sender, &words, observer);
@@ -175,7 +179,8 @@ impl<P: Process> World<P> {
     fn ask_once(
         &mut self,
         order: &Order,
-        (client, to): (u32, NodeId),
+        client: u32,
+        to: NodeId,
         is_repeated: bool,
         observer: &mut dyn Observer<P>,
     ) -> Option<Event<P>> {
@@ -253,7 +258,7 @@ impl<P: Process> World<P> {
             // Ask the node of this round. Observers see the call of an operation only with its first request.
             let is_repeated = round > 0 || has_asked(order, client);
             let to = NodeId(round % self.env.settings.nodes);
-            let event = self.ask_once(order, (client, to), is_repeated, observer)?;
+            let event = self.ask_once(order, client, to, is_repeated, observer)?;
             self.push(now, event);
             first = first.or(Some(client));
         }
@@ -307,7 +312,7 @@ impl<P: Process> World<P> {
         words: &str,
         observer: &mut dyn Observer<P>,
     ) {
-        self.env.fired.count(kind, self.env.now);
+        self.env.fault_counts.count(kind, self.env.now);
         Observed(self, observer).cluster().report(
             FaultId::default(),
             kind,

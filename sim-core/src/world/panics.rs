@@ -32,7 +32,8 @@ impl<P: Process> World<P> {
     #[inline(never)]
     pub(super) fn panicked(
         &mut self,
-        (machine, event): (Machine, u64),
+        machine: Machine,
+        event: u64,
         cause: Cause<'_, P>,
         panic: Box<dyn Any + Send>,
         observer: &mut dyn Observer<P>,

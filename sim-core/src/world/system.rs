@@ -77,7 +77,8 @@ impl<P: Process> World<P> {
     /// The disk has finished a sync. The process learns of it when it is ready.
     pub(super) fn file_synced(
         &mut self,
-        (node, sync): (Machine, u64),
+        node: Machine,
+        sync: u64,
         event_id: u64,
         observer: &mut dyn Observer<P>,
     ) {

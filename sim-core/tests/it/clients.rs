@@ -97,7 +97,7 @@ impl Observer<Announcer> for Claims {
     }
 }
 
-fn play(strikes: Vec<PlannedFault>) -> (Vec<String>, History<Doubling>) {
+fn play(faults: Vec<PlannedFault>) -> (Vec<String>, History<Doubling>) {
     let delay = Delay::Uniform(SpanRange::exactly(Span::millis(1)));
     let settings = Settings {
         nodes: 1,
@@ -107,7 +107,7 @@ fn play(strikes: Vec<PlannedFault>) -> (Vec<String>, History<Doubling>) {
         ..Settings::default()
     };
     let clients = vec![Neighbour { is_first: true }, Neighbour { is_first: false }];
-    let plan = Plan { strikes, ..Plan::default() };
+    let plan = Plan { faults, ..Plan::default() };
     let mut world = World::<Announcer>::new(settings, NoOptions {}, clients, plan, 1);
     let mut watch = (Claims::default(), History::default());
     world.start(&mut watch);
@@ -115,7 +115,7 @@ fn play(strikes: Vec<PlannedFault>) -> (Vec<String>, History<Doubling>) {
     (watch.0.0, watch.1)
 }
 
-fn strike(on: Option<Moment>, fault: Fault, lasts: u64) -> PlannedFault {
+fn planned(on: Option<Moment>, fault: Fault, lasts: u64) -> PlannedFault {
     let id = FaultId { fault: 1, nth: 1 };
     PlannedFault { id, at: ms(0), on, fault, lasts: Lasts::For(Span::millis(lasts)), name: None }
 }
@@ -129,10 +129,10 @@ fn a_client_answers_another_client() {
 #[test]
 fn a_paused_client_answers_later_and_a_cut_off_one_never() {
     let c2 = vec![Target::Node(NodeId::client(1))];
-    let (claims, _) = play(vec![strike(None, Fault::Pause { nodes: c2.clone() }, 10)]);
+    let (claims, _) = play(vec![planned(None, Fault::Pause { nodes: c2.clone() }, 10)]);
     assert_eq!(claims[1], "11ms c1 leaves lock 1 with token 42");
     let c1 = vec![Target::Node(NodeId::client(0))];
-    let (claims, _) = play(vec![strike(
+    let (claims, _) = play(vec![planned(
         None,
         Fault::Cut { sides: Sides { groups: vec![c1, c2], one_way: false } },
         10,
@@ -146,7 +146,7 @@ fn a_fault_waits_for_the_claim_of_a_client_and_hits_it() {
         let on =
             Moment { event: "enters".into(), by, nth: 1, after: Span::millis(1), before: false };
         let fault = Fault::Pause { nodes: vec![Target::Doer] };
-        play(vec![strike(Some(on), fault, 20)]).0[1].clone()
+        play(vec![planned(Some(on), fault, 20)]).0[1].clone()
     };
     assert_eq!(upon(Vec::new()), "23ms c1 leaves lock 1 with token 42");
     assert_eq!(upon(vec![Target::Clients]), "23ms c1 leaves lock 1 with token 42");

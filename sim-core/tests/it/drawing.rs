@@ -52,15 +52,15 @@ fn runs_with_the_same_seed_are_identical_and_others_differ() {
 
 #[test]
 fn a_removed_fault_changes_no_other_fault() {
-    let strikes = |notes: Vec<String>| -> Vec<String> {
+    let faults = |notes: Vec<String>| -> Vec<String> {
         notes.into_iter().filter(|line| line.contains(" times slower")).collect()
     };
     let mut others = 0;
     for seed in 0..20 {
         let mut stage = chatter(seed);
-        let whole = strikes(stage.play());
-        stage.plan.strikes.remove(1);
-        let less = strikes(stage.play());
+        let whole = faults(stage.play());
+        stage.plan.faults.remove(1);
+        let less = faults(stage.play());
         assert_eq!(less, [whole[0].clone(), whole[2].clone()]);
         others += usize::from(whole[0].rsplit(' ').nth(3) != whole[2].rsplit(' ').nth(3));
     }

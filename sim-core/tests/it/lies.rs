@@ -34,8 +34,8 @@ fn silence_can_be_limited_to_some_nodes_and_kinds_of_message() {
     let (world, notes) = Stage::new(3, &says(&[1, 2, 3, 4])).fault(15, 20, fault).end();
     assert_eq!(heard(&notes, "n2"), ["1", "2", "4"], "3 is odd, and 1 was sent before the fault");
     assert_eq!(heard(&notes, "n3"), ["1", "2", "3", "4"]);
-    assert_eq!(world.fired().of(FaultKind::Silence), 1);
-    assert!(world.nodes().is_liar(0) && !world.nodes().is_liar(1));
+    assert_eq!(world.fault_counts().of(FaultKind::Silence), 1);
+    assert!(world.nodes().is_byzantine(0) && !world.nodes().is_byzantine(1));
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn a_dawdling_node_sends_late_and_a_replaying_node_sends_old_messages_again() {
 fn a_node_counts_as_byzantine_even_after_the_fault_has_healed() {
     let notes = Stage::new(2, &says(&[1, 2, 3])).fault(15, 10, lie(Lie::Silence)).end();
     assert_eq!(heard(&notes.1, "n2"), ["1", "3"]);
-    assert!(notes.0.nodes().is_liar(0));
+    assert!(notes.0.nodes().is_byzantine(0));
     assert_eq!(notes.0.nodes().live().count(), 1, "only correct nodes count");
 }
 
@@ -84,13 +84,14 @@ fn a_node_counts_as_byzantine_even_after_the_fault_has_healed() {
 fn a_node_whose_disk_loses_synced_data_counts_as_byzantine() {
     let writes = [Line(1, Boot, vec![Append(1), Sync])];
     let crash = |disk| Fault::Crash { nodes: vec![n(1)], disk };
-    let is_liar = |fault| Stage::new(2, &writes).fault(15, 5, fault).end().0.nodes().is_liar(0);
+    let is_byzantine =
+        |fault| Stage::new(2, &writes).fault(15, 5, fault).end().0.nodes().is_byzantine(0);
     for harmless in [DiskLoss::Kept, DiskLoss::Synced, DiskLoss::Torn] {
-        assert!(!is_liar(crash(harmless)), "{harmless:?}");
+        assert!(!is_byzantine(crash(harmless)), "{harmless:?}");
     }
-    assert!(is_liar(crash(DiskLoss::Wiped)));
-    assert!(is_liar(Fault::LyingSync { nodes: vec![n(1)] }));
-    assert!(is_liar(Fault::BitRot { nodes: vec![n(1)] }));
+    assert!(is_byzantine(crash(DiskLoss::Wiped)));
+    assert!(is_byzantine(Fault::LyingSync { nodes: vec![n(1)] }));
+    assert!(is_byzantine(Fault::BitRot { nodes: vec![n(1)] }));
 }
 
 /// n1 counts with its own timer, and repeats each word that it hears.
@@ -112,7 +113,7 @@ fn twins_are_two_machines_with_the_same_state_and_identity() {
         let mut stage = Stage::new(4, &counts()).fault(10, 0, twins.clone());
         stage.seed = seed;
         let (world, notes) = stage.end();
-        assert_eq!((world.nodes().len(), world.liars(world.now())), (4, 1));
+        assert_eq!((world.nodes().len(), world.byzantine_nodes(world.now())), (4, 1));
         // The timers of both copies expire at 20 ms, and each copy hears its own message to itself.
         let rings = notes.iter().filter(|line| *line == "20ms n1 rings 1").count();
         let own = notes.iter().filter(|line| *line == "20ms n1 hears 9").count();

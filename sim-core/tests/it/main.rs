@@ -6,6 +6,6 @@ mod clocks;
 mod drawing;
 mod lies;
 mod network;
+mod planned_faults;
 mod puppet;
-mod strikes;
 mod timers;

@@ -189,7 +189,7 @@ fn a_run_ends_if_messages_cause_more_and_more_messages() {
     assert_eq!(timed::run(&mut world, ms(1_000), u64::MAX, &mut ()), timed::Stopped::AtLimit);
     let pending = world.count_pending();
     assert!(
-        (timed::MOST_PENDING..timed::MOST_PENDING + 10).contains(&pending),
+        (timed::MAX_PENDING..timed::MAX_PENDING + 10).contains(&pending),
         "{pending} are pending"
     );
 }

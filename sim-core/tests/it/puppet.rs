@@ -94,7 +94,7 @@ const LIES: &[(&str, &str)] = &[
     ("big-words-only", "adds 1000 to words that are at least 10"),
 ];
 
-fn lie(lie: &str, word: &u32, _: NodeId, _: &mut Liar<'_>) -> Option<Vec<u32>> {
+fn lie(lie: &str, word: &u32, _: NodeId, _: &mut ByzantineNode<'_>) -> Option<Vec<u32>> {
     match lie {
         "a-hundred-more" => Some(vec![word + 100]),
         _ => (*word >= 10).then(|| vec![word + 1_000]),
@@ -155,7 +155,7 @@ impl Observer<Puppet> for Notes {
         let what = match step.phase {
             FaultPhase::Starts => format!("* {}", step.words),
             FaultPhase::Heals => "* over".to_owned(),
-            FaultPhase::Idle => "* idle".to_owned(),
+            FaultPhase::NoEffect => "* idle".to_owned(),
         };
         self.0.push(format!("{} {what}", Span(step.at.0)));
     }
@@ -195,14 +195,14 @@ impl Stage {
     /// Adds a fault with its start and duration in milliseconds. Duration 0: until all faults heal.
     pub fn fault(mut self, at: u64, lasts: u64, fault: Fault) -> Stage {
         let lasts = if lasts == 0 { Lasts::UntilHealed } else { Lasts::For(Span::millis(lasts)) };
-        let id = FaultId { fault: self.plan.strikes.len() as u32 + 1, nth: 1 };
-        self.plan.strikes.push(PlannedFault { id, at: ms(at), on: None, fault, lasts, name: None });
+        let id = FaultId { fault: self.plan.faults.len() as u32 + 1, nth: 1 };
+        self.plan.faults.push(PlannedFault { id, at: ms(at), on: None, fault, lasts, name: None });
         self
     }
 
     /// Changes the fault that was added last.
     pub fn with(mut self, change: impl FnOnce(&mut PlannedFault)) -> Stage {
-        change(self.plan.strikes.last_mut().expect("a fault"));
+        change(self.plan.faults.last_mut().expect("a fault"));
         self
     }
 

@@ -16,8 +16,7 @@ pub(crate) fn unused(cli: &Cli) -> Vec<(&'static str, &'static str)> {
                 args.what,
                 None | Some(Kind::Faults | Kind::Measures | Kind::Topologies | Kind::Exports)
             );
-            let has_topics =
-                args.what == Some(Kind::Scenarios) && cli.manner.format == Format::Text;
+            let has_topics = args.what == Some(Kind::Scenarios) && cli.style.format == Format::Text;
             vec![
                 (
                     args.protocol.is_some() && is_common,
@@ -38,7 +37,7 @@ pub(crate) fn unused(cli: &Cli) -> Vec<(&'static str, &'static str)> {
         | Command::Completions(_)
         | Command::Man { .. } => {
             vec![(
-                cli.manner.format == Format::Json,
+                cli.style.format == Format::Json,
                 "--format json",
                 "this command prints only text",
             )]

@@ -16,7 +16,7 @@ pub(crate) struct Shard {
 }
 
 /// The maximum number of parts.
-const MOST_SHARDS: u64 = 10_000;
+const MAX_SHARDS: u64 = 10_000;
 
 impl FromStr for Shard {
     type Err = String;
@@ -25,14 +25,12 @@ impl FromStr for Shard {
         let parts =
             text.split_once('/').and_then(|(index, of)| Some((number(index)?, number(of)?)));
         match parts {
-            Some((index, of)) if (1..=of).contains(&index) && of <= MOST_SHARDS => {
+            Some((index, of)) if (1..=of).contains(&index) && of <= MAX_SHARDS => {
                 Ok(Shard { one: index, of })
             }
             Some((0, of)) if of > 0 => Err(format!("shards are numbered from 1: write 1/{of}")),
             Some((index, of)) if index > of => Err(format!("there is no shard {index} of {of}")),
-            Some((_, of)) if of > MOST_SHARDS => {
-                Err(format!("the maximum is {MOST_SHARDS} shards"))
-            }
+            Some((_, of)) if of > MAX_SHARDS => Err(format!("the maximum is {MAX_SHARDS} shards")),
             _ => Err("write 1/4 for the first of four shards".into()),
         }
     }
@@ -83,13 +81,13 @@ pub(crate) fn one_seed(text: &str) -> Result<u64, String> {
 }
 
 /// The maximum number of threads.
-const MOST_THREADS: usize = 1_024;
+const MAX_THREADS: usize = 1_024;
 
 /// Reads the value of `--jobs`. 0 means one thread for each core.
 pub(crate) fn threads(text: &str) -> Result<usize, String> {
     match text.trim().parse() {
-        Ok(threads) if threads <= MOST_THREADS => Ok(threads),
-        Ok(_) => Err(format!("the maximum is {MOST_THREADS} threads")),
+        Ok(threads) if threads <= MAX_THREADS => Ok(threads),
+        Ok(_) => Err(format!("the maximum is {MAX_THREADS} threads")),
         Err(_) => Err("write the number of threads, for example 4".into()),
     }
 }

@@ -35,7 +35,7 @@ pub(crate) fn run(app: &App, args: &Check) -> Exit {
     let mut results = Results::default();
     let mut exit = Exit::Held;
     let style = (app.colour(), terminal::width());
-    let counter = Counter::new(app.manner.quiet);
+    let counter = Counter::new(app.style.quiet);
     let mut reading = Reading::default();
     reading.time_unit = args.time_unit;
     reading.ignore = args.ignore.clone();
@@ -108,7 +108,7 @@ fn read_and_judge(
 fn report(app: &App, checked: &Checked, (colour, width): (Colour, usize)) -> Exit {
     if app.is_json() {
         app.say(&serde_json::to_string(checked).expect("plain data"));
-    } else if !app.manner.quiet || checked.verdict != Verdict::Holds {
+    } else if !app.style.quiet || checked.verdict != Verdict::Holds {
         app.say(&checked::text(checked, colour, width));
     }
 
@@ -185,10 +185,10 @@ fn judge(
 /// Prints the sum, and writes the files.
 fn finish(app: &App, args: &Check, results: Results) -> Exit {
     let Results { checked, unread, page, reading, judging } = results;
-    if app.manner.verbose {
+    if app.style.verbose {
         terminal::note(&format!("reading took {reading:.1?}, checking took {judging:.1?}"));
     }
-    if checked.len() + unread.len() > 1 && !app.is_json() && !app.manner.quiet {
+    if checked.len() + unread.len() > 1 && !app.is_json() && !app.style.quiet {
         app.say(&checked::sum(&checked, unread.len()));
     }
 

@@ -13,8 +13,7 @@ use crate::cli::select::model_of_file;
 use crate::cli::select::protocol_names::{self, bugs_of};
 use crate::cli::select::scenario_files::{self, Source};
 use crate::cli::select::variants::{self, Member};
-use crate::storage;
-use crate::strict;
+use crate::{storage, strict};
 use reports::{compared, measures};
 use runner::compare::{Host, compare_showing, guarantees};
 use runner::run::Runner;
@@ -79,7 +78,7 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     let is_notable =
         |expectation: &Expectation| expectation.met != Some(true) && expectation.needs.is_none();
     for (source, expected) in sources.iter().zip(&expectations) {
-        if app.is_json() || app.manner.verbose || expected.iter().any(is_notable) {
+        if app.is_json() || app.style.verbose || expected.iter().any(is_notable) {
             exit = exit.and(expect_between::print(app, source, expected));
         }
     }
@@ -94,7 +93,7 @@ fn run_contenders(
     sources: &[Source],
     runners: &[(String, Runner<'_>)],
 ) -> Result<Compared, String> {
-    let is_quiet = app.manner.quiet || app.is_json();
+    let is_quiet = app.style.quiet || app.is_json();
     let seeds = seeds(args, sources);
 
     // Run each seed once for each contender.
@@ -134,12 +133,12 @@ fn run_contenders(
 fn print(app: &App, args: &Compare, sources: &[Source], compared: &Compared, exit: Exit) {
     if app.is_json() {
         app.say(&compared::json(compared));
-    } else if !app.manner.quiet || exit != Exit::Held {
-        app.say(&compared::text(compared, app.manner.verbose, single_run::layout(app)));
+    } else if !app.style.quiet || exit != Exit::Held {
+        app.say(&compared::text(compared, app.style.verbose, single_run::layout(app)));
     }
 
     if let Some(note) = caveat(app, args, sources) {
-        if app.is_json() || app.manner.quiet {
+        if app.is_json() || app.style.quiet {
             app.warn(&note)
         } else {
             app.say(&format!("Warning: {note}."))
@@ -280,7 +279,7 @@ fn add_replays(compared: &mut Compared, runners: &[(String, Runner<'_>)]) {
 /// The scenario that a family compares: `elections` means `elections/compared`.
 fn family(what: &str) -> &str {
     let is_known = storage::is_file(what) || library::named(what).is_some();
-    let compared = LIBRARY.iter().map(|shipped| shipped.name);
+    let compared = LIBRARY.iter().map(|built_in| built_in.name);
     let mut compared = compared.filter(|name| name.strip_suffix("/compared") == Some(what));
     if is_known { what } else { compared.next().unwrap_or(what) }
 }

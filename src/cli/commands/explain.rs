@@ -6,7 +6,7 @@ use crate::cli::app::{App, Exit};
 use crate::cli::args::{Explain, Kind, List};
 use crate::cli::output::{invocation, site_layout, terminal};
 use crate::cli::select::scenario_files;
-use crate::failures::story::about_unpromised;
+use crate::failures::counterexample::about_unpromised;
 use crate::storage;
 use protocols::DynProtocol;
 use scenarios::format::{Scenario, read, usual_names, write};
@@ -100,19 +100,19 @@ fn find_in_path(app: &App, what: &str) -> Option<String> {
 
 /// Every name that can be explained.
 fn names(app: &App) -> Vec<String> {
-    let mut names: Vec<String> = LIBRARY.iter().map(|shipped| shipped.name.to_owned()).collect();
+    let mut names: Vec<String> = LIBRARY.iter().map(|built_in| built_in.name.to_owned()).collect();
     names.extend(Verb::all().map(|verb| verb.name().to_owned()));
     names.extend(app.catalogue.all_measures().iter().map(|measure| measure.name.to_owned()));
     names.extend(TOPOLOGIES.iter().map(|topology| topology.name.to_owned()));
     names.extend(TOPOLOGIES.iter().flat_map(|topology| topology.sites).map(ToString::to_string));
     names.extend(keys::names(app));
 
-    for entry in app.catalogue.iter() {
-        let name = entry.name();
+    for protocol in app.catalogue.iter() {
+        let name = protocol.name();
         names.push(name.to_owned());
-        let bugs = entry.bugs().into_iter().map(|bug| bug.id.to_owned());
+        let bugs = protocol.bugs().into_iter().map(|bug| bug.id.to_owned());
         let own: Vec<String> =
-            bugs.chain(entry.info().properties.clone().into_iter().map(str::to_owned)).collect();
+            bugs.chain(protocol.info().properties.clone().into_iter().map(str::to_owned)).collect();
         names.extend(own.iter().map(|own| format!("{name}/{own}")));
         names.extend(own);
     }
@@ -152,9 +152,9 @@ fn find(app: &App, what: &str) -> Option<String> {
         && let Some(text) = bug(entry, thing).or_else(|| property(entry, thing))
     {
         // A scenario can have the same name as the bug or the property that it shows.
-        let shipped =
-            scenario(app, what).map(|shipped| format!("\n\n{shipped}")).unwrap_or_default();
-        return Some(text + &shipped);
+        let built_in =
+            scenario(app, what).map(|built_in| format!("\n\n{built_in}")).unwrap_or_default();
+        return Some(text + &built_in);
     }
 
     // Accept a scenario only with its folder, because its bare name may mean one of the kinds below.
@@ -210,11 +210,11 @@ fn keys_too(app: &App, what: &str) -> String {
 }
 
 fn scenario(app: &App, name: &str) -> Option<String> {
-    let shipped = scenario_files::shipped(name)?;
-    // A program with other protocols cannot read every shipped scenario.
-    Some(match read(shipped.text.as_bytes(), shipped.name, &app.catalogue) {
-        Ok(scenario) => with_sites(app, shipped.name, shipped.text, &scenario),
-        Err(_) => format!("{}\n\n{}", shipped.name, shipped.text.trim_end()),
+    let built_in = scenario_files::built_in(name)?;
+    // A program with other protocols cannot read every built-in scenario.
+    Some(match read(built_in.text.as_bytes(), built_in.name, &app.catalogue) {
+        Ok(scenario) => with_sites(app, built_in.name, built_in.text, &scenario),
+        Err(_) => format!("{}\n\n{}", built_in.name, built_in.text.trim_end()),
     })
 }
 
@@ -222,8 +222,8 @@ fn scenario(app: &App, name: &str) -> Option<String> {
 fn with_sites(app: &App, name: &str, text: &str, scenario: &Scenario) -> String {
     let mut all = vec![name.to_owned(), text.trim_end().to_owned()];
     for (variant, subject) in scenario.members() {
-        let Some(entry) = app.catalogue.get(&subject.protocol) else { continue };
-        let table = site_layout::of(variant, &|faults| entry.info().tolerating(faults));
+        let Some(protocol) = app.catalogue.get(&subject.protocol) else { continue };
+        let table = site_layout::of(variant, &|faults| protocol.info().tolerating(faults));
         let table = table.lines().map(|line| format!("# {line}")).collect::<Vec<_>>().join("\n");
         if !table.is_empty() && !all.contains(&table) {
             all.push(table);
@@ -232,66 +232,70 @@ fn with_sites(app: &App, name: &str, text: &str, scenario: &Scenario) -> String 
     all.join("\n\n")
 }
 
-/// One variant of a shipped scenario, such as `raft/reads@lease`, as a complete scenario file.
+/// One variant of a built-in scenario, such as `raft/reads@lease`, as a complete scenario file.
 fn variant(app: &App, name: &str) -> Option<String> {
     let (file, _) = name.rsplit_once('@')?;
-    let shipped = scenario_files::shipped(file)?;
+    let built_in = scenario_files::built_in(file)?;
     let catalogue = app.catalogue;
-    let scenario = read(shipped.text.as_bytes(), file, &catalogue).ok()?;
+    let scenario = read(built_in.text.as_bytes(), file, &catalogue).ok()?;
     let (left, variant) = scenario.called(name);
     let text = write(&variant, &catalogue, &[]).ok().filter(|_| left == file)?;
     Some(with_sites(app, name, &text, &variant))
 }
 
 /// Describes a protocol: its options, its promises, and the names that a scenario can use.
-fn protocol(entry: &dyn DynProtocol) -> String {
-    let mut text = format!("{}: {}\n", entry.name(), entry.info().about);
+fn protocol(protocol: &dyn DynProtocol) -> String {
+    let mut text = format!("{}: {}\n", protocol.name(), protocol.info().about);
 
     // The options come from their schema.
-    let _ = writeln!(text, "\nOptions in the section [{}], with their defaults", entry.name());
-    let schema = options_schema(entry);
-    text.push_str(&options(&schema, &entry.format().defaults()));
+    let _ = writeln!(text, "\nOptions in the section [{}], with their defaults", protocol.name());
+    let schema = options_schema(protocol);
+    text.push_str(&options(&schema, &protocol.format().defaults()));
 
     // List what it promises, at what cost, and under which faults.
     let _ = writeln!(text, "\nProperties that it promises with the default options");
-    for promise in entry.contract(&entry.format().default_options()).promises() {
+    for promise in protocol.contract(&protocol.format().default_options()).promises() {
         let _ = writeln!(text, "  {:22} {}", promise.property, promise.words);
     }
-    let costs = entry.info().closed_forms;
+    let costs = protocol.info().closed_forms;
     if !costs.is_empty() {
         text.push_str("\nCosts with n nodes and without faults\n");
     }
     for cost in costs.iter() {
         let _ = writeln!(text, "  {:22} {:12} {}", cost.measure, cost.formula, cost.about);
     }
-    let survives = entry.contract(&entry.format().default_options()).tolerated_faults();
+    let survives = protocol.contract(&protocol.format().default_options()).tolerated_faults();
     let kinds: Vec<&str> = survives.iter().map(|kind| kind.name()).collect();
     let _ = writeln!(text, "\nIt keeps its promises under these faults: {}", kinds.join(", "));
 
     // List the names that faults and clients can use.
-    let roles: Vec<&str> = entry.info().roles.iter().map(|(name, _)| *name).collect();
+    let roles: Vec<&str> = protocol.info().roles.iter().map(|(name, _)| *name).collect();
     let _ = writeln!(text, "\nRoles      {}", roles.join(", "));
-    let _ = writeln!(text, "Messages   {}", entry.info().kinds.join(", "));
-    if !entry.info().loads.is_empty() {
-        let _ = writeln!(text, "Workloads  {}", entry.info().loads.join(", "));
+    let _ = writeln!(text, "Messages   {}", protocol.info().kinds.join(", "));
+    if !protocol.info().loads.is_empty() {
+        let _ = writeln!(text, "Workloads  {}", protocol.info().loads.join(", "));
     }
-    let requests =
-        entry.info().loads.first().map(|load| entry.format().example_ops(load)).unwrap_or_default();
+    let requests = protocol
+        .info()
+        .loads
+        .first()
+        .map(|load| protocol.format().example_ops(load))
+        .unwrap_or_default();
     if !requests.is_empty() {
         let _ = writeln!(text, "Requests   `{}`", requests.join("`, `"));
     }
 
     // The bugs are too many to list here.
-    let bugs = entry.plantable_bugs().len();
+    let bugs = protocol.plantable_bugs().len();
     let program = invocation::typed();
-    let name = entry.name();
+    let name = protocol.name();
     let _ =
         write!(text, "Bugs       {bugs} can be planted; `{program} list bugs {name}` shows them");
 
-    if !entry.info().lies.is_empty() {
+    if !protocol.info().lies.is_empty() {
         text.push_str("\n\nByzantine messages that the fault `forge` can send (its key `lie`)");
     }
-    for (name, about) in entry.info().lies.iter() {
+    for (name, about) in protocol.info().lies.iter() {
         let _ = write!(text, "\n  {name:22}  {about}");
     }
 
@@ -329,28 +333,28 @@ fn options(schema: &Value, defaults: &serde_json::Map<String, Value>) -> String 
 }
 
 /// The schema of a protocol's options, without references.
-fn options_schema(entry: &dyn DynProtocol) -> Value {
+fn options_schema(protocol: &dyn DynProtocol) -> Value {
     let mut generator = schemars::generate::SchemaSettings::draft07()
         .with(|settings| settings.inline_subschemas = true)
         .into_generator();
-    entry.format().options_schema(&mut generator).to_value()
+    protocol.format().options_schema(&mut generator).to_value()
 }
 
 /// Describes each option of a protocol that has this name, or has a value of this name.
 fn option(app: &App, what: &str) -> Option<String> {
     let mut found = Vec::new();
-    for entry in app.catalogue.iter() {
-        let schema = options_schema(entry);
-        let defaults = entry.format().defaults();
+    for protocol in app.catalogue.iter() {
+        let schema = options_schema(protocol);
+        let defaults = protocol.format().defaults();
         let Some(options) = schema["properties"].as_object() else { continue };
 
         for (key, option) in options {
             // Skip the values of `bugs`, because bugs have descriptions of their own.
             let is_value = key != "bugs" && values(option).iter().any(|(value, _)| value == what);
             let heading = if is_value {
-                format!("{what}: a value of `{key}` in [{}]", entry.name())
+                format!("{what}: a value of `{key}` in [{}]", protocol.name())
             } else if key == what {
-                format!("{key}: an option in [{}]", entry.name())
+                format!("{key}: an option in [{}]", protocol.name())
             } else {
                 continue;
             };
@@ -396,14 +400,14 @@ fn values(option: &Value) -> Vec<(String, String)> {
     values
 }
 
-fn bug(entry: &dyn DynProtocol, id: &str) -> Option<String> {
-    let bug = entry.bugs().into_iter().find(|bug| bug.id == id)?;
+fn bug(protocol: &dyn DynProtocol, id: &str) -> Option<String> {
+    let bug = protocol.bugs().into_iter().find(|bug| bug.id == id)?;
     let needs: Vec<&str> = bug.needs.iter().map(|kind| kind.name()).collect();
     let needs = if needs.is_empty() { "no fault".to_owned() } else { needs.join(", ") };
     Some(format!(
         "{}/{}: {}\n  violates  {}\n  needs     {needs}\n  origin    {}\n  \
          see it    {} mutants --bug {}",
-        entry.name(),
+        protocol.name(),
         bug.id,
         bug.about,
         bug.breaks.join(", "),
@@ -413,11 +417,12 @@ fn bug(entry: &dyn DynProtocol, id: &str) -> Option<String> {
     ))
 }
 
-fn property(entry: &dyn DynProtocol, name: &str) -> Option<String> {
-    let known = entry.info().properties.clone().into_iter().find(|property| *property == name)?;
-    let promises = entry.contract(&entry.format().default_options()).promises();
+fn property(protocol: &dyn DynProtocol, name: &str) -> Option<String> {
+    let known =
+        protocol.info().properties.clone().into_iter().find(|property| *property == name)?;
+    let promises = protocol.contract(&protocol.format().default_options()).promises();
     let promise = promises.iter().find(|promise| promise.property == known);
-    let words = promise.map_or_else(|| about_unpromised(entry, known), |promise| promise.words);
+    let words = promise.map_or_else(|| about_unpromised(protocol, known), |promise| promise.words);
     let under = match promise {
         None => "not promised with the default options".to_owned(),
         Some(promise) => {
@@ -425,7 +430,7 @@ fn property(entry: &dyn DynProtocol, name: &str) -> Option<String> {
             format!("promised under these faults: {}", kinds.join(", "))
         }
     };
-    Some(format!("{}/{known}: {words}\n  {under}", entry.name()))
+    Some(format!("{}/{known}: {words}\n  {under}", protocol.name()))
 }
 
 /// Options that change what a fault causes.
@@ -436,7 +441,7 @@ fn lies() -> String {
     let mut text =
         "A Byzantine node can deviate from the protocol in any way. These faults make one:\n"
             .to_owned();
-    for verb in Verb::all().filter(|verb| verb.kind().makes_liars()) {
+    for verb in Verb::all().filter(|verb| verb.kind().is_byzantine()) {
         let line = format!("{}: {}", verb.name(), verb.about());
         let _ = writeln!(text, "{}", reports::words::fill(&line, terminal::width(), 2).trim_end());
     }
@@ -453,10 +458,10 @@ fn fault(app: &App, verb: Verb) -> String {
         invocation::typed()
     );
 
-    let tolerant = app.catalogue.iter().filter(|entry| {
-        entry.contract(&entry.format().default_options()).tolerated_faults().contains(&kind)
+    let tolerant = app.catalogue.iter().filter(|protocol| {
+        protocol.contract(&protocol.format().default_options()).tolerated_faults().contains(&kind)
     });
-    let names: Vec<&str> = tolerant.map(|entry| entry.name()).collect();
+    let names: Vec<&str> = tolerant.map(|protocol| protocol.name()).collect();
     if !names.is_empty() {
         let line = format!("These protocols promise to tolerate it: {}", names.join(", "));
         let _ = writeln!(text, "{}", reports::words::fill(&line, terminal::width(), 2));

@@ -10,9 +10,9 @@ use crate::cli::output::{invocation, terminal};
 use crate::cli::select::scenario_files::{self, Source};
 use crate::cli::select::variants::{self, Member};
 use crate::cli::select::{overrides, protocol_names};
+use crate::failures::counterexample::about_property;
 use crate::failures::file::replay_command;
-use crate::failures::story::about_property;
-use crate::failures::{breach_of, write_alone};
+use crate::failures::{violation_of, write_alone};
 use crate::recorded::limits::Limits;
 use crate::strict;
 use reports::words::count;
@@ -34,19 +34,19 @@ pub(crate) fn run(app: &App, args: &Explore) -> Exit {
     result.unwrap_or_else(|why| app.complain(why))
 }
 
-/// A protocol stands for its shipped scenario, or else for its smallest useful cluster.
+/// A protocol stands for its built-in scenario, or else for its smallest useful cluster.
 fn source(app: &App, what: &str) -> Result<Source, Error> {
     let protocols =
         scenario_files::protocols(app.catalogue, what).filter(|_| !Path::new(what).is_file());
-    let Some([entry]) = protocols.as_deref() else {
+    let Some([protocol]) = protocols.as_deref() else {
         return scenario_files::find(app.catalogue, what);
     };
-    let name = entry.name();
-    let shipped = format!("{name}/explore");
-    if entry.info().is_built_in && scenario_files::shipped(&shipped).is_some() {
-        return scenario_files::find(app.catalogue, &shipped);
+    let name = protocol.name();
+    let built_in = format!("{name}/explore");
+    if protocol.info().is_built_in && scenario_files::built_in(&built_in).is_some() {
+        return scenario_files::find(app.catalogue, &built_in);
     }
-    let nodes = smallest_cluster(*entry);
+    let nodes = smallest_cluster(*protocol);
     let text = format!(
         "title = \"{name} in a small cluster\"\nprotocol = {name:?}\nnodes = {nodes}\nduration = \"1s\"\n"
     );
@@ -65,7 +65,7 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
     let time = args.max_time.limit.map_or(Duration::MAX, |time| Duration::from_nanos(time.0));
     let memory = args.max_memory.limit.unwrap_or(Limits::default().memory);
     let reached_limit = Limits { time, memory }.start();
-    let counter = Counter::new(app.manner.quiet);
+    let counter = Counter::new(app.style.quiet);
     let mut reason_to_stop = |stage: &Stage| {
         counter.show(|| {
             format!("{}: {} states, {} events deep", stage.bounds, count(stage.states), stage.depth)
@@ -84,23 +84,24 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         let setup = Setup::new(&runner, &keys(args, &runner), args.settings.nodes)
             .map_err(|why| format!("{}: {why}", runner.name))?;
-        if args.settings.nodes.is_none() && !app.manner.quiet {
+        if args.settings.nodes.is_none() && !app.style.quiet {
             suggest_fewer_nodes(&runner, setup.model.nodes);
         }
 
-        // Search, and then run the orders that the search has found, for their stories.
+        // Search, and then run the orders that the search has found, for their counterexamples.
         let (mut result, runs) = with_witnesses(&runner, setup, &source.text, &mut reason_to_stop);
         counter.clear();
         if args.strict.is_on {
             strict::require_of_search(&mut result);
         }
-        let [story, plain_story] = stories(app, args, &runner, &mut result, runs)?;
+        let [counterexample, plain_counterexample] =
+            counterexamples(app, args, &runner, &mut result, runs)?;
 
         // Print the result. With `--quiet`, a search that has passed shows only its limits.
         if app.is_json() {
             app.say(&serde_json::to_string(&result).map_err(|e| e.to_string())?);
-        } else if !app.manner.quiet || result.verdict != Verdict::Holds {
-            app.say(&reports::explored::text(&result, &story, layout(app)));
+        } else if !app.style.quiet || result.verdict != Verdict::Holds {
+            app.say(&reports::explored::text(&result, &counterexample, layout(app)));
         } else {
             for limit in &reports::explored::limits(&result) {
                 app.warn(limit);
@@ -109,7 +110,7 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
 
         let is_interrupted = app.is_stopped() && result.stopped.is_some();
         exit = exit.and(if is_interrupted { Exit::Interrupted } else { result.verdict.into() });
-        app.junit.add(|report| report.add_search(&result, &plain_story));
+        app.junit.add(|report| report.add_search(&result, &plain_counterexample));
         app.junit.done(&member.name());
         if is_interrupted {
             break;
@@ -121,7 +122,7 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
 
 /// Suggests a smaller cluster for a large one, because the number of states grows very fast with the number of nodes.
 fn suggest_fewer_nodes(runner: &Runner<'_>, nodes: u32) {
-    let fewer = smallest_cluster(runner.entry()).max(3);
+    let fewer = smallest_cluster(runner.protocol()).max(3);
     if nodes > fewer + 1 {
         terminal::note(&format!("{nodes} nodes can have very many states; try --nodes {fewer}"));
     }
@@ -144,9 +145,9 @@ fn keys(args: &Explore, runner: &Runner<'_>) -> scenarios::format::Explore {
     keys
 }
 
-/// Returns the stories of the witnesses, which are the orders of events that the search has found: once for the
+/// Returns the counterexamples of the witnesses, which are the orders of events that the search has found: once for the
 /// terminal, and once without colours. Also stores their failures, and writes the files for the first witness.
-fn stories(
+fn counterexamples(
     app: &App,
     args: &Explore,
     runner: &Runner<'_>,
@@ -163,14 +164,14 @@ fn stories(
     }
 
     // Go backwards: the failure of the first witness must be stored last, so that `last` means it.
-    let mut story = String::new();
-    let mut plain_story = String::new();
+    let mut counterexample = String::new();
+    let mut plain_counterexample = String::new();
     let witnesses = result.witnesses.iter_mut().zip(runs);
     for (index, (witness, (case, failure))) in witnesses.enumerate().rev() {
         // Show the first witness, and those that the scenario has asked for. Only `--verbose` shows all.
         let is_first = index == 0;
         let is_asked_for = result.violation.is_none() && witness.shows != Shows::Unpromised;
-        if !(is_first || is_asked_for || app.manner.verbose) {
+        if !(is_first || is_asked_for || app.style.verbose) {
             continue;
         }
 
@@ -193,16 +194,22 @@ fn stories(
             views.write(app, &run, single_run::Origin::default(), &Path::to_path_buf)?;
         }
 
-        // Insert each story at the front, which restores the order of the witnesses.
-        let story_in = |layout| match witness.shows {
-            Shows::Reached => reports::story::reached(&witness.name, trace, layout),
+        // Insert each counterexample at the front, which restores the order of the witnesses.
+        let counterexample_in = |layout| match witness.shows {
+            Shows::Reached => reports::counterexample::reached(&witness.name, trace, layout),
             _ => {
                 let about = about_property(runner, &witness.name);
-                reports::story::story(&violation.with_facts_of(outcome), about, trace, layout)
+                reports::counterexample::counterexample(
+                    &violation.with_facts_of(outcome),
+                    about,
+                    trace,
+                    layout,
+                )
             }
         };
-        story = format!("{}\n{story}", story_in(layout(app)));
-        plain_story = format!("{}\n{plain_story}", story_in(reports::Colour::Never.into()));
+        counterexample = format!("{}\n{counterexample}", counterexample_in(layout(app)));
+        plain_counterexample =
+            format!("{}\n{plain_counterexample}", counterexample_in(reports::Colour::Never.into()));
         witness.replay = if violation.replay.is_empty() { None } else { Some(violation.replay) };
     }
 
@@ -210,7 +217,7 @@ fn stories(
         Some(_) => result.witnesses[0].replay.clone(),
         None => None,
     };
-    Ok([story, plain_story])
+    Ok([counterexample, plain_counterexample])
 }
 
 fn keep(app: &App, args: &Explore, mut failure: Failure) -> SeedViolation {
@@ -218,5 +225,5 @@ fn keep(app: &App, args: &Explore, mut failure: Failure) -> SeedViolation {
         .inspect_err(|why| app.warn(why));
     path.iter().for_each(|path| last::mark(app, path, None));
     let replay = path.map(|path| replay_command(invocation::typed(), &path)).unwrap_or_default();
-    SeedViolation { replay, ..breach_of(&failure, 0) }
+    SeedViolation { replay, ..violation_of(&failure, 0) }
 }

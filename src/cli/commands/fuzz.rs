@@ -152,7 +152,7 @@ fn regressions<'a>(args: &'a Fuzz, targets: &'a [Target<'a>]) -> Regressions<'a>
     Regressions {
         folder: &args.regressions.folder,
         members: Vec::from_iter(
-            targets.iter().map(|target| (target.course.entry().name(), target.course.scenario)),
+            targets.iter().map(|target| (target.course.protocol().name(), target.course.scenario)),
         ),
         bugs: &args.subjects.bug,
         but: &args.scenarios,
@@ -210,7 +210,7 @@ fn hunted(
         // Name the target, so that `merge` can read its scenario again.
         name: runner.name.to_owned(),
         scenario: store.text.to_owned(),
-        protocol: runner.entry().name().to_owned(),
+        protocol: runner.protocol().name().to_owned(),
         bugs: runner.planted.clone(),
 
         // Describe the seeds that this shard has searched.
@@ -257,7 +257,7 @@ fn portion(args: &Fuzz, source: &Source) -> Portion {
 }
 
 fn progress(app: &App, args: &Fuzz, targets: &[Target<'_>]) -> Progress {
-    let quiet = app.manner.quiet || app.is_json();
+    let quiet = app.style.quiet || app.is_json();
     let count = |target: &Target<'_>| target.portion.count_by(Search::from(args.search).division());
     match args.max_time.limit {
         Some(limit) => Progress::timed("fuzz", limit, quiet),
@@ -277,8 +277,8 @@ impl Watch for Watcher<'_> {
     fn seen(&self, run: &Run<'_>) {
         let store = &self.stores[run.target];
         self.progress.step(!store.runner.failures(run.outcome).is_empty());
-        store.see(run.case, run.outcome);
-        store.see_undecided(run.case, run.outcome);
+        store.observe(run.case, run.outcome);
+        store.on_undecided(run.case, run.outcome);
     }
 
     fn unconfirmed(&self, run: &Run<'_>) {

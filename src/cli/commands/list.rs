@@ -4,7 +4,7 @@ use crate::cli::app::{App, Exit};
 use crate::cli::args::{Kind, List};
 use crate::cli::output::{invocation, terminal};
 use crate::cli::select::scenario_files;
-use crate::failures::story::about_unpromised;
+use crate::failures::counterexample::about_unpromised;
 use clap::ValueEnum as _;
 use protocols::DynProtocol;
 use reports::export;
@@ -91,20 +91,20 @@ pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
 }
 
 /// Returns a row for each of these names of a protocol.
-fn name_rows(entry: &dyn DynProtocol, names: &[impl AsRef<str>]) -> Vec<Value> {
-    names.iter().map(|name| json!({ "name": name.as_ref(), "protocol": entry.name() })).collect()
+fn name_rows(protocol: &dyn DynProtocol, names: &[impl AsRef<str>]) -> Vec<Value> {
+    names.iter().map(|name| json!({ "name": name.as_ref(), "protocol": protocol.name() })).collect()
 }
 
 /// The real products that a protocol can behave like.
-fn products(entry: &dyn DynProtocol) -> Vec<Value> {
+fn products(protocol: &dyn DynProtocol) -> Vec<Value> {
     let row = |product: &protocols::Product| {
         let summary = match product.is_measured {
             true => "checked against the real servers",
             false => "based on the product's documentation",
         };
-        json!({ "name": product.name, "protocol": entry.name(), "summary": summary })
+        json!({ "name": product.name, "protocol": protocol.name(), "summary": summary })
     };
-    entry.format().products().iter().map(row).collect()
+    protocol.format().products().iter().map(row).collect()
 }
 
 fn measures(app: &App) -> Vec<Value> {
@@ -128,31 +128,31 @@ fn topologies() -> Vec<Value> {
     rows
 }
 
-fn protocol(entry: &dyn DynProtocol) -> Value {
-    let promises = entry.contract(&entry.format().default_options()).promises();
+fn protocol(protocol: &dyn DynProtocol) -> Value {
+    let promises = protocol.contract(&protocol.format().default_options()).promises();
     let promises: Vec<&str> = promises.iter().map(|promise| promise.property).collect();
-    json!({ "name": entry.name(), "summary": entry.info().about, "promises": promises })
+    json!({ "name": protocol.name(), "summary": protocol.info().about, "promises": promises })
 }
 
-fn bug(entry: &dyn DynProtocol, bug: &protocols::BugAbout) -> Value {
+fn bug(protocol: &dyn DynProtocol, bug: &protocols::BugAbout) -> Value {
     let needs: Vec<&str> = bug.needs.iter().map(|kind| kind.name()).collect();
     json!({
-        "id": bug.id, "protocol": entry.name(), "summary": bug.about, "breaks": bug.breaks,
+        "id": bug.id, "protocol": protocol.name(), "summary": bug.about, "breaks": bug.breaks,
         "needs": needs, "origin": bug.origin
     })
 }
 
-fn properties(entry: &dyn DynProtocol) -> Vec<Value> {
-    let promises = entry.contract(&entry.format().default_options()).promises();
+fn properties(protocol: &dyn DynProtocol) -> Vec<Value> {
+    let promises = protocol.contract(&protocol.format().default_options()).promises();
     let about = |property: &str| {
         let own = promises.iter().find(|promise| promise.property == property);
-        own.map_or_else(|| about_unpromised(entry, property), |promise| promise.words)
+        own.map_or_else(|| about_unpromised(protocol, property), |promise| promise.words)
     };
-    let list = entry.info().properties.clone().into_iter();
+    let list = protocol.info().properties.clone().into_iter();
     list.map(|property| {
         let promised = promises.iter().any(|promise| promise.property == property);
         json!({
-            "name": property, "protocol": entry.name(), "promised": promised,
+            "name": property, "protocol": protocol.name(), "promised": promised,
             "summary": about(property)
         })
     })
@@ -180,19 +180,19 @@ fn targets(protocols: &[&dyn DynProtocol]) -> Vec<Value> {
     let general =
         general.iter().map(|(name, about)| json!({ "name": name, "summary": about })).collect();
     let mut rows: Vec<Value> = general;
-    for entry in protocols {
-        for (name, _) in entry.info().roles.clone() {
+    for protocol in protocols {
+        for (name, _) in protocol.info().roles.clone() {
             let summary = match about_role(name) {
-                "" => format!("a role of {}", entry.name()),
+                "" => format!("a role of {}", protocol.name()),
                 about => about.to_owned(),
             };
-            rows.push(json!({ "name": name, "protocol": entry.name(), "summary": summary }));
+            rows.push(json!({ "name": name, "protocol": protocol.name(), "summary": summary }));
         }
     }
     rows
 }
 
-/// The nodes that a role of a shipped protocol means; empty for other roles.
+/// The nodes that a role of a built-in protocol means; empty for other roles.
 fn about_role(name: &str) -> &'static str {
     match name {
         "leader" => {
@@ -218,13 +218,13 @@ fn about_role(name: &str) -> &'static str {
     }
 }
 
-/// The shipped scenarios that this program can run.
+/// The built-in scenarios that this program can run.
 fn scenarios(app: &App, args: &List) -> Vec<Value> {
     let mut rows = Vec::new();
-    for shipped in LIBRARY {
-        let text = shipped.text.as_bytes();
-        // A program with other protocols cannot run every shipped scenario.
-        let Ok(source) = scenario_files::read(app.catalogue, shipped.name, text) else { continue };
+    for built_in in LIBRARY {
+        let text = built_in.text.as_bytes();
+        // A program with other protocols cannot run every built-in scenario.
+        let Ok(source) = scenario_files::read(app.catalogue, built_in.name, text) else { continue };
         let scenario = source.scenario;
 
         let mut protocols: Vec<&str> = Vec::new();
@@ -240,10 +240,10 @@ fn scenarios(app: &App, args: &List) -> Vec<Value> {
             continue;
         }
         rows.push(json!({
-            "name": shipped.name, "summary": scenario.title, "title": scenario.title,
+            "name": built_in.name, "summary": scenario.title, "title": scenario.title,
             "protocols": protocols, "variants": variants, "claim": scenario.claim,
-            "topic": topic(shipped.name).map(|topic| topic.question),
-            "path": format!("scenarios/library/{}.toml", shipped.name)
+            "topic": topic(built_in.name).map(|topic| topic.question),
+            "path": format!("scenarios/library/{}.toml", built_in.name)
         }));
     }
     rows

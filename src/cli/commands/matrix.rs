@@ -14,16 +14,16 @@ use reports::junit::Case;
 use reports::matrix;
 use runner::compare::matrix as survey;
 use runner::run::Runner;
-use sim_core::judge::{self, Claim, Source, judge};
+use sim_core::judge::{self, Check, Source, judge};
 use sim_core::matrix::{FaultClass, Matrix, State};
 use sim_core::outcome::{Outcome, Verdict};
 use std::path::Path;
 
-/// The number of seeds for each cell of the shipped matrix.
+/// The number of seeds for each cell of the built-in matrix.
 const SEEDS: u64 = 20;
 
 /// The default scenario.
-const SHIPPED: &str = "survival/matrix";
+const BUILT_IN: &str = "survival/matrix";
 
 /// Runs each protocol in each variant on the same seeds, and prints where it stayed safe and available. The command
 /// fails only if a protocol violates its own promises.
@@ -36,20 +36,20 @@ pub(crate) fn run(app: &App, args: &Compare) -> Result<Exit, Error> {
     let source = classes_of_faults::source(app.catalogue, &source).unwrap_or(Ok(source))?;
     if source.scenario.variants.is_empty() {
         return Err(format!(
-            "{name} has no [variants]; --matrix needs one for each kind of fault, as in {SHIPPED}"
+            "{name} has no [variants]; --matrix needs one for each kind of fault, as in {BUILT_IN}"
         )
         .into());
     }
     let runners = runners(app, args, &source)?;
 
-    // Choose the seeds. A shipped scenario gets more than its own, which are few to keep the output of `run` short.
-    let is_shipped = name.starts_with("survival/") && !is_file(name);
-    let default_seeds = if is_shipped { 0..SEEDS } else { source.scenario.own_seeds() };
+    // Choose the seeds. A built-in scenario gets more than its own, which are few to keep the output of `run` short.
+    let is_built_in = name.starts_with("survival/") && !is_file(name);
+    let default_seeds = if is_built_in { 0..SEEDS } else { source.scenario.own_seeds() };
     let seeds = args.seeds.range().unwrap_or(default_seeds);
 
     // Run all cells on the same seeds.
     let runs = (seeds.end - seeds.start) * runners.len() as u64;
-    let progress = Progress::new("matrix", runs, app.manner.quiet || app.is_json());
+    let progress = Progress::new("matrix", runs, app.style.quiet || app.is_json());
     let after_run = |outcome: &Outcome| {
         progress.step(outcome.verdict() != Verdict::Holds);
     };
@@ -60,7 +60,7 @@ pub(crate) fn run(app: &App, args: &Compare) -> Result<Exit, Error> {
     add_replays(&mut found, &runners);
 
     // After an interruption, report only the classes of faults whose runs are complete.
-    let mut exit = Exit::from(judge(claims(&found)).verdict);
+    let mut exit = Exit::from(judge(checks(&found)).verdict);
     let has_failed = exit == Exit::Broken;
     if app.is_stopped() {
         exit = exit.and(Exit::Interrupted);
@@ -86,8 +86,8 @@ fn report(
     add_suites(app, scenario, found);
     if app.is_json() {
         app.say(&matrix::json(found));
-    } else if !app.manner.quiet || has_failed {
-        app.say(&matrix::text(found, app.manner.verbose, single_run::layout(app)));
+    } else if !app.style.quiet || has_failed {
+        app.say(&matrix::text(found, app.style.verbose, single_run::layout(app)));
     }
 
     let mut exit = Exit::Held;
@@ -104,12 +104,12 @@ fn is_file(name: &String) -> bool {
     storage::is_file(name) || storage::is_file(format!("{name}.toml"))
 }
 
-/// The scenario that the command line means. Names of protocols mean the shipped matrix with these protocols.
+/// The scenario that the command line means. Names of protocols mean the built-in matrix with these protocols.
 fn scenario_name(app: &App, args: &Compare) -> Result<String, String> {
     let list = args.scenarios.join(",");
     match args.scenarios.as_slice() {
-        [] => Ok(SHIPPED.to_owned()),
-        [name] if is_file(name) || scenario_files::shipped(name).is_some() => Ok(name.clone()),
+        [] => Ok(BUILT_IN.to_owned()),
+        [name] if is_file(name) || scenario_files::built_in(name).is_some() => Ok(name.clone()),
         _ if scenario_files::protocols(app.catalogue, &list).is_some() => {
             Ok(format!("survival/{list}"))
         }
@@ -144,23 +144,23 @@ fn runners<'a>(
     Ok(runners)
 }
 
-/// Each cell claims that its protocol keeps its promises there.
-fn claims(matrix: &Matrix) -> Vec<Claim> {
+/// Each cell checks that its protocol keeps its promises there.
+fn checks(matrix: &Matrix) -> Vec<Check> {
     let mut all = Vec::new();
     for row in &matrix.rows {
         for cell in &row.cells {
-            let mut claim = Claim::open(Source::Promise, &row.protocol, "");
+            let mut check = Check::open(Source::Promise, &row.protocol, "");
             match cell.state {
                 State::None => continue,
-                _ if !cell.kept => claim.state = judge::State::Failed,
+                _ if !cell.kept => check.state = judge::State::Failed,
                 State::Undecided if cell.shown.is_some() && row.protocol == "server" => {
-                    claim.state = judge::State::Undecided
+                    check.state = judge::State::Undecided
                 }
                 State::Undecided => {}
-                State::Live => claim.state = judge::State::Met,
-                State::Blocked | State::Unsafe => claim.state = judge::State::Excused,
+                State::Live => check.state = judge::State::Met,
+                State::Blocked | State::Unsafe => check.state = judge::State::Excused,
             }
-            all.push(claim);
+            all.push(check);
         }
     }
     all
@@ -219,7 +219,7 @@ fn add_replays(matrix: &mut Matrix, runners: &[Runner<'_>]) {
         for (class, cell) in faults.iter().zip(&mut row.cells) {
             let is_it = |runner: &&Runner<'_>| {
                 let variant = runner.scenario.variant.as_ref();
-                runner.entry().name() == row.protocol
+                runner.protocol().name() == row.protocol
                     && variant.is_some_and(|variant| variant.name == class.name)
             };
             let runner = runners.iter().find(is_it);

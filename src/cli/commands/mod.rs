@@ -53,10 +53,10 @@ fn run_with(
 ) -> u8 {
     user_programs::allow(&cli);
     crate::cli::debug::inspection::show_stacks();
-    user_programs::show_progress(cli.manner.quiet);
+    user_programs::show_progress(cli.style.quiet);
     let catalogue = user_programs::catalogue(catalogue, &cli.command);
     crate::failures::provide_witnesses();
-    let app = App::new(catalogue, cli.manner, Outputs::of(&cli, typed));
+    let app = App::new(catalogue, cli.style, Outputs::of(&cli, typed));
 
     // Start the JUnit report early, so that it exists however the command ends.
     app.junit.expect(cli.command.operands());
@@ -84,10 +84,10 @@ fn run_with(
 
     user_programs::free_copies();
     if let Some(costs) = user_programs::take_costs()
-        && !app.manner.quiet
+        && !app.style.quiet
     {
         // The first line only counts executions. The next one, if any, says why the runs were slow.
-        for line in costs.lines().skip(usize::from(!app.manner.verbose)) {
+        for line in costs.lines().skip(usize::from(!app.style.verbose)) {
             crate::cli::output::terminal::note(line);
         }
     }

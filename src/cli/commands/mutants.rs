@@ -15,7 +15,7 @@ use reports::words::counted;
 use runner::campaign::Search;
 use runner::mutants::{Catch, Stage, chase, hunt, serves};
 use scenarios::library::LIBRARY;
-use sim_core::judge::{self, Claim, State, judge};
+use sim_core::judge::{self, Check, State, judge};
 
 /// Plants the bugs. The command fails if one of them was not detected.
 pub(crate) fn run(app: &App, args: &Mutants) -> Exit {
@@ -31,7 +31,7 @@ pub(crate) fn run(app: &App, args: &Mutants) -> Exit {
     let table = match app.is_json() {
         true => reports::json::mutants(&rows),
         false => {
-            mutants::table(&rows, app.manner.verbose, crate::cli::output::single_run::layout(app))
+            mutants::table(&rows, app.style.verbose, crate::cli::output::single_run::layout(app))
         }
     };
     if app.is_json() || !(app.is_stopped() && rows.is_empty()) {
@@ -43,14 +43,14 @@ pub(crate) fn run(app: &App, args: &Mutants) -> Exit {
         terminal::note(&format!("Interrupted after searching for {bugs}"));
         return Exit::Interrupted;
     }
-    judge(rows.iter().map(claim).collect()).verdict.into()
+    judge(rows.iter().map(check).collect()).verdict.into()
 }
 
-/// The claim that a check detects this bug.
-fn claim(row: &MutantRow) -> Claim {
-    let mut claim = Claim::open(judge::Source::Expectation, &row.id, "");
-    claim.state = if row.caught { State::Met } else { State::Failed };
-    claim
+/// The check that a check detects this bug.
+fn check(row: &MutantRow) -> Check {
+    let mut check = Check::open(judge::Source::Expectation, &row.id, "");
+    check.state = if row.caught { State::Met } else { State::Failed };
+    check
 }
 
 /// Adds a case for each bug to the JUnit report.
@@ -80,7 +80,7 @@ fn hunt_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, Error> {
     }
 
     let progress =
-        Progress::of_searches("mutants", wanted.len() as u64, app.manner.quiet || app.is_json());
+        Progress::of_searches("mutants", wanted.len() as u64, app.style.quiet || app.is_json());
     let mut rows = Vec::new();
     for (entry, bug) in wanted {
         if app.is_stopped() {
@@ -112,7 +112,7 @@ fn hunt_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, Error> {
 fn race_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, Error> {
     let wanted = wanted(app, args)?;
     let races = wanted.len() as u64 * args.repeat * 2;
-    let progress = Progress::of_searches("mutants", races, app.manner.quiet || app.is_json());
+    let progress = Progress::of_searches("mutants", races, app.style.quiet || app.is_json());
     let rows: Vec<Option<MutantRow>> = wanted
         .par_iter()
         .map(|(entry, bug)| race(app, args, *entry, bug, &progress))
@@ -126,12 +126,12 @@ fn race_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, Error> {
 fn race(
     app: &App,
     args: &Mutants,
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
     bug: &BugAbout,
     progress: &Progress,
 ) -> Result<Option<MutantRow>, Error> {
-    let sources = campaign::sources(app, &args.scenarios, &[entry.name().to_owned()])?;
-    let Some(source) = sources.iter().find(|source| serves(entry, &source.scenario)) else {
+    let sources = campaign::sources(app, &args.scenarios, &[protocol.name().to_owned()])?;
+    let Some(source) = sources.iter().find(|source| serves(protocol, &source.scenario)) else {
         return Ok(None);
     };
     let stage = Stage { name: &source.name, scenario: &source.scenario };
@@ -141,7 +141,7 @@ fn race(
         let attempts = (0..args.repeat).into_par_iter().map(|attempt| {
             let first_seed = args.first.saturating_add(attempt.saturating_mul(args.seeds));
             let seeds = first_seed..first_seed.saturating_add(args.seeds);
-            let caught = chase(app.catalogue, entry, bug, &stage, search, seeds, &app.stop)?;
+            let caught = chase(app.catalogue, protocol, bug, &stage, search, seeds, &app.stop)?;
             progress.step(caught.is_none());
             Ok(caught)
         });
@@ -160,7 +160,7 @@ fn race(
         caught: caught.iter().flatten().count() as u64,
         of: args.repeat,
     };
-    let mut row = row(entry, bug, first, args.seeds);
+    let mut row = row(protocol, bug, first, args.seeds);
     row.races = Some((speed_of(&uniform), speed_of(&guided)));
     Ok(Some(row))
 }
@@ -189,17 +189,18 @@ fn row(entry: &dyn DynProtocol, bug: &BugAbout, caught: Option<Catch>, tried: u6
     }
 }
 
-/// The scenarios that the command line names, or else the shipped ones, and the swarm tests of other protocols.
+/// The scenarios that the command line names, or else the built-in ones, and the swarm tests of other protocols.
 fn stages(app: &App, args: &Mutants) -> Result<Vec<Source>, Error> {
     let catalogue = app.catalogue;
     if args.scenarios.is_empty() {
-        let shipped = LIBRARY.iter();
-        let read = shipped.map(|s| scenario_files::read(catalogue, s.name, s.text.as_bytes()));
+        let built_in = LIBRARY.iter();
+        let read = built_in.map(|s| scenario_files::read(catalogue, s.name, s.text.as_bytes()));
         let mut stages = Vec::from_iter(read.filter_map(Result::ok));
-        // No shipped scenario runs a user's protocol.
-        let own =
-            catalogue.iter().filter(|entry| !entry.info().is_built_in && !entry.bugs().is_empty());
-        let own = Vec::from_iter(own.map(|entry| entry.name().to_owned()));
+        // No built-in scenario runs a user's protocol.
+        let own = catalogue
+            .iter()
+            .filter(|protocol| !protocol.info().is_built_in && !protocol.bugs().is_empty());
+        let own = Vec::from_iter(own.map(|protocol| protocol.name().to_owned()));
         if !own.is_empty() {
             stages.extend(campaign::sources(app, &[], &own)?);
         }

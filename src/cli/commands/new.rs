@@ -154,16 +154,16 @@ pub(crate) fn write(app: &App, args: &New) -> Result<Exit, String> {
 }
 
 /// Returns the text of a first scenario for a protocol, and the names and texts of the programs that it runs.
-fn first_files(entry: &dyn DynProtocol) -> (String, &[(&'static str, &'static str)]) {
+fn first_files(protocol: &dyn DynProtocol) -> (String, &[(&'static str, &'static str)]) {
     // An adapter brings its own first scenario.
-    if let [(_, text), programs @ ..] = entry.info().adapter.first_files() {
+    if let [(_, text), programs @ ..] = protocol.info().adapter.first_files() {
         return ((*text).to_owned(), programs);
     }
-    if entry.name() == "own-saga" && entry.info().is_built_in {
-        let trip = scenarios::library::named("own-saga/trip").map_or("", |shipped| shipped.text);
+    if protocol.name() == "own-saga" && protocol.info().is_built_in {
+        let trip = scenarios::library::named("own-saga/trip").map_or("", |built_in| built_in.text);
         return (trip.replace("../../", "./"), &[]);
     }
-    (scenario(entry), &[])
+    (scenario(protocol), &[])
 }
 
 /// Warns if the name of the file suggests that the user has meant something else than a scenario for the protocol
@@ -244,13 +244,14 @@ fn free_name(file: &Path) -> PathBuf {
 
 /// Writes a scenario that makes sense for any protocol. It has a key for bugs if there are known bugs, clients if the
 /// protocol serves any, and only faults that its promises cover.
-fn scenario(entry: &dyn DynProtocol) -> String {
+fn scenario(protocol: &dyn DynProtocol) -> String {
     // Find the faults that the protocol tolerates. A protocol without promises gets all of them.
-    let has_clients = !entry.info().loads.is_empty();
-    let options = entry.format().default_options();
-    let kinds = entry.contract(&options).tolerated_faults();
-    let has_delay_bound = entry.contract(&options).max_delay.is_some();
-    let tolerates = |kind| entry.contract(&options).promises().is_empty() || kinds.contains(&kind);
+    let has_clients = !protocol.info().loads.is_empty();
+    let options = protocol.format().default_options();
+    let kinds = protocol.contract(&options).tolerated_faults();
+    let has_delay_bound = protocol.contract(&options).max_delay.is_some();
+    let tolerates =
+        |kind| protocol.contract(&options).promises().is_empty() || kinds.contains(&kind);
     let needs_quick_network = has_delay_bound || !tolerates(FaultKind::Delay);
     let title = match (tolerates(FaultKind::Crash), tolerates(FaultKind::Cut)) {
         (true, true) => "A node crashes, and the network splits",
@@ -260,15 +261,15 @@ fn scenario(entry: &dyn DynProtocol) -> String {
     };
 
     // Join the parts of the template that fit the protocol.
-    let explore = explore(entry).unwrap_or_default();
+    let explore = explore(protocol).unwrap_or_default();
     let parts = [
         (HEAD, true),
-        (LIKE, !entry.format().products().is_empty()),
-        (BUGS, !entry.bugs().is_empty()),
+        (LIKE, !protocol.format().products().is_empty()),
+        (BUGS, !protocol.bugs().is_empty()),
         (if needs_quick_network { QUICK_NETWORK } else { NETWORK }, true),
         (LOSS, tolerates(FaultKind::Loss)),
         (CLIENTS, has_clients),
-        (READS, entry.info().service == Some(TypeId::of::<Kv>())),
+        (READS, protocol.info().service == Some(TypeId::of::<Kv>())),
         (CRASH, tolerates(FaultKind::Crash)),
         (CUT, tolerates(FaultKind::Cut)),
         (NEMESIS, true),
@@ -276,19 +277,19 @@ fn scenario(entry: &dyn DynProtocol) -> String {
         (EXPECT, has_clients),
     ];
     let text: String = parts.iter().filter(|(_, wanted)| *wanted).map(|(part, _)| *part).collect();
-    fill_placeholders(&text, entry, title)
+    fill_placeholders(&text, protocol, title)
 }
 
 /// Replaces the placeholders of the template with the values for a protocol.
-fn fill_placeholders(text: &str, entry: &dyn DynProtocol, title: &str) -> String {
-    let has_clients = !entry.info().loads.is_empty();
-    let least = *entry.info().sizes.start();
-    let most = *entry.info().sizes.end();
-    let load = entry.info().loads.first().copied().unwrap_or_default();
-    let product = entry.format().products().first().map_or("", |product| product.name);
-    let sides = if most == 1 {
+fn fill_placeholders(text: &str, protocol: &dyn DynProtocol, title: &str) -> String {
+    let has_clients = !protocol.info().loads.is_empty();
+    let min = *protocol.info().sizes.start();
+    let max = *protocol.info().sizes.end();
+    let load = protocol.info().loads.first().copied().unwrap_or_default();
+    let product = protocol.format().products().first().map_or("", |product| product.name);
+    let sides = if max == 1 {
         "\"all | clients\"  "
-    } else if has_clients && entry.info().kinds.len() <= 1 {
+    } else if has_clients && protocol.info().kinds.len() <= 1 {
         // The nodes of this protocol may talk only to clients.
         "\"n1 c1 | rest\"   "
     } else {
@@ -298,19 +299,19 @@ fn fill_placeholders(text: &str, entry: &dyn DynProtocol, title: &str) -> String
     // The values are padded, so that the comments behind them stay in one column.
     text.replace("SIDES", sides)
         .replace("TITLE", title)
-        .replace("NAME", &format!("{:<24}", format!("{:?}", entry.name())))
+        .replace("NAME", &format!("{:<24}", format!("{:?}", protocol.name())))
         .replace("PRODUCT", &format!("{:<24}", format!("{product:?}")))
         .replace("LOAD", &format!("{:<27}", format!("{load:?}")))
-        .replace("SIZE", &format!("{:<24}", 5.clamp(least, most)))
-        .replace("SECTION", &format!("{:<35}", format!("[{}]", entry.name())))
-        .replace("PROTOCOL", entry.name())
+        .replace("SIZE", &format!("{:<24}", 5.clamp(min, max)))
+        .replace("SECTION", &format!("{:<35}", format!("[{}]", protocol.name())))
+        .replace("PROTOCOL", protocol.name())
         .replace("`splitbrain ", &format!("`{} ", invocation::name()))
 }
 
 /// Bounds within which `explore` ends soon, for the protocols that ship with such a search.
-fn explore(entry: &dyn DynProtocol) -> Option<String> {
+fn explore(protocol: &dyn DynProtocol) -> Option<String> {
     let (nodes, request, timeouts, crashes) =
-        match Some(entry.name()).filter(|_| entry.info().is_built_in)? {
+        match Some(protocol.name()).filter(|_| protocol.info().is_built_in)? {
             "raft" | "multi-paxos" => (3, "put x 1", 1, 1),
             "pbft" => (4, "put x 1", 0, 0),
             "paxos" | "fast-paxos" => (3, "propose 1 1", 0, 1),
@@ -334,7 +335,7 @@ const HEAD: &str = r#"# A scenario: what runs, which faults occur, and what is e
 #:schema ./scenario.schema.json
 
 title    = "TITLE"
-protocol = NAME # see `splitbrain list protocols`
+protocol = NAME # observe `splitbrain list protocols`
 nodes    = SIZE # or { tolerate = 1 }, or { any = [3, 5, 7] }
 duration = "20s"                    # virtual time with faults; then all of them heal
 seeds    = 100                      # 100 runs, each with different random choices

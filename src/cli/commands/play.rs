@@ -94,7 +94,7 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
             app.warn("no browser could be started; open the address yourself");
         }
     }
-    if !app.manner.quiet {
+    if !app.style.quiet {
         terminal::note("Press Ctrl-C to stop.");
     }
 

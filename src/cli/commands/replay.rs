@@ -6,25 +6,22 @@ use crate::cli::debug::inspection::{self, Inspection};
 use crate::cli::error::Error;
 use crate::cli::failures::divergence::departs;
 use crate::cli::failures::failure_file::{FailureFile, earliest_violation, failure_file};
-use crate::cli::failures::last;
 use crate::cli::failures::nearby_runs::Nearby;
-use crate::cli::failures::regressions;
-use crate::cli::output::page_events;
+use crate::cli::failures::{last, regressions};
 use crate::cli::output::replayed::Replayed;
 use crate::cli::output::single_run::{self, One, Origin};
-use crate::cli::output::{invocation, warnings};
+use crate::cli::output::{invocation, page_events, warnings};
 use crate::cli::runs::user_programs;
 use crate::cli::select::variants::{self, Member};
 use crate::cli::select::{protocol_names, scenario_files};
-use crate::failures::story::at_step;
+use crate::failures::counterexample::at_step;
 use crate::storage;
 use protocols::RunOutput;
-use reports::junit;
 use reports::known::{Kind, Known};
-use reports::{Colour, json, steps, story};
+use reports::{Colour, counterexample, json, junit, steps};
 use runner::failure::Failure;
 use runner::run::{Case, Runner};
-use sim_core::judge::{Claim, Judgement, Source, State, judge};
+use sim_core::judge::{Check, Judgement, Source, State, judge};
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
 use sim_core::trace::Trace;
@@ -111,9 +108,9 @@ fn replay(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
 
     // If the report has shown a reduced run of the failure, `last` means that run.
     let is_last = task.what.eq_ignore_ascii_case("last") && args.seed.number.is_none();
-    if let Some(reduced) = last::shown_reduction(&file.path).filter(|_| is_last) {
-        let scenario = &scenario_files::find(app.catalogue, &reduced)?.scenario;
-        let runner = Runner::new(app.catalogue, &reduced, scenario, &scenario.subjects[0], &[])?;
+    if let Some(shrunk) = last::shown_reduction(&file.path).filter(|_| is_last) {
+        let scenario = &scenario_files::find(app.catalogue, &shrunk)?.scenario;
+        let runner = Runner::new(app.catalogue, &shrunk, scenario, &scenario.subjects[0], &[])?;
         let case = runner.case(scenario.own_seeds().start);
         return Ok(show(app, task, &runner, &case, Input::Last)?);
     }
@@ -195,17 +192,18 @@ fn show(
         views.write_trace(&trace, &path)?;
         let result = junit::Case::Failed("this run differs from the recorded one".into());
         task.add_case(app, &case_name(runner, case), result);
-        return Ok(Exit::Unsteady);
+        return Ok(Exit::Divergence);
     }
 
-    // Choose the violation of the story, starting from the recorded one, and mark where planted bugs have acted.
+    // Choose the violation of the counterexample, starting from the recorded one, and mark where planted bugs have
+    // acted.
     let summary = runner.sum_up_one(case, &outcome);
     if !is_repeatable {
         trace.details.lead = Some(protocols::run::DETERMINISTIC.to_owned());
     } else if let Some(failure) = failure {
         trace.details.lead = Some(failure.verdict.property.clone());
     }
-    story::choose_lead(&outcome, &mut trace, &summary);
+    counterexample::choose_lead(&outcome, &mut trace, &summary);
     if !app.is_json() || !views.is_empty() {
         runner.mark_bugs(executed, &outcome, &mut trace);
     }
@@ -220,10 +218,10 @@ fn show(
     // A run that passes may show a fix. Its nearby runs are then part of the verdict.
     let mut fix = None;
     if judgement.verdict == Verdict::Holds && inspection.is_none() && !outcome.has_known_failure() {
-        fix = check_fix(app, args, (runner, case), (&summary, outcome.steps), file)?;
+        fix = check_fix(app, args, runner, case, &summary, outcome.steps, file)?;
     }
-    if let Some(claim) = fix.as_ref().and_then(Known::claim) {
-        judgement = judge([judgement.claims, vec![claim]].concat());
+    if let Some(check) = fix.as_ref().and_then(Known::check) {
+        judgement = judge([judgement.checks, vec![check]].concat());
     }
     let judgement = &judgement;
     let properties = &summary.properties;
@@ -267,14 +265,14 @@ fn report(
 
     // `--show` and `--until` list every step of a period.
     if let Some((from, until)) = window(args, run.trace)? {
-        app.say(&steps::list(run.trace, from, until, app.manner.verbose, single_run::layout(app)));
+        app.say(&steps::list(run.trace, from, until, app.style.verbose, single_run::layout(app)));
     }
 
     // Print the report. With `--exec` or `--gdb`, their output takes the place of its text.
     let unused = reports::text::without_effect(summary);
     let missed = beside_properties(run.judgement);
     let file = file.map(|file| file.path.as_path());
-    let is_verbose = app.manner.verbose;
+    let is_verbose = app.style.verbose;
     let has_page = args.views.report.path.is_some();
     let replayed = Replayed { run, file, unused: &unused, missed: &missed, is_verbose, has_page };
     if app.is_json() {
@@ -295,14 +293,14 @@ fn report(
 
 /// The name of a run in a JUnit report.
 fn case_name(runner: &Runner<'_>, case: &Case<'_>) -> String {
-    format!("{} {} seed {}", runner.entry().name(), runner.name, case.seed)
+    format!("{} {} seed {}", runner.protocol().name(), runner.name, case.seed)
 }
 
-/// The result of a run in a JUnit report. Its text starts with the worst claim.
+/// The result of a run in a JUnit report. Its text starts with the worst check.
 fn junit_case(replayed: &Replayed<'_>) -> junit::Case {
     let judgement = replayed.run.judgement;
     let worst = judgement.with(State::Failed).chain(judgement.with(State::Undecided)).next();
-    let why = worst.map_or(String::new(), |claim| format!("{}: {}\n", claim.name, claim.why));
+    let why = worst.map_or(String::new(), |check| format!("{}: {}\n", check.name, check.why));
     let text = why + &replayed.text(Colour::Never.into());
 
     match judgement.verdict {
@@ -319,9 +317,9 @@ fn judgement(runner: &Runner<'_>, summary: &Summary, file: Option<&FailureFile>)
     }
 }
 
-/// A sentence for each failed or undecided claim that has no story.
+/// A sentence for each failed or undecided check that has no counterexample.
 fn beside_properties(judgement: &Judgement) -> Vec<String> {
-    let sentence = |Claim { name, why, source, state, .. }: &Claim| match (source, state) {
+    let sentence = |Check { name, why, source, state, .. }: &Check| match (source, state) {
         (Source::Expectation, State::Failed) if why.is_empty() => Some(format!(
             "expectation not met: {name} (the scenario expects this property to hold)"
         )),
@@ -332,15 +330,17 @@ fn beside_properties(judgement: &Judgement) -> Vec<String> {
         (Source::Runs, State::Undecided) => Some(format!("undecided whether {name}: {why}")),
         _ => None,
     };
-    judgement.claims.iter().filter_map(sentence).collect()
+    judgement.checks.iter().filter_map(sentence).collect()
 }
 
 /// After a run that has passed: tries the nearby runs, if it was a failure once.
 fn check_fix(
     app: &App,
     args: &Replay,
-    (runner, case): (&Runner<'_>, &Case<'_>),
-    (summary, steps): (&Summary, u64),
+    runner: &Runner<'_>,
+    case: &Case<'_>,
+    summary: &Summary,
+    steps: u64,
     file: Option<&FailureFile>,
 ) -> Result<Option<Known>, String> {
     let nearby = Nearby { runs: args.nearby.runs, jobs: None, failures: &args.failures.folder };
@@ -356,7 +356,7 @@ fn check_fix(
         ),
         _ => return Ok(None),
     };
-    regressions::check_fix(app, runner, (kind, scenario), summary, (property, steps), nearby)
+    regressions::check_fix(app, runner, kind, scenario, summary, (property, steps), nearby)
 }
 
 /// Prints the states of the nodes at one step of the run.

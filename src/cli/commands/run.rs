@@ -222,7 +222,8 @@ impl Batch<'_> {
                 regressions::check_fix(
                     app,
                     store.runner,
-                    (Kind::Regression, scenario),
+                    Kind::Regression,
+                    scenario,
                     summary,
                     passed,
                     nearby(args),
@@ -264,15 +265,16 @@ impl Batch<'_> {
 
         // Run the seeds. `--twice` collects those whose second run differs from the first.
         let count = seeds.end - seeds.start;
-        let progress = Progress::new(&member.source.name, count, app.manner.quiet || app.is_json());
-        let unsteady = Mutex::new(BTreeMap::new());
-        let (mut summary, jobs, is_stopped) = self.simulate(store, &seeds, &progress, &unsteady)?;
+        let progress = Progress::new(&member.source.name, count, app.style.quiet || app.is_json());
+        let divergence = Mutex::new(BTreeMap::new());
+        let (mut summary, jobs, is_stopped) =
+            self.simulate(store, &seeds, &progress, &divergence)?;
         progress.clear();
 
         // Complete the summary with what no single run shows.
         self.note_end(member, runner, &seeds, is_stopped, &mut summary);
-        let unsteady = unsteady.into_inner().unwrap_or_default();
-        let difference = determinism_check::judge(runner, &unsteady, &mut summary);
+        let divergence = divergence.into_inner().unwrap_or_default();
+        let difference = determinism_check::judge(runner, &divergence, &mut summary);
         if args.strict.is_on {
             strict::require(&mut summary, runner);
         }
@@ -280,8 +282,8 @@ impl Batch<'_> {
 
         // The verdict includes the regressions, and the nearby runs if the scenario itself is one.
         let fix = self.check_fix(store, &summary)?;
-        regressions::add_claims(&self.known, &mut summary);
-        regressions::add_claims(fix.as_slice(), &mut summary);
+        regressions::add_checks(&self.known, &mut summary);
+        regressions::add_checks(fix.as_slice(), &mut summary);
         summary = summary::print(app, store, summary, &[]);
         if let Some(measures) = &mut self.measures {
             measures.sum_up(&summary);
@@ -320,7 +322,7 @@ impl Batch<'_> {
         store: &FailureStore<'_>,
         seeds: &Range<u64>,
         progress: &Progress,
-        unsteady: &Mutex<BTreeMap<u64, Verdict>>,
+        divergence: &Mutex<BTreeMap<u64, Verdict>>,
     ) -> Result<(Summary, usize, bool), String> {
         let Batch { app, args, .. } = *self;
         let runner = store.runner;
@@ -336,14 +338,14 @@ impl Batch<'_> {
             }
 
             // Keep what the report needs of this run.
-            store.see(case, outcome);
-            store.see_undecided(case, outcome);
-            let is_unsteady = args.twice && second_run_differs(app, runner, case, outcome);
-            if is_unsteady && let Ok(mut unsteady) = unsteady.lock() {
-                unsteady.insert(case.seed, determinism_check::counted_as(runner, outcome));
+            store.observe(case, outcome);
+            store.on_undecided(case, outcome);
+            let diverges = args.twice && second_run_differs(app, runner, case, outcome);
+            if diverges && let Ok(mut divergence) = divergence.lock() {
+                divergence.insert(case.seed, determinism_check::counted_as(runner, outcome));
             }
             if let Some(measures) = &self.measures {
-                measures.see(outcome);
+                measures.observe(outcome);
             }
         };
 
@@ -493,8 +495,9 @@ pub(super) fn never_occurred(
     let end =
         if scenario.swarm.draws.is_empty() { seeds.start.saturating_add(1) } else { seeds.end };
     let mut kinds = strict::possible_faults(runner, seeds.start..end);
-    let fired = |kind| summary.fired.iter().any(|fired| fired.kind == kind);
-    kinds.retain(|kind| !scenario.has_occurred(*kind, &fired));
+    let fault_counts =
+        |kind| summary.fault_counts.iter().any(|fault_counts| fault_counts.kind == kind);
+    kinds.retain(|kind| !scenario.has_occurred(*kind, &fault_counts));
 
     kinds
 }

@@ -6,27 +6,25 @@ use crate::cli::error::Error;
 use crate::cli::failures::divergence::departs;
 use crate::cli::failures::failure_file::{FailureFile, earliest_violation, failure_file};
 use crate::cli::failures::last;
-use crate::cli::failures::reduced_scenario::{Reduced, extent, it_takes, taken_away};
+use crate::cli::failures::shrunk_scenario::{ShrunkFile, extent, it_takes, taken_away};
 use crate::cli::files::write_whole;
 use crate::cli::host;
 use crate::cli::output::progress::{Counter, rough};
 use crate::cli::output::{invocation, single_run};
 use crate::cli::select::variants::{self, Member};
 use crate::cli::select::{protocol_names, scenario_files};
+use crate::failures::counterexample::about_property;
 use crate::failures::file::replay_command;
 use crate::failures::names::write_regression;
-use crate::failures::story::about_property;
 use crate::storage;
-use protocols::RunMode;
-use protocols::RunOutput;
-use reports::story;
+use protocols::{RunMode, RunOutput};
+use reports::counterexample;
 use reports::words::counted;
 use runner::failure::{Failure, Replayed};
 use runner::nearby::Search;
-use runner::run::Case;
-use runner::run::{Extras, Runner};
+use runner::run::{Case, Extras, Runner};
 use runner::shrink::{Breaks, End, ROUNDS, Shrunk, Size, Task, shrink};
-use runner::tally;
+use runner::summarize;
 use scenarios::format::{Regression, Scenario};
 use sim_core::Span;
 use std::path::{Path, PathBuf};
@@ -107,12 +105,12 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     let case = file.case(&runner)?;
 
     let limit = time_limit(args, &runner);
-    let counter = Counter::new(app.manner.quiet || app.is_json());
+    let counter = Counter::new(app.style.quiet || app.is_json());
 
     // Check that the failure repeats. For servers, try a brief run first: it usually equals the full one, and later
     // runs continue from its copies of machines.
     let mut has_repeated = false;
-    if runner.entry().info().adapter.runs_servers() {
+    if runner.protocol().info().adapter.runs_servers() {
         let brief =
             runner.run_case(&Case { mode: RunMode::Brief, ..case.clone() }, Extras::default(), &());
         has_repeated = !matches!(failure.compare(&brief.outcome), Replayed::Departs(_));
@@ -120,7 +118,7 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     if !has_repeated {
         let outcome = runner.run_case(&case, Extras::default(), &()).outcome;
         if departs(app, &runner, &case, failure, &outcome) {
-            return Ok(Exit::Unsteady);
+            return Ok(Exit::Divergence);
         }
     }
 
@@ -287,8 +285,8 @@ fn write(app: &App, args: &Shrink, failure: &Failure, shrunk: &Shrunk) -> Result
     let mut notes = vec![taken_away(shrunk)];
     notes.extend(why_not_minimal(shrunk, app.is_stopped()));
     notes.push(it_takes(shrunk));
-    let Reduced { text, scenario, ran, .. } =
-        Reduced::of(app, (&failure.name, failure.seed), shrunk, &notes)?;
+    let ShrunkFile { text, scenario, ran, .. } =
+        ShrunkFile::of(app, (&failure.name, failure.seed), shrunk, &notes)?;
 
     // Without `--output`, the scenario itself is the output.
     let Some(output) = &args.output.path else {
@@ -298,12 +296,12 @@ fn write(app: &App, args: &Shrink, failure: &Failure, shrunk: &Shrunk) -> Result
 
     let path = save(app, output, failure, &text)?;
     write_views(app, args, &scenario, shrunk, Some(&path))?;
-    if app.manner.quiet {
+    if app.style.quiet {
         return Ok(());
     }
 
-    // Print the story, the notes, and the command that runs the file.
-    let mut out = story_of(app, &path, &scenario, ran, &shrunk.breaks)?;
+    // Print the counterexample, the notes, and the command that runs the file.
+    let mut out = counterexample_of(app, &path, &scenario, ran, &shrunk.breaks)?;
     out.push('\n');
     for line in &notes {
         out.push_str(&format!("  {line}\n"));
@@ -377,8 +375,8 @@ fn why_not_minimal(shrunk: &Shrunk, is_interrupted: bool) -> Option<String> {
     }
 }
 
-/// The story of how the written scenario fails.
-fn story_of(
+/// The counterexample of how the written scenario fails.
+fn counterexample_of(
     app: &App,
     path: &Path,
     scenario: &Scenario,
@@ -399,14 +397,19 @@ fn story_of(
     let summary = runner.sum_up_one(&runner.case(ran.outcome.seed), &ran.outcome);
     let mut trace = ran.trace.unwrap_or_default();
     trace.details.lead = Some(finding.property.clone());
-    story::choose_lead(&ran.outcome, &mut trace, &summary);
-    let lead = story::lead(&ran.outcome, &trace).unwrap_or(finding);
+    counterexample::choose_lead(&ran.outcome, &mut trace, &summary);
+    let lead = counterexample::lead(&ran.outcome, &trace).unwrap_or(finding);
 
     let layout = single_run::layout(app);
     let about = about_property(&runner, &lead.property);
-    let mut text = story::tale(&tally::breach(&ran.outcome, lead), about, &trace, layout);
+    let mut text = counterexample::without_replay(
+        &summarize::violation(&ran.outcome, lead),
+        about,
+        &trace,
+        layout,
+    );
     if lead != finding {
-        text += &story::further_text(&ran.outcome, &trace, &summary.properties, layout);
+        text += &counterexample::further_text(&ran.outcome, &trace, &summary.properties, layout);
     }
     let replay = format!("{} replay {}", invocation::typed(), invocation::quoted(&name));
     Ok(format!("{text}\nReplay it:  {replay}\n"))

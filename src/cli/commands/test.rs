@@ -92,7 +92,7 @@ fn check_options(app: &App, args: &Test) -> Result<(), Error> {
             "only {clients} of {nodes} nodes have a client, because each client talks to one node"
         ));
     }
-    if !app.manner.quiet
+    if !app.style.quiet
         && let Some(note) = programs::note(&args.bin)
     {
         terminal::note(note);

@@ -84,7 +84,7 @@ impl Inspection {
     ) -> RunOutput {
         let mut output = None;
         let job = case.job(Extras { digest: protocols::DigestDetail::EachStep, ..extras });
-        let mut run = || output = Some(runner.entry().run(&job, &()));
+        let mut run = || output = Some(runner.protocol().run(&job, &()));
 
         // Look inside at once if a recorded failure gives the time, except with gdb. Only survey any other run.
         if let Some(Failure { verdict, .. }) = failure
@@ -139,7 +139,8 @@ impl Inspection {
         let mut digest = 0;
         let mut written = Ok(());
         let mut run = || {
-            digest = shown.runner.entry().run(&shown.case.job(Extras::single()), &()).outcome.digest
+            digest =
+                shown.runner.protocol().run(&shown.case.job(Extras::single()), &()).outcome.digest
         };
         let history = self.history.as_ref().expect("the survey comes first");
         let seen =
@@ -169,7 +170,7 @@ impl Inspection {
         if let Some(folder) = &request.dump {
             dump::write_logs(folder, run.trace, at)?;
             text += &format!("The logs and files at {} are in {}\n", at.short(), folder.display());
-            text += &cores(&seen, app.manner.verbose);
+            text += &cores(&seen, app.style.verbose);
         }
         text = programs::redact(&text);
 
@@ -197,7 +198,7 @@ impl Inspection {
 
         // Report a different run before an error of a command, because it is worse.
         if !is_same {
-            return Ok(Exit::Unsteady);
+            return Ok(Exit::Divergence);
         }
         if !seen.errors.is_empty() {
             return Err(programs::redact(&seen.errors.join("\n")));
@@ -244,7 +245,7 @@ fn cores(Seen { cores, .. }: &Seen, lists_all: bool) -> String {
     text
 }
 
-/// The next commands after the story of a failure, if its programs have machines.
+/// The next commands after the counterexample of a failure, if its programs have machines.
 pub(crate) fn hints(One { runner, outcome, trace, reproduce, .. }: &One<'_>) -> String {
     let has_machines = runner.versions().iter().any(|(name, _)| name == "the processor");
     let Some(violation) = what_broke(outcome, trace, "").filter(|_| has_machines) else {

@@ -1,19 +1,19 @@
 //! After a search: shrinks the witnesses of each bug within a fixed amount of work.
 
 use crate::cli::app::{App, on_cores};
-use crate::cli::failures::reduced_scenario::{Reduced, extent, it_takes, taken_away};
+use crate::cli::failures::shrunk_scenario::{ShrunkFile, extent, it_takes, taken_away};
 use crate::cli::files::write_whole;
 use crate::cli::output::invocation;
 use crate::cli::output::progress::Counter;
+use crate::failures::counterexample::{about_property, is_huge};
 use crate::failures::file::replay_command;
-use crate::failures::story::{about_property, is_huge};
 use crate::failures::{FailureStore, Find, shape_of};
 use rayon::prelude::*;
 use reports::words::fill;
-use reports::{Layout, story};
+use reports::{Layout, counterexample};
 use runner::run::{Case, Runner};
 use runner::shrink::{BUDGET, End, Task, shrink_within};
-use runner::tally;
+use runner::summarize;
 use scenarios::format::Scenario;
 use sim_core::outcome::Outcome;
 use sim_core::summary::{SeedViolation, Summary};
@@ -26,7 +26,7 @@ const WORK_OF_FIRST: u64 = 5_000_000;
 const WORK_OF_OTHERS: u64 = 1_000_000;
 /// Shrinking repeats a failure a few times, so a longer one stays as it is.
 const LONGEST: u64 = 2_000_000;
-/// The story quotes a scenario of at most this many lines.
+/// The counterexample quotes a scenario of at most this many lines.
 const QUOTED: usize = 40;
 
 /// Whether a search shrinks its failures, and with how many threads.
@@ -56,13 +56,13 @@ pub(crate) struct Smallest {
 }
 
 impl Smallest {
-    /// The story of the violation for which it was reduced.
-    pub(crate) fn story(&self, is_verbose: bool, layout: Layout) -> String {
-        story::text(&self.violation, self.about, &self.trace, is_verbose, layout)
+    /// The counterexample of the violation for which it was reduced.
+    pub(crate) fn counterexample(&self, is_verbose: bool, layout: Layout) -> String {
+        counterexample::text(&self.violation, self.about, &self.trace, is_verbose, layout)
     }
 
-    /// The story of its leading violation, and a line for each other one.
-    pub(crate) fn leading_story(
+    /// The counterexample of its leading violation, and a line for each other one.
+    pub(crate) fn leading_counterexample(
         &self,
         runner: &Runner<'_>,
         summary: &Summary,
@@ -70,8 +70,8 @@ impl Smallest {
         layout: Layout,
     ) -> String {
         let about = about_property(runner, &self.lead.property);
-        story::text(&self.lead, about, &self.trace, is_verbose, layout)
-            + &story::further_text(&self.outcome, &self.trace, &summary.properties, layout)
+        counterexample::text(&self.lead, about, &self.trace, is_verbose, layout)
+            + &counterexample::further_text(&self.outcome, &self.trace, &summary.properties, layout)
     }
 
     /// What the reduction has removed, and the scenario if it is short.
@@ -108,7 +108,7 @@ pub(crate) fn all(
     }
 
     // The shrinker runs few candidates at a time, so several witnesses use the cores better.
-    let counter = Counter::new(app.manner.quiet || app.is_json());
+    let counter = Counter::new(app.style.quiet || app.is_json());
     let started = AtomicUsize::new(0);
     let shrink_one = |(find, work): &(Find, u64)| {
         let number = started.fetch_add(1, Ordering::Relaxed) + 1;
@@ -116,10 +116,10 @@ pub(crate) fn all(
         if app.is_stopped() { None } else { reduce(app, store, summary, find, *work) }
     };
     let shrink_all = |_| tasks.par_iter().with_max_len(1).filter_map(shrink_one).collect();
-    let reduced =
+    let shrunk =
         if tasks.is_empty() { Vec::new() } else { on_cores(jobs, shrink_all).unwrap_or_default() };
     counter.clear();
-    reduced
+    shrunk
 }
 
 /// Shrinks one failure, and writes its scenario. None if a scenario file cannot repeat the failure. The report then
@@ -159,19 +159,20 @@ fn reduce(
         _ => format!("`{command}` may shrink it further"),
     };
     let notes = [removed.clone(), what_is_needed("shrink")];
-    let Reduced { text, ran, scenario, size } =
-        Reduced::of(app, (&runner.name, seed), &shrunk, &notes).ok()?;
+    let ShrunkFile { text, ran, scenario, size } =
+        ShrunkFile::of(app, (&runner.name, seed), &shrunk, &notes).ok()?;
     if let Err(why) = write_whole(&path, text.as_bytes()) {
         app.warn(&why);
         return None;
     }
 
     // Report the violation of the reduced run, and not that of the original seed.
-    let mut violation = tally::breach(&ran.outcome, ran.outcome.finding(&original.property)?);
+    let mut violation =
+        summarize::violation(&ran.outcome, ran.outcome.finding(&original.property)?);
     violation.replay = replay_command(invocation::typed(), &path);
     let mut trace = ran.trace?;
-    story::choose_lead(&ran.outcome, &mut trace, summary);
-    let lead = tally::breach(&ran.outcome, story::lead(&ran.outcome, &trace)?);
+    counterexample::choose_lead(&ran.outcome, &mut trace, summary);
+    let lead = summarize::violation(&ran.outcome, counterexample::lead(&ran.outcome, &trace)?);
     let lead = SeedViolation { replay: violation.replay.clone(), ..lead };
 
     let needed = what_is_needed(&format!("shrink {}", invocation::quoted(&path.to_string_lossy())));
@@ -197,15 +198,15 @@ fn smallest_case<'a>(
     summary: &Summary,
     witness: &SeedViolation,
 ) -> Option<Case<'a>> {
-    const MOST: usize = 50;
+    const MAX: usize = 50;
     let failures = Vec::from_iter(summary.failures());
     let firsts = || failures.chunk_by(|one, next| one.seed == next.seed).map(|run| run[0]);
     let alike = || firsts().filter(|violation| shape_of(violation) == shape_of(witness));
     let earliest = alike().filter_map(|violation| violation.step).min();
-    let seeds = alike().filter(|violation| violation.step == earliest).take(MOST);
+    let seeds = alike().filter(|violation| violation.step == earliest).take(MAX);
     seeds
         .map(|violation| store.runner.case(violation.seed))
-        .min_by_key(|case| (case.nodes, case.plan.strikes.len()))
+        .min_by_key(|case| (case.nodes, case.plan.faults.len()))
 }
 
 /// The reduced run of this kind of failure.

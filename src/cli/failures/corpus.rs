@@ -58,7 +58,7 @@ fn read(app: &App, path: PathBuf, stores: &[FailureStore<'_>]) -> Option<(usize,
     let FailureFile { path, failure, name, scenario } = file;
 
     let fitting = stores.iter().enumerate().filter(|(_, store)| {
-        store.runner.entry().name() == failure.protocol && failure.order.is_none()
+        store.runner.protocol().name() == failure.protocol && failure.order.is_none()
     });
     let (target, _) = fitting.min_by_key(|(_, store)| store.runner.name != failure.name)?;
     Some((target, Stored { path, failure, name, scenario }))

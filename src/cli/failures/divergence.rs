@@ -73,12 +73,12 @@ pub(crate) fn departs(
     }
 
     // The cause is unknown. Go on only if a second execution here gives the same run.
-    let is_known_unsteady = outcome.finding(DETERMINISTIC).is_some();
-    if is_known_unsteady && failure.order.is_some() {
+    let is_known_to_diverge = outcome.finding(DETERMINISTIC).is_some();
+    if is_known_to_diverge && failure.order.is_some() {
         return stop(unnamed(runner));
     }
-    let second_digest = || runner.entry().run(&case.job(Extras::single()), &()).outcome.digest;
-    if is_known_unsteady || second_digest() != outcome.digest {
+    let second_digest = || runner.protocol().run(&case.job(Extras::single()), &()).outcome.digest;
+    if is_known_to_diverge || second_digest() != outcome.digest {
         return stop(
             "two executions on this machine also differ from each other, so the runs are not \
              deterministic",

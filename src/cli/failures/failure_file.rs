@@ -44,11 +44,11 @@ pub(crate) fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf
     if files::is_standard(path) {
         return Ok(files::is_json(path).then(|| path.to_path_buf()));
     }
-    if storage::is_dir(path) && scenario_files::shipped(what).is_none() {
+    if storage::is_dir(path) && scenario_files::built_in(what).is_none() {
         return last::newest(path).map(Some);
     }
     if storage::exists(path) {
-        // The story of a failure is a text file beside the failure file.
+        // The counterexample of a failure is a text file beside the failure file.
         let beside = path.with_extension("json");
         if has_ending("txt") && storage::is_file(&beside) {
             return Ok(Some(beside));

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 const SCHEMA: &str = "splitbrain.corpus/2";
 
 /// The maximum number of inputs of a target.
-const MOST: usize = 1_000;
+const MAX: usize = 1_000;
 
 /// The content of the file of one target.
 #[derive(Serialize, Deserialize)]
@@ -40,7 +40,7 @@ impl Inputs {
     pub(crate) fn read(folder: &Path, runner: &Runner<'_>, text: &str) -> Result<Inputs, String> {
         let plain = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
         let name: String = runner.name.chars().map(plain).collect();
-        let path = folder.join(format!("{}-{name}.inputs", runner.entry().name()));
+        let path = folder.join(format!("{}-{name}.inputs", runner.protocol().name()));
         let scenario = hex(hash_of(&text));
         if path.is_dir() {
             return Err(format!(
@@ -55,11 +55,11 @@ impl Inputs {
         let mut known = file.map(|file| file.inputs).unwrap_or_default();
 
         // Leave out the inputs that this protocol cannot run.
-        let sizes = &runner.entry().info().sizes;
+        let sizes = &runner.protocol().info().sizes;
         known.retain(|CorpusEntry { input, .. }| {
-            sizes.contains(&input.nodes) && input.plan.strikes.len() as u64 <= limits::STRIKES
+            sizes.contains(&input.nodes) && input.plan.faults.len() as u64 <= limits::STRIKES
         });
-        known.truncate(MOST);
+        known.truncate(MAX);
         Ok(Inputs { path, scenario, known })
     }
 
@@ -86,11 +86,11 @@ impl Inputs {
         let mut inputs: Vec<(usize, CorpusEntry)> =
             all.map(|found| (brings(&found), found)).filter(|(new, _)| *new > 0).collect();
 
-        while inputs.len() > MOST {
+        while inputs.len() > MAX {
             // Remove the input with the fewest new states. Of several, remove the newest: later ones build on earlier
             // ones.
-            let least = (0..inputs.len()).rev().min_by_key(|index| inputs[*index].0);
-            inputs.remove(least.unwrap_or(0));
+            let min = (0..inputs.len()).rev().min_by_key(|index| inputs[*index].0);
+            inputs.remove(min.unwrap_or(0));
         }
 
         let inputs = inputs.into_iter().map(|(_, found)| found).collect();

@@ -15,13 +15,13 @@ use std::sync::atomic::Ordering::Relaxed;
 
 const LONGEST_POINTER: usize = 1 << 16;
 
-/// Makes a failure file the one that `last` means. `reduced` is its shrunk scenario, if the report has shown that.
-pub(crate) fn mark(app: &App, failure: &Path, reduced: Option<&Path>) {
+/// Makes a failure file the one that `last` means. `shrunk` is its shrunk scenario, if the report has shown that.
+pub(crate) fn mark(app: &App, failure: &Path, shrunk: Option<&Path>) {
     let target = std::path::absolute(failure).unwrap_or_else(|_| failure.to_owned());
     for folder in folders(app) {
         if failure.parent().is_some_and(|parent| is_same_folder(parent, &folder)) {
             storage::touch(failure);
-            reduced.into_iter().for_each(storage::touch);
+            shrunk.into_iter().for_each(storage::touch);
             remove_pointer(app, &folder);
         } else {
             write_pointer(app, &folder, &target.to_string_lossy());

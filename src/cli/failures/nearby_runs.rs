@@ -32,7 +32,7 @@ impl Nearby<'_> {
         (property, steps): (&str, u64),
         known: &mut Known,
     ) -> Result<(), String> {
-        let counter = Counter::new(app.manner.quiet || app.is_json());
+        let counter = Counter::new(app.style.quiet || app.is_json());
         let show_progress = |done, all| {
             counter
                 .show(|| format!("{}: {done} of {all} reruns with perturbed timing", runner.name))

@@ -25,7 +25,8 @@ use sim_core::outcome::{Outcome, Verdict};
 use sim_core::stored_text;
 use sim_core::summary::Summary;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 
 /// Why a regression of a program cannot run. It may be this program under another path, or with other arguments.
 const OTHER_PROGRAM: &str = "it runs another program, or other arguments; add --allow, correct its \
@@ -181,21 +182,22 @@ fn is_only_of_a_test(app: &App, path: &Path) -> bool {
 }
 
 /// Makes the stored failures part of a verdict, so that no report of the command says HOLDS beside them.
-pub(crate) fn add_claims(all: &[Known], summary: &mut Summary) {
-    summary.open_claims.extend(all.iter().filter_map(Known::claim));
+pub(crate) fn add_checks(all: &[Known], summary: &mut Summary) {
+    summary.untested.extend(all.iter().filter_map(Known::check));
 }
 
 /// Tries the nearby runs of one scenario. Returns what there is to [`tell`].
 pub(crate) fn check_fix(
     app: &App,
     runner: &Runner<'_>,
-    (kind, scenario): (Kind, &Scenario),
+    kind: Kind,
+    scenario: &Scenario,
     summary: &Summary,
     passed: (&str, u64),
     nearby: Nearby<'_>,
 ) -> Result<Option<Known>, String> {
     let mut known = Known::new(kind, runner.name.clone(), Fate::Holds, String::new());
-    known.protocol = Some(runner.entry().name().into());
+    known.protocol = Some(runner.protocol().name().into());
     nearby.check(app, runner, (scenario, summary), passed, &mut known)?;
     // Scripts expect one line for a run that passes.
     let is_silent = known.why.is_empty() || app.is_json() && known.fate == Fate::Holds;
@@ -346,7 +348,7 @@ pub(crate) fn tell(app: &App, all: &[Known]) -> Exit {
 
     // Count the expected failures apart from the passes.
     let regressions = Vec::from_iter(all.iter().filter(|known| known.kind == Kind::Regression));
-    if !regressions.is_empty() && !app.is_json() && !app.manner.quiet {
+    if !regressions.is_empty() && !app.is_json() && !app.style.quiet {
         let with = |fate| regressions.iter().filter(|known| known.fate == fate).count();
         let expected = match with(Fate::Expected) {
             0 => String::new(),
@@ -376,7 +378,7 @@ fn print(app: &App, known: &Known) {
     if app.is_json() {
         app.say(&known.json());
     } else if is_passed_regression(known) {
-        if app.manner.verbose || is_nearby && !app.manner.quiet {
+        if app.style.verbose || is_nearby && !app.style.quiet {
             let why = if known.why.is_empty() { "passes" } else { &known.why };
             let why = if is_nearby {
                 format!("\n{}", indented(why, layout(app).width))
@@ -385,7 +387,7 @@ fn print(app: &App, known: &Known) {
             };
             app.say(&format!("REGRESSION       {}:{why}", known.file));
         }
-    } else if known.claim().is_some() || !app.manner.quiet {
+    } else if known.check().is_some() || !app.style.quiet {
         app.say(&known.wrapped(layout(app)));
         if known.fate == Fate::Broken && is_nearby {
             app.say(&format!("                 Replay it:  {}", known.replay));

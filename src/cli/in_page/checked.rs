@@ -43,8 +43,8 @@ fn describe(catalogue: Catalogue, file: &str, source: &Source) -> Checked {
 
     // List each bug once, even if several protocols have it.
     let mut bugs: Vec<(&str, &str)> = Vec::new();
-    for entry in scenario.members().filter_map(|(_, subject)| catalogue.get(&subject.protocol)) {
-        for bug in entry.bugs() {
+    for protocol in scenario.members().filter_map(|(_, subject)| catalogue.get(&subject.protocol)) {
+        for bug in protocol.bugs() {
             if bugs.iter().all(|(id, _)| *id != bug.id) {
                 bugs.push((bug.id, bug.about));
             }

@@ -11,10 +11,10 @@ use runner::run::Runner;
 use scenarios::library::{LIBRARY, fitting_forms};
 use serde::Serialize;
 
-/// The seeds for a scenario that has only one, and the most for a shipped one. A page should answer within seconds.
+/// The seeds for a scenario that has only one, and the most for a built-in one. A page should answer within seconds.
 const RUNS: u64 = 20;
 const COMPARED_RUNS: u64 = 10;
-/// The seeds of a search in a shipped scenario. In a smaller scenario of the user, it takes more.
+/// The seeds of a search in a built-in scenario. In a smaller scenario of the user, it takes more.
 const SEARCHED_RUNS: u64 = 30;
 const SEARCHED_OWN_RUNS: u64 = 100;
 
@@ -27,7 +27,8 @@ pub(crate) struct Choices {
     title: String,
     algorithm: Option<&'static str>,
     planted: Vec<String>,
-    sound: Option<String>,
+    #[serde(rename = "sound")]
+    without_bug: Option<String>,
     run: Command,
     search: Command,
     adds_faults: bool,
@@ -65,16 +66,16 @@ impl Choices {
                 true => format!("fuzz {file} {RANDOM_FAULTS}"),
                 false => format!("fuzz {file}"),
             },
-            seeds: match is_shipped(source) {
+            seeds: match is_built_in(source) {
                 true => SEARCHED_RUNS.to_string(),
                 false => scenario.seeds.max(SEARCHED_OWN_RUNS).to_string(),
             },
         };
 
         let rivals = rivals(catalogue, source, algorithm);
-        let (planted, sound) = own_bugs(catalogue, source).unwrap_or_default();
+        let (planted, without_bug) = own_bugs(catalogue, source).unwrap_or_default();
         let title = scenario.title.clone();
-        Choices { title, algorithm, planted, sound, run, search, adds_faults, rivals }
+        Choices { title, algorithm, planted, without_bug, run, search, adds_faults, rivals }
     }
 }
 
@@ -83,15 +84,15 @@ fn own_bugs(catalogue: Catalogue, source: &Source) -> Option<(Vec<String>, Optio
     let [(scenario, subject)] = Vec::from_iter(source.scenario.members())[..] else { return None };
     let runner = Runner::new(catalogue, &source.name, scenario, subject, &[]).ok()?;
 
-    let planted = runner.entry().planted(&subject.options);
+    let planted = runner.protocol().planted(&subject.options);
     Some((planted, page_events::without_bugs(catalogue, &runner, scenario)))
 }
 
-fn is_shipped(source: &Source) -> bool {
-    LIBRARY.iter().any(|shipped| shipped.text == source.text)
+fn is_built_in(source: &Source) -> bool {
+    LIBRARY.iter().any(|built_in| built_in.text == source.text)
 }
 
-/// The seeds of a scenario, as `--seeds` takes them. `usual` replaces a single seed, and limits a shipped scenario.
+/// The seeds of a scenario, as `--seeds` takes them. `usual` replaces a single seed, and limits a built-in scenario.
 fn seeds(source: &Source, usual: u64) -> String {
     let scenario = &source.scenario;
 
@@ -101,7 +102,7 @@ fn seeds(source: &Source, usual: u64) -> String {
             format!("{seed}..{}", seed.saturating_add(1))
         }
         Some(seed) => format!("{seed}..{}", seed.saturating_add(usual)),
-        None if is_shipped(source) => scenario.seeds.min(usual).to_string(),
+        None if is_built_in(source) => scenario.seeds.min(usual).to_string(),
         None => scenario.seeds.to_string(),
     }
 }

@@ -26,13 +26,13 @@ pub(crate) fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit,
     for drawn in runner.scenario.swarm.told(&case.choices) {
         lines.push_str(&format!("  chosen for this seed:  {drawn}\n"));
     }
-    lines += &profile(runner, &case, app.manner.verbose);
+    lines += &profile(runner, &case, app.style.verbose);
 
     // List the faults in the order of their times.
-    let mut faults: Vec<_> = case.plan.strikes.iter().zip(in_words(app, runner, &case)?).collect();
-    faults.sort_by_key(|(strike, _)| (strike.at, strike.id));
-    for (strike, words) in faults {
-        lines.push_str(&format!("  {:>9}  fault {}  {words}\n", strike.at.short(), strike.id));
+    let mut faults: Vec<_> = case.plan.faults.iter().zip(in_words(app, runner, &case)?).collect();
+    faults.sort_by_key(|(fault, _)| (fault.at, fault.id));
+    for (fault, words) in faults {
+        lines.push_str(&format!("  {:>9}  fault {}  {words}\n", fault.at.short(), fault.id));
     }
 
     lines.push_str(&format!("  {:>9}  all faults heal\n", case.plan.heal.short()));
@@ -55,7 +55,7 @@ pub(crate) fn profile(runner: &Runner<'_>, case: &Case<'_>, explains: bool) -> S
         "Profile: {}",
         Vec::from_iter(patterns.iter().map(|pattern| pattern.0)).join(" + ")
     );
-    let choices = runner.entry().info().adapter.choices(&case.options, case.seed);
+    let choices = runner.protocol().info().adapter.choices(&case.options, case.seed);
     if !choices.is_empty() {
         text += &format!("; machines with {}", choices.join(", "));
     }

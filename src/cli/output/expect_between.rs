@@ -26,10 +26,10 @@ pub(crate) fn print(app: &App, source: &Source, expectations: &[Expectation]) ->
     let names = source.scenario.names();
     let judgement = Judgement::between(expectations);
     let is_notable =
-        judgement.claims.iter().any(|claim| matches!(claim.state, State::Failed | State::Open));
+        judgement.checks.iter().any(|check| matches!(check.state, State::Failed | State::Open));
     if app.is_json() {
         app.say(&json::between(&source.name, &names, expectations));
-    } else if is_notable || !app.manner.quiet {
+    } else if is_notable || !app.style.quiet {
         app.say(&text::between(&source.name, &names, expectations, layout(app)));
     }
     judgement.verdict.into()

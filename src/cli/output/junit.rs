@@ -53,7 +53,7 @@ impl Junit {
         }
     }
 
-    /// Adds results. `write` can take long, because a story needs a run.
+    /// Adds results. `write` can take long, because a counterexample needs a run.
     pub(crate) fn add(&self, write: impl FnOnce(&mut Report)) {
         if self.path.is_some() {
             let mut part = Report::default();

@@ -44,7 +44,7 @@ impl<'a> Measures<'a> {
     }
 
     /// Adds one run. Runs end in any order.
-    pub(crate) fn see(&self, outcome: &Outcome) {
+    pub(crate) fn observe(&self, outcome: &Outcome) {
         if let Ok(mut seeds) = self.seeds.lock() {
             seeds.insert(outcome.seed, of_run(outcome));
         }

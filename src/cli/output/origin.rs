@@ -12,7 +12,7 @@ pub(crate) fn algorithm(runner: &Runner<'_>) -> String {
         ALGORITHMS.iter().find(|(known, _)| *known == name).map_or(name, |(_, title)| title)
     };
     if runner.external().is_none() {
-        return title(runner.entry().name()).to_owned();
+        return title(runner.protocol().name()).to_owned();
     }
 
     match runner.declared_algorithm() {

@@ -35,7 +35,7 @@ impl Outputs {
     /// that gains one is covered.
     pub(crate) fn of(cli: &Cli, typed: &ArgMatches) -> Outputs {
         let result = match cli.command {
-            Command::Shrink(_) => Content::Reduced,
+            Command::Shrink(_) => Content::ShrunkFile,
             Command::Merge(_) => Content::Share,
             _ => Content::Report,
         };
@@ -146,7 +146,7 @@ impl Outputs {
         let result = match content {
             None => check_folder(path),
             // `shrink` also takes a directory.
-            Some(Content::Reduced) if path.is_dir() => check_folder(path),
+            Some(Content::ShrunkFile) if path.is_dir() => check_folder(path),
             _ if path.is_dir() => Err("it is a directory".to_owned()),
             _ if path.is_symlink() => check_folder(resolved(path).parent().unwrap_or(path)),
             _ => check_folder(path.parent().unwrap_or(path)),

@@ -72,13 +72,16 @@ fn failure(app: &App, run: &One<'_>) -> Option<ShownFailure> {
         scenario.title += &format!(" ({})", variant.name);
     }
 
-    let sound = without_bugs(app.catalogue, runner, &scenario);
+    let without_bug = without_bugs(app.catalogue, runner, &scenario);
 
-    // A reduced run names its property, and gets the same story again.
-    if trace.details.is_reduced {
+    // A reduced run names its property, and gets the same counterexample again.
+    if trace.details.is_shrunk {
         scenario.regression = runner.scenario.regression.clone();
     }
-    Some(ShownFailure { scenario: format::write(&scenario, &app.catalogue, &[]).ok()?, sound })
+    Some(ShownFailure {
+        scenario: format::write(&scenario, &app.catalogue, &[]).ok()?,
+        without_bug,
+    })
 }
 
 /// The text of a scenario with one protocol, without its planted bugs. None if it has none.
@@ -87,12 +90,12 @@ pub(crate) fn without_bugs(
     runner: &Runner<'_>,
     scenario: &Scenario,
 ) -> Option<String> {
-    let mut sound = scenario.clone();
-    sound.subjects[0].options = runner.without_bugs(&scenario.subjects[0].options)?;
+    let mut without_bug = scenario.clone();
+    without_bug.subjects[0].options = runner.without_bugs(&scenario.subjects[0].options)?;
 
     // Nothing may say any more that it fails.
-    sound.title = "The same faults, without the planted bug".into();
-    sound.regression = Default::default();
-    sound.expect.breaks.clear();
-    format::write(&sound, &catalogue, &[]).ok()
+    without_bug.title = "The same faults, without the planted bug".into();
+    without_bug.regression = Default::default();
+    without_bug.expect.breaks.clear();
+    format::write(&without_bug, &catalogue, &[]).ok()
 }

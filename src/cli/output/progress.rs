@@ -50,8 +50,8 @@ impl Goal {
                 let left = Duration::from_secs(((all - done) as f64 / speed).round() as u64);
                 format!("{so_far}, about {} left", rough(left))
             }
-            Goal::Time(most) => {
-                format!("{so_far}, at most {} left", rough(most.saturating_sub(elapsed)))
+            Goal::Time(max) => {
+                format!("{so_far}, at most {} left", rough(max.saturating_sub(elapsed)))
             }
         }
     }
@@ -111,8 +111,8 @@ impl Progress {
     }
 
     /// Starts work that ends after this time at the latest.
-    pub(crate) fn timed(what: &str, most: Span, quiet: bool) -> Progress {
-        Progress::towards(Goal::Time(Duration::from_nanos(most.0)), what, quiet)
+    pub(crate) fn timed(what: &str, max: Span, quiet: bool) -> Progress {
+        Progress::towards(Goal::Time(Duration::from_nanos(max.0)), what, quiet)
     }
 
     fn towards(goal: Goal, what: &str, quiet: bool) -> Progress {

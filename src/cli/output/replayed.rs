@@ -1,12 +1,13 @@
-//! The text of a replay. For a failure: the violation, its story, the states that matter, and the next commands.
+//! The text of a replay. For a failure: the violation, its counterexample, the states that matter, and the next
+//! commands.
 
 use crate::cli::output::dry_run::profile;
 use crate::cli::output::single_run::One;
 use crate::cli::output::{invocation, origin};
-use crate::failures::story::about_property;
+use crate::failures::counterexample::about_property;
 use reports::words::fill;
-use reports::{Layout, story};
-use runner::tally;
+use reports::{Layout, counterexample};
+use runner::summarize;
 use sim_core::judge::{Source, State};
 use sim_core::outcome::{Finding, Verdict};
 use std::path::Path;
@@ -30,7 +31,7 @@ impl Replayed<'_> {
         let One { runner, outcome, trace, .. } = self.run;
 
         // The seed of a shrunk run is part of its file, and means nothing in the original scenario.
-        let is_shrunk = trace.details.is_reduced && story::lead(outcome, trace).is_some();
+        let is_shrunk = trace.details.is_shrunk && counterexample::lead(outcome, trace).is_some();
         let seed = if is_shrunk { String::new() } else { format!(" · seed {}", outcome.seed) };
         let mut head = format!(
             "{} · {}{seed} · {} steps · digest {}\n",
@@ -51,7 +52,7 @@ impl Replayed<'_> {
 
         let has_other =
             runner.failures(outcome).iter().any(|finding| finding.verdict == Verdict::Broken);
-        match story::lead(outcome, trace) {
+        match counterexample::lead(outcome, trace) {
             _ if outcome.has_known_failure() && !has_other => head + &self.known_failure(layout),
             Some(lead) => head + &self.failure(lead, layout),
             None => head + &self.without_violation(layout),
@@ -62,46 +63,51 @@ impl Replayed<'_> {
         let One { runner, case, outcome, trace, judgement, .. } = self.run;
 
         let mut text = String::new();
-        for claim in
-            judgement.with(State::Excused).filter(|claim| claim.source == Source::KnownFailure)
+        for check in
+            judgement.with(State::Excused).filter(|check| check.source == Source::KnownFailure)
         {
-            text += &format!("{}: {}\n", claim.name, claim.why);
+            text += &format!("{}: {}\n", check.name, check.why);
         }
         text.extend(self.missed.iter().map(|line| format!("{line}\n")));
 
         let findings = outcome.known_failures().map(|(_, finding)| finding);
         if let Some(first) = findings.min_by_key(|finding| (finding.at.is_none(), finding.at)) {
             let about = about_property(runner, &first.property);
-            let violation = tally::breach(outcome, first);
-            text +=
-                &format!("\n{}\n", story::text(&violation, about, trace, self.is_verbose, layout));
+            let violation = summarize::violation(outcome, first);
+            text += &format!(
+                "\n{}\n",
+                counterexample::text(&violation, about, trace, self.is_verbose, layout)
+            );
         }
         text + &profile(runner, case, self.is_verbose) + &self.warnings() + &self.undecided()
     }
 
-    /// Writes the text of a run with a violation. `lead` is the finding whose story comes first.
+    /// Writes the text of a run with a violation. `lead` is the finding whose counterexample comes first.
     fn failure(&self, lead: &Finding, layout: Layout) -> String {
         let One { runner, case, outcome, trace, properties, .. } = self.run;
-        let story = |finding: &Finding| {
+        let counterexample = |finding: &Finding| {
             let about = about_property(runner, &finding.property);
-            let violation = tally::breach(outcome, finding);
-            format!("\n{}", story::text(&violation, about, trace, self.is_verbose, layout))
+            let violation = summarize::violation(outcome, finding);
+            format!("\n{}", counterexample::text(&violation, about, trace, self.is_verbose, layout))
         };
 
-        // Start with the caveats if the story is about a property that is not promised, and so not about the verdict.
+        // Start with the caveats if the counterexample is about a property that is not promised, and so not about the
+        // verdict.
         let mut text = if lead.promised { String::new() } else { self.caveats() };
-        text += &story(lead);
+        text += &counterexample(lead);
 
-        // The other violations get their own stories only with `--verbose`.
+        // The other violations get their own counterexamples only with `--verbose`.
         if self.is_verbose {
-            text.extend(story::further(outcome, trace, properties).into_iter().map(story));
+            text.extend(
+                counterexample::further(outcome, trace, properties).into_iter().map(counterexample),
+            );
         } else {
-            text += &story::further_text(outcome, trace, properties, layout);
+            text += &counterexample::further_text(outcome, trace, properties, layout);
         }
 
         // A reduced run is small only because it was reduced, and tests little besides its violation. So only
         // `--verbose` shows it in full.
-        let is_whole = self.is_verbose || !trace.details.is_reduced;
+        let is_whole = self.is_verbose || !trace.details.is_shrunk;
         if is_whole {
             text += &reports::small::whole(outcome, trace, layout);
         }
@@ -138,7 +144,7 @@ impl Replayed<'_> {
 
         text += &reports::small::whole(outcome, trace, layout);
         if undecided.is_empty() && outcome.details.small.is_none() {
-            // A missed limit has no story, so its page is the next step.
+            // A missed limit has no counterexample, so its page is the next step.
             let replay = if self.missed.is_empty() { "" } else { self.run.reproduce };
             text += &format!("\n{}", reports::typical::text(outcome, trace, (1, replay), layout));
         }
@@ -178,7 +184,7 @@ impl Replayed<'_> {
         let mut text = String::new();
         for finding in self.with(Verdict::NotJudged) {
             let (property, why) = (&finding.property, &finding.why());
-            if self.run.judgement.with(State::Open).any(|claim| claim.name == *property) {
+            if self.run.judgement.with(State::Open).any(|check| check.name == *property) {
                 text += &format!("{property} was not judged: {why}\n");
             }
         }
@@ -202,7 +208,7 @@ impl Replayed<'_> {
             text += &format!("In detail:  {reproduce} --verbose\n");
         }
 
-        let is_smallest = trace.details.is_reduced || trace.details.ordered_until.is_some();
+        let is_smallest = trace.details.is_shrunk || trace.details.ordered_until.is_some();
         if let Some(file) = self.file.filter(|_| !is_smallest && !runner.is_real_time()) {
             let file = invocation::quoted(&file.to_string_lossy());
             text += &format!("Shrink it:  {} shrink {file}\n", invocation::typed());

@@ -55,7 +55,7 @@ fn counterexample(
     let origin = Origin::among(&target.summary);
 
     if let Some(find) = store.witnesses_of(bug).first().filter(|_| bug.runs > 0) {
-        let Some(smallest) = auto_shrink::of(&target.reduced, &find.violation()) else {
+        let Some(smallest) = auto_shrink::of(&target.shrunk, &find.violation()) else {
             let case = find.failure.case(store.runner);
             return Some(single_run::page(app, store.runner, &case, origin, &bug.replay));
         };
@@ -90,7 +90,7 @@ fn write_one_run(
     let worst = with_runs.min_by_key(|(target, _)| {
         (std::cmp::Reverse(target.summary.verdict()), target.summary.broken.is_empty())
     });
-    let (Reported { summary, reduced, .. }, store) = match worst {
+    let (Reported { summary, shrunk, .. }, store) = match worst {
         Some(worst) if !app.is_stopped() => worst,
         _ => {
             app.warn("the search ended early, so --report, --export and --trace write nothing");
@@ -102,8 +102,8 @@ fn write_one_run(
 
     // Prefer the reduced run of the first stored violation, because it is the easiest to read.
     let first = summary.broken.iter().find(|violation| store.file_of(violation).is_some());
-    if let Some(smallest) = first.and_then(|first| auto_shrink::of(reduced, first)) {
-        return write_reduced_run(app, views, smallest, summary);
+    if let Some(smallest) = first.and_then(|first| auto_shrink::of(shrunk, first)) {
+        return write_shrunk_run(app, views, smallest, summary);
     }
 
     // Otherwise take the case of a stored failure: in a guided search, the seed alone does not give the run.
@@ -122,7 +122,7 @@ fn write_one_run(
 }
 
 /// Writes the files that show a reduced run, and makes it the run that `last` means.
-fn write_reduced_run(
+fn write_shrunk_run(
     app: &App,
     views: &Views,
     smallest: &Smallest,

@@ -7,10 +7,10 @@ use crate::cli::output::overwrite_guard::is_stream;
 use crate::cli::output::{invocation, origin, page_events, terminal};
 use crate::cli::runs::user_programs;
 use crate::cli::select::overrides;
-use crate::failures::story::is_huge;
+use crate::failures::counterexample::is_huge;
 use reports::export::{self, Shown};
 use reports::page::Context;
-use reports::{Layout, story};
+use reports::{Layout, counterexample};
 use runner::run::{Case, Extras, Runner, TraceDetail};
 use sim_core::summary::Summary;
 use sim_core::trace::Trace;
@@ -79,7 +79,7 @@ impl Views {
                 "--export pcap works only for unmodified programs (the protocol `server`), but \
                  this run has the protocol `{}`; to see its messages, use --export \
                  perfetto=FILE or --trace",
-                runner.entry().name()
+                runner.protocol().name()
             ));
         }
         Ok(())
@@ -135,7 +135,7 @@ impl Views {
         if let Some(path) = &self.report.path {
             write_whole(&name(path), html(app, run, origin).as_bytes())?;
             page_events::shown(app, run, &name(path));
-            let which = match trace.details.is_reduced {
+            let which = match trace.details.is_shrunk {
                 true => String::new(),
                 false => format!(" of seed {}", case.seed),
             };
@@ -145,13 +145,13 @@ impl Views {
         // Write the formats of other tools.
         let title = format!("{} · seed {}", runner.name, case.seed);
         let violation = violation.unwrap_or_default();
-        let shown = Shown { title: &title, outcome, trace, breach: &violation };
+        let shown = Shown { title: &title, outcome, trace, violation: &violation };
         for Export { form, path } in &self.export {
             let bytes = if let Some(form) = export::form(form) {
                 (form.write)(&shown).into_bytes()
             } else {
                 // Run the seed again to capture its packets, because a trace has only the first bytes of each.
-                let run_again = || drop(runner.entry().run(&case.job(Extras::default()), &()));
+                let run_again = || drop(runner.protocol().run(&case.job(Extras::default()), &()));
                 user_programs::capture_packets(&run_again)
                     .map_err(|why| format!("cannot export the packets: {why}"))?
             };
@@ -188,7 +188,7 @@ fn record<T>(
 
     let outcome = &ran.outcome;
     let trace = &mut ran.trace.unwrap_or_default();
-    story::choose_lead(outcome, trace, &summary);
+    counterexample::choose_lead(outcome, trace, &summary);
     if extras.trace == TraceDetail::States {
         runner.mark_bugs(case, outcome, trace);
     }
@@ -255,7 +255,7 @@ pub(crate) fn before_seed(runner: &Runner<'_>) -> String {
 fn without_seed(runner: &Runner<'_>) -> String {
     let protocol = match runner.scenario.subjects.as_slice() {
         [_] => String::new(),
-        _ => format!(" --protocol {}", runner.entry().name()),
+        _ => format!(" --protocol {}", runner.protocol().name()),
     };
     let program = invocation::typed();
     let name = invocation::quoted(&runner.name);

@@ -32,7 +32,7 @@ pub(crate) fn table(name: &str, topology: &Sites, nodes: u32, clients: u32) -> S
 /// The table for the largest cluster of a scenario. Empty without a topology, or if seeds can draw another one.
 /// `tolerating` gives the number of nodes that tolerates some faults.
 pub(crate) fn of(scenario: &Scenario, tolerating: &dyn Fn(u32) -> u32) -> String {
-    let shipped = scenario.network.topology.as_deref().and_then(Topology::named);
+    let built_in = scenario.network.topology.as_deref().and_then(Topology::named);
     let topology = Sites::of(&scenario.network);
     let Some(topology) = topology.filter(|_| !scenario.keys.is_drawn("network.topology")) else {
         return String::new();
@@ -43,7 +43,7 @@ pub(crate) fn of(scenario: &Scenario, tolerating: &dyn Fn(u32) -> u32) -> String
         Count::Tolerate(faults) => tolerating(*faults),
     };
     table(
-        shipped.map_or("the scenario", |shipped| shipped.name),
+        built_in.map_or("the scenario", |built_in| built_in.name),
         &topology,
         nodes,
         scenario.clients.count,

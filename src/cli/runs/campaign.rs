@@ -20,7 +20,7 @@ use runner::run::Runner;
 use scenarios::library;
 use sim_core::Span;
 use sim_core::fault::FaultKind;
-use sim_core::judge::{self, Claim, State};
+use sim_core::judge::{self, Check, State};
 use sim_core::summary::{Expectation, Hunt, SeedViolation, Summary};
 use std::path::Path;
 
@@ -63,21 +63,22 @@ pub(crate) fn sources(
     all.into_iter().map(|source| overrides::apply(app.catalogue, source?)).collect()
 }
 
-/// The shipped swarm tests of a protocol, or else a generated one. `is_named` is whether the user has asked for it.
+/// The built-in swarm tests of a protocol, or else a generated one. `is_named` is whether the user has asked for it.
 fn swarm_tests(
     app: &App,
-    entry: &dyn protocols::DynProtocol,
+    protocol: &dyn protocols::DynProtocol,
     is_named: bool,
 ) -> Vec<Result<Source, Error>> {
     let read = |name: &str, text: &str| scenario_files::read(app.catalogue, name, text.as_bytes());
 
-    // A user's protocol may have the name of a shipped one, but other options.
-    let shipped = library::swarms(entry.name()).map(|swarm| read(swarm.name, swarm.text));
-    let mut tests = Vec::from_iter(shipped.filter(|read| entry.info().is_built_in || read.is_ok()));
+    // A user's protocol may have the name of a built-in one, but other options.
+    let built_in = library::swarms(protocol.name()).map(|swarm| read(swarm.name, swarm.text));
+    let mut tests =
+        Vec::from_iter(built_in.filter(|read| protocol.info().is_built_in || read.is_ok()));
 
     // The swarm test of a protocol also draws its other forms, so a form gets its own only on request.
-    if tests.is_empty() && (is_named || !protocol_names::is_form(app.catalogue, entry.name())) {
-        tests.push(read(&format!("{}/swarm", entry.name()), &swarm_of(entry)));
+    if tests.is_empty() && (is_named || !protocol_names::is_form(app.catalogue, protocol.name())) {
+        tests.push(read(&format!("{}/swarm", protocol.name()), &swarm_of(protocol)));
     }
     tests
 }
@@ -97,19 +98,19 @@ fn of_argument(app: &App, name: &str) -> Result<Vec<Source>, Error> {
 }
 
 /// Writes the swarm test for a protocol that ships without one.
-pub(crate) fn swarm_of(entry: &dyn protocols::DynProtocol) -> String {
+pub(crate) fn swarm_of(protocol: &dyn protocols::DynProtocol) -> String {
     // Use the usual sizes of cluster that the protocol allows, or else its smallest size.
-    let allowed = &entry.info().sizes;
+    let allowed = &protocol.info().sizes;
     let mut sizes: Vec<u32> = [3, 4, 5, 7].into_iter().filter(|n| allowed.contains(n)).collect();
     if sizes.is_empty() {
         sizes.push(*allowed.start());
     }
 
-    let name = entry.name();
-    let clients = if entry.info().loads.is_empty() { "" } else { "[clients]\ncount = 3\n" };
-    let readers = swarm_readers(entry);
-    let cuts = swarm_cuts(entry);
-    let networks = swarm_networks(entry);
+    let name = protocol.name();
+    let clients = if protocol.info().loads.is_empty() { "" } else { "[clients]\ncount = 3\n" };
+    let readers = swarm_readers(protocol);
+    let cuts = swarm_cuts(protocol);
+    let networks = swarm_networks(protocol);
     format!(
         "title = \"Swarm test of {name}\"\nprotocol = \"{name}\"\nnodes = {{ any = {sizes:?} }}\n\
          duration = \"12s\"\nseeds = 1000\n\n[swarm]\nnetwork = [{networks}]\n{readers}{cuts}\n{clients}\n\
@@ -118,13 +119,13 @@ pub(crate) fn swarm_of(entry: &dyn protocols::DynProtocol) -> String {
 }
 
 /// Returns the line of `[swarm]` that gives some seeds many readers, if the workload has any.
-fn swarm_readers(entry: &dyn protocols::DynProtocol) -> &'static str {
+fn swarm_readers(protocol: &dyn protocols::DynProtocol) -> &'static str {
     // Look at the keys of the load, because a user's own can have the name of one of ours.
     let generator = schemars::generate::SchemaSettings::default()
         .with(|settings| settings.inline_subschemas = true);
-    let load = entry.format().load_schema(&mut generator.into_generator()).to_value();
+    let load = protocol.format().load_schema(&mut generator.into_generator()).to_value();
     let has = |keys: [&str; 2]| keys.iter().all(|key| load["properties"].get(key).is_some());
-    match entry.info().loads.first().copied() {
+    match protocol.info().loads.first().copied() {
         Some("kv" | "register") if has(["keys", "gets"]) => {
             "clients = [{}, {}, {}, { count = 8, keys = 1, gets = 30 }]\n"
         }
@@ -137,12 +138,13 @@ fn swarm_readers(entry: &dyn protocols::DynProtocol) -> &'static str {
 
 /// Returns the line of `[swarm]` that adds partitions for an election that may have two leaders during one, and still
 /// promises one leader after it.
-fn swarm_cuts(entry: &dyn protocols::DynProtocol) -> &'static str {
-    let options = entry.format().default_options();
-    let recovers_from_cuts = entry.contract(&options).promises().iter().any(|promise| {
+fn swarm_cuts(protocol: &dyn protocols::DynProtocol) -> &'static str {
+    let options = protocol.format().default_options();
+    let recovers_from_cuts = protocol.contract(&options).promises().iter().any(|promise| {
         promise.property == "leader-again" && promise.under.contains(&FaultKind::Cut)
     });
-    if recovers_from_cuts && !entry.contract(&options).tolerated_faults().contains(&FaultKind::Cut)
+    if recovers_from_cuts
+        && !protocol.contract(&options).tolerated_faults().contains(&FaultKind::Cut)
     {
         "nemesis = [{}, {}, {}, { kinds = [\"cut\"], beyond = true }]\n"
     } else {
@@ -151,8 +153,8 @@ fn swarm_cuts(entry: &dyn protocols::DynProtocol) -> &'static str {
 }
 
 /// Returns the networks of `[swarm]`. They keep the protocol's bound on delays, because it promises nothing beyond it.
-fn swarm_networks(entry: &dyn protocols::DynProtocol) -> String {
-    let Some((bound, _)) = entry.contract(&entry.format().default_options()).max_delay else {
+fn swarm_networks(protocol: &dyn protocols::DynProtocol) -> String {
+    let Some((bound, _)) = protocol.contract(&protocol.format().default_options()).max_delay else {
         return r#"{}, { delay = "1ms..5ms" }, { delay = { median = "2ms", p99 = "20ms" } }"#
             .to_owned();
     };
@@ -168,7 +170,7 @@ pub(crate) struct Reported {
     /// The numbers.
     pub summary: Summary,
     /// The shrunk witnesses.
-    pub reduced: Vec<Smallest>,
+    pub shrunk: Vec<Smallest>,
     /// The bugs of the corpus.
     pub tracked: Vec<Tracked>,
 }
@@ -185,17 +187,17 @@ pub(crate) fn report(
 ) -> Reported {
     let runner = store.runner;
     let mut summary = sum_up(runner, hunted, is_strict);
-    regressions::add_claims(known, &mut summary);
+    regressions::add_checks(known, &mut summary);
     let replay = |file: &Path| replay_command(invocation::typed(), file);
     tracker::add_to(&mut summary, &hunted.tracked, store, &replay);
     let has_no_runs = summary.seeds.run == 0;
 
     // Shrink first, so that the report can show the reduced runs.
-    let reduced = auto_shrink::all(app, store, &summary, shrinking);
-    let summary = summary::print(app, store, summary, &reduced);
+    let shrunk = auto_shrink::all(app, store, &summary, shrinking);
+    let summary = summary::print(app, store, summary, &shrunk);
 
     // Add the result to the JUnit report, and note skipped seeds. An endless search always stops before its last seed.
-    add_suite(app, &summary, store, &reduced);
+    add_suite(app, &summary, store, &shrunk);
     let (_, end_of_seeds) = hunted.seeds;
     if let Some(cut) = hunted.cut
         && end_of_seeds != ENDLESS
@@ -213,7 +215,7 @@ pub(crate) fn report(
             runner.name
         ));
     }
-    Reported { exit: Exit::of(&summary), summary, reduced, tracked: hunted.tracked.clone() }
+    Reported { exit: Exit::of(&summary), summary, shrunk, tracked: hunted.tracked.clone() }
 }
 
 /// Ends the output of a search with the table of its bugs, and adds those of a corpus to the JUnit report.
@@ -229,22 +231,22 @@ pub(crate) fn print_bugs(app: &App, reported: &[Reported]) {
     app.junit.add(|report| report.add_cases("bugs", &Vec::from_iter(cases)));
 }
 
-/// Opens the claims that need more seeds than the time has allowed. Of a shipped scenario, the user has written only
+/// Opens the checks that need more seeds than the time has allowed. Of a built-in scenario, the user has written only
 /// the planted bugs.
 pub(crate) fn stop_waiting(summary: &mut Summary, runner: &Runner<'_>) {
-    let is_shipped = library::is_shipped(&runner.name);
-    for claim in summary.open_claims.iter_mut().filter(|claim| claim.state == State::Pending) {
-        if !is_shipped || claim.source == judge::Source::Bug {
-            claim.state = State::Open;
+    let is_built_in = library::is_built_in(&runner.name);
+    for check in summary.untested.iter_mut().filter(|check| check.state == State::Pending) {
+        if !is_built_in || check.source == judge::Source::Bug {
+            check.state = State::Open;
         }
     }
 
     let compares = !runner.scenario.expect.between.is_empty();
     let is_waiting = summary.expectations.iter().any(|expectation| expectation.needs.is_some());
-    if !is_shipped && summary.seeds.run < runner.scenario.seeds && (compares || is_waiting) {
+    if !is_built_in && summary.seeds.run < runner.scenario.seeds && (compares || is_waiting) {
         let why = "the time ended before all seeds of the scenario had run";
-        let claim = Claim::open(judge::Source::Runs, "the expectations", why);
-        summary.open_claims.push(claim.advising("raise --max-time"));
+        let check = Check::open(judge::Source::Runs, "the expectations", why);
+        summary.untested.push(check.advising("raise --max-time"));
     }
 }
 
@@ -342,35 +344,35 @@ pub(crate) fn suite_name(summary: &Summary) -> String {
     format!("{} {}", summary.protocol, summary.scenario)
 }
 
-/// Adds a target to the JUnit report, with the stories of its failures.
+/// Adds a target to the JUnit report, with the counterexamples of its failures.
 pub(crate) fn add_suite(
     app: &App,
     summary: &Summary,
     store: &FailureStore<'_>,
-    reduced: &[Smallest],
+    shrunk: &[Smallest],
 ) {
     app.junit.add(|report| {
-        let mut stories = Vec::new();
+        let mut counterexamples = Vec::new();
         for violation in summary.failures().filter(|violation| !summary.is_limit(violation)) {
             let Some(find) = store.find_of(violation) else { continue };
-            let story = match auto_shrink::of(reduced, violation) {
-                Some(smallest) => reduced_story(smallest, violation),
-                None => store.story_of(violation, &find),
+            let counterexample = match auto_shrink::of(shrunk, violation) {
+                Some(smallest) => shrunk_counterexample(smallest, violation),
+                None => store.counterexample_of(violation, &find),
             };
-            stories.push((violation, story));
+            counterexamples.push((violation, counterexample));
         }
-        report.add_summary(summary, &stories);
+        report.add_summary(summary, &counterexamples);
     });
     app.junit.done(&suite_name(summary));
 }
 
-/// The story of a reduced run, with the commands that replay it and the original violation.
-fn reduced_story(smallest: &Smallest, original: &SeedViolation) -> String {
+/// The counterexample of a reduced run, with the commands that replay it and the original violation.
+fn shrunk_counterexample(smallest: &Smallest, original: &SeedViolation) -> String {
     let layout = reports::Layout::default();
-    let story = smallest.story(false, layout) + &smallest.origin(layout);
+    let counterexample = smallest.counterexample(false, layout) + &smallest.origin(layout);
     let replay = &smallest.violation.replay;
     format!(
-        "{story}\nShrunk run:  {replay}\nFirst failing run (seed {}):  {}\n",
+        "{counterexample}\nShrunk run:  {replay}\nFirst failing run (seed {}):  {}\n",
         original.seed, original.replay
     )
 }

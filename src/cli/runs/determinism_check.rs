@@ -4,7 +4,7 @@ use protocols::run::DETERMINISTIC;
 use runner::fingerprint::fingerprint;
 use runner::run::Runner;
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::summary::{PropertyTally, SeedViolation, Summary};
+use sim_core::summary::{PropertyCounts, SeedViolation, Summary};
 use std::collections::BTreeMap;
 
 /// The verdict with which a summary counts this run.
@@ -21,7 +21,7 @@ pub(crate) fn judge(
     seeds: &BTreeMap<u64, Verdict>,
     summary: &mut Summary,
 ) -> Option<String> {
-    let first = runner.unsteady(*seeds.keys().next()?);
+    let first = runner.divergence(*seeds.keys().next()?);
     let why = "two runs of this seed differ";
 
     // Add a violation for each seed that has none of this property yet.
@@ -34,14 +34,14 @@ pub(crate) fn judge(
         }
 
         // Move the seed from the count of its first verdict to that of the failed seeds.
-        let tally = &mut summary.seeds;
+        let counts = &mut summary.seeds;
         let before = match verdict {
-            Verdict::Holds | Verdict::NotJudged => &mut tally.held,
-            Verdict::Unknown => &mut tally.unknown,
-            Verdict::Broken => &mut tally.broken,
+            Verdict::Holds | Verdict::NotJudged => &mut counts.held,
+            Verdict::Unknown => &mut counts.unknown,
+            Verdict::Broken => &mut counts.broken,
         };
         *before = before.saturating_sub(1);
-        tally.broken += 1;
+        counts.broken += 1;
 
         summary.broken.push(SeedViolation {
             seed,
@@ -55,13 +55,13 @@ pub(crate) fn judge(
     }
 
     // Count the property again, and put it first in the report.
-    let unsteady = summary.broken.iter().filter(|violation| violation.property == DETERMINISTIC);
-    let broken = unsteady.count() as u64;
+    let divergence = summary.broken.iter().filter(|violation| violation.property == DETERMINISTIC);
+    let broken = divergence.count() as u64;
     let held = summary.seeds.run.saturating_sub(broken);
     let property = DETERMINISTIC.to_owned();
-    summary.properties.retain(|tally| tally.property != property);
-    let tally = PropertyTally { property, promised: true, held, broken, ..Default::default() };
-    summary.properties.insert(0, tally);
+    summary.properties.retain(|counts| counts.property != property);
+    let counts = PropertyCounts { property, promised: true, held, broken, ..Default::default() };
+    summary.properties.insert(0, counts);
 
     let place = first.step.map_or("at the end".into(), |step| format!("at step {step}"));
     Some(format!(

@@ -87,8 +87,8 @@ pub(crate) fn show_seen_lines() {
 }
 
 /// Whether a protocol cannot run with its default options.
-pub(crate) fn needs_path(entry: &dyn protocols::DynProtocol) -> bool {
-    !entry.info().adapter.first_files().is_empty()
+pub(crate) fn needs_path(protocol: &dyn protocols::DynProtocol) -> bool {
+    !protocol.info().adapter.first_files().is_empty()
 }
 
 /// Whether a scenario runs a program that the command line does not allow.

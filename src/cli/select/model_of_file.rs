@@ -1,4 +1,4 @@
-//! `mine.toml+bully`: a shipped protocol in the scenario of a file.
+//! `mine.toml+bully`: a built-in protocol in the scenario of a file.
 
 use super::scenario_files::{self, Source, read};
 use crate::cli::error::Error;
@@ -8,10 +8,10 @@ use protocols::{Catalogue, DynProtocol};
 pub(crate) fn source(
     catalogue: Catalogue,
     file: &Source,
-    entry: &dyn DynProtocol,
+    protocol: &dyn DynProtocol,
 ) -> Result<Source, Error> {
-    let name = format!("{}+{}", file.name, entry.name());
-    let Some(text) = scenarios::format::with_model(&file.text, &file.scenario, entry) else {
+    let name = format!("{}+{}", file.name, protocol.name());
+    let Some(text) = scenarios::format::with_model(&file.text, &file.scenario, protocol) else {
         return Err(format!(
             "{name} works only if the file runs unmodified programs or a built-in protocol, and \
              has no variants; write a second scenario file instead"
@@ -20,7 +20,7 @@ pub(crate) fn source(
     };
     read(catalogue, &name, text.as_bytes()).map_err(|why| {
         let file = &file.name;
-        let model = entry.name();
+        let model = protocol.name();
         format!(
             "{model} cannot run {file}; remove the parts below, or write a second scenario \
              file\n\n\

@@ -68,7 +68,7 @@ pub(crate) fn apply(catalogue: Catalogue, source: Source) -> Result<Source, Erro
     Ok(Source { name, text, scenario })
 }
 
-/// A shipped scenario often names options, messages or properties that only its own protocol has.
+/// A built-in scenario often names options, messages or properties that only its own protocol has.
 fn with_advice(error: Error, name: &str, before: &Scenario, catalogue: Catalogue) -> Error {
     let other = all().iter().find_map(|setting| {
         catalogue.get(setting.text.strip_prefix("protocol=")?.trim_matches(['"', '\'']))

@@ -131,7 +131,7 @@ fn correct_measures(catalogue: Catalogue, measures: &mut [String]) -> Result<(),
     for text in measures {
         *text = text.trim().to_lowercase();
         let all = with_own(&Vec::from_iter(
-            catalogue.iter().flat_map(|entry| entry.info().measures.clone()),
+            catalogue.iter().flat_map(|protocol| protocol.info().measures.clone()),
         ));
         let (name, statistic) = match text.split_once('.') {
             Some((name, statistic)) => (name, Some(statistic)),

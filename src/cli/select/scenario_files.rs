@@ -1,4 +1,4 @@
-//! Finds scenarios: files, shipped ones, and standard input.
+//! Finds scenarios: files, built-in ones, and standard input.
 
 use crate::cli::error::Error;
 use crate::cli::output::{invocation, terminal};
@@ -8,14 +8,14 @@ use crate::cli::{files, host};
 use crate::storage;
 use protocols::{Catalogue, DynProtocol};
 use scenarios::format::{self, Scenario, limits, other_name};
-use scenarios::library::{self, LIBRARY, Shipped};
+use scenarios::library::{self, BuiltIn, LIBRARY};
 use scenarios::near;
 use sim_core::text::decode;
 use std::path::Path;
 
 /// A scenario and the text that it was read from.
 pub(crate) struct Source {
-    /// The name of a shipped scenario, or the path; without the variant.
+    /// The name of a built-in scenario, or the path; without the variant.
     pub name: String,
     /// The complete file.
     pub text: String,
@@ -23,21 +23,21 @@ pub(crate) struct Source {
     pub scenario: Scenario,
 }
 
-/// Reads the scenario with this path, or the shipped one with this name. `-` is standard input. `raft,pbft` is the
+/// Reads the scenario with this path, or the built-in one with this name. `-` is standard input. `raft,pbft` is the
 /// scenario of their family with these protocols.
 ///
 /// # Errors
 ///
 /// All problems of the scenario.
 pub(crate) fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
-    // A file comes before a shipped scenario of the same name, and that comes before a directory.
+    // A file comes before a built-in scenario of the same name, and that comes before a directory.
     let path = Path::new(what);
     let is_file = || storage::exists(path) && !storage::is_dir(path);
     if files::is_standard(path) || is_file() {
         return read_file(catalogue, what);
     }
-    if let Some(shipped) = shipped(what) {
-        return read(catalogue, shipped.name, shipped.text.as_bytes());
+    if let Some(built_in) = built_in(what) {
+        return read(catalogue, built_in.name, built_in.text.as_bytes());
     }
     if storage::is_dir(path) {
         let files = invocation::quoted(what.trim_end_matches('/'));
@@ -60,7 +60,7 @@ pub(crate) fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
             })?;
     }
 
-    // `FILE+PROTOCOL` runs a shipped protocol in the scenario of a file.
+    // `FILE+PROTOCOL` runs a built-in protocol in the scenario of a file.
     if let Some((file, model)) = what.rsplit_once('+')
         && storage::is_file(file)
         && !model.contains('@')
@@ -100,29 +100,31 @@ pub(crate) fn named(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
     overrides::apply(catalogue, find(catalogue, what)?)
 }
 
-/// The protocol with this name, unless a file or a shipped scenario has it.
+/// The protocol with this name, unless a file or a built-in scenario has it.
 pub(crate) fn only_protocol(catalogue: Catalogue, what: &str) -> Option<&'static dyn DynProtocol> {
     let is_file = [what, &format!("{what}.toml")].iter().any(storage::is_file);
     let entry = protocol_names::protocol(catalogue, what)
         .ok()
-        .filter(|_| !is_file && shipped(what).is_none());
+        .filter(|_| !is_file && built_in(what).is_none());
     entry.filter(|entry| !user_programs::needs_path(*entry))
 }
 
 /// Like [`named`]. A protocol stands for a scenario with random faults of the kinds that it tolerates.
 pub(crate) fn or_protocol(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
-    let Some(entry) = only_protocol(catalogue, what) else { return named(catalogue, what) };
-    let name = format!("{}/soak", entry.name());
+    let Some(protocol) = only_protocol(catalogue, what) else { return named(catalogue, what) };
+    let name = format!("{}/soak", protocol.name());
     let soak =
-        library::named(&name).or(LIBRARY.iter().find(|shipped| shipped.name.starts_with(&name)));
-    let source =
-        match soak.or(library::swarms(entry.name()).next()).filter(|_| entry.info().is_built_in) {
-            Some(shipped) => read(catalogue, shipped.name, shipped.text.as_bytes())?,
-            None => read(catalogue, entry.name(), campaign::swarm_of(entry).as_bytes())?,
-        };
+        library::named(&name).or(LIBRARY.iter().find(|built_in| built_in.name.starts_with(&name)));
+    let source = match soak
+        .or(library::swarms(protocol.name()).next())
+        .filter(|_| protocol.info().is_built_in)
+    {
+        Some(built_in) => read(catalogue, built_in.name, built_in.text.as_bytes())?,
+        None => read(catalogue, protocol.name(), campaign::swarm_of(protocol).as_bytes())?,
+    };
     say_choice(
-        entry,
-        if source.name == entry.name() {
+        protocol,
+        if source.name == protocol.name() {
             "a swarm test, with random faults and settings"
         } else {
             &source.name
@@ -132,9 +134,9 @@ pub(crate) fn or_protocol(catalogue: Catalogue, what: &str) -> Result<Source, Er
 }
 
 /// Says which scenarios stand for a protocol.
-pub(crate) fn say_choice(entry: &dyn DynProtocol, chosen: &str) {
+pub(crate) fn say_choice(protocol: &dyn DynProtocol, chosen: &str) {
     let program = invocation::typed();
-    let name = entry.name();
+    let name = protocol.name();
     terminal::note(&format!(
         "Using {chosen}, the default scenario of {name}. To see the others: {program} \
          list scenarios --protocol {name}"
@@ -195,10 +197,11 @@ pub(crate) fn forms(
     catalogue: Catalogue,
     protocols: &[&'static dyn DynProtocol],
 ) -> Vec<&'static dyn DynProtocol> {
-    let election = protocols.iter().find(|entry| entry.info().loads == ["who-leads"]);
-    let form = |entry| Some(library::fitting_forms(catalogue, &[*election?, entry])?[1]);
-    library::fitting_forms(catalogue, protocols)
-        .unwrap_or_else(|| protocols.iter().map(|entry| form(*entry).unwrap_or(*entry)).collect())
+    let election = protocols.iter().find(|protocol| protocol.info().loads == ["who-leads"]);
+    let form = |protocol| Some(library::fitting_forms(catalogue, &[*election?, protocol])?[1]);
+    library::fitting_forms(catalogue, protocols).unwrap_or_else(|| {
+        protocols.iter().map(|protocol| form(*protocol).unwrap_or(*protocol)).collect()
+    })
 }
 
 /// These protocols in the forms that fit each other.
@@ -230,10 +233,10 @@ pub(crate) fn comparable(
 }
 
 /// A line that names the protocols with which this one can be compared.
-fn advice_on_peers(catalogue: Catalogue, entry: &'static dyn DynProtocol) -> String {
-    let name = entry.name();
+fn advice_on_peers(catalogue: Catalogue, protocol: &'static dyn DynProtocol) -> String {
+    let name = protocol.name();
     let peers = catalogue.iter().filter(|peer| {
-        library::fitting_forms(catalogue, &[entry, *peer]).is_some_and(|forms| {
+        library::fitting_forms(catalogue, &[protocol, *peer]).is_some_and(|forms| {
             forms[0].name() != forms[1].name() && forms[1].name() == peer.name()
         }) && peer.name() != name
     });
@@ -250,18 +253,18 @@ fn advice_on_peers(catalogue: Catalogue, entry: &'static dyn DynProtocol) -> Str
     }
 }
 
-/// Whether a file or a shipped scenario has this name.
+/// Whether a file or a built-in scenario has this name.
 pub(crate) fn is_known(what: &str) -> bool {
     let file = what.rsplit_once('@').map_or(what, |(file, _)| file);
-    what.ends_with(".toml") && storage::is_file(what) || shipped(file).is_some()
+    what.ends_with(".toml") && storage::is_file(what) || built_in(file).is_some()
 }
 
-/// The shipped scenario with this name: in any spelling, and without its directory if no other one is called so.
-pub(crate) fn shipped(what: &str) -> Option<&'static Shipped> {
+/// The built-in scenario with this name: in any spelling, and without its directory if no other one is called so.
+pub(crate) fn built_in(what: &str) -> Option<&'static BuiltIn> {
     let name = what.strip_suffix(".toml").unwrap_or(what);
-    let same = || LIBRARY.iter().find(|shipped| near::is_same(shipped.name, name));
-    let last = |shipped: &&Shipped| {
-        let last = shipped.name.rsplit_once('/').map(|(_, last)| last);
+    let same = || LIBRARY.iter().find(|built_in| near::is_same(built_in.name, name));
+    let last = |built_in: &&BuiltIn| {
+        let last = built_in.name.rsplit_once('/').map(|(_, last)| last);
         last.is_some_and(|last| near::is_same(last, name))
     };
     let only = || {
@@ -340,7 +343,7 @@ pub(crate) fn with_matrices(text: &str, name: &str) -> Result<String, String> {
         Path::new(name).parent().filter(|_| storage::is_file(name)).unwrap_or(Path::new(""));
     format::matrix::include(text, &|path| {
         let path = folder.join(path);
-        files::read_whole(&path, format::matrix::MOST_BYTES).map_err(|why| {
+        files::read_whole(&path, format::matrix::MAX_BYTES).map_err(|why| {
             format!("{name}: cannot read {} for `round-trips`: {why}", path.display())
         })
     })
@@ -356,7 +359,7 @@ fn unknown(catalogue: Catalogue, what: &str) -> String {
     // The name of a protocol leads to one of its scenarios.
     if let Some(entry) = catalogue.iter().find(|entry| near::is_same(entry.name(), what)) {
         let name = entry.name();
-        let is_own = |shipped: &&Shipped| shipped.name.starts_with(&format!("{name}/"));
+        let is_own = |built_in: &&BuiltIn| built_in.name.starts_with(&format!("{name}/"));
         let own = library::named(&format!("{name}/soak"));
         let own = own.or_else(|| LIBRARY.iter().find(is_own));
         return match own {
@@ -372,16 +375,16 @@ fn unknown(catalogue: Catalogue, what: &str) -> String {
         };
     }
 
-    // A web page lacks some shipped scenarios, and has advice for those.
+    // A web page lacks some built-in scenarios, and has advice for those.
     if host::page().is_some()
         && let Some(advice) = library::left_out(what)
     {
         return advice;
     }
 
-    // Suggest the nearest shipped scenario or file.
+    // Suggest the nearest built-in scenario or file.
     let files = neighbours(what);
-    let names = LIBRARY.iter().map(|shipped| shipped.name);
+    let names = LIBRARY.iter().map(|built_in| built_in.name);
     let help = near::did_you_mean(what, names.chain(files.iter().map(String::as_str)));
     let help =
         help.unwrap_or_else(|| format!("`{program} list scenarios` shows the built-in ones"));

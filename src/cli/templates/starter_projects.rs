@@ -23,7 +23,7 @@ pub(crate) enum Language {
 
 struct Files {
     folder: &'static str,
-    /// The shipped protocol of this kind, and the feature that has it.
+    /// The built-in protocol of this kind, and the feature that has it.
     ours: &'static str,
     family: &'static str,
     rust: &'static str,

@@ -46,8 +46,8 @@ fn long_a_site_that_loses_its_service_shows_in_the_table() {
 
         let [healthy, lost] = medians("client-outage.p50");
         // A fault from the time 0 does not end the warm-up.
-        let least = if start == "0s" { 2 * SECOND } else { 28 * SECOND / 10 };
-        assert!(healthy == 0 && lost > least, "{healthy}, {lost}: {lines}");
+        let min = if start == "0s" { 2 * SECOND } else { 28 * SECOND / 10 };
+        assert!(healthy == 0 && lost > min, "{healthy}, {lost}: {lines}");
         let notes = &row(&table, "client-outage.p50")[1].notes;
         assert!(notes.concat().split([' ', ',']).any(|word| word == site), "{notes:?}: {lines}");
 

@@ -70,7 +70,8 @@ fn with_runner<T>(
 /// A search that no failure ends.
 fn whole(runner: &Runner<'_>, keys: &Explore, without: &[Reduction]) -> Exploration {
     let mut keys = keys.clone();
-    keys.breaks = Some(runner.entry().info().properties.iter().map(ToString::to_string).collect());
+    keys.breaks =
+        Some(runner.protocol().info().properties.iter().map(ToString::to_string).collect());
     let mut setup = Setup::new(runner, &keys, None).unwrap();
     setup.model.without = without.to_vec();
     let result = runner::explore::explore(runner, setup, "", &mut |_| None).0;
@@ -151,14 +152,14 @@ fn long_a_search_without_reductions_has_the_same_dead_ends() {
     );
     let (small, mut stuck) = (SMALL.into_iter().filter(|small| small.0 != "pbft"), 0);
     for small in small.flat_map(|small| [small, (small.0, small.1, "")]).chain([blocks]) {
-        let [reduced, plain] = [&[][..], &ALL]
+        let [shrunk, plain] = [&[][..], &ALL]
             .map(|without| with_runner(small, |runner, keys| whole(runner, keys, without)));
         let ends = |result: &Exploration| {
             let ends = result.witnesses.iter().filter(|one| one.is_dead_end);
             BTreeSet::from_iter(ends.map(|one| (one.name.clone(), one.events, one.bounds.all())))
         };
-        assert_eq!((ends(&reduced), &reduced.goals), (ends(&plain), &plain.goals), "{small:?}");
-        assert!(reduced.continued < plain.continued, "{small:?}");
+        assert_eq!((ends(&shrunk), &shrunk.goals), (ends(&plain), &plain.goals), "{small:?}");
+        assert!(shrunk.continued < plain.continued, "{small:?}");
         stuck += usize::from(!ends(&plain).is_empty());
     }
     assert!(stuck >= 5, "{stuck}");
@@ -217,6 +218,6 @@ fn a_bound_that_runs_out_is_no_dead_end() {
     let search = |timeouts| explore::<Greeter>().nodes(2).dead_ends(true).timeouts(timeouts);
     search(2).check();
     search(3).ordered_links().check();
-    let story = search(3).find().expect("all four greetings can be lost");
-    assert!(story.contains("stuck after 3 events"), "{story}");
+    let counterexample = search(3).find().expect("all four greetings can be lost");
+    assert!(counterexample.contains("stuck after 3 events"), "{counterexample}");
 }

@@ -1,4 +1,4 @@
-//! What the verdict of a search says, and what its stories show.
+//! What the verdict of a search says, and what its counterexamples show.
 
 use crate::conclusions::{has, says};
 use crate::sandbox::Room;

@@ -97,7 +97,7 @@ fn each_excuse_applies_to_right_code_and_hides_no_bug() {
         // Only a control run can show these bugs.
         let is_refuted = with_runner(&format!("{scenario}; {bug}"), |runner| {
             (0..2).map(|seed| runner.case(seed)).any(|case| {
-                let alone = runner.entry().run(&case.job(Default::default()), &());
+                let alone = runner.protocol().run(&case.job(Default::default()), &());
                 alone.outcome.verdict() == Verdict::Holds
                     && runner.run_case(&case, Default::default(), &()).outcome.verdict()
                         == Verdict::Broken
@@ -119,8 +119,9 @@ fn a_fault_without_an_earlier_effect_excuses_nothing() {
         "bully 3 3; bully.bugs = ['bully-skip-dead-highest-forever']; network.loss = '0.0001%'; \
          faults = [{ at = '1s', cut = 'n3 | rest', for = '1s' }]",
     ] {
-        let alone =
-            |runner: &Runner<'_>| runner.entry().run(&runner.case(0).job(Default::default()), &());
+        let alone = |runner: &Runner<'_>| {
+            runner.protocol().run(&runner.case(0).job(Default::default()), &())
+        };
         assert_eq!(with_runner(scenario, alone).outcome.verdict(), Verdict::Broken, "{scenario}");
     }
 }
@@ -291,7 +292,8 @@ fn a_title_changes_no_verdict() {
 fn a_search_that_is_stopped_after_a_violation_keeps_it() {
     use runner::campaign::{self, Portion, Run, Search, Target, Watch};
     use runner::failure::{Failure, Replayed};
-    use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+    use std::sync::atomic::AtomicU32;
+    use std::sync::atomic::Ordering::Relaxed;
 
     struct StopsSoon<'a>(AtomicU32, &'a Runner<'a>);
     impl Watch for StopsSoon<'_> {

@@ -50,11 +50,11 @@ fn sized_a_known_failure_hides_no_other_and_is_no_evidence() {
         demand(counted as usize + left.len() == failures(&before).len(), "each is counted", made)?;
 
         let other_runs = after.seeds.run - known_seeds.len() as u64;
-        let is_evidence = after.properties.iter().any(|tally| tally.held > other_runs);
+        let is_evidence = after.properties.iter().any(|counts| counts.held > other_runs);
         demand(!is_evidence && after.seeds.held == before.seeds.held, "it is no evidence", made)?;
         let is_written = |source| matches!(source, Source::Fault | Source::Setting | Source::Bug);
-        let claims = after.judgement().claims;
-        let is_green = claims.iter().all(|claim| !claim.withholds() || is_written(claim.source));
+        let checks = after.judgement().checks;
+        let is_green = checks.iter().all(|check| !check.withholds() || is_written(check.source));
         demand(other_runs > 0 || !found.is_empty() || is_green, "it keeps the build green", made)?;
 
         let report = junit::report(&[], &[(&after, Vec::new())]);

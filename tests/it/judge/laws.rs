@@ -7,7 +7,7 @@ use runner::between::{self, Side};
 use runner::campaign::{self, Portion, Run, Search, Target, Watch};
 use runner::run::{Extras, TraceDetail};
 use runner::shrink::{Task, shrink};
-use runner::tally::Collector;
+use runner::summarize::SummaryBuilder;
 use serde_json::{Value, json};
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
@@ -45,7 +45,7 @@ fn long_formats_searches_and_shares_agree() {
         demand(xml.contains("<failure ") == (word == "BROKEN"), "JUnit does", made)?;
         let is_red = xml.contains("<failure ") || xml.contains("<error ");
         demand(is_red == (word != "HOLDS"), "JUnit is green only for HOLDS", made)?;
-        let mut merged = Collector::default();
+        let mut merged = SummaryBuilder::default();
         for shard in [1, 0] {
             let portion = Portion { seeds: scenario.own_seeds(), shard, shards: 2 };
             let target =
@@ -98,9 +98,9 @@ fn sized_a_failed_seed_shrinks_to_a_scenario_that_fails() {
         let shrunk = shrink(&task, &AtomicBool::new(false), &|_, _| ());
 
         // The command names the property in the file. Otherwise, a limit without a value would only be untested.
-        let mut reduced = shrunk?.scenario;
-        reduced.regression.property = Some(property.clone());
-        let after = run_all(&runners(&reduced)[0]);
+        let mut smallest = shrunk?.scenario;
+        smallest.regression.property = Some(property.clone());
+        let after = run_all(&runners(&smallest)[0]);
         demand(
             after.verdict() == Verdict::Broken,
             &format!("the reduced scenario fails: {}", json(&after)["caveats"]),
@@ -270,7 +270,7 @@ fn sized_an_undecided_check_neither_raises_an_alarm_nor_hides_a_failure() {
         let runner = &runners(&scenario)[0];
 
         // These small histories hardly ever need a search, so no limit is small enough. Replace the result instead.
-        let mut collector = Collector::default();
+        let mut builder = SummaryBuilder::default();
         for seed in scenario.own_seeds() {
             let mut outcome = runner.run(seed, Extras::default()).outcome;
             for finding in &mut outcome.findings {
@@ -278,10 +278,10 @@ fn sized_an_undecided_check_neither_raises_an_alarm_nor_hides_a_failure() {
                     finding.verdict = Verdict::Unknown;
                 }
             }
-            collector.add(outcome, &scenario.expect);
+            builder.add(outcome, &scenario.expect);
         }
-        let (limited, whole) = (collector.sum_up(runner, 0), run_all(runner));
-        let Some(undecided) = limited.properties.iter().find(|tally| tally.unknown > 0) else {
+        let (limited, whole) = (builder.sum_up(runner, 0), run_all(runner));
+        let Some(undecided) = limited.properties.iter().find(|counts| counts.unknown > 0) else {
             return Ok(false);
         };
 

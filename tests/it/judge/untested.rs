@@ -110,11 +110,11 @@ fn faults_that_lift_all_promises_need_an_expected_property() {
 #[test]
 fn what_no_run_could_test_is_refused() {
     let forge = raft("faults = [{ at = '1s', forge = 'n2', for = '1s' }]");
-    let liar = raft("nemesis.kinds = ['equivocate', 'crash']").replace("raft", "pbft");
+    let byzantine = raft("nemesis.kinds = ['equivocate', 'crash']").replace("raft", "pbft");
     let harmless = raft("faults = [{ at = '1s', loss = { links = 'all', rate = '0%' } }]");
     for (scenario, options, advice) in [
         (&forge, "", "Byzantine::lies"),
-        (&liar, "", "write nodes = 4"),
+        (&byzantine, "", "write nodes = 4"),
         (&harmless, "", "its rate is 0"),
         (&split(), "--bug noop-over-accepted", "noop-over-accepted"),
         (&split(), "--protocol raft,pbft", "does not run pbft"),
@@ -251,8 +251,8 @@ fn protocols() -> Vec<&'static str> {
 fn sized_what_cannot_take_effect_never_exits_with_0() {
     for_all(9, 12, |rng| {
         let all = protocols();
-        let entry = splitbrain::all().get(all[rng.index(all.len())]).expect("a protocol");
-        let (name, nodes) = (entry.name(), entry.info().tolerating(1));
+        let protocol = splitbrain::all().get(all[rng.index(all.len())]).expect("a protocol");
+        let (name, nodes) = (protocol.name(), protocol.info().tolerating(1));
         let head = format!(
             "title = 't'\nprotocol = '{name}'\nnodes = {nodes}\nduration = '3s'\nseeds = 2\n"
         );
@@ -261,7 +261,7 @@ fn sized_what_cannot_take_effect_never_exits_with_0() {
         }
 
         // Without a crash, nobody reads a disk again, so a bug that needs one can do no harm.
-        let bugs = entry.bugs();
+        let bugs = protocol.bugs();
         let bug = bugs.iter().find(|bug| !bug.needs.is_empty()).map_or("none", |bug| bug.id);
         let additions = [
             "faults = [{ at = '1s', on = { event = 'boots', nth = 99 }, crash = 'doer' }]"

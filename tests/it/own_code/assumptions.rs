@@ -373,7 +373,7 @@ fn a_new_leader_of_an_own_protocol_is_cut_off_soon() {
     let scenario = read(text.as_bytes(), "own", &all).unwrap();
     let runner = Runner::new(all, "own", &scenario, &scenario.subjects[0], &[]).unwrap();
     let has_short_reigns = |seed: &u64| {
-        let mut faults = runner.sample_case(*seed).plan.strikes.into_iter();
+        let mut faults = runner.sample_case(*seed).plan.faults.into_iter();
         faults.any(|planned| {
             matches!(planned.fault, Fault::Cut { .. })
                 && planned.on.is_some_and(|on| on.event == "leads")

@@ -7,7 +7,7 @@ fn searches_of_own_text(code: &str) -> Vec<String> {
     let methods = "contains find rfind split rsplit starts_with ends_with strip_ match trim_start_ trim_end_ \
                    replace lines().next lines().skip";
     let mut found = Vec::new();
-    for text in ["why", "sentence", "title", "replay", ".measured"] {
+    for text in ["why", "why()", "sentence", "title", "replay", ".measured"] {
         let calls = methods.split_whitespace().map(|method| format!("{text}.{method}"));
         found.extend(calls.filter(|call| code.contains(call)));
     }
@@ -16,7 +16,7 @@ fn searches_of_own_text(code: &str) -> Vec<String> {
 
 #[test]
 fn only_one_module_reads_our_own_text() {
-    assert_eq!(searches_of_own_text("finding.why().split_once(X)"), ["why.split"]);
+    assert_eq!(searches_of_own_text("finding.why().split_once(X)"), ["why().split"]);
     let mut found = Vec::new();
     // In `inspect`, a title is the command line of a process.
     let may_search = |name: &str| {

@@ -222,8 +222,8 @@ fn long_a_run_without_evidence_does_not_spoil_the_others() {
     let result = Cluster::new("paxos", "right").with(typing).under(crash).run("--seeds 5");
 
     let mut properties = result["properties"].as_array().unwrap().iter();
-    let tally = properties.find(|tally| tally["property"] == "decides-again").unwrap();
-    assert!((1..5).contains(&tally["held"].as_u64().unwrap()), "{tally}");
+    let counts = properties.find(|counts| counts["property"] == "decides-again").unwrap();
+    assert!((1..5).contains(&counts["held"].as_u64().unwrap()), "{counts}");
     assert_eq!(result["verdict"], "holds", "{}", result["claims"]);
 }
 

@@ -8,7 +8,7 @@ use super::variables::Variables;
 
 pub(super) const LIST: &str = "COMPOSE_FILE";
 /// This many files exceed the budget of the reader, so the rest of a longer list does not matter.
-const MOST: usize = 10_000;
+const MAX: usize = 10_000;
 
 /// Returns the files of a project. A single file with a default name stands for Docker Compose without `-f`, so it can
 /// bring more files.
@@ -28,7 +28,7 @@ pub(super) fn select(
     let value = |name| variables.get(name).map(String::as_str).filter(|value| !value.is_empty());
     let Some(list) = value(LIST) else { return Ok(named) };
     let listed = list.split(value("COMPOSE_PATH_SEPARATOR").unwrap_or(":"));
-    let listed = Vec::from_iter(listed.take(MOST).map(|file| tidy(&reader.folder.join(file))));
+    let listed = Vec::from_iter(listed.take(MAX).map(|file| tidy(&reader.folder.join(file))));
     if named.starts_with(&listed) && !is_default {
         return Ok(named);
     }

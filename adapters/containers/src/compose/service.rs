@@ -314,7 +314,7 @@ fn restart(reader: &mut Reader, service: &Node) -> (Restart, Option<u32>) {
         ("" | "no" | "none" | "false", "0") => Some((Restart::No, 0)),
         ("always" | "unless-stopped" | "any", "0") => Some((Restart::Always, 0)),
         ("on-failure", attempts) => {
-            attempts.parse::<u32>().ok().map(|most| (Restart::OnFailure, most))
+            attempts.parse::<u32>().ok().map(|max| (Restart::OnFailure, max))
         }
         _ => None,
     };

@@ -58,8 +58,8 @@ const WORDS: &str = "\n¦\r¦\t¦ ¦\0¦é¦\u{A0}¦\u{85}¦\u{2028}¦\u{FEFF}¦
 
 fn mutate(random: &mut Random, text: &str) -> Vec<u8> {
     let (mut bytes, words) = (text.as_bytes().to_vec(), Vec::from_iter(WORDS.split('¦')));
-    let most = 1 << random.below(4);
-    for _ in 0..=random.below(most) {
+    let max = 1 << random.below(4);
+    for _ in 0..=random.below(max) {
         let at = random.below(bytes.len() + 1);
         let word = words[random.below(words.len())].as_bytes();
         let lines = Vec::from_iter(FILES[random.below(FILES.len())].1.split_inclusive('\n'));

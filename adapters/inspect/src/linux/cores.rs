@@ -1,6 +1,6 @@
 //! The core files of `--dump`: of each process at its time, and of the crashes, exits and rules that explain a failure.
 
-use super::history::{History, Kind, Life};
+use super::history::{History, Incarnation, Kind};
 use super::process::Process;
 use super::{core_file, sysroot};
 use crate::Seen;
@@ -22,26 +22,28 @@ impl Cores {
         node: Option<NodeId>,
         seen: &mut Seen,
     ) {
-        for life in history.alive.values().map(|life| &history.lives[*life]) {
-            if node.is_some_and(|node| node != life.node) {
+        for incarnation in
+            history.alive.values().map(|incarnation| &history.incarnations[*incarnation])
+        {
+            if node.is_some_and(|node| node != incarnation.node) {
                 continue;
             }
-            scene.with_machine(life.node, &mut |machine| match self.write(
+            scene.with_machine(incarnation.node, &mut |machine| match self.write(
                 machine.inside(),
-                life,
-                &life.process.to_string(),
+                incarnation,
+                &incarnation.process.to_string(),
                 0,
             ) {
-                Ok(command) => {
-                    seen.cores.push((format!("{} on {}", life.name(), life.node), command))
-                }
+                Ok(command) => seen
+                    .cores
+                    .push((format!("{} on {}", incarnation.name(), incarnation.node), command)),
                 Err(why) => seen.errors.push(why),
             });
         }
     }
 
     /// Writes the core file of an incident. It replaces an earlier file of its kind and its node.
-    pub(crate) fn see_incident(
+    pub(crate) fn on_incident(
         &self,
         machine: Inside<'_>,
         number: usize,
@@ -49,48 +51,52 @@ impl Cores {
         seen: &mut Seen,
     ) {
         let incident = &history.incidents[number];
-        let life = &history.lives[incident.life];
+        let incarnation = &history.incarnations[incident.incarnation];
         let (name, signal) = match incident.kind {
             Kind::Crash(signal) => ("crash", signal),
             Kind::Exit(_) => ("exit", 0),
             Kind::Rule(_) => ("rule", 0),
         };
-        let about =
-            format!("{} on {}, when it {}", life.name(), life.node, incident.kind.describe());
-        let path = self.path(life, name);
+        let about = format!(
+            "{} on {}, when it {}",
+            incarnation.name(),
+            incarnation.node,
+            incident.kind.describe()
+        );
+        let path = self.path(incarnation, name);
         seen.cores.retain(|(_, command)| command.last() != Some(&shown(&path)));
         // If it stays, the next line reports it.
         let _ = std::fs::remove_file(path);
-        match self.write(machine, life, name, signal) {
+        match self.write(machine, incarnation, name, signal) {
             Ok(command) => seen.cores.insert(0, (about, command)),
             Err(why) => seen.errors.push(why),
         }
     }
 
-    fn path(&self, life: &Life, name: &str) -> PathBuf {
-        self.folder.join(format!("{}.{name}.core", life.node))
+    fn path(&self, incarnation: &Incarnation, name: &str) -> PathBuf {
+        self.folder.join(format!("{}.{name}.core", incarnation.node))
     }
 
     /// Writes the core file of a process, and returns the command that opens it.
     fn write(
         &self,
         machine: Inside<'_>,
-        life: &Life,
+        incarnation: &Incarnation,
         name: &str,
         signal: i32,
     ) -> Result<Vec<String>, String> {
         // Collect the threads of the process. Put the current one first, because debuggers start there.
         let mut threads = machine.threads();
-        threads.retain(|thread| thread.process == life.process);
+        threads.retain(|thread| thread.process == incarnation.process);
         threads.sort_by_key(|thread| thread.id != machine.current());
         let process =
-            Process::of(machine, threads.first().map_or(life.process, |thread| thread.id));
+            Process::of(machine, threads.first().map_or(incarnation.process, |thread| thread.id));
 
         // If gdb would not find the libraries on the host, give it a folder with links to them.
         let mut command = vec!["gdb".to_owned()];
         let mut links = Vec::new();
         if sysroot::is_needed(&process) {
-            let root = self.folder.join(format!("{}.sysroot", life.node));
+            let root = self.folder.join(format!("{}.sysroot", incarnation.node));
             command.extend(["-iex".into(), sysroot::setting(&root, &process)]);
             links = sysroot::fill_for_core(&root, &process);
         }
@@ -99,7 +105,7 @@ impl Cores {
             None => real.into(),
         };
 
-        let path = self.path(life, name);
+        let path = self.path(incarnation, name);
         let core = core_file::Core {
             machine,
             process: &process,

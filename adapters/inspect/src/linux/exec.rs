@@ -7,7 +7,7 @@ use sim_core::{NodeId, Span, Time};
 
 /// The most virtual time of a command, and the most bytes of its output.
 const LONGEST: Span = Span::secs(60);
-const MOST_OUTPUT: usize = 16 << 20;
+const MAX_OUTPUT: usize = 16 << 20;
 
 const SHELL: &str = "/bin/sh";
 
@@ -67,7 +67,7 @@ pub(crate) fn run(
         Ending::Exited(code) => format!("exited with code {code}"),
         Ending::Crashed(why) => format!("ended, because {why}"),
         Ending::SandboxEnded => "ended with the copy, which has exited or reached a limit".into(),
-        Ending::TooMuchOutput => format!("wrote more than {} MiB", MOST_OUTPUT >> 20),
+        Ending::TooMuchOutput => format!("wrote more than {} MiB", MAX_OUTPUT >> 20),
         Ending::TimedOut => format!("did not end within {LONGEST}. The copy reaches no other node"),
     };
     let end = if output.is_empty() || output.ends_with('\n') { "" } else { "\n" };
@@ -132,7 +132,7 @@ impl Sandbox {
                 Some(End::Exited(code)) => break Ending::Exited(*code),
                 Some(End::Crashed(why)) => break Ending::Crashed(why.to_string()),
                 _ if turn.end.is_some() => break Ending::SandboxEnded,
-                _ if output.len() > MOST_OUTPUT => break Ending::TooMuchOutput,
+                _ if output.len() > MAX_OUTPUT => break Ending::TooMuchOutput,
                 _ => {}
             }
 

@@ -33,7 +33,7 @@ pub(crate) struct Session {
     request: Request,
     state: State,
     /// The life that gdb has seen last, and its thread that ran last.
-    life: usize,
+    incarnation: usize,
     last_thread: i32,
     /// Whether gdb had a stop since the last tick. That tick then measures our own work.
     has_stopped: bool,
@@ -50,7 +50,7 @@ enum State {
 struct Place<'a> {
     machine: Inside<'a>,
     history: &'a History,
-    life: usize,
+    incarnation: usize,
     thread: i32,
     /// Inside a slice, the machine has only the old ones.
     registers: Option<Registers>,
@@ -67,8 +67,13 @@ impl Place<'_> {
     }
 
     fn say(&self, what: &str) {
-        let life = &self.history.lives[self.life];
-        note(&format!("at {}, {} on {} {what}", self.time().short(), life.name(), life.node));
+        let incarnation = &self.history.incarnations[self.incarnation];
+        note(&format!(
+            "at {}, {} on {} {what}",
+            self.time().short(),
+            incarnation.name(),
+            incarnation.node
+        ));
     }
 
     fn signal(&self, signal: Signal) -> Reason<u64> {
@@ -82,12 +87,12 @@ fn note(text: &str) {
 
 impl Session {
     pub(crate) fn new(route: Route, request: &Request) -> Session {
-        let life = route.lives[0];
+        let incarnation = route.incarnations[0];
         Session {
             route,
             request: request.clone(),
             state: State::Waiting,
-            life,
+            incarnation,
             last_thread: 0,
             has_stopped: false,
         }
@@ -108,7 +113,7 @@ impl Session {
     /// Returns when gdb continues or has left. The first stop starts it.
     fn stop(&mut self, place: Place<'_>, reason: Reason<u64>) {
         let stopped = Stopped::at(place);
-        (self.has_stopped, self.life) = (true, place.life);
+        (self.has_stopped, self.incarnation) = (true, place.incarnation);
         match &mut self.state {
             State::Waiting => {
                 let opened = Connection::open(&self.request, stopped);
@@ -122,23 +127,35 @@ impl Session {
 
     /// Between two steps of the run: stops the followed process if gdb is due, the user interrupts, or the property
     /// fails.
-    pub(crate) fn see_moment(&mut self, scene: &dyn Scene, history: &History) {
+    pub(crate) fn on_moment(&mut self, scene: &dyn Scene, history: &History) {
         // Find the first followed process that has started and not yet ended. A life is its number in the history.
-        let mut started =
-            self.route.lives.iter().copied().take_while(|life| *life < history.lives.len());
-        let Some(life) = started.find(|life| history.lives[*life].end > history.now()) else {
+        let mut started = self
+            .route
+            .incarnations
+            .iter()
+            .copied()
+            .take_while(|incarnation| *incarnation < history.incarnations.len());
+        let Some(incarnation) =
+            started.find(|incarnation| history.incarnations[*incarnation].end > history.now())
+        else {
             return;
         };
         let Some((message, signal, earliest)) = self.reason_to_stop(history) else { return };
 
         // Stop in the first thread of the process.
-        scene.with_machine(history.lives[life].node, &mut |machine| {
+        scene.with_machine(history.incarnations[incarnation].node, &mut |machine| {
             let machine = machine.inside();
-            let process = history.lives[life].process;
+            let process = history.incarnations[incarnation].process;
             if let Some(thread) = machine.threads().iter().find(|thread| thread.process == process)
             {
-                let place =
-                    Place { machine, history, life, thread: thread.id, registers: None, earliest };
+                let place = Place {
+                    machine,
+                    history,
+                    incarnation,
+                    thread: thread.id,
+                    registers: None,
+                    earliest,
+                };
                 place.say(&message);
                 self.stop(place, place.signal(signal));
             }
@@ -167,9 +184,10 @@ impl Session {
         Some(("is stopped".into(), Signal::SIGINT, earliest))
     }
 
-    pub(crate) fn see_incident(&mut self, machine: Inside<'_>, number: usize, history: &History) {
+    pub(crate) fn on_incident(&mut self, machine: Inside<'_>, number: usize, history: &History) {
         let incident = &history.incidents[number];
-        let is_followed = self.connection().is_some() && self.route.lives.contains(&incident.life);
+        let is_followed =
+            self.connection().is_some() && self.route.incarnations.contains(&incident.incarnation);
         if !is_followed && self.route.start != Start::Incident(number) {
             return;
         }
@@ -185,7 +203,7 @@ impl Session {
         let place = Place {
             machine,
             history,
-            life: incident.life,
+            incarnation: incident.incarnation,
             thread: machine.current(),
             registers: None,
             earliest: Time::ZERO,
@@ -195,18 +213,23 @@ impl Session {
     }
 
     /// Runs the current thread up to a stop that it would also have without gdb.
-    pub(crate) fn run(&mut self, machine: Inside<'_>, life: usize, history: &History) -> Stop {
+    pub(crate) fn run(
+        &mut self,
+        machine: Inside<'_>,
+        incarnation: usize,
+        history: &History,
+    ) -> Stop {
         // Run a process that gdb does not follow without any traps.
         let thread = machine.current();
         let (_, real, _) = machine.thread(thread);
-        if !self.route.lives.contains(&life) {
+        if !self.route.incarnations.contains(&incarnation) {
             return real.run();
         }
 
         let place = || Place {
             machine,
             history,
-            life,
+            incarnation,
             thread,
             registers: real.registers(),
             earliest: Time::ZERO,
@@ -254,8 +277,8 @@ impl Session {
 
     /// Returns the stop that gdb must learn of before a thread runs, if there is one.
     fn pending_stop(&mut self, place: Place<'_>) -> Option<Reason<u64>> {
-        let is_new_process = self.life != place.life;
-        self.life = place.life;
+        let is_new_process = self.incarnation != place.incarnation;
+        self.incarnation = place.incarnation;
         let last_thread = self.last_thread;
         let connection = self.connection()?;
         let (process, real, _) = place.machine.thread(place.thread);

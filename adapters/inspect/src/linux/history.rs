@@ -17,14 +17,14 @@ pub struct History {
     pub(super) moments: Vec<Time>,
     /// The nodes and clients that have machines, with their names.
     pub(super) nodes: BTreeMap<NodeId, String>,
-    pub(super) lives: Vec<Life>,
+    pub(super) incarnations: Vec<Incarnation>,
     /// The current life of each process.
     pub(super) alive: BTreeMap<(NodeId, i32), usize>,
     pub(super) incidents: Vec<Incident>,
 }
 
 /// The time in which one process runs one program.
-pub(crate) struct Life {
+pub(crate) struct Incarnation {
     pub node: NodeId,
     pub process: i32,
     pub executable: String,
@@ -41,7 +41,7 @@ pub(crate) struct Life {
 
 /// A point inside a step at which the stack explains something.
 pub(crate) struct Incident {
-    pub life: usize,
+    pub incarnation: usize,
     pub after: Moment,
     pub kind: Kind,
 }
@@ -56,8 +56,8 @@ pub(crate) enum Kind {
     Rule(String),
 }
 
-impl Life {
-    pub(crate) fn is_like(&self, other: &Life) -> bool {
+impl Incarnation {
+    pub(crate) fn is_like(&self, other: &Incarnation) -> bool {
         (self.node, &self.executable, &self.command)
             == (other.node, &other.executable, &other.command)
     }
@@ -105,13 +105,14 @@ impl History {
         self.moments.get(moment).or(self.moments.last()).copied().unwrap_or_default()
     }
 
-    fn end(&mut self, life: usize) {
-        (self.lives[life].end, self.lives[life].next) = (self.now(), self.lives.len());
+    fn end(&mut self, incarnation: usize) {
+        (self.incarnations[incarnation].end, self.incarnations[incarnation].next) =
+            (self.now(), self.incarnations.len());
     }
 
     /// Records the process of the thread that is about to run. Returns the number of its life: the time during which it
     /// runs one program.
-    pub(super) fn see_slice(&mut self, node: NodeId, machine: Inside<'_>) -> usize {
+    pub(super) fn on_slice(&mut self, node: NodeId, machine: Inside<'_>) -> usize {
         let (process, thread, _) = machine.thread(machine.current());
         let executable = machine.executable(process);
         let arguments = arguments(Memory(thread), machine.arguments(process));
@@ -120,11 +121,11 @@ impl History {
 
         // A known process keeps its life, even with a new title, until it executes another program.
         if let Some(&number) = self.alive.get(&(node, process)) {
-            let life = &mut self.lives[number];
-            if life.executable == executable {
-                if life.arguments != arguments {
-                    life.title = text();
-                    life.arguments = arguments;
+            let incarnation = &mut self.incarnations[number];
+            if incarnation.executable == executable {
+                if incarnation.arguments != arguments {
+                    incarnation.title = text();
+                    incarnation.arguments = arguments;
                 }
                 return number;
             }
@@ -132,8 +133,8 @@ impl History {
         }
 
         // Otherwise a new life begins.
-        self.alive.insert((node, process), self.lives.len());
-        self.lives.push(Life {
+        self.alive.insert((node, process), self.incarnations.len());
+        self.incarnations.push(Incarnation {
             node,
             process,
             executable: executable.into(),
@@ -144,20 +145,20 @@ impl History {
             end: Moment::MAX,
             next: usize::MAX,
         });
-        self.lives.len() - 1
+        self.incarnations.len() - 1
     }
 
     /// Returns the number of the incident, if it is one.
-    pub(super) fn see_event(
+    pub(super) fn on_event(
         &mut self,
         node: NodeId,
         process: i32,
         event: Event<'_>,
     ) -> Option<usize> {
-        let life = *self.alive.get(&(node, process))?;
+        let incarnation = *self.alive.get(&(node, process))?;
         let kind = match event {
             Event::Ends => {
-                self.end(life);
+                self.end(incarnation);
                 self.alive.remove(&(node, process));
                 return None;
             }
@@ -168,7 +169,7 @@ impl History {
         if matches!(kind, Kind::Rule(_)) && self.incidents.iter().any(|known| known.kind == kind) {
             return None;
         }
-        self.incidents.push(Incident { life, after: self.now(), kind });
+        self.incidents.push(Incident { incarnation, after: self.now(), kind });
         Some(self.incidents.len() - 1)
     }
 }

@@ -1,7 +1,7 @@
 //! Turns the names and times of a request into the moments and processes of a run.
 
 use super::cores::Cores;
-use super::history::{History, Incident, Kind, Life, Moment};
+use super::history::{History, Incarnation, Incident, Kind, Moment};
 use crate::Request;
 use sim_core::{NodeId, Span, Time};
 use std::cmp::Reverse;
@@ -43,7 +43,7 @@ pub(crate) struct Plan {
 #[derive(Clone)]
 pub(crate) struct Route {
     /// A process, and those that replace it.
-    pub lives: Vec<usize>,
+    pub incarnations: Vec<usize>,
     pub start: Start,
     /// The violation, unless it is an incident of these lives.
     pub failure: Option<(Moment, String)>,
@@ -66,22 +66,22 @@ impl Plan {
 
     /// Whether an incident of this time gets a core file: a crash, or else what is or has just caused the violation.
     pub(crate) fn may_explain(&self, history: &History, incident: usize, now: Time) -> bool {
-        let Incident { life, kind, .. } = &history.incidents[incident];
+        let Incident { incarnation, kind, .. } = &history.incidents[incident];
         let request = &self.request;
-        let life = &history.lives[*life];
+        let incarnation = &history.incarnations[*incarnation];
         let shows_violation = request.at.is_empty() && request.property.is_some();
         let is_wanted = match kind {
             Kind::Crash(_) => !self.stops.is_empty(),
             Kind::Rule(name) => shows_violation && request.property.as_ref() == Some(name),
             Kind::Exit(_) => {
                 shows_violation
-                    && !is_wrapper(life)
+                    && !is_wrapper(incarnation)
                     && (now..=now + AFTER_EXIT).contains(&request.end)
             }
         };
         is_wanted
             && node(history, request)
-                .is_ok_and(|node| node.is_none_or(|wanted| wanted == life.node))
+                .is_ok_and(|node| node.is_none_or(|wanted| wanted == incarnation.node))
     }
 }
 
@@ -117,8 +117,8 @@ fn node_named(history: &History, name: &str) -> Result<NodeId, String> {
     })
 }
 
-fn is_wrapper(life: &Life) -> bool {
-    WRAPPERS.contains(&life.executable.rsplit('/').next().unwrap_or_default())
+fn is_wrapper(incarnation: &Incarnation) -> bool {
+    WRAPPERS.contains(&incarnation.executable.rsplit('/').next().unwrap_or_default())
 }
 
 /// The incident on a node that is the violation, or that has just caused it.
@@ -129,13 +129,13 @@ fn culprit(history: &History, node: NodeId, request: &Request) -> Option<usize> 
         incident.after < end && history.time_after(incident.after) + span >= request.end
     };
     let last = |fits: &dyn Fn(&Incident) -> bool| {
-        history
-            .incidents
-            .iter()
-            .rposition(|incident| history.lives[incident.life].node == node && fits(incident))
+        history.incidents.iter().rposition(|incident| {
+            history.incarnations[incident.incarnation].node == node && fits(incident)
+        })
     };
     let is_exit = |incident: &Incident| {
-        matches!(incident.kind, Kind::Exit(_)) && !is_wrapper(&history.lives[incident.life])
+        matches!(incident.kind, Kind::Exit(_))
+            && !is_wrapper(&history.incarnations[incident.incarnation])
     };
     last(&|incident| incident.kind == rule)
         .or_else(|| {
@@ -148,17 +148,22 @@ fn culprit(history: &History, node: NodeId, request: &Request) -> Option<usize> 
 
 /// Decides which processes of a node gdb follows, and where it stops first.
 fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, String> {
-    let History { lives, incidents, .. } = history;
-    let fits = |life: &Life| life.node == node && is_requested(life, request);
+    let History { incarnations, incidents, .. } = history;
+    let fits =
+        |incarnation: &Incarnation| incarnation.node == node && is_requested(incarnation, request);
 
     // Find the incident that has caused the violation. Unless a time is requested, gdb starts there.
-    let incident =
-        culprit(history, node, request).filter(|incident| fits(&lives[incidents[*incident].life]));
+    let incident = culprit(history, node, request)
+        .filter(|incident| fits(&incarnations[incidents[*incident].incarnation]));
     if let Some(incident) = incident
         && request.at.is_empty()
     {
-        let followed = successors(lives, incidents[incident].life, &fits);
-        return Ok(Route { lives: followed, start: Start::Incident(incident), failure: None });
+        let followed = successors(incarnations, incidents[incident].incarnation, &fits);
+        return Ok(Route {
+            incarnations: followed,
+            start: Start::Incident(incident),
+            failure: None,
+        });
     }
 
     // Otherwise start at the end, or before the steps of the requested time, so that `0s` is before all instructions.
@@ -169,17 +174,19 @@ fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, St
     };
 
     // Choose the main process among those that have not ended by then.
-    let blamed = incident.map(|incident| incidents[incident].life);
-    let candidates = Vec::from_iter(
-        (0..lives.len()).filter(|life| fits(&lives[*life]) && lives[*life].end >= moment),
-    );
+    let blamed = incident.map(|incident| incidents[incident].incarnation);
+    let candidates = Vec::from_iter((0..incarnations.len()).filter(|incarnation| {
+        fits(&incarnations[*incarnation]) && incarnations[*incarnation].end >= moment
+    }));
     let main = choose_main(history, &candidates, blamed);
     let main = main.ok_or_else(|| no_process(history, node, request))?;
 
     // Follow the first chain of restarts that leads to it. A worker has the command line of its parent, but follows
     // only the earlier workers.
-    let alike = candidates.iter().filter(|life| lives[**life].is_like(&lives[main]));
-    let mut chains = alike.map(|life| successors(lives, *life, &fits));
+    let alike = candidates
+        .iter()
+        .filter(|incarnation| incarnations[**incarnation].is_like(&incarnations[main]));
+    let mut chains = alike.map(|incarnation| successors(incarnations, *incarnation, &fits));
     let followed = chains.find(|chain| chain.contains(&main)).unwrap_or(vec![main]);
 
     // Also stop at the violation, unless an incident shows it.
@@ -187,35 +194,39 @@ fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, St
         Some(property) if incident.is_none() => Some((end, property.clone())),
         _ => None,
     };
-    Ok(Route { lives: followed, start: Start::At(moment), failure })
+    Ok(Route { incarnations: followed, start: Start::At(moment), failure })
 }
 
 /// Whether a process is the requested one, by its id or by a part of its title. Without a request, any one is.
-fn is_requested(life: &Life, request: &Request) -> bool {
+fn is_requested(incarnation: &Incarnation, request: &Request) -> bool {
     let Some(text) = &request.process else { return true };
     match text.parse::<i32>() {
-        Ok(id) => life.process == id,
-        Err(_) => life.title.contains(text),
+        Ok(id) => incarnation.process == id,
+        Err(_) => incarnation.title.contains(text),
     }
 }
 
 /// Prefers the blamed process, then one that is no wrapper, then the one that lives longest, then the earliest.
 fn choose_main(history: &History, candidates: &[usize], blamed: Option<usize>) -> Option<usize> {
     candidates.iter().copied().max_by_key(|&number| {
-        let life = &history.lives[number];
-        let lifetime = history.time_after(life.end) - history.time_after(life.start);
-        (Some(number) == blamed, !is_wrapper(life), lifetime, Reverse(number))
+        let incarnation = &history.incarnations[number];
+        let lifetime = history.time_after(incarnation.end) - history.time_after(incarnation.start);
+        (Some(number) == blamed, !is_wrapper(incarnation), lifetime, Reverse(number))
     })
 }
 
 /// A life, and each next one with the same command line that starts after its end.
-fn successors(lives: &[Life], first: usize, fits: &dyn Fn(&Life) -> bool) -> Vec<usize> {
+fn successors(
+    incarnations: &[Incarnation],
+    first: usize,
+    fits: &dyn Fn(&Incarnation) -> bool,
+) -> Vec<usize> {
     let mut all = vec![first];
-    let mut last = &lives[first];
-    for (number, life) in lives.iter().enumerate().skip(first + 1) {
-        if life.is_like(last) && fits(life) && number >= last.next {
+    let mut last = &incarnations[first];
+    for (number, incarnation) in incarnations.iter().enumerate().skip(first + 1) {
+        if incarnation.is_like(last) && fits(incarnation) && number >= last.next {
             all.push(number);
-            last = life;
+            last = incarnation;
         }
     }
     all
@@ -231,11 +242,13 @@ fn no_process(history: &History, node: NodeId, request: &Request) -> String {
     let mut text = format!(
         "{node} has no process{which} at {time} or later. Choose one with --process and --at:"
     );
-    let mut own = Vec::from_iter(history.lives.iter().filter(|life| life.node == node));
-    own.sort_by_key(|life| Reverse(life.end - life.start));
-    for life in own.iter().take(LISTED) {
-        let [start, end] = [life.start, life.end].map(|moment| history.time_after(moment).short());
-        text += &format!("\n  {} runs from {start} to {end}", life.name());
+    let mut own =
+        Vec::from_iter(history.incarnations.iter().filter(|incarnation| incarnation.node == node));
+    own.sort_by_key(|incarnation| Reverse(incarnation.end - incarnation.start));
+    for incarnation in own.iter().take(LISTED) {
+        let [start, end] =
+            [incarnation.start, incarnation.end].map(|moment| history.time_after(moment).short());
+        text += &format!("\n  {} runs from {start} to {end}", incarnation.name());
     }
     text
 }

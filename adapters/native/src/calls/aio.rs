@@ -20,9 +20,9 @@ const WRITE_LIST: u16 = 8;
 const HAS_COUNTER: u32 = 1;
 
 /// The default of `aio-max-nr`.
-const MOST_EVENTS: u32 = 65_536;
+const MAX_EVENTS: u32 = 65_536;
 /// The events that fit into the first page of Linux's ring.
-const LEAST_EVENTS: u32 = 126;
+const MIN_EVENTS: u32 = 126;
 const PAGE: u64 = 4_096;
 
 impl Kernel {
@@ -32,10 +32,10 @@ impl Kernel {
 
     pub(super) fn io_setup(&mut self, capacity: u32, at: Address) -> Result {
         require(self.memory().words(at)? == [0] && capacity > 0, EINVAL)?;
-        require(capacity <= MOST_EVENTS, EAGAIN)?;
+        require(capacity <= MAX_EVENTS, EAGAIN)?;
         // libaio looks for a ring at this address, and makes a call if it finds zeros.
         let id = self.map_zeros(None, PAGE)?;
-        let capacity = capacity.max(LEAST_EVENTS) as usize;
+        let capacity = capacity.max(MIN_EVENTS) as usize;
         self.process().contexts.insert(id, Context { capacity, requests: Vec::new() });
         self.memory().write(at, &words(&[id])).map(|()| 0)
     }

@@ -17,9 +17,9 @@ use crate::real::{Memory, bytes_of};
 use syscalls::Sysno;
 
 /// The maximum number of bytes that are shown of data.
-const MOST_DATA: usize = 64;
+const MAX_DATA: usize = 64;
 /// The maximum number of descriptors that are shown of a list.
-const MOST_LISTED: usize = 8;
+const MAX_LISTED: usize = 8;
 
 type Names = &'static [(c_int, &'static str)];
 
@@ -178,16 +178,16 @@ impl<'a> Caller<'a> {
 
     fn data(&self, buffers: Buffers, valid: usize) -> Result<String> {
         let parts = buffers.parts(self.memory)?;
-        let bytes = parts.gather(0, valid.min(MOST_DATA))?;
+        let bytes = parts.gather(0, valid.min(MAX_DATA))?;
         Ok(quoted(&bytes) + if bytes.len() < valid.min(parts.length()) { "..." } else { "" })
     }
 
     fn poll_list(&self, at: Address, count: usize) -> Result<String> {
-        let bytes = self.memory.read(at, count.min(MOST_LISTED) * size_of::<pollfd>())?;
+        let bytes = self.memory.read(at, count.min(MAX_LISTED) * size_of::<pollfd>())?;
         let entries = bytes.chunks(size_of::<pollfd>());
         let texts =
             Vec::from_iter(entries.map(|entry| self.descriptor(Fd(field!(entry, pollfd.fd)))));
-        Ok(format!("[{}{}]", texts.join(", "), if count > MOST_LISTED { ", ..." } else { "" }))
+        Ok(format!("[{}{}]", texts.join(", "), if count > MAX_LISTED { ", ..." } else { "" }))
     }
 
     /// The number of a descriptor, and what it refers to.

@@ -46,10 +46,10 @@ impl Kernel {
         Ok(0)
     }
 
-    pub(super) fn dup(&mut self, fd: Fd, least: u32, closes_on_exec: bool) -> Result<Fd> {
+    pub(super) fn dup(&mut self, fd: Fd, min: u32, closes_on_exec: bool) -> Result<Fd> {
         let open_file = self.any_open_file(fd)?;
-        require(least == 0 || u64::from(least) < self.descriptor_limit(), EINVAL)?;
-        let new = self.free_descriptor(least as c_int)?;
+        require(min == 0 || u64::from(min) < self.descriptor_limit(), EINVAL)?;
+        let new = self.free_descriptor(min as c_int)?;
         Ok(self.install(new, open_file, closes_on_exec))
     }
 
@@ -65,7 +65,7 @@ impl Kernel {
         require(!has(flags, !O_CLOEXEC) && old != new, EINVAL)?;
         require(u64::from(new.0 as u32) < self.descriptor_limit(), EBADF)?;
         let open_file = self.any_open_file(old)?;
-        self.see_redirection(&open_file, new);
+        self.on_redirection(&open_file, new);
         Ok(self.install(new, open_file, has(flags, O_CLOEXEC)))
     }
 

@@ -65,23 +65,23 @@ impl Kernel {
         Ok(0)
     }
 
-    /// Reports at most `most` ready descriptors, or waits for the first; see epoll_wait(2).
+    /// Reports at most `max` ready descriptors, or waits for the first; see epoll_wait(2).
     pub(super) fn epoll_wait(
         &mut self,
         fd: Fd,
         at: Address,
-        most: c_int,
+        max: c_int,
         timeout: Option<u64>,
         mask: Buffer,
     ) -> Result {
         self.use_mask(mask)?;
-        require(most > 0 && most <= c_int::MAX / EVENT as c_int, EINVAL)?;
+        require(max > 0 && max <= c_int::MAX / EVENT as c_int, EINVAL)?;
         let open_file = self.open_file(fd)?;
         let Object::Epoll(epoll) = &open_file.object else { return Err(EINVAL) };
 
         // Write an event for each ready descriptor.
         let mut ready = self.ready_in(epoll);
-        ready.truncate(most as usize);
+        ready.truncate(max as usize);
         let mut interests = epoll.0.borrow_mut();
         let record = |found: &Ready| {
             encode!(epoll_event { events: found.events, u64: interests[&found.key].data })

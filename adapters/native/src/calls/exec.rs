@@ -15,7 +15,7 @@ pub use elf::interpreter_in;
 use rustix::fs::StatVfsMountFlags;
 
 /// Linux follows this many first lines of scripts.
-const MOST_INTERPRETERS: usize = 5;
+const MAX_INTERPRETERS: usize = 5;
 /// The rest of the scratch page.
 const LIST: (u64, usize) = (SCRATCH + 1_024, 3_072);
 
@@ -81,7 +81,7 @@ impl Kernel {
         while let Some(mut interpreter) = program.interpreter() {
             interpreter[0] = self.project.fixed(&interpreter[0]);
             depth += 1;
-            require(depth <= MOST_INTERPRETERS, ELOOP)?;
+            require(depth <= MAX_INTERPRETERS, ELOOP)?;
             program = self.program(&interpreter[0])?;
             prefix = [interpreter, prefix].concat();
         }

@@ -43,7 +43,7 @@ impl Kernel {
         self.check_futex(address, is_private)?;
 
         // Linux wakes at least one thread, even if the call asks for none.
-        let most = (value as i32).max(1) as usize;
+        let max = (value as i32).max(1) as usize;
         match command {
             // Only `FUTEX_WAIT_BITSET` has an absolute timeout.
             FUTEX_WAIT | FUTEX_WAIT_BITSET => {
@@ -55,7 +55,7 @@ impl Kernel {
                 self.wait_on_futex(address, value, bits, deadline, interrupted)
             }
 
-            FUTEX_WAKE | FUTEX_WAKE_BITSET => Ok(self.wake(address, is_private, bits, most)),
+            FUTEX_WAKE | FUTEX_WAKE_BITSET => Ok(self.wake(address, is_private, bits, max)),
 
             // Wake some waiters, and move further ones to the other futex.
             FUTEX_REQUEUE | FUTEX_CMP_REQUEUE => {
@@ -79,7 +79,7 @@ impl Kernel {
                 self.memory().write(other, &new_value.to_le_bytes())?;
                 let most_on_other =
                     if meets_condition { (fourth as i32).max(1) as usize } else { 0 };
-                let woken = self.wake(address, is_private, ALL_BITS, most);
+                let woken = self.wake(address, is_private, ALL_BITS, max);
                 Ok(woken + self.wake(other, is_private, ALL_BITS, most_on_other))
             }
 
@@ -118,9 +118,9 @@ impl Kernel {
         self.wait(Wait::Futex(futex), deadline, Err(ETIMEDOUT), interrupted)
     }
 
-    /// Moves at most `most` waiters of a futex to the end of the queue of another one. Returns their number.
-    fn requeue(&mut self, from: Address, to: Address, is_private: bool, most: usize) -> i64 {
-        let moved = self.waiters(from, is_private, ALL_BITS, most);
+    /// Moves at most `max` waiters of a futex to the end of the queue of another one. Returns their number.
+    fn requeue(&mut self, from: Address, to: Address, is_private: bool, max: usize) -> i64 {
+        let moved = self.waiters(from, is_private, ALL_BITS, max);
         for id in &moved {
             let stamp = self.stamp();
             if let Some(State::Waits(Wait::Futex(futex))) =
@@ -139,7 +139,7 @@ impl Kernel {
     }
 
     /// The first threads in the queue of a futex.
-    fn waiters(&self, address: Address, is_private: bool, bits: u32, most: usize) -> Vec<Id> {
+    fn waiters(&self, address: Address, is_private: bool, bits: u32, max: usize) -> Vec<Id> {
         // Processes that share memory since a fork have it at the same address.
         let is_shared = std::cell::LazyCell::new(|| {
             self.memory()
@@ -162,7 +162,7 @@ impl Kernel {
                 );
             }
         }
-        queue.into_iter().take(most).map(|(_, id)| id).collect()
+        queue.into_iter().take(max).map(|(_, id)| id).collect()
     }
 
     pub(super) fn wake(
@@ -170,9 +170,9 @@ impl Kernel {
         address: Address,
         is_private: bool,
         bits: u32,
-        most: usize,
+        max: usize,
     ) -> i64 {
-        let woken = self.waiters(address, is_private, bits, most);
+        let woken = self.waiters(address, is_private, bits, max);
         for id in &woken {
             self.threads.entry(*id).and_modify(|thread| thread.state = State::Returns(0));
         }

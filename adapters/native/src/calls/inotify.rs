@@ -7,7 +7,7 @@ use crate::kernel::inotify::{Instance, Watch};
 use crate::kernel::{Kernel, Result, require};
 
 /// `max_user_watches`, here for each instance.
-const MOST_WATCHES: usize = 65_536;
+const MAX_WATCHES: usize = 65_536;
 const FLAGS: u32 =
     IN_ONLYDIR | IN_DONT_FOLLOW | IN_EXCL_UNLINK | IN_MASK_CREATE | IN_MASK_ADD | IN_ONESHOT;
 /// Only events have these bits, but Linux accepts them.
@@ -45,8 +45,8 @@ impl Kernel {
             require(!has(IN_MASK_CREATE), EEXIST)?;
             watch.mask = if has(IN_MASK_ADD) { watch.mask | mask } else { mask };
             return Ok(watch.number.into());
-        } else if instance.watches.len() >= MOST_WATCHES {
-            return Err(self.refuse(format!("watched more than {MOST_WATCHES} files"), ENOSPC));
+        } else if instance.watches.len() >= MAX_WATCHES {
+            return Err(self.refuse(format!("watched more than {MAX_WATCHES} files"), ENOSPC));
         }
         instance.last_number += 1;
         instance.watches.insert(subject, Watch { number: instance.last_number, mask });

@@ -13,7 +13,7 @@ use crate::{End, host_limit};
 use std::mem::offset_of;
 
 /// The most threads of a machine, including processes that have ended and were not waited for.
-const MOST_THREADS: usize = 1_000;
+const MAX_THREADS: usize = 1_000;
 
 /// What a thread shares with its process.
 const OF_THREADS: c_int = CLONE_THREAD | CLONE_FILES | CLONE_FS | CLONE_SIGHAND;
@@ -57,8 +57,8 @@ impl Kernel {
 
         // Count the processes that have ended too, until their parents have waited for them.
         let ended = self.processes.values().filter(|process| process.status.is_some());
-        if self.threads.len() + ended.count() >= MOST_THREADS {
-            return Err(self.refuse(format!("needed more than {MOST_THREADS} threads"), EAGAIN));
+        if self.threads.len() + ended.count() >= MAX_THREADS {
+            return Err(self.refuse(format!("needed more than {MAX_THREADS} threads"), EAGAIN));
         }
 
         // Start the real child, and read its registers at its first stop.

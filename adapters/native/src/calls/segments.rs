@@ -1,7 +1,7 @@
 //! The calls on the shared memory of System V; see sysvipc(7).
 
 use super::has;
-use crate::MOST_MEMORY;
+use crate::MAX_MEMORY;
 use crate::abi::*;
 use crate::kernel::mapped::SLOT;
 use crate::kernel::segments::{Segment, place};
@@ -22,7 +22,7 @@ impl Kernel {
         }
 
         require(has(flags, IPC_CREAT) || key == IPC_PRIVATE, ENOENT)?;
-        require((1..=MOST_MEMORY).contains(&size), EINVAL)?;
+        require((1..=MAX_MEMORY).contains(&size), EINVAL)?;
         require(!has(flags, SHM_HUGETLB), ENOMEM)?;
         require(place(self.segments.len()) < SLOT, ENOSPC)?;
 

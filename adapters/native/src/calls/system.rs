@@ -1,7 +1,7 @@
 //! What a guest learns about its machine. All of it is simulated.
 
 use super::transfer::{Buffers, LARGEST_TRANSFER};
-use crate::MOST_MEMORY;
+use crate::MAX_MEMORY;
 use crate::abi::*;
 use crate::kernel::clock::SECOND;
 use crate::kernel::user::{BOUNDING_SET, LAST_CAPABILITY};
@@ -47,8 +47,8 @@ impl Kernel {
     pub(super) fn sysinfo(&mut self, at: Address) -> Result {
         let bytes = encode!(sysinfo {
             uptime: self.clock.now / SECOND,
-            totalram: MOST_MEMORY,
-            freeram: MOST_MEMORY,
+            totalram: MAX_MEMORY,
+            freeram: MAX_MEMORY,
             procs: self.threads.len(),
             mem_unit: 1
         });

@@ -35,7 +35,7 @@ const SEGMENT: &str = "No huge pages. `SHM_EXEC` and `SHM_REMAP` have no effect.
 const SWAP: &str = "Swapping is not simulated.";
 const OPTIONAL: &str = "Programs test for the feature, and run without it.";
 const SLEEP: &str = "A relative sleep takes 1 ms longer, or up to 5 ms for repeated sleeps of at \
-    most 0.1 ms. No clocks of CPU time.";
+    max 0.1 ms. No clocks of CPU time.";
 const CPU_TIMER: &str = "Only system calls and reads of the clock count as CPU time.";
 const WAIT: &str = "Does not report a child's use of resources.";
 const SESSION: &str = "A session is treated as a process group. Any change of group is allowed.";
@@ -80,8 +80,8 @@ pub const TABLE: &[Group] = table! {
         io_submit(context: Word, count: Long, list: Address)
             Partial("Reads and writes happen at once, and only syncs take time. No `IOCB_CMD_POLL`.")
             => k.io_submit(context, count, list);
-        io_getevents(context: Word, least: Long, most: Long, at: Address, timeout: Time) Full
-            => k.io_getevents(context, least..=most, at, timeout);
+        io_getevents(context: Word, min: Long, max: Long, at: Address, timeout: Time) Full
+            => k.io_getevents(context, min..=max, at, timeout);
         io_cancel() Refused(EINVAL, "Linux cannot cancel a request for a file either.");
         io_pgetevents() Refused(ENOSYS, FALLBACK);
         copy_file_range() Refused(ENOSYS, FALLBACK);
@@ -184,14 +184,14 @@ pub const TABLE: &[Group] = table! {
         epoll_ctl(fd: Fd, operation: Int, target: Fd, event: Address)
             Partial("`EPOLLEXCLUSIVE` has no effect.")
             => k.epoll_ctl(fd, operation, target, event);
-        epoll_wait(fd: Fd, events: Address, most: Int, timeout: Int) Full
-            => k.epoll_wait(fd, events, most, milliseconds(timeout), Buffer::NULL);
-        epoll_pwait(fd: Fd, events: Address, most: Int, timeout: Int, at: Address, length: Size)
+        epoll_wait(fd: Fd, events: Address, max: Int, timeout: Int) Full
+            => k.epoll_wait(fd, events, max, milliseconds(timeout), Buffer::NULL);
+        epoll_pwait(fd: Fd, events: Address, max: Int, timeout: Int, at: Address, length: Size)
             Full
-            => k.epoll_wait(fd, events, most, milliseconds(timeout), Buffer { at, length });
-        epoll_pwait2(fd: Fd, events: Address, most: Int, timeout: Time, at: Address, length: Size)
+            => k.epoll_wait(fd, events, max, milliseconds(timeout), Buffer { at, length });
+        epoll_pwait2(fd: Fd, events: Address, max: Int, timeout: Time, at: Address, length: Size)
             Full
-            => k.epoll_wait(fd, events, most, k.timeout(timeout, Unit::Nano)?, Buffer { at, length });
+            => k.epoll_wait(fd, events, max, k.timeout(timeout, Unit::Nano)?, Buffer { at, length });
     }
 
     "Files" {

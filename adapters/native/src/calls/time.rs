@@ -12,7 +12,7 @@ use crate::real::words;
 const SLACK: u64 = 1_000_000;
 /// A thread that keeps taking naps this short and writes nothing gets up to this many times the slack.
 const NAP: u64 = 100_000;
-const MOST_SLACKS: u64 = 5;
+const MAX_SLACKS: u64 = 5;
 
 /// The second field of a `timespec`, or of a `timeval`.
 #[derive(Clone, Copy)]
@@ -123,7 +123,7 @@ impl Kernel {
             return self.wait(Wait::Time, absolute(is_wall, time), Ok(0), EINTR);
         }
 
-        let slack = SLACK * if time <= NAP { MOST_SLACKS.min(1 + self.thread().naps) } else { 1 };
+        let slack = SLACK * if time <= NAP { MAX_SLACKS.min(1 + self.thread().naps) } else { 1 };
         let result = self.wait(Wait::Time, self.clock.after(Some(time + slack)), Ok(0), EINTR);
         self.thread().naps += u64::from(time <= NAP && result.is_ok());
         if result == Err(EINTR) {

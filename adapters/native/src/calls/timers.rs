@@ -10,7 +10,7 @@ use crate::kernel::timers::{Base, Timer, TimerKey};
 use crate::kernel::{Kernel, Result, require};
 use std::mem::offset_of;
 
-const MOST_TIMERS: i32 = 1_024;
+const MAX_TIMERS: i32 = 1_024;
 /// The bytes of a `sigevent` up to the first word of its union.
 const EVENT_HEAD: usize = offset_of!(sigevent, sigev_notify_thread_id) + 8;
 
@@ -113,7 +113,7 @@ impl Kernel {
     pub(super) fn timer_create(&mut self, clock: c_int, event: Address, id_at: Address) -> Result {
         let pid = self.pid();
         let is_free = |id: &i32| !self.timers.contains_key(&TimerKey::Posix(pid, *id));
-        let id = (0..MOST_TIMERS).find(is_free).ok_or(EAGAIN)?;
+        let id = (0..MAX_TIMERS).find(is_free).ok_or(EAGAIN)?;
 
         let event = match event {
             Address::NULL => encode!(sigevent { sigev_value: id, sigev_signo: SIGALRM }).to_vec(),

@@ -1,8 +1,7 @@
 //! `read`, `write` and their variants.
 
 use crate::abi::*;
-use crate::kernel::descriptor::Sink;
-use crate::kernel::descriptor::{NamedFile, Object, OpenFile, Output, Source};
+use crate::kernel::descriptor::{NamedFile, Object, OpenFile, Output, Sink, Source};
 use crate::kernel::paths::host_error;
 use crate::kernel::pipe::{ATOMIC, Stream};
 use crate::kernel::pseudo_files::Device;
@@ -10,7 +9,7 @@ use crate::kernel::signals::Signal;
 use crate::kernel::thread::Wait;
 use crate::kernel::{Kernel, Result, require};
 use crate::real::{Memory, SCRATCH};
-use crate::{End, MOST_OUTPUT};
+use crate::{End, MAX_OUTPUT};
 use sim_core::drive::replay::stable_hash;
 use sim_core::files::LARGEST_FILE;
 use std::os::unix::fs::FileExt as _;
@@ -23,7 +22,7 @@ const END_OF_MEMORY: u64 = 1 << 47;
 const STEP: usize = 1 << 20;
 const PAGE: usize = 4_096;
 /// A turn keeps about this many bytes of standard error: the last ones.
-const MOST_ERRORS: usize = 1 << 20;
+const MAX_ERRORS: usize = 1 << 20;
 
 /// The buffers of a call, as its arguments name them.
 #[derive(Clone, Copy)]
@@ -88,13 +87,13 @@ impl Parts {
     }
 
     /// At most this many bytes behind the skipped ones. They end at the first bad address.
-    pub fn gather(&self, mut skipped: u64, most: usize) -> Result<Vec<u8>> {
+    pub fn gather(&self, mut skipped: u64, max: usize) -> Result<Vec<u8>> {
         let mut bytes = Vec::new();
         for &Buffer { at: Address(start), length } in &self.list {
             let mut at = start + skipped.min(length);
             let end = start + length;
             skipped -= skipped.min(length);
-            while let step @ 1.. = ((end - at) as usize).min(most - bytes.len()).min(STEP) {
+            while let step @ 1.. = ((end - at) as usize).min(max - bytes.len()).min(STEP) {
                 let before = bytes.len();
                 bytes.resize(before + step, 0);
                 let count = self.memory.read_some(Address(at), &mut bytes[before..]);
@@ -234,30 +233,29 @@ impl Kernel {
     }
 
     fn read_file(&mut self, file: &NamedFile, start: u64, parts: &Parts) -> Result<usize> {
-        let most = parts.length();
-        require(start.checked_add(most as u64).is_some_and(|end| end as i64 >= 0), EINVAL)?;
+        let max = parts.length();
+        require(start.checked_add(max as u64).is_some_and(|end| end as i64 >= 0), EINVAL)?;
         let part_of = |all: &[u8]| {
-            parts.scatter(
-                all.get(start as usize..).map_or(&[], |rest| &rest[..most.min(rest.len())]),
-            )
+            parts
+                .scatter(all.get(start as usize..).map_or(&[], |rest| &rest[..max.min(rest.len())]))
         };
 
         match self.content_of(file).map(Source::Disk).as_ref().unwrap_or(&file.source) {
             Source::Disk(id) => {
-                self.write_back_range(*id, start, most as u64);
+                self.write_back_range(*id, start, max as u64);
                 part_of(self.files.read(*id).or(Err(EISDIR))?)
             }
             Source::Lower(lower) => {
                 let file = lower.content.as_ref().ok_or(EISDIR)?;
                 let mut bytes =
-                    vec![0; most.min(lower.file.data.size.saturating_sub(start) as usize)];
+                    vec![0; max.min(lower.file.data.size.saturating_sub(start) as usize)];
                 file.read_exact_at(&mut bytes, start).map_err(host_error)?;
                 parts.scatter(&bytes)
             }
             Source::Text(text) => part_of(text),
             Source::Device(Device::Null | Device::Rules) => Ok(0),
-            Source::Device(Device::Zero | Device::Full) => parts.scatter(&vec![0; most]),
-            Source::Device(Device::Random) => parts.scatter(&self.random_bytes(most)),
+            Source::Device(Device::Zero | Device::Full) => parts.scatter(&vec![0; max]),
+            Source::Device(Device::Random) => parts.scatter(&self.random_bytes(max)),
             Source::Directory => Err(EISDIR),
         }
     }
@@ -338,10 +336,10 @@ impl Kernel {
         let parts = buffers.parts(self.memory())?;
 
         match &open_file.object {
-            Object::File(file) => self.write_to_file(&open_file, file, (offset, flags), &parts),
+            Object::File(file) => self.write_to_file(&open_file, file, offset, flags, &parts),
             Object::Stream(stream) => self.write_stream(&open_file, stream, &parts, 0),
             Object::Output(output) => {
-                let bytes = parts.gather(0, MOST_OUTPUT + 1)?;
+                let bytes = parts.gather(0, MAX_OUTPUT + 1)?;
                 if self.log_ending.is_some() && self.repeats_line(Sink::Stream, &bytes) {
                     return Ok(bytes.len() as i64);
                 }
@@ -358,7 +356,8 @@ impl Kernel {
         &mut self,
         open_file: &OpenFile,
         file: &NamedFile,
-        (offset, flags): (Option<u64>, c_int),
+        offset: Option<u64>,
+        flags: c_int,
         parts: &Parts,
     ) -> Result {
         // Most devices take all bytes, and drop them.
@@ -366,7 +365,7 @@ impl Kernel {
             Source::Disk(id) if parts.length() > 0 => id,
             Source::Device(Device::Full) => return Err(ENOSPC),
             Source::Device(Device::Rules) => {
-                return self.write_rules(open_file, &parts.gather(0, MOST_OUTPUT)?);
+                return self.write_rules(open_file, &parts.gather(0, MAX_OUTPUT)?);
             }
             _ => return Ok(parts.length() as i64),
         };
@@ -485,10 +484,10 @@ impl Kernel {
             Output::Log(job) | Output::Terminal(job) => turn.logs.entry(job).or_default(),
         };
         written.extend(bytes);
-        if output != Output::Standard && written.len() > 2 * MOST_ERRORS {
-            written.drain(..written.len() - MOST_ERRORS);
+        if output != Output::Standard && written.len() > 2 * MAX_ERRORS {
+            written.drain(..written.len() - MAX_ERRORS);
         }
-        if turn.stdout.len() > MOST_OUTPUT {
+        if turn.stdout.len() > MAX_OUTPUT {
             Err(self.end(End::TooMuchOutput))
         } else {
             Ok(bytes.len() as i64)

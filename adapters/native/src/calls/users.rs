@@ -3,7 +3,7 @@
 use crate::abi::*;
 use crate::kernel::{Kernel, Result, require};
 
-const MOST_GROUPS: u32 = 65_536;
+const MAX_GROUPS: u32 = 65_536;
 /// `_LINUX_CAPABILITY_VERSION_1` has one word for each set, and version 3 has two.
 const VERSION_1: u32 = 0x1998_0330;
 const VERSION_3: u32 = 0x2008_0522;
@@ -29,7 +29,7 @@ impl Kernel {
 
     pub(super) fn setgroups(&mut self, count: u32, at: Address) -> Result {
         require(self.process().user.is_privileged(), EPERM)?;
-        require(count <= MOST_GROUPS, EINVAL)?;
+        require(count <= MAX_GROUPS, EINVAL)?;
         let list = self.memory().read(at, 4 * count as usize)?;
         self.process().user.groups =
             list.as_chunks().0.iter().map(|group| u32::from_le_bytes(*group)).collect();

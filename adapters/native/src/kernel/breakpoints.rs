@@ -18,10 +18,10 @@ use std::sync::Arc;
 const RENEWAL: Range<u64> = 4..48;
 const RENEWALS_PER_STEP: u64 = 24;
 /// It is set again only if this much time for stalls is left, in nanoseconds.
-const LEAST_CREDIT: u64 = 1_000_000;
+const MIN_CREDIT: u64 = 1_000_000;
 const LONGEST_STALL: u64 = 10_000_000;
 /// A loop with this many rounds and no call does not wait, but computes. A round takes up to 1 ms.
-const MOST_ROUNDS: u32 = 5_000;
+const MAX_ROUNDS: u32 = 5_000;
 /// A breakpoint can lie in code that many threads use, such as the unwinding of an exception. So a thread with another
 /// name than the one that has looped there passes it this often without a call before its rounds count.
 const FREE_ROUNDS: u32 = 50_000;
@@ -101,7 +101,7 @@ impl Kernel {
         let used = self.breakpoints().used.len() as u64;
         let rarity =
             RENEWAL.end.min(RENEWAL.start + self.breakpoints().renewals / RENEWALS_PER_STEP);
-        if used > 0 && self.credit() >= LEAST_CREDIT && self.draw_switch(rarity) == 0 {
+        if used > 0 && self.credit() >= MIN_CREDIT && self.draw_switch(rarity) == 0 {
             let [index, bits] = [used, 4].map(|limit| self.draw_switch(limit));
             let passes = self.draw_switch(1 << bits);
             let memory = self.memory();
@@ -224,7 +224,7 @@ impl Kernel {
             self.move_in_loop(256);
         }
         match self.thread().rounds {
-            ..MOST_ROUNDS => self.consider_rest(Effect::Looked),
+            ..MAX_ROUNDS => self.consider_rest(Effect::Looked),
             _ => self.end_busy(
                 self.current,
                 "ran in a loop that no other thread ended within 5 s".into(),

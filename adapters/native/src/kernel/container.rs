@@ -141,7 +141,7 @@ impl Kernel {
         }
         self.execute_in_path(args, &env, variable("PATH=").unwrap_or_default())?;
         if self.processes.contains_key(&self.current) {
-            self.see_shell();
+            self.on_shell();
         }
         Ok(())
     }

@@ -3,7 +3,7 @@
 use super::epoll::Epoll;
 use super::lower::LowerFile;
 use super::pipe::Stream;
-use super::process::MOST_DESCRIPTORS;
+use super::process::MAX_DESCRIPTORS;
 use super::pseudo_files::Device;
 use super::socket::Socket;
 use super::timers::TimerKey;
@@ -154,13 +154,13 @@ impl Kernel {
         self.process().limits[RLIMIT_NOFILE as usize][0]
     }
 
-    /// The lowest free descriptor from `least` on.
-    pub fn free_descriptor(&mut self, least: c_int) -> Result<Fd> {
-        let mut used = self.process().descriptors.range(Fd(least)..).map(|(fd, _)| fd.0);
-        let free = (least..).find(|fd| used.next() != Some(*fd)).unwrap_or(c_int::MAX);
+    /// The lowest free descriptor from `min` on.
+    pub fn free_descriptor(&mut self, min: c_int) -> Result<Fd> {
+        let mut used = self.process().descriptors.range(Fd(min)..).map(|(fd, _)| fd.0);
+        let free = (min..).find(|fd| used.next() != Some(*fd)).unwrap_or(c_int::MAX);
         match free as u64 {
-            MOST_DESCRIPTORS.. => {
-                Err(self.refuse(format!("needed more than {MOST_DESCRIPTORS} descriptors"), EMFILE))
+            MAX_DESCRIPTORS.. => {
+                Err(self.refuse(format!("needed more than {MAX_DESCRIPTORS} descriptors"), EMFILE))
             }
             number if number >= self.descriptor_limit() => Err(EMFILE),
             _ => Ok(Fd(free)),

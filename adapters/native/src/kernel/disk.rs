@@ -11,7 +11,7 @@ use std::ops::Range;
 
 /// The simulation keeps the disk in memory. The holes of sparse files take no room.
 const CAPACITY: u64 = 512 << 20;
-const MOST_FILES: usize = 10_000;
+const MAX_FILES: usize = 10_000;
 /// The room is counted again after this many written bytes.
 const UNCOUNTED: u64 = 1 << 20;
 /// A new file counts as this much.
@@ -125,8 +125,8 @@ impl Kernel {
         self.uncounted += bytes + BLOCK;
         if self.uncounted > UNCOUNTED {
             let (files, used) = self.files.usage();
-            if files >= MOST_FILES || used + bytes > CAPACITY {
-                let what = format!("needed more than {MOST_FILES} files or {} MiB", CAPACITY >> 20);
+            if files >= MAX_FILES || used + bytes > CAPACITY {
+                let what = format!("needed more than {MAX_FILES} files or {} MiB", CAPACITY >> 20);
                 return Err(self.refuse(what, ENOSPC));
             }
             self.uncounted = 0;

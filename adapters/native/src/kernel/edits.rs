@@ -1,5 +1,7 @@
 //! The kernel's access to its own disk and to the [shared volumes](super::volumes), as one tree. It can record each
 //! change, so that a turn can be repeated without processes.
+//!
+//! So all changes of files must go through this module.
 
 use super::lower::Root;
 use super::overlay::{MIRROR, parents};

@@ -11,7 +11,7 @@ use sim_core::sorted::VecMap;
 use std::collections::VecDeque;
 
 /// The default of `max_queued_events`.
-const MOST_QUEUED: usize = 16_384;
+const MAX_QUEUED: usize = 16_384;
 const HEADER: usize = size_of::<inotify_event>();
 
 #[derive(Clone, Default)]
@@ -53,7 +53,7 @@ pub(super) struct Event {
 
 impl Instance {
     fn push(&mut self, number: c_int, mask: u32, cookie: u32, name: &str) {
-        if self.queue.len() >= MOST_QUEUED && mask != IN_Q_OVERFLOW {
+        if self.queue.len() >= MAX_QUEUED && mask != IN_Q_OVERFLOW {
             return self.push(-1, IN_Q_OVERFLOW, 0, "");
         }
         let name = bytes_of(name);

@@ -94,7 +94,7 @@ impl Kernel {
         self.process().directory = directory;
         self.jobs.remove(&job);
         self.tests.insert(job);
-        self.see_shell();
+        self.on_shell();
         Ok(job)
     }
 

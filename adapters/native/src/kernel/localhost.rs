@@ -14,7 +14,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 /// The first port that is chosen automatically.
 const EPHEMERAL: u16 = 49_152;
 /// The most ports of each list.
-const MOST_PORTS: usize = 1_000;
+const MAX_PORTS: usize = 1_000;
 
 #[derive(Clone, Default)]
 pub struct Localhost {
@@ -84,11 +84,11 @@ impl Kernel {
     pub fn note_open_port(&mut self, port: Port, is_public: bool) {
         let Localhost { is_shared, opened, held, .. } = &mut self.network.localhost;
         self.turn.has_listened |= is_public || *is_shared;
-        if opened.len() < MOST_PORTS && !opened.contains(&port) {
+        if opened.len() < MAX_PORTS && !opened.contains(&port) {
             opened.push(port);
             self.turn.opened_ports.push(port);
         }
-        if *is_shared && held.len() < MOST_PORTS && !held.contains(&port) {
+        if *is_shared && held.len() < MAX_PORTS && !held.contains(&port) {
             held.push(port);
             self.turn.held_ports = Some(held.clone());
         }
@@ -137,7 +137,7 @@ impl Kernel {
             return Some(((machine, number), route));
         }
         let sought = &mut self.network.localhost.sought;
-        if sought.len() < MOST_PORTS && !sought.contains(&to) {
+        if sought.len() < MAX_PORTS && !sought.contains(&to) {
             sought.push(to);
             self.turn.sought_ports.push(to);
         }

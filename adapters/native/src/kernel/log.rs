@@ -3,14 +3,14 @@
 use super::clock::SECOND;
 use super::signals::signal_name;
 use super::{Id, Kernel};
-use crate::MOST_CALL_LOG;
+use crate::MAX_CALL_LOG;
 use crate::abi::c_int;
 use std::collections::VecDeque;
 
 /// The maximum bytes that a line needs besides its text, in the queue and in the allocator.
 const LINE_OVERHEAD: usize = 80;
 
-/// The newest lines that fit into [`MOST_CALL_LOG`].
+/// The newest lines that fit into [`MAX_CALL_LOG`].
 #[derive(Clone, Default)]
 pub struct Log {
     pub is_on: bool,
@@ -29,7 +29,7 @@ impl Log {
         line.shrink_to_fit();
         self.bytes += line.len() + LINE_OVERHEAD;
         self.lines.push_back(line);
-        while self.bytes > MOST_CALL_LOG
+        while self.bytes > MAX_CALL_LOG
             && let Some(oldest) = self.lines.pop_front()
         {
             self.bytes -= oldest.len() + LINE_OVERHEAD;
@@ -41,7 +41,7 @@ impl Log {
         let Log { mut lines, dropped, .. } =
             std::mem::replace(self, Log { is_on: self.is_on, ..Log::default() });
         if dropped > 0 {
-            let limit = MOST_CALL_LOG >> 20;
+            let limit = MAX_CALL_LOG >> 20;
             lines.push_front(format!(
                 "{dropped} earlier lines were dropped: the limit is {limit} MiB"
             ));
@@ -83,7 +83,7 @@ mod tests {
         let mut log = Log::default();
         (0..10_000).for_each(|number| log.push(format!("{number:1000}")));
         let lines = log.take();
-        assert!(lines.concat().len() <= MOST_CALL_LOG);
+        assert!(lines.concat().len() <= MAX_CALL_LOG);
         assert!(lines[0].starts_with(&format!("{} earlier lines", lines[1].trim())));
         assert_eq!(lines[lines.len() - 1].trim(), "9999");
         assert!(log.take().is_empty());

@@ -1,4 +1,7 @@
 //! The files below the simulated disk: those of the host, or the mounts of a container. Nothing writes to them.
+//!
+//! A container needs no Linux namespace, because the simulated kernel resolves each path itself. Linux executes only
+//! the image's dynamic loader. No address and no result of a call may depend on where the host has cached the image.
 
 use super::Result;
 use super::checkout::in_checkout;
@@ -49,7 +52,7 @@ enum OnHost {
 }
 
 /// A thread remembers at most this many paths. A program that makes up names would otherwise fill the memory.
-const MOST_KNOWN_PATHS: usize = 20_000;
+const MAX_KNOWN_PATHS: usize = 20_000;
 
 /// What a thread has found on the host.
 #[derive(Default)]
@@ -86,7 +89,7 @@ fn status_on_host(real: &str) -> Result<OnHost> {
             other => other.map(OnHost::Other),
         };
         let status = status.map_err(host_error);
-        if known.is_on && known.paths.len() < MOST_KNOWN_PATHS {
+        if known.is_on && known.paths.len() < MAX_KNOWN_PATHS {
             known.paths.insert(hash, (real.to_owned(), status.clone()));
         }
         status

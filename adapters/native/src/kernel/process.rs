@@ -15,7 +15,7 @@ use crate::real::{Tracee, USER};
 use sim_core::sorted::VecMap;
 
 /// The most descriptors of a process.
-pub const MOST_DESCRIPTORS: u64 = 4_096;
+pub const MAX_DESCRIPTORS: u64 = 4_096;
 
 #[derive(Clone)]
 pub struct Process {
@@ -72,7 +72,7 @@ impl Process {
         let mut limits = [[RLIM_INFINITY; 2]; 16];
         limits[RLIMIT_STACK as usize] = [8 << 20, RLIM_INFINITY];
         limits[RLIMIT_CORE as usize] = [0, RLIM_INFINITY];
-        limits[RLIMIT_NOFILE as usize] = [MOST_DESCRIPTORS; 2];
+        limits[RLIMIT_NOFILE as usize] = [MAX_DESCRIPTORS; 2];
 
         Process {
             real,
@@ -143,7 +143,7 @@ impl Kernel {
         self.note_host_file(real.as_ref().unwrap_or(&path), is_of_user);
         self.process().executable = path;
         self.process().is_dotnet = false;
-        self.see_program();
+        self.on_program();
     }
 
     /// Ends the real process, and removes its threads.
@@ -176,7 +176,7 @@ impl Kernel {
             self.tell_probe(pid, Event::Fails(WEXITSTATUS(status)));
         }
 
-        self.see_end_in_pipe(pid, status);
+        self.on_end_in_pipe(pid, status);
 
         // End its threads. Their robust mutexes lie in its memory, so release those first.
         for id in Vec::from_iter(self.threads_of(pid)) {

@@ -8,7 +8,7 @@ use super::lower::{empty_directory, name_below};
 use super::paths::{Entry, is_within};
 use super::{Kernel, rules};
 use crate::real::USER;
-use crate::{HOME, MOST_MEMORY, PROVIDED, Project};
+use crate::{HOME, MAX_MEMORY, PROVIDED, Project};
 
 /// Below these paths, only pseudo-files exist.
 const HIDDEN: [&str; 4] = ["/dev", "/proc", "/sys", VOIDSTAR];
@@ -102,7 +102,7 @@ impl Kernel {
             // Describe the simulated machine, and not the host.
             "/proc/meminfo" => {
                 let all_memory = ["MemTotal", "MemFree", "MemAvailable"]
-                    .map(|key| format!("{key}: {} kB\n", MOST_MEMORY >> 10));
+                    .map(|key| format!("{key}: {} kB\n", MAX_MEMORY >> 10));
                 let unused = "Buffers: Cached: Active: Inactive: SwapTotal: SwapFree: Shmem: Slab: SReclaimable: ";
                 text(all_memory.concat() + &unused.replace(' ', " 0 kB\n"))
             }

@@ -5,7 +5,7 @@
 use super::descriptor::OpenFile;
 use super::{Kernel, Result};
 use crate::probe::Event;
-use crate::{End, LONGEST_RULE, MOST_OUTPUT};
+use crate::{End, LONGEST_RULE, MAX_OUTPUT};
 use sim_core::sorted::VecMap;
 
 pub const DIRECTORY: &str = "/dev/rules";
@@ -39,12 +39,12 @@ impl Kernel {
             self.rules.bytes += length;
             if whole.is_some() {
                 self.finish_rule(open_file.id);
-                self.see_rule_of_test();
+                self.on_rule_of_test();
                 if let Some(line) = self.turn.rules.last() {
                     self.tell_probe(self.pid(), Event::States(line));
                 }
             }
-            if self.rules.bytes > MOST_OUTPUT {
+            if self.rules.bytes > MAX_OUTPUT {
                 return Err(self.end(End::TooMuchOutput));
             }
         }

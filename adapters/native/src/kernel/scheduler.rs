@@ -11,7 +11,7 @@ use syscalls::Sysno;
 /// How far the clock of a machine may run ahead of the world, in nanoseconds.
 pub(super) const LEAD: u64 = 200_000;
 /// The most slices without a moment in which all threads wait.
-const MOST_WORK: u64 = 500_000;
+const MAX_WORK: u64 = 500_000;
 /// A thread that has looked for work this often in a row sleeps before each further look, twice as long each time.
 /// Otherwise it would use up each turn.
 const PATIENCE: u32 = 16;
@@ -140,7 +140,7 @@ impl Kernel {
             if self.clock.now >= end_of_turn {
                 return Some(self.clock.now);
             }
-            if self.scheduler.work > MOST_WORK {
+            if self.scheduler.work > MAX_WORK {
                 self.end_with_busiest_thread();
             } else {
                 self.choose_thread();
@@ -174,7 +174,7 @@ impl Kernel {
     fn end_with_busiest_thread(&mut self) {
         let busiest = self.threads.iter().max_by_key(|(_, thread)| thread.busy_slices);
         let activity =
-            format!("kept its machine busy up to the limit of {MOST_WORK} system calls in a row");
+            format!("kept its machine busy up to the limit of {MAX_WORK} system calls in a row");
         self.end_busy(busiest.map_or(self.current, |(id, _)| *id), activity);
     }
 

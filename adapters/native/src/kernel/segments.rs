@@ -1,7 +1,7 @@
 //! The memory segments of System V. Each is a part of the [shared memory](crate::real::Shared).
 
 use super::{Kernel, Result};
-use crate::MOST_MEMORY;
+use crate::MAX_MEMORY;
 use crate::abi::*;
 use crate::real::Memory;
 
@@ -17,7 +17,7 @@ pub struct Segment {
 
 /// The segments lie before the first mapped file.
 pub fn place(id: usize) -> u64 {
-    (id as u64 + 1) * MOST_MEMORY
+    (id as u64 + 1) * MAX_MEMORY
 }
 
 impl Kernel {

@@ -12,7 +12,7 @@ const HARMLESS: [c_int; 8] =
     [SIGCHLD, SIGURG, SIGWINCH, SIGCONT, SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU];
 /// From this number on, equal signals do not merge.
 const FIRST_QUEUED: c_int = 32;
-const MOST_PENDING: usize = 1_024;
+const MAX_PENDING: usize = 1_024;
 
 const IGNORED_STOP: &str = "ignored the signal to stop, because its process 1 had no handler for it, so Docker would \
                             kill it after the grace period. Add a handler, start the program with `exec` if a shell \
@@ -134,7 +134,7 @@ impl Kernel {
             let is_same_timer = signal.code == SI_TIMER && pending.signal.source == signal.source;
             is_same_signal && (number < FIRST_QUEUED || is_same_timer)
         });
-        if is_duplicate || process.pending.len() >= MOST_PENDING {
+        if is_duplicate || process.pending.len() >= MAX_PENDING {
             return;
         }
 
@@ -145,7 +145,7 @@ impl Kernel {
         }
     }
 
-    /// The pending signals that a thread could take, with their places.
+    /// The pending signals that a thread could take, with their indices.
     fn pending_for(&self, id: Id) -> impl Iterator<Item = (usize, &Pending)> {
         let pending = &self.processes[&self.threads[&id].pid].pending;
         pending

@@ -8,7 +8,7 @@ use super::thread::{State, Wait};
 use crate::abi::*;
 use crate::probe::Inside;
 use crate::real::{Registers, Spin, Stop, TICK, find_spin, step_over};
-use crate::{End, MOST_MEMORY};
+use crate::{End, MAX_MEMORY};
 use sim_core::Rng;
 
 /// The virtual time of a slice, apart from its looks at the clock, in nanoseconds.
@@ -19,7 +19,7 @@ const LOOK_OF_DOTNET: u64 = 10_000;
 /// A second of virtual time may take this many times the CPU time of a slice. A JVM needs some seconds to start.
 const BUSY_FACTOR: u64 = 4;
 /// The most lookups of the loader in one slice.
-const MOST_LOOKUPS: usize = 200;
+const MAX_LOOKUPS: usize = 200;
 /// A step takes about 25 µs, so the search for a loop costs a long slice about a tenth of its time.
 const STEPS_PER_TICK: usize = 20;
 /// A loop without calls counts as this many slices, because it takes as long to find.
@@ -119,7 +119,7 @@ impl Kernel {
         loop {
             match (self.run_until_stop(known.take()), real.registers()) {
                 (SliceEnd::Call, Some(call))
-                    if lookups < MOST_LOOKUPS && self.is_vain_lookup(&call, lookups > 0) =>
+                    if lookups < MAX_LOOKUPS && self.is_vain_lookup(&call, lookups > 0) =>
                 {
                     real.set_registers(&Registers { rax: -libc::ENOENT as u64, ..call });
                     lookups += 1;
@@ -190,7 +190,7 @@ impl Kernel {
         self.scheduler.ticks = (second, in_second);
 
         self.process().memory = self.memory().used();
-        if self.processes.values().map(|process| process.memory).sum::<u64>() > MOST_MEMORY {
+        if self.processes.values().map(|process| process.memory).sum::<u64>() > MAX_MEMORY {
             self.end(End::OutOfMemory);
         } else if ticks * TICK > self.cpu_limit.0 {
             self.turn.endless_loop = self.find_loop();

@@ -1,4 +1,7 @@
 //! The state of a machine between two turns, and copies that continue from it.
+//!
+//! A copy consists of the kernel's data and a `fork` of each process. Volumes that machines share belong to the run,
+//! and a machine borrows them for its turn.
 
 use super::descriptor::{Object, OpenFile};
 use super::edits::Files;

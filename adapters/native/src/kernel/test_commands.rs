@@ -48,7 +48,7 @@ fn is_cache(open_file: &OpenFile) -> bool {
 
 impl Kernel {
     /// The current process has just loaded the first program of its job, which for a test is the shell.
-    pub(super) fn see_shell(&mut self) {
+    pub(super) fn on_shell(&mut self) {
         if self.test_commands.is_some() {
             let text = String::from_utf8_lossy(&self.process().command_line()).into();
             self.process().piping =
@@ -58,7 +58,7 @@ impl Kernel {
 
     /// The current process has just loaded a program. The pipes of `bash -c "…"` belong to the command, but not those
     /// of a script.
-    pub(super) fn see_program(&mut self) {
+    pub(super) fn on_program(&mut self) {
         let process = self.process();
         let Some(command) = &process.piping.command else { return };
         let line = process.command_line();
@@ -79,7 +79,7 @@ impl Kernel {
     }
 
     /// The current process copies an open file to this descriptor, which is how a shell builds a pipe.
-    pub fn see_redirection(&mut self, open_file: &OpenFile, to: Fd) {
+    pub fn on_redirection(&mut self, open_file: &OpenFile, to: Fd) {
         let piping = &mut self.process().piping;
         if piping.is_shell
             && let Object::Stream(stream) = &open_file.object
@@ -91,7 +91,7 @@ impl Kernel {
     }
 
     /// Reports the end of a process, if it is a part of a pipe.
-    pub(super) fn see_end_in_pipe(&mut self, pid: Id, status: c_int) {
+    pub(super) fn on_end_in_pipe(&mut self, pid: Id, status: c_int) {
         let Some(process) = self.processes.get(&pid) else { return };
         let [reads, writes] = process.piping.ends;
         let Some(shell) = process.parent.filter(|_| reads.or(writes).is_some()) else { return };
@@ -111,13 +111,13 @@ impl Kernel {
     }
 
     /// The current process calls the kernel with this descriptor.
-    pub(super) fn see_use_by_test(&mut self, fd: Fd) {
+    pub(super) fn on_use_by_test(&mut self, fd: Fd) {
         if self.test_commands.is_none() {
             return;
         }
         let Ok(open_file) = self.any_open_file(fd) else { return };
         if self.leads_to_other_machine(&open_file) || self.passes_on_record(&open_file) {
-            self.see_system_reached();
+            self.on_system_reached();
         }
     }
 
@@ -144,7 +144,7 @@ impl Kernel {
     }
 
     /// The current process has reached the system under test.
-    pub fn see_system_reached(&mut self) {
+    pub fn on_system_reached(&mut self) {
         let job = self.process().job;
         if self.test_commands.as_mut().is_some_and(|tests| tests.reached.insert(job)) {
             self.turn.test_events.push((job, TestEvent::Reached));
@@ -152,7 +152,7 @@ impl Kernel {
     }
 
     /// The current process has written the last line of rules of this turn.
-    pub(super) fn see_rule_of_test(&mut self) {
+    pub(super) fn on_rule_of_test(&mut self) {
         let job = self.process().job;
         if self.test_commands.as_ref().is_some_and(|tests| !tests.reached.contains(&job)) {
             self.turn.test_events.push((job, TestEvent::Rule(self.turn.rules.len() - 1)));

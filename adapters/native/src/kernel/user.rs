@@ -3,7 +3,7 @@
 use super::{Result, require};
 use crate::abi::*;
 
-/// The places in [`User::ids`].
+/// The indices in [`User::ids`].
 pub const USERS: usize = 0;
 pub const GROUPS: usize = 1;
 /// In a call, it leaves an id as it is.

@@ -145,9 +145,9 @@ impl Kernel {
     }
 
     /// Notes whether a call uses a shared file. With a mapped one, each call can lie between two uses.
-    pub fn see_call(&mut self, descriptor: Option<Fd>) {
+    pub fn on_call(&mut self, descriptor: Option<Fd>) {
         if let Some(fd) = descriptor {
-            self.see_use_by_test(fd);
+            self.on_use_by_test(fd);
         }
         if self.files.mounts.is_some() {
             let open_file = descriptor.and_then(|fd| self.any_open_file(fd).ok());
@@ -176,7 +176,7 @@ impl Kernel {
             ));
         }
         if is_shared {
-            self.see_system_reached();
+            self.on_system_reached();
         }
     }
 

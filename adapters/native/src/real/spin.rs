@@ -55,11 +55,11 @@ pub fn find_spin(tracee: Tracee, steps: usize, known: Option<&Spin>) -> Result<O
 
     // Go on to the least state, which does not depend on where the tick has interrupted the loop.
     let mut states = seen.split_off(start);
-    let least = (0..states.len()).min_by_key(|index| states[*index]).unwrap_or(0);
-    if !follows(tracee, &states[1..=least])? {
+    let min = (0..states.len()).min_by_key(|index| states[*index]).unwrap_or(0);
+    if !follows(tracee, &states[1..=min])? {
         return Ok(None);
     }
-    states.rotate_left(least);
+    states.rotate_left(min);
     let spin = Spin(states);
     if known == Some(&spin) {
         return Ok(Some(spin));

@@ -4,7 +4,7 @@ use super::memory::{Memory, bytes_of, words};
 use crate::abi::*;
 
 /// The most pointers that fit into the 2 MiB for arguments.
-const MOST_POINTERS: usize = 1 << 18;
+const MAX_POINTERS: usize = 1 << 18;
 
 /// The real path of a program lies on its stack. It gets this length, so that no address depends on it.
 const REAL_PATH: usize = 1_023;
@@ -54,7 +54,7 @@ impl Memory {
     pub fn pointers(self, at: Address) -> Result<Vec<u64>, Error> {
         let mut all = Vec::new();
         let mut bytes = [0; 512];
-        while all.len() < MOST_POINTERS {
+        while all.len() < MAX_POINTERS {
             let count @ 8.. = self.read_some(at + 8 * all.len() as u64, &mut bytes) else {
                 return Err(EFAULT);
             };

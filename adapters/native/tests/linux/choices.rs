@@ -98,7 +98,7 @@ listed!(ALL:
     fn small_sender() {
         let fd = connected();
         set_option(fd, SOL_TCP, TCP_NODELAY, 1);
-        see!(pattern()[..1_000].chunks(1).all(|it| raw!(SYS_sendto, fd, it, 1, MSG_DONTWAIT, NULL, 0) == 1));
+        observe!(pattern()[..1_000].chunks(1).all(|it| raw!(SYS_sendto, fd, it, 1, MSG_DONTWAIT, NULL, 0) == 1));
     }
 
     fn asking_sender() {

@@ -97,7 +97,7 @@ fn advised() {
         store(start, "X");
         show!(SYS_madvise, start, PAGE, advice);
         nap();
-        see!(load(start, 1));
+        observe!(load(start, 1));
         in_child(|| show!(SYS_write, 1, start, 1));
     }
 }
@@ -122,10 +122,10 @@ fn sharing() {
     put(writer, "once");
     in_child(|| {
         std::thread::spawn(nap).join().expect("it ends");
-        see!(starts.map(|start| load(start, 3)));
+        observe!(starts.map(|start| load(start, 3)));
         starts.map(|start| store(start, "new"))
     });
-    see!(starts.map(|start| load(start, 3)));
+    observe!(starts.map(|start| load(start, 3)));
     get(reader, 9);
 }
 

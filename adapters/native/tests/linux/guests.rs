@@ -23,9 +23,9 @@ listed!(ALL:
         threads.into_iter().for_each(|thread| thread.join().unwrap());
         let (mut random, on_heap) = ([0_u64; 1], Box::new(1));
         must!(SYS_read, open(c"/dev/urandom", O_RDONLY), &mut random, 8);
-        see!(random, RandomState::new().hash_one(0), first_random_bytes(), pid());
-        see!(counter(), now(CLOCK_REALTIME), library_now(CLOCK_MONOTONIC), now(CLOCK_PROCESS_CPUTIME_ID));
-        see!(&raw const on_heap, &raw const *on_heap, status(open(&executable(), O_RDONLY)).st_ino);
+        observe!(random, RandomState::new().hash_one(0), first_random_bytes(), pid());
+        observe!(counter(), now(CLOCK_REALTIME), library_now(CLOCK_MONOTONIC), now(CLOCK_PROCESS_CPUTIME_ID));
+        observe!(&raw const on_heap, &raw const *on_heap, status(open(&executable(), O_RDONLY)).st_ino);
     }
 
     fn spinning_threads() {
@@ -34,7 +34,7 @@ listed!(ALL:
             for turn in [own, own + 2] {
                 while TURN.load(SeqCst) != turn {}
                 nap(1);
-                see!(turn, now(CLOCK_MONOTONIC));
+                observe!(turn, now(CLOCK_MONOTONIC));
                 TURN.store(turn + 1, SeqCst);
             }
         };
@@ -48,13 +48,13 @@ listed!(ALL:
         // Only memory changes in this loop, so its registers repeat.
         static COUNT: AtomicI64 = AtomicI64::new(0);
         count_in_memory(&COUNT, 100_000_000);
-        see!(COUNT.load(SeqCst));
+        observe!(COUNT.load(SeqCst));
     }
 
     fn long_sleep() {
         let start = library_now(CLOCK_MONOTONIC);
         nap(50_000);
-        see!((library_now(CLOCK_MONOTONIC) - start) / (1_000 * MS));
+        observe!((library_now(CLOCK_MONOTONIC) - start) / (1_000 * MS));
     }
 
     fn reaching_out() {
@@ -118,7 +118,7 @@ listed!(ALL:
             raw!(SYS_read, input, &mut [0_u8], 1);
             rounds += 1;
         }
-        see!(rounds < 2_000);
+        observe!(rounds < 2_000);
     }
 
     fn two_readers() {
@@ -136,11 +136,11 @@ listed!(ALL:
 
     fn many_threads() {
         let start = || std::thread::Builder::new().stack_size(1 << 16).spawn(|| nap(50_000)).is_ok();
-        see!((0..2_000).take_while(|_| start()).count());
+        observe!((0..2_000).take_while(|_| start()).count());
     }
 
     fn many_descriptors() {
-        see!((0..5_000).take_while(|_| raw!(SYS_dup, 0) > 0).count());
+        observe!((0..5_000).take_while(|_| raw!(SYS_dup, 0) > 0).count());
     }
 
     fn bad_address() {

@@ -126,5 +126,5 @@ pub fn large_transfer((a, b): (i64, i64)) {
     let length = bytes.len();
     let reader = thread(move || (receive_all(b, length), close(b)).0);
     show!(SYS_write, a, &bytes[..], length);
-    see!(reader.join().unwrap() == bytes);
+    observe!(reader.join().unwrap() == bytes);
 }

@@ -84,7 +84,7 @@ macro_rules! must {
 }
 
 /// Prints expressions with their values.
-macro_rules! see {
+macro_rules! observe {
     ($($value:expr),+ $(,)?) => {{
         $(say(&format!("{} = {:?}", stringify!($value), $value));)+
     }};
@@ -98,7 +98,7 @@ macro_rules! sequences {
             &[$((concat!(module_path!(), "::", stringify!($name)), $name)),*];
     };
 }
-pub(crate) use {check, must, raw, see, sequences, show};
+pub(crate) use {check, must, observe, raw, sequences, show};
 
 /// Prints a line without a buffer or a lock, so that children and signal handlers can print too.
 pub fn say(line: &str) {

@@ -37,9 +37,9 @@ static TOTAL: Mutex<u32> = Mutex::new(0);
 static WORD: AtomicU32 = AtomicU32::new(0);
 
 #[inline(never)]
-fn count_until_word_is(wanted: u32, most: u64) -> u64 {
+fn count_until_word_is(wanted: u32, max: u64) -> u64 {
     let mut rounds = 0;
-    while WORD.load(SeqCst) != wanted && rounds < most {
+    while WORD.load(SeqCst) != wanted && rounds < max {
         rounds = black_box(rounds + 1);
     }
     rounds
@@ -51,17 +51,17 @@ listed!(ALL:
             let old = *TOTAL.lock().unwrap();
             *TOTAL.lock().unwrap() = old + 1;
         });
-        see!(TOTAL.lock().unwrap());
+        observe!(TOTAL.lock().unwrap());
     }
 
     fn one_lock_section() {
         in_two_threads(|| *TOTAL.lock().unwrap() += 1);
-        see!(TOTAL.lock().unwrap());
+        observe!(TOTAL.lock().unwrap());
     }
 
     fn load_and_store() {
         in_two_threads(|| WORD.store(WORD.load(SeqCst) + 1, SeqCst));
-        see!(WORD.load(SeqCst));
+        observe!(WORD.load(SeqCst));
     }
 
     fn racing_processes() {
@@ -79,7 +79,7 @@ listed!(ALL:
 
     fn counting_loop() {
         later(|| WORD.store(1, SeqCst));
-        see!(count_until_word_is(1, black_box(u64::MAX)));
+        observe!(count_until_word_is(1, black_box(u64::MAX)));
 
         // Another thread first computes in the same code, and then waits in it.
         let other = std::thread::Builder::new().name("other".into()).spawn(|| {

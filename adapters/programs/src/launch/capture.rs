@@ -47,18 +47,18 @@ pub(crate) fn start_run() {
 }
 
 /// Packets are recorded when they are sent, so the file also has those that the network loses.
-pub(crate) fn see_sent(time: u64, from: NodeId, packets: &[(NodeId, Packet)]) {
+pub(crate) fn on_sent(time: u64, from: NodeId, packets: &[(NodeId, Packet)]) {
     for (to, packet) in packets.iter().filter(|(_, packet)| !is_reset(packet)) {
         record(time, [from, *to], packet);
     }
 }
 
 /// The last packets of killed programs get their time from the fault that follows.
-pub(crate) fn see_killed(from: NodeId, packets: &[(NodeId, Packet)]) {
-    see_sent(UNKNOWN, from, packets);
+pub(crate) fn on_killed(from: NodeId, packets: &[(NodeId, Packet)]) {
+    on_sent(UNKNOWN, from, packets);
 }
 
-pub(crate) fn see_fault(time: u64) {
+pub(crate) fn on_fault(time: u64) {
     let worker = worker();
     let packets = &mut *worker.packets.borrow_mut();
     let newest = packets.iter_mut().flatten().rev();
@@ -66,7 +66,7 @@ pub(crate) fn see_fault(time: u64) {
 }
 
 /// A reset is recorded when it arrives: the world sends those of a killed process, which has no turn.
-pub(crate) fn see_arrived(time: u64, machines: [NodeId; 2], packet: &Packet) {
+pub(crate) fn on_arrived(time: u64, machines: [NodeId; 2], packet: &Packet) {
     if is_reset(packet) {
         record(time, machines, packet);
     }

@@ -148,21 +148,21 @@ impl<P: HasMachine> Invariant<P> for Dump {
 
     fn add_measures(&self, nodes: &Nodes<P>, end: Time, _: &mut Outcome) {
         write_files_if(|when| matches!(when, When::Time(_)), nodes);
-        self.0.iter().for_each(|watcher| watcher.see_end(end, nodes));
+        self.0.iter().for_each(|watcher| watcher.on_end(end, nodes));
     }
 }
 
 impl Dump {
     fn after(&self, step: u64, at: Time, scene: &dyn Scene) {
         write_files_if(|when| matches!(when, When::Step(due) if due <= step), scene);
-        self.0.iter().for_each(|watcher| watcher.see_moment(at, scene));
+        self.0.iter().for_each(|watcher| watcher.on_moment(at, scene));
     }
 }
 
 /// Before each event of a run.
 pub(crate) fn before_time(next: Time, scene: &dyn Scene) {
     write_files_if(|when| matches!(when, When::Time(due) if due < next), scene);
-    watch::watcher().iter().for_each(|watcher| watcher.see_time(next, scene));
+    watch::watcher().iter().for_each(|watcher| watcher.on_time(next, scene));
 }
 
 fn write_files_if(is_due: impl Fn(When) -> bool, scene: &dyn Scene) {

@@ -24,7 +24,7 @@ pub use stuck::is_stuck;
 pub(crate) use stuck::{LongTurns, Watched};
 
 use sim_core::files::FileSystem;
-use wasi_host::{Clocks, End, Input, Instance, MOST_MEMORY, MOST_OUTPUT, Turn};
+use wasi_host::{Clocks, End, Input, Instance, MAX_MEMORY, MAX_OUTPUT, Turn};
 
 /// Gives the files what a killed program has written to their mappings.
 pub(crate) type DirtyPages = Box<dyn FnOnce(&mut FileSystem)>;
@@ -86,9 +86,9 @@ pub(crate) fn describe(end: &End, when: &str) -> String {
             "never waits{when}. Time passes only while a program sleeps, or waits for input or for a timer. Look \
              for an endless loop, or for a loop that polls without a sleep"
         ),
-        End::OutOfMemory => format!("needs more than {} MiB of memory{when}", MOST_MEMORY >> 20),
+        End::OutOfMemory => format!("needs more than {} MiB of memory{when}", MAX_MEMORY >> 20),
         End::TooMuchOutput => {
-            format!("wrote more than {} MiB without waiting{when}", MOST_OUTPUT >> 20)
+            format!("wrote more than {} MiB without waiting{when}", MAX_OUTPUT >> 20)
         }
     }
 }

@@ -7,7 +7,7 @@ use native::{Loop, Turn};
 use std::mem::take;
 
 /// Each costs 5 s.
-const MOST_LOOPS: usize = 6;
+const MAX_LOOPS: usize = 6;
 
 /// A loop, and the time of the turn that found it. Up to that time, the next run is the same.
 type Found = (Loop, u64);
@@ -37,13 +37,13 @@ pub(crate) fn around<T>(run: impl Fn() -> T) -> T {
     loop {
         with(|search| (search.known, search.found) = (loops, None));
         if let Some(watcher) = watch::watcher() {
-            watcher.see_start();
+            watcher.on_start();
         }
         let result = run();
 
         loops = with(|search| take(&mut search.known));
         match with(|search| search.found.take()) {
-            Some(new) if loops.len() < MOST_LOOPS && !loops.contains(&new) => loops.push(new),
+            Some(new) if loops.len() < MAX_LOOPS && !loops.contains(&new) => loops.push(new),
             _ => {
                 with(|search| search.last = loops);
                 return result;
@@ -61,7 +61,7 @@ pub(crate) fn due(now: u64, count: &mut usize) -> Option<Vec<Loop>> {
     })
 }
 
-pub(crate) fn see(turn: &Turn, now: u64) {
+pub(crate) fn observe(turn: &Turn, now: u64) {
     if let Some(found) = &turn.endless_loop {
         with(|search| search.found = Some((found.clone(), now)));
     }

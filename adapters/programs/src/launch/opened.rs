@@ -7,7 +7,7 @@ use sim_core::sorted::VecMap;
 use std::path::Path;
 use std::sync::Mutex;
 
-const MOST_FILES: usize = 1_000;
+const MAX_FILES: usize = 1_000;
 
 /// Of a larger file, only the length counts.
 const LARGEST: u64 = 256 << 20;
@@ -15,12 +15,12 @@ const LARGEST: u64 = 256 << 20;
 /// The name and the hash for each real path.
 pub(crate) type Hashes = Mutex<VecMap<String, (String, String)>>;
 
-pub(crate) fn see(turn: &Turn) {
+pub(crate) fn observe(turn: &Turn) {
     for path in &turn.opened {
         // Libraries have thousands of files.
         if !["/node_modules/", "-packages/", "/lib/python"].iter().any(|part| path.contains(part)) {
             let opened = &worker().opened;
-            if opened.borrow().len() < MOST_FILES {
+            if opened.borrow().len() < MAX_FILES {
                 opened.borrow_mut().insert(path.clone());
             }
         }

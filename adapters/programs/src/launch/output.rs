@@ -62,19 +62,19 @@ pub(crate) struct Log {
 }
 
 impl Log {
-    /// Reads more output, and returns the lines that it adds to the trace. `see` gets each line in full.
+    /// Reads more output, and returns the lines that it adds to the trace. `observe` gets each line in full.
     pub(crate) fn add(
         &mut self,
         bytes: &[u8],
         has_ended: bool,
-        see: &mut dyn FnMut(&str),
+        observe: &mut dyn FnMut(&str),
     ) -> Vec<String> {
         let mut lines = self.lines.add(bytes).unwrap_or_default();
         if has_ended {
             lines.extend(self.lines.take());
         }
         for line in &lines {
-            see(line);
+            observe(line);
             self.follow_panic(line);
         }
 

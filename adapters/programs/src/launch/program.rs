@@ -6,6 +6,10 @@
 //! | `permission` | decides whether it may start |
 //! | `compiler` `cargo` `go` | build a package |
 //! | `hash` `surroundings` | identify a version of the program, and of all else on which its runs depend |
+//!
+//! A scenario file is only data: opening one must not execute anything. So only this module and
+//! `server/spec/installed.rs` prepare a program, and only if the command line allows it. Likewise, only the command
+//! line can give a program real files or a variable of the shell.
 
 mod cargo;
 mod compiler;

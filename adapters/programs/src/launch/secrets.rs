@@ -1,4 +1,8 @@
 //! The secrets of a session. A run and its checks see their values, and its results have only their names.
+//!
+//! They are replaced once, at the end of a run, in the outcome and the trace, from which all outputs are made. Only
+//! hints that are shown at once, and names by which runs refer to something, such as a crash point, are redacted
+//! earlier.
 
 use crate::session::SESSION;
 use harness::RunOutput;

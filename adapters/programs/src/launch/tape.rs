@@ -3,6 +3,13 @@
 //! A run records what its machines answered on a *tape*. A later run starts at the time 0 like any other, but gets the
 //! answers from a tape for as long as its inputs are the same. At the first other input, it continues from the last
 //! *copy* of the machines before this place, or else from nothing. So tapes and copies never change a run.
+//!
+//! A tape is a cache, and must never be stale. If you add anything that can change a machine's behaviour, make it an
+//! input of the machine, record it with `mark`, or add it to the key of the tape. A job that asks for the digest of
+//! each step uses no tape.
+//!
+//! A saved failure has a cache of the same kind: the results of the fault-free runs that it needed. A replay trusts
+//! them only if it has the stored digest.
 
 mod copies;
 mod machine;
@@ -92,7 +99,7 @@ struct Player {
     index: usize,
     hash: Fold,
     last_copy: Option<Rc<Copied>>,
-    /// It plays no input from this place on.
+    /// It plays no input from this index on.
     limit: usize,
 }
 

@@ -10,19 +10,19 @@ use std::rc::Rc;
 /// Follows the executions of one run.
 pub trait Watcher {
     /// An execution starts. Only the last one is the run itself.
-    fn see_start(&self);
+    fn on_start(&self);
 
     /// A node or a client has a new machine, which has not run yet.
-    fn see_machine(&self, node: NodeId, machine: &mut Machine);
+    fn on_machine(&self, node: NodeId, machine: &mut Machine);
 
     /// A step of a node or a fault has ended.
-    fn see_moment(&self, at: Time, scene: &dyn Scene);
+    fn on_moment(&self, at: Time, scene: &dyn Scene);
 
     /// The next event has this time.
-    fn see_time(&self, _next: Time, _scene: &dyn Scene) {}
+    fn on_time(&self, _next: Time, _scene: &dyn Scene) {}
 
     /// An execution ends at this time.
-    fn see_end(&self, _end: Time, _scene: &dyn Scene) {}
+    fn on_end(&self, _end: Time, _scene: &dyn Scene) {}
 }
 
 /// The nodes between two steps.

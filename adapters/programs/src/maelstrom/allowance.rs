@@ -54,8 +54,8 @@ impl Allowance {
     }
 
     fn flood(&self) -> String {
-        let most = self.sent.iter().max_by_key(|(_, count)| **count);
-        let (kind, count) = most.map_or(("", 0), |(kind, count)| (kind, *count));
+        let max = self.sent.iter().max_by_key(|(_, count)| **count);
+        let (kind, count) = max.map_or(("", 0), |(kind, count)| (kind, *count));
         format!(
             "floods the network with more than {} messages a second. It has sent {count} of the type `{kind}`. Check \
              whether nodes pass on what they already know, or answer each answer. `--latency` slows such an exchange \

@@ -10,8 +10,7 @@ use crate::launch::program::surroundings;
 use crate::launch::watch::{self, HasMachine};
 use crate::maelstrom::address::{Address, Service};
 use crate::maelstrom::message::Message;
-use crate::workload::{Op, Requests, Workload, check_reply, is_unnumbered};
-use crate::workload::{facts, run};
+use crate::workload::{Op, Requests, Workload, check_reply, facts, is_unnumbered, run};
 use native::{Command, Host, Job, Project};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -364,7 +363,7 @@ impl Process for Node {
             let guest = shared::with(|state| state.stage.start(ctx.id(), ctx.rng().bits()));
             let guest = node.guest.insert(guest.map_err(|why| format!("did not start: {why}"))?);
             if let Some((watcher, machine)) = watch::watcher().zip(guest.machine()) {
-                watcher.see_machine(ctx.id(), machine);
+                watcher.on_machine(ctx.id(), machine);
             }
             node.greet(ctx);
             node.turn(Input::Time, ctx)
@@ -376,8 +375,8 @@ impl Process for Node {
             if let Address::Service(service) = message.dest {
                 return node.serve(service, message, ctx);
             }
-            ctx.run.facts.see_time(ctx.world.true_now());
-            ctx.run.facts.lives.see_input(ctx.world.id());
+            ctx.run.facts.on_time(ctx.world.true_now());
+            ctx.run.facts.incarnations.on_input(ctx.world.id());
             node.receive(message.clone());
             Ok(())
         });
@@ -386,7 +385,7 @@ impl Process for Node {
         let Op::Wire(body) = &request.op else { return };
         let message = Message::new(Address::Id(request.id.client), Address::Id(ctx.id()), body);
         self.step(ctx, |node, ctx| {
-            ctx.run.facts.see_work(ctx.world.id());
+            ctx.run.facts.on_work(ctx.world.id());
             node.allowance.add_request();
             node.receive(message);
             Ok(())

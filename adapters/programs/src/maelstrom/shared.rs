@@ -3,15 +3,14 @@
 use super::journal::Journal;
 use super::local::Local;
 use super::services::Services;
-use crate::launch::options::Engine;
-use crate::launch::options::Options;
+use crate::launch::options::{Engine, Options};
 use crate::launch::stage::Stage;
 use crate::workload::{Cluster, Requests, run};
 use harness::{Job, RunOutput, TraceDetail};
 use sim_core::drive::replay::text_hash;
 use sim_core::fault::FaultKind;
 use sim_core::history::Operation;
-use sim_core::judge::{Claim, Source};
+use sim_core::judge::{Check, Source};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{NodeId, RequestId};
 use std::cell::RefCell;
@@ -78,24 +77,24 @@ fn hash_inputs(job: &Job<'_>) -> u64 {
     text_hash(&format!("{inputs:?}"))
 }
 
-/// Notes that real files lose nothing in a crash. Unless the user has chosen them, the claim about crashes stays open.
+/// Notes that real files lose nothing in a crash. Unless the user has chosen them, the check about crashes stays open.
 fn note_real_files(job: &Job<'_>, outcome: &mut Outcome) {
     outcome.notes.add(REAL_FILES, None);
     let options = job.options.get::<Options>();
     if !options.real_time && options.engine != Engine::LockStep {
         let why = crate::launch::program::why_not_native()
             .unwrap_or("no engine can simulate this program's disk");
-        outcome.untested.push(Claim::open(Source::Runs, "a crash loses unsynced writes", why));
+        outcome.untested.push(Check::open(Source::Runs, "a crash loses unsynced writes", why));
     }
 }
 
 struct Nodes;
 
 impl Cluster for Nodes {
-    fn see_call(&self, id: RequestId, node: NodeId) {
+    fn on_call(&self, id: RequestId, node: NodeId) {
         with(|state| state.journal.asks(id, node));
     }
-    fn see_blame(&self, cited: &[RequestId], is_lost: bool, all: &[Operation<Requests>]) {
+    fn on_blame(&self, cited: &[RequestId], is_lost: bool, all: &[Operation<Requests>]) {
         with(|state| state.journal.blame(cited, is_lost, all));
     }
     fn service_calls(&self) -> u64 {

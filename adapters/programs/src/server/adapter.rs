@@ -1,6 +1,7 @@
 //! How the rest of splitbrain runs real servers, and what it may ask about the section `[server]`.
 
-use super::runtime::{self, executions, kernel_choices, repetition::Proofs};
+use super::runtime::repetition::Proofs;
+use super::runtime::{self, executions, kernel_choices};
 use super::spec::groups;
 use super::spec::options::{self, AlgorithmModel};
 use crate::launch::{host_limit, secrets};

@@ -12,8 +12,8 @@ pub(crate) struct Acknowledged {
     tried: BTreeSet<i64>,
     known: BTreeSet<i64>,
     /// The lowest and the highest value that a counter can have.
-    least: i64,
-    most: i64,
+    min: i64,
+    max: i64,
 }
 
 impl Acknowledged {
@@ -21,22 +21,22 @@ impl Acknowledged {
         (0..i64::MAX).find(|element| !self.tried.contains(element)).unwrap_or_default()
     }
 
-    pub(crate) fn see_call(&mut self, workload: Workload, op: &Op) {
+    pub(crate) fn on_call(&mut self, workload: Workload, op: &Op) {
         if let (true, Op::Add(element) | Op::Broadcast(element)) = (workload.is_set(), op) {
             self.tried.insert(*element);
         }
     }
 
     /// Returns whether this is a read that shows all of them.
-    pub(crate) fn see_end(&mut self, workload: Workload, op: &Op, ending: &Ending<Json>) -> bool {
+    pub(crate) fn on_end(&mut self, workload: Workload, op: &Op, ending: &Ending<Json>) -> bool {
         match (op, ending, workload.is_set()) {
             (Op::Add(element) | Op::Broadcast(element), Ending::Ok(_), true) => {
                 _ = self.known.insert(*element)
             }
             (Op::Add(delta), Ending::Ok(_) | Ending::Unknown, false) => {
                 let other = if *ending == Ending::Unknown { 0 } else { *delta };
-                self.least = self.least.saturating_add(other.min(*delta));
-                self.most = self.most.saturating_add(other.max(*delta));
+                self.min = self.min.saturating_add(other.min(*delta));
+                self.max = self.max.saturating_add(other.max(*delta));
             }
             (Op::Read | Op::FinalRead, Ending::Ok(result), true) => {
                 let value = result.value();
@@ -51,7 +51,7 @@ impl Acknowledged {
                 return result
                     .value()
                     .as_i64()
-                    .is_some_and(|sum| (self.least..=self.most).contains(&sum));
+                    .is_some_and(|sum| (self.min..=self.max).contains(&sum));
             }
             _ => {}
         }

@@ -26,7 +26,7 @@ impl Bank {
         Bank { books: Books::new(0, opening.into()), ..Bank::default() }
     }
 
-    pub(crate) fn see_call(&mut self, id: RequestId, op: &Op) {
+    pub(crate) fn on_call(&mut self, id: RequestId, op: &Op) {
         self.now.0 += 1;
         self.calls.insert(id.client, self.now);
         if let Op::Transfer { from, to, amount } = *op {
@@ -34,13 +34,7 @@ impl Bank {
         }
     }
 
-    pub(crate) fn see_end(
-        &mut self,
-        id: RequestId,
-        op: &Op,
-        ending: &Ending<Json>,
-        is_final: bool,
-    ) {
+    pub(crate) fn on_end(&mut self, id: RequestId, op: &Op, ending: &Ending<Json>, is_final: bool) {
         self.now.0 += 1;
         match (op, ending) {
             (Op::Transfer { .. }, Ending::Unknown) => self.books.end(id, self.now, Fate::Unknown),

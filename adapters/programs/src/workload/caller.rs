@@ -174,8 +174,8 @@ impl Caller {
 
         // The client repeats no request, so `backoff` delays the next one.
         let backoff = ctx.policy().backoff;
-        let least = if self.failures > 0 { backoff.pause(self.failures, ctx.rng()) } else { None };
-        pause.map(|pause| pause.max(least.unwrap_or_default()))
+        let min = if self.failures > 0 { backoff.pause(self.failures, ctx.rng()) } else { None };
+        pause.map(|pause| pause.max(min.unwrap_or_default()))
     }
 
     /// The pause before a read after the faults, if this client sends one. Such a read shows how soon the cluster
@@ -296,7 +296,7 @@ impl Caller {
 
         // Record what the run must still wait for.
         if self.tasks != Tasks::Done {
-            ctx.run.recovery.see_call(&op);
+            ctx.run.recovery.on_call(&op);
         }
         if op.is_final() && self.phase != Phase::Recovery {
             self.set_left(Some(Left::FinalRead), ctx);
@@ -304,11 +304,11 @@ impl Caller {
             self.set_left(Some(Left::Work), ctx);
         }
 
-        ctx.run.bank.see_call(id, &op);
+        ctx.run.bank.on_call(id, &op);
         ctx.invoke(id, op.clone());
         let node = self.node(ctx);
-        ctx.run.cluster().see_call(id, node);
-        ctx.run.recovery.survival.see_call(id, node, &op);
+        ctx.run.cluster().on_call(id, node);
+        ctx.run.recovery.survival.on_call(id, node, &op);
 
         // An operation that needs no request succeeds at once.
         let request = wire::request(&op, self.settings.load.workload, &self.offsets);
@@ -386,11 +386,11 @@ impl Caller {
         let again = match &ending {
             _ if ctx.run.workload == Workload::Bank => {
                 let is_final = ctx.run.recovery.reads_key(id.client);
-                ctx.run.bank.see_end(id, &op, &ending, is_final);
+                ctx.run.bank.on_end(id, &op, &ending, is_final);
                 (is_final && ctx.run.bank.needs_another_read()).then_some(REPEAT)
             }
             Ending::Ok(result) => {
-                ctx.run.clients.jobs.see_success((id, &op, result), ctx.now(), ctx.run.last_try)
+                ctx.run.clients.jobs.on_success(id, &op, result, ctx.now(), ctx.run.last_try)
             }
             _ => None,
         };
@@ -398,13 +398,13 @@ impl Caller {
         // Report the end to the recovery, and to the choice of later operations. No final read follows the write of a
         // task, or one of a client that has done its tasks.
         let is_owed = self.tasks == Tasks::Ahead;
-        ctx.run.recovery.survival.see_end(id, &op, &ending, is_owed);
+        ctx.run.recovery.survival.on_end(id, &op, &ending, is_owed);
         if self.tasks != Tasks::Done {
             let node = self.node(ctx);
             let exchange = &ctx.run.clients.exchanges.remove(&ctx.id()).unwrap_or_default();
             let ended =
                 Ended { id, node, op: &op, ending: &ending, exchange, at: ctx.now(), again };
-            ctx.run.recovery.see_end(&ended);
+            ctx.run.recovery.on_end(&ended);
         }
         self.learn(&op, &ending, ctx);
         self.failures = if matches!(ending, Ending::Ok(_)) { 0 } else { self.failures + 1 };

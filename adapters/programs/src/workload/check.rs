@@ -69,7 +69,7 @@ impl Check {
         }
     }
 
-    fn see_request(
+    fn on_request(
         &mut self,
         node: NodeId,
         body: &Value,
@@ -77,14 +77,14 @@ impl Check {
         run: &mut Run,
     ) {
         // An operation sends its second request only if the first one has succeeded.
-        self.see_request_end(true, act, run);
+        self.on_request_end(true, act, run);
         if let Some(open) = self.open.get_mut(&act.client) {
             open.request = Some((node, body.clone(), act.at));
         }
-        self.commits.see_request(body);
+        self.commits.on_request(body);
     }
 
-    fn see_claim(&mut self, fact: &Fact, act: &ClientAct<'_, Requests>) {
+    fn on_claim(&mut self, fact: &Fact, act: &ClientAct<'_, Requests>) {
         self.holders.advance(act.at, act.number);
         match *fact {
             Fact::Enters { token, .. } => self.holders.enter(
@@ -99,7 +99,7 @@ impl Check {
     }
 
     /// Counts the end of the client's request, if it has sent one.
-    fn see_request_end(
+    fn on_request_end(
         &mut self,
         is_ok: bool,
         act: &ClientAct<'_, Requests>,
@@ -132,8 +132,7 @@ impl Check {
             None if is_ok => (None, blame),
             None => (Some(format!("{id} got no answer in {took}")), blame),
             Some(reply) => {
-                let (failure, fixed_blame) =
-                    self.see_bad_reply((id, node), &request, reply, act, run);
+                let (failure, fixed_blame) = self.on_bad_reply(id, node, &request, reply, act, run);
                 (Some(failure), fixed_blame.unwrap_or(blame))
             }
         };
@@ -151,9 +150,10 @@ impl Check {
     }
 
     /// Describes an error or a reply of a wrong form. If no fault can excuse it, this also says how it counts.
-    fn see_bad_reply(
+    fn on_bad_reply(
         &mut self,
-        (id, node): (RequestId, NodeId),
+        id: RequestId,
+        node: NodeId,
         request: &Value,
         reply: &Json,
         act: &ClientAct<'_, Requests>,
@@ -192,7 +192,7 @@ impl Check {
     }
 
     /// Counts the end of an operation and of its last request, and checks the offsets that it shows.
-    fn see_end(&mut self, ending: &Ending<Json>, act: &ClientAct<'_, Requests>, run: &mut Run) {
+    fn on_end(&mut self, ending: &Ending<Json>, act: &ClientAct<'_, Requests>, run: &mut Run) {
         let is_ok = matches!(ending, Ending::Ok(_));
 
         // Find out whether the last request was served. A dequeue can succeed although its `ack` has failed.
@@ -207,7 +207,7 @@ impl Check {
         };
 
         // Count the operation. Only those that started before the faults had healed count for the availability.
-        let end = self.see_request_end(is_served, act, run);
+        let end = self.on_request_end(is_served, act, run);
         let Some(Open { id, op, called, .. }) = self.open.remove(&act.client) else { return };
         self.hardness.end();
         if matches!(ending, Ending::Ok(result) if result.0 == wire::FOUND_OTHER) {
@@ -222,7 +222,7 @@ impl Check {
 
         // Check the committed offsets that the result shows.
         if let Ending::Ok(result) = ending
-            && let Some(why) = self.commits.see_result(&op, result)
+            && let Some(why) = self.commits.on_result(&op, result)
         {
             self.report(timed(COMMITS, format!("{id} {why}"), act));
         }
@@ -246,7 +246,8 @@ impl ClientCheck<Requests> for Check {
     fn fault(&mut self, step: &FaultStep<'_>) {
         run::with(|run| {
             self.has_faults |= step.phase == FaultPhase::Starts;
-            self.is_recovering |= step.phase != FaultPhase::Idle && run.cluster().must_recover();
+            self.is_recovering |=
+                step.phase != FaultPhase::NoEffect && run.cluster().must_recover();
             self.hardness.fault(step);
             self.holders.fault(step);
             if step.phase == FaultPhase::Starts && step.kind.is_crash() {
@@ -259,7 +260,7 @@ impl ClientCheck<Requests> for Check {
     }
 
     /// Follows the effects of one step of a client.
-    fn see(&mut self, act: &ClientAct<'_, Requests>) {
+    fn observe(&mut self, act: &ClientAct<'_, Requests>) {
         run::with(|run| {
             for effect in act.effects {
                 match effect {
@@ -276,10 +277,10 @@ impl ClientCheck<Requests> for Check {
                         self.final_reads += u64::from(op.is_final());
                     }
                     ClientEffect::Ask { to, request: Request { op: Op::Wire(body), .. } } => {
-                        self.see_request(*to, body, act, run);
+                        self.on_request(*to, body, act, run);
                     }
-                    ClientEffect::Claim(fact) => self.see_claim(fact, act),
-                    ClientEffect::Return { ending, .. } => self.see_end(ending, act, run),
+                    ClientEffect::Claim(fact) => self.on_claim(fact, act),
+                    ClientEffect::Return { ending, .. } => self.on_end(ending, act, run),
                     _ => {}
                 }
             }
@@ -288,7 +289,7 @@ impl ClientCheck<Requests> for Check {
             if let Some(node) = run.clients.handed_over.take()
                 && let Some(body) = run.clients.asked(act.client).cloned()
             {
-                self.see_request(node, &body, act, run);
+                self.on_request(node, &body, act, run);
             }
         });
     }

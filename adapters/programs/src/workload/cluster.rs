@@ -31,7 +31,7 @@ pub(crate) trait Cluster {
         false
     }
     /// Whether a report will quote the lines of its nodes.
-    fn has_story(&self) -> bool {
+    fn has_counterexample(&self) -> bool {
         false
     }
     /// What the clients add to each value before they store it.
@@ -50,10 +50,10 @@ pub(crate) trait Cluster {
         0
     }
     /// Takes what the clients and the checks of facts know at the end.
-    fn see_end(&self, _run: super::run::Run) {}
-    fn see_call(&self, _id: RequestId, _node: NodeId) {}
+    fn on_end(&self, _run: super::run::Run) {}
+    fn on_call(&self, _id: RequestId, _node: NodeId) {}
     /// The history is wrong, because of the `cited` operations.
-    fn see_blame(&self, _cited: &[RequestId], _is_lost: bool, _all: &[Operation<Requests>]) {}
+    fn on_blame(&self, _cited: &[RequestId], _is_lost: bool, _all: &[Operation<Requests>]) {}
 }
 
 /// Outside of runs, clients still draw examples of their operations.

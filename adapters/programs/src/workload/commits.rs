@@ -15,7 +15,7 @@ pub(crate) struct Commits {
 }
 
 impl Commits {
-    pub(crate) fn see_request(&mut self, body: &Value) {
+    pub(crate) fn on_request(&mut self, body: &Value) {
         if body["type"] == "commit_offsets" {
             for (key, offset) in offsets(&body["offsets"]) {
                 let highest = self.committed.entry(key.clone()).or_insert(offset);
@@ -25,7 +25,7 @@ impl Commits {
     }
 
     /// Returns what is wrong with the result of an operation.
-    pub(crate) fn see_result(&mut self, op: &Op, result: &Json) -> Option<String> {
+    pub(crate) fn on_result(&mut self, op: &Op, result: &Json) -> Option<String> {
         match op {
             Op::Send { key, .. } => {
                 self.sent.entry(key.to_string()).or_default().extend(result.value().as_i64());

@@ -6,7 +6,7 @@ use harness::{Description, Promise, Protocol, Setup};
 use sim_core::fault::FaultKind;
 use sim_core::{NodeId, Property};
 
-pub(crate) const MOST_NODES: u32 = 100;
+pub(crate) const MAX_NODES: u32 = 100;
 
 pub(crate) const READS_AT_THE_END: Property = Property::liveness(
     FINAL_READS,
@@ -56,7 +56,7 @@ pub(crate) fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Descriptio
             &[READS_AT_THE_END],
         )
         .only_when(|setup| !ends_with_reads(setup), &[LIVE_AGAIN])
-        .nodes(1..=MOST_NODES)
+        .nodes(1..=MAX_NODES)
         .recovery_time(|_| run::RECOVERY)
         .measures(harness::lock_measures());
     super::facts::promised(description, kinds)

@@ -3,10 +3,10 @@
 
 mod algorithm;
 mod decisions;
+mod incarnations;
 #[cfg(test)]
 mod laws;
 mod leaders;
-mod lives;
 mod progress;
 mod promises;
 mod proposals;
@@ -27,11 +27,11 @@ pub(crate) use terms::{Baseline, Role, Terms, Work, include};
 
 use super::run::Run;
 use crate::json::{self, quoted};
-use lives::Lives;
+use incarnations::Incarnations;
 use sagas::SAGAS_END;
 use serde_json::Value;
 use sim_core::foreign::Foreign;
-use sim_core::judge::{self, Claim};
+use sim_core::judge::{self, Check};
 use sim_core::{Context, Fact, NodeId, Property, Span, Time, Violation};
 use std::collections::BTreeMap;
 
@@ -61,7 +61,7 @@ pub(crate) struct Facts {
     pub sagas: sagas::Sagas,
     pub progress: progress::Progress,
     pub terms: Terms,
-    pub lives: Lives,
+    pub incarnations: Incarnations,
     pub subjects: subjects::Subjects,
     /// At the last look after the faults.
     pub survivors: Survivors,
@@ -85,12 +85,12 @@ impl UnreadLines {
     }
 
     /// Returns an open claim if a node has more such lines than its stops explain.
-    pub(crate) fn claim(&self, facts: &Facts) -> Option<Claim> {
+    pub(crate) fn check(&self, facts: &Facts) -> Option<Check> {
         let lines = |node: NodeId| self.0.iter().filter(|(other, _)| *other == node).count();
         let (node, why) =
-            self.0.iter().find(|(node, _)| lines(*node) > facts.lives.stops(*node))?;
+            self.0.iter().find(|(node, _)| lines(*node) > facts.incarnations.stops(*node))?;
         let why = format!("{node} {why}");
-        Some(Claim::open(judge::Source::Evidence, "each reported fact is checked", &why))
+        Some(Check::open(judge::Source::Evidence, "each reported fact is checked", &why))
     }
 }
 
@@ -138,9 +138,9 @@ fn node_named(value: &Value, nodes: u32) -> Result<NodeId, String> {
     })
 }
 
-/// Reads a line of a node's output. The node claims its fact, so that faults, measures and stories know it.
+/// Reads a line of a node's output. The node claims its fact, so that faults, measures and counterexamples know it.
 pub(crate) fn claim<P: Foreign>(line: &str, world: &mut Context<P>, run: &mut Run) {
-    run.facts.see_time(world.true_now());
+    run.facts.on_time(world.true_now());
     if let Some(fact) = read(line, world.id(), world.nodes(), run) {
         world.claim(fact);
     }
@@ -150,7 +150,7 @@ fn read(line: &str, node: NodeId, nodes: u32, run: &mut Run) -> Option<Fact> {
     if !line.contains("splitbrain") || node.is_client() {
         return None;
     }
-    run.facts.subjects.see_line(line);
+    run.facts.subjects.on_line(line);
     let objects = objects(line);
     let mut claim = None;
     if objects.is_empty() && line.contains("{'splitbrain': '") {
@@ -165,7 +165,7 @@ fn read(line: &str, node: NodeId, nodes: u32, run: &mut Run) -> Option<Fact> {
 
     for stated in objects {
         let Some(kind) = stated["splitbrain"].as_str() else { continue };
-        match run.facts.see(kind, &stated, node, nodes) {
+        match run.facts.observe(kind, &stated, node, nodes) {
             Ok(fact) => claim = fact.or(claim),
             Err(why) => run
                 .facts
@@ -219,7 +219,7 @@ fn check_form(kind: &str, stated: &Value) -> Result<(), String> {
 impl Facts {
     pub(crate) fn report(&mut self, found: Option<Violation>) {
         if let Some(violation) = &found {
-            self.subjects.see_violation(violation.property);
+            self.subjects.on_violation(violation.property);
         }
         self.found
             .extend(found.filter(|new| self.found.iter().all(|old| old.property != new.property)));
@@ -227,7 +227,7 @@ impl Facts {
 
     /// Passes one stated fact to its check. Returns the fact for the trace, if it has one, or what is wrong with its
     /// form.
-    fn see(
+    fn observe(
         &mut self,
         kind: &str,
         stated: &Value,
@@ -235,7 +235,7 @@ impl Facts {
         nodes: u32,
     ) -> Result<Option<Fact>, String> {
         check_form(kind, stated)?;
-        self.lives.see_fact(node);
+        self.incarnations.on_fact(node);
 
         let shard = name(&stated["shard"]);
         let epoch = stated["epoch"].as_u64().unwrap_or(0);
@@ -243,8 +243,8 @@ impl Facts {
 
         match kind {
             "decides" => {}
-            "votes" | "concludes" => self.see_topic(node, Topic::Transaction(transaction.clone())),
-            _ => self.see_topic(node, Topic::Leaders),
+            "votes" | "concludes" => self.on_topic(node, Topic::Transaction(transaction.clone())),
+            _ => self.on_topic(node, Topic::Leaders),
         }
 
         let (fact, violation) = match kind {
@@ -290,8 +290,8 @@ impl Facts {
     }
 
     /// The line that is being read states a fact about this topic.
-    pub(crate) fn see_topic(&mut self, node: NodeId, topic: Topic) {
-        self.subjects.see_fact(self.lives.now, node, topic);
+    pub(crate) fn on_topic(&mut self, node: NodeId, topic: Topic) {
+        self.subjects.on_fact(self.incarnations.now, node, topic);
     }
 
     pub(crate) fn concludes(
@@ -303,7 +303,7 @@ impl Facts {
     ) -> Option<Fact> {
         let (claim, found) = self.transactions.concludes(node, transaction, commits, participants);
         if claim.is_some() {
-            self.see_result(node);
+            self.on_result(node);
         }
         for violation in found {
             self.report(Some(violation));
@@ -314,14 +314,14 @@ impl Facts {
         claim
     }
 
-    fn see_result(&mut self, node: NodeId) {
+    fn on_result(&mut self, node: NodeId) {
         include(&mut self.deciders, node);
-        self.last_result = Some(self.lives.now);
+        self.last_result = Some(self.incarnations.now);
     }
 
     /// Before anything happens at this time.
-    pub(crate) fn see_time(&mut self, now: Time) {
-        self.lives.now = now;
+    pub(crate) fn on_time(&mut self, now: Time) {
+        self.incarnations.now = now;
         self.transactions.now = now;
         self.transactions.is_late = now > self.terms.healed;
     }
@@ -341,7 +341,7 @@ impl Facts {
 
     /// A program starts or has ended, so it knows nothing of what it has stated.
     pub(crate) fn forget(&mut self, node: NodeId) {
-        self.lives.see_stop(node);
+        self.incarnations.on_stop(node);
         self.leaders.forget(node);
         self.transactions.forget(node);
     }

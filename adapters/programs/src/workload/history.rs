@@ -36,12 +36,12 @@ pub(crate) fn judge(
     // Limit the search by how often the checkers ask whether to stop. They ask after every few thousand steps, so the
     // limit does not depend on the machine.
     let asked = Cell::new(0);
-    let most = budget / 100 + verdict.operations;
+    let max = budget / 100 + verdict.operations;
     let reason_to_stop = |_| {
         let earlier = asked.replace(asked.get() + 1);
         if is_cancelled() {
             Some("the run was stopped".to_owned())
-        } else if earlier > most {
+        } else if earlier > max {
             Some("the search for a valid order of the operations reached its limit".to_owned())
         } else {
             None
@@ -58,7 +58,7 @@ pub(crate) fn judge(
         Ok(checked) => checked,
         Err(error) => {
             // Name the operation that does not fit. Lines count from 1, and the line 0 is no operation.
-            verdict.why = misfit(load, operations.get(error.line.wrapping_sub(1)));
+            verdict.why = describe_mismatch(load, operations.get(error.line.wrapping_sub(1)));
             return (HistoryVerdict { verdict: Verdict::Unknown, ..verdict }, Vec::new());
         }
     };
@@ -71,7 +71,7 @@ pub(crate) fn judge(
 
     // Refine the verdict with what only the clients know.
     if load.workload == Workload::Queue {
-        let was_stopped = asked.get() > most + 1 || is_cancelled();
+        let was_stopped = asked.get() > max + 1 || is_cancelled();
         if checked.verdict == Verdict::Unknown && !was_stopped {
             verdict.why = "jobs are missing, but the clients could not empty the queue within the recovery time; \
                 raise `settle`".into();
@@ -112,7 +112,7 @@ fn options_of(load: &Load) -> Options {
 }
 
 /// Says that an operation, or else the whole history, does not fit the workload.
-fn misfit(load: &Load, operation: Option<&Operation<Requests>>) -> String {
+fn describe_mismatch(load: &Load, operation: Option<&Operation<Requests>>) -> String {
     let subject = match operation {
         Some(operation) => format!("`{}` ({})", operation.op, operation.id),
         None => "the history".to_owned(),
@@ -163,7 +163,7 @@ fn explain_violation(
     let cited = verdict.blame.iter().flat_map(|blame| &blame.operations);
     let cited = cited.filter(|id| stored_text::mentions(&verdict.why, &id.to_string()));
     let is_lost = checked.anomalies.iter().any(|name| name == "lost-element");
-    run.cluster().see_blame(&Vec::from_iter(cited.copied()), is_lost, operations);
+    run.cluster().on_blame(&Vec::from_iter(cited.copied()), is_lost, operations);
     verdict.at = verdict.blame.as_ref().map(|blame| blame.at);
 }
 

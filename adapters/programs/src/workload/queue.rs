@@ -24,9 +24,11 @@ pub(crate) struct Jobs {
 
 impl Jobs {
     /// After a final dequeue that has succeeded, it returns the pause before the next one at this node, if any.
-    pub(crate) fn see_success(
+    pub(crate) fn on_success(
         &mut self,
-        (id, op, result): (RequestId, &Op, &Json),
+        id: RequestId,
+        op: &Op,
+        result: &Json,
         now: Time,
         last_try: Time,
     ) -> Option<Span> {

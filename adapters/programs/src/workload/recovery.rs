@@ -231,8 +231,8 @@ impl Recovery {
         }
     }
 
-    pub(crate) fn see_call(&mut self, op: &Op) {
-        self.acknowledged.see_call(self.workload, op);
+    pub(crate) fn on_call(&mut self, op: &Op) {
+        self.acknowledged.on_call(self.workload, op);
         let log = if let Op::Send { key, .. } = op { Some(*key) } else { None };
         self.highest_key =
             op.written_keys().into_iter().chain(log).fold(self.highest_key, i64::max);
@@ -367,17 +367,17 @@ impl Recovery {
     }
 
     /// Records the end of an operation. A client calls this for each one until it has no task left.
-    pub(crate) fn see_end(&mut self, ended: &Ended<'_>) {
+    pub(crate) fn on_end(&mut self, ended: &Ended<'_>) {
         let Ended { id, node, op, ending, exchange, at, .. } = *ended;
         let is_ok = matches!(ending, Ending::Ok(_));
         let is_refusal = !is_ok && exchange.is_refusal(node, at);
-        let is_complete = self.acknowledged.see_end(self.workload, op, ending);
+        let is_complete = self.acknowledged.on_end(self.workload, op, ending);
         if is_ok || is_refusal {
             *self.answered.entry(node).or_default() |= is_ok;
         }
 
         let Some(task) = self.taken.remove(&id.client) else {
-            return self.see_end_of_load(op, ending, at);
+            return self.on_end_of_load(op, ending, at);
         };
 
         // Count the attempt, and record what it shows about the node.
@@ -454,7 +454,7 @@ impl Recovery {
     }
 
     /// Records the end of an operation that is no task. Each key with an acknowledged write must be read later.
-    fn see_end_of_load(&mut self, op: &Op, ending: &Ending<Json>, at: Time) {
+    fn on_end_of_load(&mut self, op: &Op, ending: &Ending<Json>, at: Time) {
         let is_ok = matches!(ending, Ending::Ok(_));
         self.used.extend(op.keys());
         if let Ending::Ok(result) = ending {
@@ -490,7 +490,7 @@ impl Recovery {
             Goal::Write => is_ok && !has_found_other(ending),
             Goal::Key(key) => {
                 let Ending::Ok(result) = ending else { return false };
-                self.survival.see_final_read(id.client, key, result);
+                self.survival.on_final_read(id.client, key, result);
                 again.is_none() && !self.survival.lacks(key)
             }
             Goal::Witness(_) => true,

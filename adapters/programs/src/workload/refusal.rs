@@ -30,7 +30,7 @@ pub(crate) struct Exchange {
 }
 
 impl Exchange {
-    pub(crate) fn see_reply(&mut self, reply: &Value) {
+    pub(crate) fn on_reply(&mut self, reply: &Value) {
         let is_error = reply["type"] == "error" && reply["code"] != 0;
         self.error = is_error.then(|| reply["text"].as_str().unwrap_or_default().to_lowercase());
     }
@@ -81,7 +81,7 @@ mod tests {
                 sent: [(node, at(sent))].into(),
                 error: None,
             };
-            exchange.see_reply(&serde_json::json!({ "type": "error", "code": 11, "text": text }));
+            exchange.on_reply(&serde_json::json!({ "type": "error", "code": 11, "text": text }));
             assert_eq!(exchange.is_refusal(node, at(now)), is_refusal, "{text}");
             assert!(!exchange.is_refusal(NodeId(1), at(now)));
         }

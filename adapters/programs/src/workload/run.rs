@@ -1,19 +1,17 @@
 //! What the clients of one run share. A run is one thread, so this is a variable of the thread.
 
-use super::Cluster;
-use super::WRITES_AGAIN;
 use super::bank::Bank;
 use super::facts::{Facts, UnreadLines};
 use super::operations::{Clients, FINAL_READS, Load, Op, Topology, Workload};
 use super::recovery::{Recovery, Scope};
 use super::store_answers::StoreAnswers;
 use super::survival::{Fate, Survival};
+use super::{Cluster, WRITES_AGAIN};
 use checkers::properties::{ALL_END, LEADER_AGAIN};
 use harness::{Job, RunOutput};
 use sim_core::fault::{Disturbs, Fault, Lasts};
-use sim_core::judge::{Claim, Source};
-use sim_core::outcome::Finding;
-use sim_core::outcome::{Notes, Outcome, Verdict};
+use sim_core::judge::{Check, Source};
+use sim_core::outcome::{Finding, Notes, Outcome, Verdict};
 use sim_core::reason::Reason;
 use sim_core::trace::{Recorded, Trace};
 use sim_core::{NodeId, RequestId, Span, Time};
@@ -122,9 +120,9 @@ pub(crate) fn around(
         trace.details.recorded = recorded;
     }
     output.outcome.notes = std::mem::take(&mut run.notes);
-    output.outcome.untested.extend(run.unread_lines.claim(&run.facts));
+    output.outcome.untested.extend(run.unread_lines.check(&run.facts));
     run.store_answers.report(&mut output.outcome);
-    cluster.see_end(run);
+    cluster.on_end(run);
     output
 }
 
@@ -145,14 +143,14 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
 
     // Let half of the runs that hold messages mostly read, which shows whether a node answers from an old state.
     let has_holds =
-        job.plan.strikes.iter().any(|planned| matches!(planned.fault, Fault::Hold { .. }));
+        job.plan.faults.iter().any(|planned| matches!(planned.fault, Fault::Hold { .. }));
     let reads_mostly = has_holds && job.seed % 2 == 1;
 
     // Flip the lowest bit in each second block of 32 seeds. The disks of servers differ between even and odd seeds, and
     // each form of the load must meet both.
     let flip = if cluster.has_libraries() { job.seed / 32 % 2 } else { 0 };
 
-    let has_permanent_fault = job.plan.strikes.iter().any(|planned| {
+    let has_permanent_fault = job.plan.faults.iter().any(|planned| {
         let kind = planned.fault.kind();
         let stays = kind.lasts() && kind.disturbs() != Disturbs::Clock;
         planned.lasts == Lasts::Forever && stays
@@ -184,12 +182,12 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
     run.facts.leaders.election = cluster.election();
     run.facts.transactions.has_clients = job.clients.is_some();
     run.facts.transactions.shows_numbers = !cluster.has_libraries();
-    run.facts.subjects.keeps_lines = cluster.has_story();
+    run.facts.subjects.keeps_lines = cluster.has_counterexample();
     run.facts.terms.has_clients = job.clients.is_some();
     run.facts.terms.healed = job.plan.heal;
     run.facts.terms.settle = settle;
     run.facts.terms.is_lossy = is_lossy(job);
-    run.facts.terms.has_endless_fault = job.plan.strikes.iter().any(|planned| {
+    run.facts.terms.has_endless_fault = job.plan.faults.iter().any(|planned| {
         let kind = planned.fault.kind();
         planned.lasts == Lasts::Forever && !kind.is_crash() && kind.disturbs() != Disturbs::Clock
     });
@@ -216,7 +214,7 @@ fn is_lossy(job: &Job<'_>) -> bool {
 
 /// Chooses what the clients do after the faults.
 fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
-    let faults = &job.plan.strikes;
+    let faults = &job.plan.faults;
     let has_faults = !faults.is_empty() || !job.plan.messages.is_empty() || is_lossy(job);
     let reads_keys = match workload {
         // Without faults, a fixed list of operations has the reads that its author wants.
@@ -230,7 +228,7 @@ fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
     }
 }
 
-/// Leaves a claim open if the final reads lack a write of a transaction, but could not show that it is lost. It
+/// Leaves a check open if the final reads lack a write of a transaction, but could not show that it is lost. It
 /// then does not count as lost. A fault that never heals excuses this.
 fn doubt_missing_writes(outcome: &mut Outcome, run: &Run) {
     let survival = &run.recovery.survival;
@@ -253,7 +251,7 @@ fn doubt_missing_writes(outcome: &mut Outcome, run: &Run) {
              whether writes are lost",
             run.seed
         );
-        outcome.untested.push(Claim::open(Source::Evidence, "acknowledged writes survive", &why));
+        outcome.untested.push(Check::open(Source::Evidence, "acknowledged writes survive", &why));
     }
 
     // A write that no read has shown may be lost, whatever other runs show.
@@ -264,7 +262,7 @@ fn doubt_missing_writes(outcome: &mut Outcome, run: &Run) {
              raise `settle`",
             run.seed
         );
-        outcome.untested.push(Claim::open(Source::Runs, "the final reads end", &why));
+        outcome.untested.push(Check::open(Source::Runs, "the final reads end", &why));
     }
 }
 
@@ -280,12 +278,12 @@ fn judge_forgotten_votes(RunOutput { outcome, trace, .. }: &mut RunOutput, run: 
     let transactions = &run.facts.transactions;
 
     // A lost vote is a likely bug, so other runs do not make up for it. A hidden line only leaves this run unjudged.
-    if is_open && let Some(missed) = transactions.missed_commit(&run.facts.lives) {
+    if is_open && let Some(missed) = transactions.missed_commit(&run.facts.incarnations) {
         let why = format!(
             "in seed {}, {missed}. Store each vote; after a restart, print it or its outcome again",
             run.seed
         );
-        outcome.untested.push(Claim::open(Source::Runs, "votes survive a restart", &why));
+        outcome.untested.push(Check::open(Source::Runs, "votes survive a restart", &why));
     }
 
     // If all nodes may know each outcome, drop the waits in doubt that only lack their last line.

@@ -1,9 +1,12 @@
 //! What the clients of `put` and `get` have learnt about the answers of a store, and the verdicts that this allows.
+//!
+//! They do not guess what a response such as "ok" means. They first try keys of their own, and rely only on what these
+//! experiments have shown.
 
 use super::{AVAILABLE, EACH_KIND, FINAL_READS, NODES_RECOVER, WRITES_AGAIN};
 use crate::json::{printable, quoted};
 use serde_json::Value;
-use sim_core::judge::{Claim, Source};
+use sim_core::judge::{Check, Source};
 use sim_core::outcome::{Outcome, Verdict};
 
 const READABLE: &str = "the answers can be read";
@@ -11,7 +14,7 @@ const READABLE: &str = "the answers can be read";
 const OF_PROGRESS: [&str; 5] = [AVAILABLE, EACH_KIND, FINAL_READS, WRITES_AGAIN.name, "live-again"];
 
 /// The most unknown answers that a run quotes, and the most characters of a line about an answer.
-const MOST_UNKNOWN: usize = 3;
+const MAX_UNKNOWN: usize = 3;
 const QUOTED: usize = 300;
 
 #[derive(Default)]
@@ -33,16 +36,14 @@ fn line(content: &Value) -> String {
 
 impl StoreAnswers {
     /// Takes a report of `client/splitbrain_http.py`.
-    pub(crate) fn see(&mut self, kind: &str, content: &Value) {
+    pub(crate) fn observe(&mut self, kind: &str, content: &Value) {
         let text = line(content);
         match (kind, content) {
             ("lesson", _) => self.lessons.push(content.clone()),
             ("attempt", Value::Array(lines)) if lines.len() >= self.attempt.len() => {
                 self.attempt = lines.iter().map(line).collect();
             }
-            ("unknown", _)
-                if self.unknown.len() < MOST_UNKNOWN && !self.unknown.contains(&text) =>
-            {
+            ("unknown", _) if self.unknown.len() < MAX_UNKNOWN && !self.unknown.contains(&text) => {
                 self.unknown.push(text);
             }
             ("unreadable", _) => _ = self.unreadable.get_or_insert(text),
@@ -62,7 +63,7 @@ impl StoreAnswers {
             outcome.notes.add(&note, None);
         }
 
-        let mut claim = self.open_claim();
+        let mut check = self.open_check();
         for finding in
             outcome.findings.iter_mut().filter(|finding| finding.verdict == Verdict::Broken)
         {
@@ -70,8 +71,8 @@ impl StoreAnswers {
             let needs_answers = OF_PROGRESS.contains(&property)
                 || property == NODES_RECOVER.name && self.lessons.is_empty();
 
-            if needs_answers && let Some(claim) = &mut claim {
-                (claim.source, claim.name) = (Source::Runs, READABLE.into());
+            if needs_answers && let Some(check) = &mut check {
+                (check.source, check.name) = (Source::Runs, READABLE.into());
                 finding.withdraw("the responses of the store could not be interpreted");
             } else if let ("linearizable", Some(doubt)) = (property, &self.ambiguous) {
                 finding.verdict = Verdict::Unknown;
@@ -82,10 +83,10 @@ impl StoreAnswers {
                 .into();
             }
         }
-        outcome.untested.extend(claim);
+        outcome.untested.extend(check);
     }
 
-    fn open_claim(&self) -> Option<Claim> {
+    fn open_check(&self) -> Option<Check> {
         // Other runs can show that the store works, but not that a response had no wrong value.
         let (source, name, why, seen) = match &self.unreadable {
             Some(answer) => (
@@ -104,8 +105,8 @@ impl StoreAnswers {
             None => return None,
         };
 
-        let mut claim = Claim::open(source, name, why);
-        claim.seen = seen;
-        Some(claim)
+        let mut check = Check::open(source, name, why);
+        check.seen = seen;
+        Some(check)
     }
 }

@@ -52,7 +52,7 @@ impl Survival {
         Survival { has_lists, consistency, ..Survival::default() }
     }
 
-    pub(crate) fn see_call(&mut self, id: RequestId, node: NodeId, op: &Op) {
+    pub(crate) fn on_call(&mut self, id: RequestId, node: NodeId, op: &Op) {
         let Op::Txn(steps) = op else { return };
         self.now += 1;
         self.calls.insert(id.client, self.now);
@@ -66,7 +66,7 @@ impl Survival {
     }
 
     /// Records the end of an operation. If it `is_owed`, a final read must show its writes.
-    pub(crate) fn see_end(&mut self, id: RequestId, op: &Op, ending: &Ending<Json>, is_owed: bool) {
+    pub(crate) fn on_end(&mut self, id: RequestId, op: &Op, ending: &Ending<Json>, is_owed: bool) {
         let (Op::Txn(steps), Ending::Ok(result)) = (op, ending) else { return };
         self.now += 1;
         let results = result.value();
@@ -91,7 +91,7 @@ impl Survival {
     }
 
     /// Compares the result of a final read with the writes that were acknowledged before it started.
-    pub(crate) fn see_final_read(&mut self, client: NodeId, key: i64, result: &Json) {
+    pub(crate) fn on_final_read(&mut self, client: NodeId, key: i64, result: &Json) {
         let (Some(all), Some(called)) = (self.writes.get(&key), self.calls.get(&client)) else {
             return;
         };
@@ -194,10 +194,10 @@ mod tests {
         for (number, (client, node, text)) in (1..).zip(steps) {
             let id = RequestId { client: NodeId::client(client), number };
             let op = Op::read(text).unwrap();
-            survival.see_call(id, NodeId(node), &op);
-            survival.see_end(id, &op, &Ending::Ok(Json(r#"[["r", 7, 1]]"#.into())), true);
+            survival.on_call(id, NodeId(node), &op);
+            survival.on_end(id, &op, &Ending::Ok(Json(r#"[["r", 7, 1]]"#.into())), true);
         }
-        survival.see_final_read(NodeId::client(2), 7, &Json(format!(r#"[["r", 7, {last}]]"#)));
+        survival.on_final_read(NodeId::client(2), 7, &Json(format!(r#"[["r", 7, {last}]]"#)));
         survival.writes[&7].last().unwrap().fate.unwrap()
     }
 

@@ -67,7 +67,7 @@ impl Buffer {
         2 * self.room() >= self.queued()
     }
 
-    pub(crate) fn see_acknowledged(&mut self, count: usize) {
+    pub(crate) fn on_acknowledged(&mut self, count: usize) {
         if !self.is_writable() && self.capacity() < WINDOW {
             self.growth += count / 2;
         }
@@ -78,7 +78,7 @@ impl Buffer {
         }
     }
 
-    pub(crate) fn see_received(&mut self, count: usize, now: Time) {
+    pub(crate) fn on_received(&mut self, count: usize, now: Time) {
         (self.owed, self.answers_until) = (self.owed + count, now + ACK_DELAY);
     }
 

@@ -7,7 +7,7 @@ use sim_core::{NodeId, Span, Time};
 
 const TIME_WAIT: Span = Span::secs(60);
 /// Like `tcp_max_tw_buckets`.
-const MOST_WAITING: usize = 256;
+const MAX_WAITING: usize = 256;
 
 /// A connection that still holds its port.
 #[derive(Clone)]
@@ -28,7 +28,7 @@ impl Tcp {
             connection.ends.is_server && connection.has_closed_first && connection.error().is_none()
         });
         if waits.unwrap_or(false) {
-            self.waiting.truncate(MOST_WAITING - 1);
+            self.waiting.truncate(MAX_WAITING - 1);
             self.waiting.push_front(Waiting { id, usage, until: wire.now + TIME_WAIT });
         }
     }

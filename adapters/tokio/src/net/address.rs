@@ -1,9 +1,8 @@
 //! Host names and IP addresses.
 
-use crate::kernel;
-use crate::log;
+use crate::{kernel, log};
 use sim_core::NodeId;
-use sockets::address::{MOST_CLIENTS, ip_of, is_group, machine_at};
+use sockets::address::{MAX_CLIENTS, ip_of, is_group, machine_at};
 use sockets::{Binding, Route, Scope};
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
@@ -89,7 +88,7 @@ fn look_up(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
     let found = match (host.parse::<IpAddr>(), index('n'), index('c')) {
         (Ok(ip), ..) => vec![(ip, port).into()],
         (_, Some(node), _) if node < nodes => vec![at(NodeId(node))],
-        (_, _, Some(client @ ..MOST_CLIENTS)) => vec![at(NodeId::client(client))],
+        (_, _, Some(client @ ..MAX_CLIENTS)) => vec![at(NodeId::client(client))],
         _ if host == "localhost" => vec![(Ipv4Addr::LOCALHOST, port).into()],
         _ => (0..nodes).map(NodeId).filter(has_name).map(at).collect(),
     };

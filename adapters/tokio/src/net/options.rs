@@ -77,14 +77,12 @@ impl<T: Copy> Locked<T> {
     }
 }
 
-/// A value from `least` to 255. Linux takes -1 for the default.
-pub(super) fn byte(value: u32, least: u32, default: u32) -> io::Result<u32> {
+/// A value from `min` to 255. Linux takes -1 for the default.
+pub(super) fn byte(value: u32, min: u32, default: u32) -> io::Result<u32> {
     match value {
         u32::MAX => Ok(default),
-        ..=255 if value >= least => Ok(value),
-        _ => {
-            Err(io::Error::new(ErrorKind::InvalidInput, format!("{value} is not in {least}..=255")))
-        }
+        ..=255 if value >= min => Ok(value),
+        _ => Err(io::Error::new(ErrorKind::InvalidInput, format!("{value} is not in {min}..=255"))),
     }
 }
 

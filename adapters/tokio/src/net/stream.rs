@@ -137,10 +137,10 @@ impl TcpStream {
         Ok(bytes.len())
     }
 
-    fn try_take(&self, most: usize) -> io::Result<Vec<u8>> {
+    fn try_take(&self, max: usize) -> io::Result<Vec<u8>> {
         let available =
             kernel::with(|kernel| self.with(kernel, |connection, _| connection.available()))??;
-        let mut bytes = vec![0; most.min(available)];
+        let mut bytes = vec![0; max.min(available)];
         let count = self.try_read(&mut bytes)?;
         bytes.truncate(count);
         Ok(bytes)
@@ -210,10 +210,10 @@ impl TcpStream {
                 });
             };
 
-            let most = bytes.len().min(buf.remaining());
+            let max = bytes.len().min(buf.remaining());
             let count = match split {
-                Some(draw) if most > 0 => (draw % most as u64) as usize + 1,
-                _ => most,
+                Some(draw) if max > 0 => (draw % max as u64) as usize + 1,
+                _ => max,
             };
             buf.put_slice(&bytes[..count]);
 

@@ -219,22 +219,22 @@ fn a_flushed_write_is_safe_with_the_flag_for_syncs() {
 macro_rules! calls {
     ($fs:ident, $root:expr $(, $wait:tt)?) => {{
         let (at, mut seen) = (|name: &str| $root.join(name), Vec::new());
-        macro_rules! see {
+        macro_rules! observe {
             ($call:expr) => { seen.push(format!("{:?}", $call$(.$wait)?.map_err(|error| error.kind()))) };
         }
-        see!($fs::create_dir(at("d/e")));
-        see!($fs::create_dir_all(at("d/e")));
-        see!($fs::write(at("d/a"), "12345"));
-        see!($fs::create_dir_all(at("d/a")));
-        see!($fs::copy(at("d/a"), at("d/e/b")));
-        see!($fs::read(at("d")));
-        see!($fs::read(at("d/a/b")));
-        see!($fs::remove_dir(at("d")));
-        see!($fs::remove_dir(at("d/a")));
-        see!($fs::remove_file(at("d")));
-        see!($fs::rename(at("d/a"), at("d/e")));
-        see!($fs::rename(at("d/e"), at("d/a")));
-        see!($fs::rename(at("d/e"), at("f")));
+        observe!($fs::create_dir(at("d/e")));
+        observe!($fs::create_dir_all(at("d/e")));
+        observe!($fs::write(at("d/a"), "12345"));
+        observe!($fs::create_dir_all(at("d/a")));
+        observe!($fs::copy(at("d/a"), at("d/e/b")));
+        observe!($fs::read(at("d")));
+        observe!($fs::read(at("d/a/b")));
+        observe!($fs::remove_dir(at("d")));
+        observe!($fs::remove_dir(at("d/a")));
+        observe!($fs::remove_file(at("d")));
+        observe!($fs::rename(at("d/a"), at("d/e")));
+        observe!($fs::rename(at("d/e"), at("d/a")));
+        observe!($fs::rename(at("d/e"), at("f")));
         for bits in 0..128 {
             let path = at(if bits & 64 == 0 { "d/a" } else { "d/new" });
             let _ = $fs::write(at("d/a"), "12345")$(.$wait)?;
@@ -249,16 +249,16 @@ macro_rules! calls {
                     continue;
                 }
             };
-            see!(file.seek(SeekFrom::Start(7)));
+            observe!(file.seek(SeekFrom::Start(7)));
             let wrote = file.write_all(b"ab")$(.$wait)?.and(file.flush()$(.$wait)?).is_ok();
-            see!(file.seek(SeekFrom::Current(-2)));
+            observe!(file.seek(SeekFrom::Current(-2)));
             seen.push(format!("{wrote} {:?}", file.read(&mut [0; 9])$(.$wait)?.ok()));
-            see!(file.seek(SeekFrom::End(-99)));
-            see!($fs::read(&path));
+            observe!(file.seek(SeekFrom::End(-99)));
+            observe!($fs::read(&path));
         }
-        see!($fs::read(at("f/b")));
-        see!($fs::remove_dir_all(at("f")));
-        see!($fs::read(at("f/b")));
+        observe!($fs::read(at("f/b")));
+        observe!($fs::remove_dir_all(at("f")));
+        observe!($fs::read(at("f/b")));
         seen
     }};
 }

@@ -96,7 +96,7 @@ fn a_failure_file_records_versions_and_names_those_that_have_changed() {
     assert!(stored.depends_on["rustc"].starts_with("1."));
     let now = stored.depends_on.insert("tokio".into(), "1.0.0".into()).unwrap();
     assert_eq!(
-        stored.why_it_departs_in(runner.entry()),
+        stored.why_it_departs_in(runner.protocol()),
         format!("tokio was 1.0.0 and is now {now}")
     );
 }

@@ -49,13 +49,13 @@ pub fn note(value: impl Debug) {
 }
 
 /// Records a value, or the kind of an error.
-pub fn see(result: io::Result<impl Debug>) {
+pub fn observe(result: io::Result<impl Debug>) {
     result.map_or_else(|error| note(error.kind()), note);
 }
 
 /// The same without the value.
 pub fn status<T>(result: io::Result<T>) {
-    see(result.map(drop));
+    observe(result.map(drop));
 }
 
 /// Records that a call waits. Use it only if nothing can end the wait.

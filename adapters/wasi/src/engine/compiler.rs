@@ -2,7 +2,7 @@
 //!
 //! A process is a future with a stack of its own. One turn polls it once, on the thread of the caller.
 
-use super::{Limits, MOST_STACK, MOST_TABLES, Process, Program, end_by, function};
+use super::{Limits, MAX_STACK, MAX_TABLES, Process, Program, end_by, function};
 use crate::host::{Arguments, Function, Host, Stop};
 use crate::{Clocks, End, Input, Turn};
 use sim_core::files::FileSystem;
@@ -30,8 +30,8 @@ impl Compiled {
             .cranelift_nan_canonicalization(true)
             .wasm_backtrace_max_frames(None)
             .generate_address_map(false)
-            .max_wasm_stack(MOST_STACK)
-            .async_stack_size(MOST_STACK + HOST_STACK);
+            .max_wasm_stack(MAX_STACK)
+            .async_stack_size(MAX_STACK + HOST_STACK);
         let module = Engine::new(&config).and_then(|engine| Module::new(&engine, bytes));
         module.map(Compiled).map_err(|error| {
             format!("cannot be compiled: {error:#}. Use a build without the feature `wasmtime`")
@@ -49,7 +49,7 @@ impl SharedHost {
     }
 
     fn fuel(&self) -> u64 {
-        self.lock().most_work().saturating_mul(FUEL_PER_WORK)
+        self.lock().max_work().saturating_mul(FUEL_PER_WORK)
     }
 }
 
@@ -200,6 +200,6 @@ impl ResourceLimiter for Limits {
     }
 
     fn tables(&self) -> usize {
-        MOST_TABLES
+        MAX_TABLES
     }
 }

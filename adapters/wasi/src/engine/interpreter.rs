@@ -1,7 +1,7 @@
 //! Runs a module in the interpreter wasmi.
 
 use super::fuel::{SLICE, WORK_PER_FUEL, free_instructions};
-use super::{Limits, MOST_STACK, MOST_TABLES, Process, Program, end_by, function};
+use super::{Limits, MAX_STACK, MAX_TABLES, Process, Program, end_by, function};
 use crate::host::{Arguments, Function, Host, Stop};
 use crate::{Clocks, End, Input, Turn};
 use sim_core::files::FileSystem;
@@ -26,7 +26,7 @@ pub(super) fn engine() -> Engine {
         .wasm_multi_memory(false)
         .ignore_custom_sections(true)
         .set_max_recursion_depth(DEEPEST)
-        .set_max_stack_height(MOST_STACK);
+        .set_max_stack_height(MAX_STACK);
     Engine::new(&config)
 }
 
@@ -104,7 +104,7 @@ impl Interpreted {
 
     /// Runs the module until it waits or ends.
     fn run(&mut self) -> Result<Stop, Error> {
-        let mut fuel_left = self.host.most_work() / WORK_PER_FUEL;
+        let mut fuel_left = self.host.max_work() / WORK_PER_FUEL;
         self.store.set_fuel(SLICE)?;
 
         // Repeat the call of the host in which the module has waited, or else start the module.
@@ -171,7 +171,7 @@ impl ResourceLimiter for Limits {
     }
 
     fn tables(&self) -> usize {
-        MOST_TABLES
+        MAX_TABLES
     }
 
     fn memories(&self) -> usize {

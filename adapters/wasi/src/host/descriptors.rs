@@ -6,7 +6,7 @@ use super::{Host, Outcome};
 use sim_core::files::{FileId, FileSystem};
 
 /// The maximum number of descriptors, as in Linux.
-const MOST_OPEN: usize = 1024;
+const MAX_OPEN: usize = 1024;
 
 /// The rights that the host checks.
 pub(super) const MAY_READ: u64 = 1 << 1;
@@ -113,7 +113,7 @@ impl Descriptors {
     /// The lowest number that is not in use.
     pub(crate) fn free_number(&self) -> Result<u64, Errno> {
         let number = self.0.iter().position(Option::is_none).unwrap_or(self.0.len());
-        if number < MOST_OPEN { Ok(number as u64) } else { Err(Errno::TooManyOpenFiles) }
+        if number < MAX_OPEN { Ok(number as u64) } else { Err(Errno::TooManyOpenFiles) }
     }
 
     /// Sets the entry with a number that is in use or comes from `free_number`, and returns the old one.

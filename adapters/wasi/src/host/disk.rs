@@ -9,8 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const CAPACITY: Usage = Usage { files: 10_000, bytes: 2 * LARGEST_FILE };
 /// The simulation keeps each change in memory until it is synced. Above this many bytes, the host syncs them all, as
 /// an operating system does when its cache is full.
-const MOST_UNSYNCED: u64 = 2 * CAPACITY.bytes;
-/// What a write counts toward [`MOST_UNSYNCED`] in addition to its bytes.
+const MAX_UNSYNCED: u64 = 2 * CAPACITY.bytes;
+/// What a write counts toward [`MAX_UNSYNCED`] in addition to its bytes.
 const WRITE_SIZE: u64 = 512;
 /// What a change of a name counts. It is high because the file system searches all unsynced names for each removal.
 const NAME_SIZE: u64 = 64 << 10;
@@ -101,7 +101,7 @@ impl Disk {
     }
 
     pub(crate) fn write_back_if_needed(&mut self) {
-        if self.unsynced_total > MOST_UNSYNCED {
+        if self.unsynced_total > MAX_UNSYNCED {
             self.is_writing_back = true;
             while let Some((&id, _)) = self.unsynced.first_key_value() {
                 self.sync(id);

@@ -3,7 +3,7 @@
 use super::errno::Errno;
 
 /// The maximum number of buffers in one read or write, as in Linux.
-pub(super) const MOST_BUFFERS: u64 = 1024;
+pub(super) const MAX_BUFFERS: u64 = 1024;
 
 pub(super) struct Memory<'a>(pub &'a mut [u8]);
 
@@ -52,7 +52,7 @@ impl Memory<'_> {
 
     /// Reads a list of `iovec`, and checks each of them.
     pub(crate) fn buffers(&self, list: Buffer) -> Result<Vec<Buffer>, Errno> {
-        if list.length > MOST_BUFFERS {
+        if list.length > MAX_BUFFERS {
             return Err(Errno::Invalid);
         }
         let buffer = |entry| {

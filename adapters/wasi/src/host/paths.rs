@@ -199,8 +199,8 @@ impl Host {
         self.work.add(entries.len() as u64 * ENTRY_WORK)?;
 
         // Write each entry as a header and its name. The last one may be cut off, so only a whole one counts as listed.
-        let most = buffer.length.div_ceil(ENTRY_HEADER) as usize;
-        let fitting = entries[first..].iter().take(most);
+        let max = buffer.length.div_ceil(ENTRY_HEADER) as usize;
+        let fitting = entries[first..].iter().take(max);
         let fitting: Vec<_> = fitting.map(|(name, id)| (name.to_string(), *id)).collect();
         let mut bytes = Vec::new();
         for (index, (name, id)) in (1..).zip(fitting) {

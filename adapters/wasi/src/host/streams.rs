@@ -1,7 +1,7 @@
 //! The bytes of standard input, standard output and standard error.
 
 use super::Outcome;
-use crate::{End, MOST_OUTPUT};
+use crate::{End, MAX_OUTPUT};
 use std::collections::VecDeque;
 
 /// A turn keeps this many bytes from the start of standard error, and the same number from its end.
@@ -35,7 +35,7 @@ impl Streams {
     }
 
     pub(crate) fn write_stdout(&mut self, bytes: &[u8]) -> Outcome {
-        if bytes.len() > MOST_OUTPUT - self.stdout.len() {
+        if bytes.len() > MAX_OUTPUT - self.stdout.len() {
             return Err(End::TooMuchOutput.into());
         }
         self.stdout.extend_from_slice(bytes);

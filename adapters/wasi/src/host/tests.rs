@@ -6,7 +6,7 @@ mod waiting;
 
 use super::descriptors::{MAY_READ, MAY_WRITE};
 use super::*;
-use crate::MOST_WORK;
+use crate::MAX_WORK;
 
 const ROOT: u64 = 3;
 /// The flags of `path_open`.
@@ -44,7 +44,7 @@ impl Guest {
     }
 
     fn with(seed: u64, files: FileSystem) -> Guest {
-        let host = Host::new(&["node".into(), "-v".into()], seed, MOST_WORK);
+        let host = Host::new(&["node".into(), "-v".into()], seed, MAX_WORK);
         let mut guest = Guest { host, memory: vec![0; MEMORY as usize], files };
         guest.begin(at(0), Input::Time);
         guest

@@ -11,14 +11,14 @@ const STEP: u64 = 100;
 /// A timeout of more than a year means that the process waits without a limit.
 const FOREVER: u64 = 1 << 55;
 /// After this many calls of `sched_yield` in one turn, the process sleeps for [`YIELD_SLEEP`] or until a line arrives.
-const MOST_YIELDS: u32 = 16;
+const MAX_YIELDS: u32 = 16;
 const YIELD_SLEEP: u64 = 1_000_000;
 
 const WALL_CLOCK: u64 = 0;
 /// The monotonic clock also stands for the two clocks of CPU time.
 const LAST_CLOCK: u64 = 3;
 
-const MOST_SUBSCRIPTIONS: u64 = 4096;
+const MAX_SUBSCRIPTIONS: u64 = 4096;
 const SUBSCRIPTION_SIZE: u64 = 48;
 const EVENT_SIZE: u64 = 32;
 /// The kinds of subscriptions and events.
@@ -101,7 +101,7 @@ impl Host {
         count_at: u64,
     ) -> Outcome {
         // Check both lists before the call has any effect.
-        if !(1..=MOST_SUBSCRIPTIONS).contains(&count) {
+        if !(1..=MAX_SUBSCRIPTIONS).contains(&count) {
             return Err(Errno::Invalid.into());
         }
         memory.get(subscriptions_at, count * SUBSCRIPTION_SIZE)?;
@@ -173,7 +173,7 @@ impl Host {
         let left = time.until_timeout(YIELD_SLEEP);
         let sleeps = match time.waits_since {
             Some(_) => left > 0 && !time.has_new_line,
-            None => time.yields >= MOST_YIELDS && !ignores_input,
+            None => time.yields >= MAX_YIELDS && !ignores_input,
         };
 
         if sleeps {

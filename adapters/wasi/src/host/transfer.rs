@@ -2,7 +2,7 @@
 
 use super::descriptors::{APPENDS, MAY_READ, MAY_WRITE, SYNCS, Target};
 use super::errno::Errno;
-use super::memory::{Buffer, MOST_BUFFERS, Memory};
+use super::memory::{Buffer, MAX_BUFFERS, Memory};
 use super::{Host, Outcome, WAIT};
 use sim_core::files::FileId;
 
@@ -118,7 +118,7 @@ impl Host {
         count_at: u64,
     ) -> Outcome<Vec<Buffer>> {
         // The work comes first, because a bad address at the end of the list takes as long to find.
-        self.work.add(list.length.min(MOST_BUFFERS) * BUFFER_WORK)?;
+        self.work.add(list.length.min(MAX_BUFFERS) * BUFFER_WORK)?;
         memory.get(count_at, 4)?;
         Ok(memory.buffers(list)?)
     }

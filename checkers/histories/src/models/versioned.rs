@@ -7,7 +7,7 @@ use crate::history::{Operation, Status, Verb};
 use crate::search::machine::{Effect, search};
 use crate::value::{Numbering, Value};
 
-/// The places in the state of the version, and of the number of the value.
+/// The indices in the state of the version, and of the number of the value.
 const VERSION: usize = 0;
 const VALUE: usize = 1;
 

@@ -5,7 +5,7 @@ use ruzstd::decoding::StreamingDecoder;
 use std::io::{self, Read};
 
 /// The maximum size of a history, after it is unpacked.
-pub const MOST_BYTES: usize = 1 << 30;
+pub const MAX_BYTES: usize = 1 << 30;
 
 /// The text of a file.
 ///
@@ -62,13 +62,13 @@ fn append(
     is_cancelled: &dyn Fn() -> bool,
 ) -> io::Result<()> {
     const PART: usize = 1 << 20;
-    while from.take(PART as u64).read_to_end(plain)? == PART && plain.len() <= MOST_BYTES {
+    while from.take(PART as u64).read_to_end(plain)? == PART && plain.len() <= MAX_BYTES {
         if is_cancelled() {
             return Err(io::Error::other("reading was cancelled"));
         }
     }
-    match plain.len() > MOST_BYTES {
-        true => Err(io::Error::other(format!("it has more than {MOST_BYTES} bytes"))),
+    match plain.len() > MAX_BYTES {
+        true => Err(io::Error::other(format!("it has more than {MAX_BYTES} bytes"))),
         false => Ok(()),
     }
 }

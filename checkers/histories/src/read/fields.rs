@@ -48,7 +48,8 @@ impl<'t> Reader<'t> {
     pub(super) fn refuse_misspelt(
         &mut self,
         map: Node<'_, 't>,
-        (name, value): (Node<'_, 't>, Node<'_, 't>),
+        name: Node<'_, 't>,
+        value: Node<'_, 't>,
         known: &'static [Field],
     ) -> Result<(), Error> {
         let written = name.raw();

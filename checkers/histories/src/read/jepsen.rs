@@ -101,7 +101,7 @@ fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<
             "final?" | "final" | "seek-to-beginning?" => {
                 event.is_final |= fields::flag(name.raw(), value)?
             }
-            _ if misspelt.is_ok() => misspelt = reader.refuse_misspelt(map, (name, value), FIELDS),
+            _ if misspelt.is_ok() => misspelt = reader.refuse_misspelt(map, name, value, FIELDS),
             _ => {}
         }
     }

@@ -25,7 +25,7 @@ mod records;
 mod test;
 mod times;
 
-pub use decode::{MOST_BYTES, decode, decode_cancellable};
+pub use decode::{MAX_BYTES, decode, decode_cancellable};
 pub use own::SCHEMA;
 pub use test::{Test, recorded_verdict};
 pub use times::UNITS;

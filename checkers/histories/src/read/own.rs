@@ -99,7 +99,7 @@ fn record<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<(), Error> {
     }
 
     for (name, value) in unknown_fields {
-        reader.refuse_misspelt(map, (name, value), FIELDS)?;
+        reader.refuse_misspelt(map, name, value, FIELDS)?;
         reader.history.notes.add(&format!("ignored the field `{:.40}`", name.raw()), line);
     }
     operation(&fields, line, reader)

@@ -62,8 +62,8 @@ impl BankLoad {
             ("clients.keys", keys.into(), 1),
             ("clients.steps", steps.into(), 1),
         ];
-        for (key, value, least) in minimums {
-            all.extend(SettingWarning::raised(key, value, least));
+        for (key, value, min) in minimums {
+            all.extend(SettingWarning::raised(key, value, min));
         }
 
         if [transfers, audits, lists] == [0; 3] {

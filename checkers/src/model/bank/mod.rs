@@ -23,7 +23,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 /// The highest number of accounts that an audit may name in a text.
-const MOST_AUDITED: u32 = 1_000_000;
+const MAX_AUDITED: u32 = 1_000_000;
 
 /// The balance with which each account opens.
 pub const OPENING: u64 = 100;
@@ -407,7 +407,7 @@ impl Service for Bank {
                 amount: amount.parse().ok()?,
             }),
             ["audit", _] => {
-                Some(BankOp::Audit { accounts: number(1).filter(|n| *n <= MOST_AUDITED)? })
+                Some(BankOp::Audit { accounts: number(1).filter(|n| *n <= MAX_AUDITED)? })
             }
             _ => text.split(',').map(read_list_step).collect::<Option<_>>().map(BankOp::Lists),
         }

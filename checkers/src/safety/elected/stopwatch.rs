@@ -57,7 +57,7 @@ impl Stopwatch {
     /// Records a fault that starts or heals.
     pub(crate) fn on_fault(&mut self, step: &FaultStep<'_>) {
         match step.phase {
-            FaultPhase::Idle => return,
+            FaultPhase::NoEffect => return,
             FaultPhase::Heals => self.lasting.retain(|(id, ..)| *id != step.id),
             FaultPhase::Starts if step.kind.lasts() && keeps_apart(step.kind) => {
                 self.lasting.push((step.id, step.kind, step.at));
@@ -98,7 +98,7 @@ impl Stopwatch {
             for (machine, process) in nodes.live() {
                 self.beliefs.push((nodes.identity(machine), process.leader()));
             }
-            self.see_change(step.at, booted, is_bad(&self.beliefs));
+            self.on_change(step.at, booted, is_bad(&self.beliefs));
         }
 
         // The verdict is due long after the last fault, or long after the last change that gave the election more time.
@@ -120,7 +120,7 @@ impl Stopwatch {
     }
 
     /// Updates the stopwatches after the beliefs were read again. `booted` is the node that has just started.
-    fn see_change(&mut self, now: Time, booted: Option<NodeId>, is_bad: bool) {
+    fn on_change(&mut self, now: Time, booted: Option<NodeId>, is_bad: bool) {
         self.is_current = true;
         if booted.is_some() {
             self.disturbed = now;

@@ -57,7 +57,7 @@ impl Holders {
 
     /// Looks at a fault that starts or heals.
     pub fn fault(&mut self, step: &FaultStep<'_>) {
-        self.outages.see(step);
+        self.outages.observe(step);
         for &hit in step.hit.iter().filter(|_| step.phase == FaultPhase::Starts) {
             if step.kind == FaultKind::Pause {
                 self.has_server_paused |= self.trusts_servers && !hit.is_client();

@@ -191,10 +191,10 @@ impl Order {
         }
     }
 
-    /// A path between two nodes, if a search of at most `most` nodes finds one.
-    pub(crate) fn path(&mut self, from: u32, to: u32, most: usize) -> Option<Path> {
+    /// A path between two nodes, if a search of at most `max` nodes finds one.
+    pub(crate) fn path(&mut self, from: u32, to: u32, max: usize) -> Option<Path> {
         self.prepare();
-        self.search(from, to, FORWARD, most).err()
+        self.search(from, to, FORWARD, max).err()
     }
 
     /// Most large histories need no search, and so no memory for it.
@@ -210,14 +210,14 @@ impl Order {
         }
     }
 
-    /// Finds about `most` nodes that `start` reaches before the position of `goal`. Fails with the path if it reaches
+    /// Finds about `max` nodes that `start` reaches before the position of `goal`. Fails with the path if it reaches
     /// the goal. Added edges are tried last, so that the path depends on few decisions.
     fn search(
         &mut self,
         start: u32,
         goal: u32,
         direction: usize,
-        most: usize,
+        max: usize,
     ) -> Result<Vec<u32>, Path> {
         self.searches += 1;
         let bound = self.index(goal);
@@ -239,7 +239,7 @@ impl Order {
 
         let mut next = 0;
         let mut deferred = VecDeque::from([(start, NONE, NONE)]);
-        while found.len() < most {
+        while found.len() < max {
             // Follow an added edge only when the fixed edges of all found nodes are used up.
             let Some(&node) = found.get(next) else {
                 let Some((node, from, label)) = deferred.pop_front() else { break };

@@ -131,7 +131,7 @@ fn sessions(rng: &mut Rng, history: &mut [Transaction]) {
 }
 
 fn beside_the_oracle(name: &str, key: u64, registers: bool) {
-    let mut tally = BTreeMap::new();
+    let mut counts = BTreeMap::new();
     for index in 0..histories() {
         let history = random(&mut Rng::named(key, index), registers);
         let mut left: Vec<_> = history.iter().filter(|one| one.status != Status::Fail).collect();
@@ -148,15 +148,15 @@ fn beside_the_oracle(name: &str, key: u64, registers: bool) {
                 "{name} {index}, {level}\n{history:#?}\n{judgement:#?}"
             );
             assert_eq!(judgement.order.is_some(), judgement.verdict == Verdict::Holds);
-            *tally.entry((level, truth, judgement.verdict)).or_insert(0) += 1;
+            *counts.entry((level, truth, judgement.verdict)).or_insert(0) += 1;
         }
     }
     let count = |truth, verdict| {
         let of =
             |entry: &(&(Level, Verdict, Verdict), &u64)| (entry.0.1, entry.0.2) == (truth, verdict);
-        tally.iter().filter(of).map(|(_, count)| *count).sum::<u64>()
+        counts.iter().filter(of).map(|(_, count)| *count).sum::<u64>()
     };
-    println!("{name}: {tally:?}");
+    println!("{name}: {counts:?}");
     assert!(count(Verdict::Holds, Verdict::Holds) > histories() / 2);
     assert!(count(Verdict::Broken, Verdict::Broken) > histories() / 4);
 }

@@ -51,7 +51,7 @@ impl Rerun {
 
         let Stored { scenario, failure, .. } = &stored;
         let subjects = scenario.subjects.iter().filter(|it| it.protocol == failure.protocol);
-        let own = subjects.flat_map(|subject| today.entry().planted(&subject.options));
+        let own = subjects.flat_map(|subject| today.protocol().planted(&subject.options));
         let planted = BTreeSet::from_iter(own.chain(failure.overrides.bugs.clone()));
 
         let is_own = plain_name(&failure.name) == plain_name(&today.name);

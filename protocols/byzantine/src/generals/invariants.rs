@@ -27,7 +27,7 @@ impl Invariant<General> for Consistency {
         if general.commander() == step.node {
             return Ok(());
         }
-        self.0.see(step).map_err(|why| IC1.violation(why))
+        self.0.observe(step).map_err(|why| IC1.violation(why))
     }
 }
 

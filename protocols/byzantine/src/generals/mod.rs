@@ -37,7 +37,7 @@ use oral::{Path, Tree};
 use serde::Serialize;
 use signed::{Orders, Signed};
 use sim_core::drive::replay::stable_hash;
-use sim_core::{Byzantine, Context, Fact, Liar, NodeId, Process, Span};
+use sim_core::{Byzantine, ByzantineNode, Context, Fact, NodeId, Process, Span};
 use std::fmt;
 
 /// An order (the paper's *v*).
@@ -194,7 +194,12 @@ const LIES: &[(&str, &str)] = &[
 ];
 
 /// Returns the messages that a traitor sends instead of a true one; `None` if this behaviour does not change it.
-fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<Vec<Message>> {
+fn lie(
+    lie: &str,
+    message: &Message,
+    to: NodeId,
+    byzantine: &mut ByzantineNode<'_>,
+) -> Option<Vec<Message>> {
     match (lie, message) {
         // A traitor relays the opposite of what he heard.
         ("reversed-order", Message::Oral { battle, path, order }) => {
@@ -206,10 +211,11 @@ fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<
 
         // Next to the true message, he sends the opposite order in the name of another general.
         ("forged-path", Message::Oral { battle, path, order }) => {
-            let generals = u64::from(liar.nodes());
-            let impersonated = NodeId(liar.rng().below(generals) as u32);
+            let generals = u64::from(byzantine.nodes());
+            let impersonated = NodeId(byzantine.rng().below(generals) as u32);
             let known = path.without_last();
-            if impersonated == liar.id() || impersonated == to || known.contains(impersonated) {
+            if impersonated == byzantine.id() || impersonated == to || known.contains(impersonated)
+            {
                 return None;
             }
 
@@ -223,12 +229,12 @@ fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<
 
         // Only a commander can sign the opposite order.
         ("reversed-order", Message::Signed(signed)) => {
-            signed.ordered_anew(liar).map(|other| vec![Message::Signed(other)])
+            signed.ordered_anew(byzantine).map(|other| vec![Message::Signed(other)])
         }
 
         // He repeats, drops or moves generals in the path or in the signatures.
         ("changed-lists", Message::Oral { battle, path, order }) => {
-            let generals = Liar::change_list(path.generals(), liar.rng().bits());
+            let generals = ByzantineNode::change_list(path.generals(), byzantine.rng().bits());
             let path = generals.into_iter().fold(Path::default(), |path, next| path.then(next));
             Some(vec![
                 Message::Oral { battle: *battle, path, order: order.reversed() },
@@ -236,12 +242,12 @@ fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<
             ])
         }
         ("changed-lists", Message::Signed(signed)) => {
-            Some(vec![Message::Signed(signed.rearranged(liar))])
+            Some(vec![Message::Signed(signed.rearranged(byzantine))])
         }
 
         // He changes a signed order, which the receiver should notice.
         ("forged-order", Message::Signed(signed)) => {
-            Some(vec![Message::Signed(signed.altered(liar))])
+            Some(vec![Message::Signed(signed.altered(byzantine))])
         }
         _ => None,
     }

@@ -55,7 +55,7 @@ impl Protocol for General {
             // The first general commands the first battle. With `commander = "first"`, he commands all of them.
             .roles(&[("first-commander", Target::Node(NodeId(0)))])
             .nodes_to_tolerate(|faults| faults.saturating_mul(3).saturating_add(1))
-            .byzantine_nodes(|nodes| most_traitors(config, nodes))
+            .byzantine_nodes(|nodes| max_traitors(config, nodes))
             .can_make_progress(|nodes| nodes.live().count() > 0)
             .decides_in_any_order()
             .recovery_time(|_| config.period() * 3 + Span::secs(1))
@@ -70,12 +70,12 @@ impl Protocol for General {
 /// With oral messages, the limit follows from Lemma 1: if there are k traitors, OM(m) needs more than
 /// 2k + m generals. For k = m, this is more than 3m. A configuration for more traitors than there are
 /// therefore needs more generals. With signed messages, two generals must be loyal.
-fn most_traitors(config: &Config, nodes: u32) -> u32 {
-    let most = match config.algorithm {
+fn max_traitors(config: &Config, nodes: u32) -> u32 {
+    let max = match config.algorithm {
         Algorithm::Oral => nodes.saturating_sub(config.traitors.saturating_add(1)) / 2,
         Algorithm::Signed => nodes.saturating_sub(2),
     };
-    config.traitors.min(most)
+    config.traitors.min(max)
 }
 
 fn validate(config: Configured<'_, General>) -> Option<String> {
@@ -108,10 +108,16 @@ mod tests {
     #[test]
     fn oral_messages_need_more_than_3m_generals() {
         let oral = Config { traitors: 2, ..Config::default() };
-        assert_eq!([3, 4, 5, 6, 7].map(|n| described::liars::<General>(&oral, n)), [0, 0, 1, 1, 2]);
+        assert_eq!(
+            [3, 4, 5, 6, 7].map(|n| described::byzantine_nodes::<General>(&oral, n)),
+            [0, 0, 1, 1, 2]
+        );
         let one = Config { traitors: 1, ..oral.clone() };
-        assert_eq!([3, 4].map(|n| described::liars::<General>(&one, n)), [0, 1]);
+        assert_eq!([3, 4].map(|n| described::byzantine_nodes::<General>(&one, n)), [0, 1]);
         let signed = Config { algorithm: Algorithm::Signed, ..oral };
-        assert_eq!([3, 4, 6, 7].map(|n| described::liars::<General>(&signed, n)), [1, 2, 2, 2]);
+        assert_eq!(
+            [3, 4, 6, 7].map(|n| described::byzantine_nodes::<General>(&signed, n)),
+            [1, 2, 2, 2]
+        );
     }
 }

@@ -3,7 +3,7 @@
 use super::bugs::{Bug, Bugs};
 use super::{General, Order};
 use serde::Serialize;
-use sim_core::{Authentication, Context, Liar, NodeId, Seal, VecMap};
+use sim_core::{Authentication, ByzantineNode, Context, NodeId, Seal, VecMap};
 use smallvec::SmallVec;
 use std::fmt;
 
@@ -77,33 +77,36 @@ impl Signed {
     }
 
     /// A different order, signed by a traitorous commander. No other general can create one.
-    pub(super) fn ordered_anew(&self, liar: &Liar<'_>) -> Option<Signed> {
-        let is_own = self.chain.len() == 1 && self.chain[0].author() == liar.id();
+    pub(super) fn ordered_anew(&self, byzantine: &ByzantineNode<'_>) -> Option<Signed> {
+        let is_own = self.chain.len() == 1 && self.chain[0].author() == byzantine.id();
         let battle = self.battle;
         let order = self.order.reversed();
-        let seal = liar.seal(&(battle, order, &[] as &[Seal]));
+        let seal = byzantine.seal(&(battle, order, &[] as &[Seal]));
         is_own.then(|| Signed { battle, order, chain: [seal].into_iter().collect() })
     }
 
     /// The order with a changed chain, in which the traitor's own signatures are valid.
-    pub(super) fn rearranged(&self, liar: &mut Liar<'_>) -> Signed {
+    pub(super) fn rearranged(&self, byzantine: &mut ByzantineNode<'_>) -> Signed {
         let mut chain = SmallVec::<[Seal; 4]>::new();
         // Each signature covers all before it, so a long chain is slow.
-        let longest = 2 * liar.nodes() as usize;
-        for seal in Liar::change_list(&self.chain, liar.rng().bits()).into_iter().take(longest) {
-            let own = liar.seal(&(self.battle, self.order, chain.as_slice()));
-            chain.push(if seal.author() == liar.id() { own } else { seal });
+        let longest = 2 * byzantine.nodes() as usize;
+        for seal in ByzantineNode::change_list(&self.chain, byzantine.rng().bits())
+            .into_iter()
+            .take(longest)
+        {
+            let own = byzantine.seal(&(self.battle, self.order, chain.as_slice()));
+            chain.push(if seal.author() == byzantine.id() { own } else { seal });
         }
         Signed { chain, ..*self }
     }
 
     /// The opposite order with the signatures of the other generals, which are then invalid, and a valid
     /// signature of the traitor at the end.
-    pub(super) fn altered(&self, liar: &Liar<'_>) -> Signed {
+    pub(super) fn altered(&self, byzantine: &ByzantineNode<'_>) -> Signed {
         let mut forged = self.clone();
         forged.order = self.order.reversed();
         forged.chain.pop();
-        forged.chain.push(liar.seal(&(forged.battle, forged.order, forged.chain.as_slice())));
+        forged.chain.push(byzantine.seal(&(forged.battle, forged.order, forged.chain.as_slice())));
         forged
     }
 }

@@ -57,12 +57,12 @@ impl<S: Service> Checkpoints<S> {
     pub(super) fn keep(&mut self, snapshot: Arc<Snapshot<S>>) {
         self.own.insert(snapshot.seq, (snapshot.digest(), snapshot));
     }
-    /// Stores a reported checkpoint, and at most `most` for each replica. This limit must not be lower: newer
+    /// Stores a reported checkpoint, and at most `max` for each replica. This limit must not be lower: newer
     /// reports would replace one that a replica needs to catch up.
-    pub(super) fn note(&mut self, replica: NodeId, seq: Seq, digest: StateDigest, most: u64) {
+    pub(super) fn note(&mut self, replica: NodeId, seq: Seq, digest: StateDigest, max: u64) {
         let reported = self.said.entry(replica).or_default();
         reported.entry(seq).or_insert(digest);
-        while reported.len() as u64 > most {
+        while reported.len() as u64 > max {
             reported.pop_first();
         }
     }

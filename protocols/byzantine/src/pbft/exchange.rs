@@ -10,7 +10,7 @@ use super::lies::leave;
 use super::message::{Ack, Message, NewView, SealedRequest, SealedViewChange, ViewChange, Vote};
 use super::quorums::Quorums;
 use sim_core::drive::replay::stable_hash;
-use sim_core::seal::Liar;
+use sim_core::seal::ByzantineNode;
 use sim_core::{NodeId, Service};
 use std::sync::Arc;
 
@@ -86,7 +86,7 @@ fn vote(now: Vote, old: Vote) -> Vote {
 pub(super) fn with_other_sets<S: Service>(
     change: &ViewChange,
     to: NodeId,
-    liar: &Liar<'_>,
+    byzantine: &ByzantineNode<'_>,
 ) -> Option<Vec<Message<S>>> {
     if stable_hash(change).wrapping_add(to.index() as u64).is_multiple_of(2) {
         return None;
@@ -107,22 +107,22 @@ pub(super) fn with_other_sets<S: Service>(
     if forged == *change {
         forged.prepared.clear();
     }
-    Some(leave(forged, liar))
+    Some(leave(forged, byzantine))
 }
 
 /// A NEW-VIEW message in which one replica's VIEW-CHANGE message, the one with the fewest prepared batches, stands
 /// under the names of all others too. Each keeps the signature of its real author. The start of the view follows from
 /// these messages, so only their authors are wrong.
-pub(super) fn under_other_names(new: &NewView, liar: &Liar<'_>) -> Option<NewView> {
-    let least = new.changes.iter().min_by_key(|change| change.content.prepared.len())?;
+pub(super) fn under_other_names(new: &NewView, byzantine: &ByzantineNode<'_>) -> Option<NewView> {
+    let min = new.changes.iter().min_by_key(|change| change.content.prepared.len())?;
     let renamed = |change: &Arc<SealedViewChange>| {
-        let content = ViewChange { replica: change.content.replica, ..least.content.clone() };
+        let content = ViewChange { replica: change.content.replica, ..min.content.clone() };
         Arc::new(SealedViewChange { content, seal: change.seal })
     };
     let changes: Vec<_> = new.changes.iter().map(renamed).collect();
 
     let contents: Vec<&ViewChange> = changes.iter().map(|change| &change.content).collect();
-    let quorums = Quorums::of(liar.nodes());
+    let quorums = Quorums::of(byzantine.nodes());
     let rules =
         Rules { quorums, log_size: super::lies::guessed_log_size(new), bugs: Bugs::default() };
     let decision = rules.decide(&contents)?;

@@ -120,8 +120,8 @@ impl<S: Service> Pbft<S> {
 
         let reply = self.service.apply(&request.op);
         ctx.reply(request.id, reply.clone());
-        let most = self.config.sessions;
-        self.sessions.record(request.id, request.oldest, reply, slot, most);
+        let max = self.config.sessions;
+        self.sessions.record(request.id, request.oldest, reply, slot, max);
         true
     }
 

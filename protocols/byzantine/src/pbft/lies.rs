@@ -14,7 +14,7 @@ use super::quorums::Quorums;
 use super::{Pbft, exchange, malformed};
 use common::session::Sessions;
 use sim_core::drive::replay::stable_hash;
-use sim_core::seal::Liar;
+use sim_core::seal::ByzantineNode;
 use sim_core::{CompactSort, NodeId, Service};
 use std::sync::Arc;
 
@@ -63,34 +63,34 @@ pub(super) fn lie<S: Service>(
     lie: &str,
     message: &Message<S>,
     to: NodeId,
-    liar: &mut Liar<'_>,
+    byzantine: &mut ByzantineNode<'_>,
 ) -> Option<Vec<Message<S>>> {
     match (lie, message) {
         // False proposals and votes.
         ("equivocate-preprepare", Message::PrePrepare(proposal)) => Some(equivocate(proposal, to)),
         ("forged-digest", _) => on_vote(message, |vote| vote.digest.hash ^= 1),
-        ("forged-request", Message::PrePrepare(proposal)) => Some(vec![forge(proposal, liar)]),
+        ("forged-request", Message::PrePrepare(proposal)) => Some(vec![forge(proposal, byzantine)]),
         ("wrong-view", _) => {
-            let goes_up = liar.rng().below(2) == 0;
+            let goes_up = byzantine.rng().below(2) == 0;
             on_vote(message, |vote| {
                 vote.view = if goes_up || vote.view == 0 { vote.view + 1 } else { vote.view - 1 };
             })
         }
         ("seq-gap", Message::PrePrepare(_)) => on_vote(message, |vote| vote.seq += 1),
         ("seq-exhaust", Message::PrePrepare(_)) => {
-            let jump = 1 << liar.rng().below(40);
+            let jump = 1 << byzantine.rng().below(40);
             on_vote(message, |vote| vote.seq += jump)
         }
 
         // False reports in a view change.
         ("lying-viewchange", Message::ViewChange(change)) => {
-            Some(leave(distort(&change.content), liar))
+            Some(leave(distort(&change.content), byzantine))
         }
         ("overtaking-viewchange", Message::ViewChange(change)) => {
-            Some(leave(overtake(&change.content), liar))
+            Some(leave(overtake(&change.content), byzantine))
         }
         ("hiding-viewchange", Message::ViewChange(change)) => {
-            Some(leave(hide(change.content.clone()), liar))
+            Some(leave(hide(change.content.clone()), byzantine))
         }
 
         // Next to one true vote in eight, a view change without a reason, one or two views ahead.
@@ -100,18 +100,18 @@ pub(super) fn lie<S: Service>(
             let view = vote.view + 1 + stable_hash(vote) / 8 % 2;
             let empty_change = ViewChange {
                 view,
-                replica: liar.id(),
+                replica: byzantine.id(),
                 stable: 0,
                 checkpoints: Vec::new(),
                 prepared: Vec::new(),
                 pre_prepared: Vec::new(),
             };
-            Some([leave(empty_change, liar), vec![message.clone()]].concat())
+            Some([leave(empty_change, byzantine), vec![message.clone()]].concat())
         }
 
         // A false start of a view, or a false state.
         ("bad-newview", Message::NewView(new)) => {
-            Some(vec![Message::NewView(Arc::new(misread(new, liar)))])
+            Some(vec![Message::NewView(Arc::new(misread(new, byzantine)))])
         }
         ("bad-checkpoint", Message::Checkpoint { seq, .. }) => {
             // The digest of a state that `bad-state-transfer` may send.
@@ -123,7 +123,7 @@ pub(super) fn lie<S: Service>(
         ("bad-state-transfer", Message::State(snapshot)) => {
             // Forge the sessions (0), the state of the service (1), or both.
             let mut forged = (**snapshot).clone();
-            let variant = liar.rng().below(3);
+            let variant = byzantine.rng().below(3);
             if variant != 0 {
                 forged.state = S::default();
             }
@@ -134,14 +134,13 @@ pub(super) fn lie<S: Service>(
         }
 
         // Messages that test the validation at the receiver.
-        ("changed-lists", _) => malformed::with_changed_list(message, liar),
-        ("out-of-range", _) => malformed::out_of_range(message, liar),
+        ("changed-lists", _) => malformed::with_changed_list(message, byzantine),
+        ("out-of-range", _) => malformed::out_of_range(message, byzantine),
         (exchange::NAME, Message::ViewChange(change)) => {
-            exchange::with_other_sets(&change.content, to, liar)
+            exchange::with_other_sets(&change.content, to, byzantine)
         }
-        (exchange::NAME, Message::NewView(new)) => {
-            exchange::under_other_names(new, liar).map(|new| vec![Message::NewView(Arc::new(new))])
-        }
+        (exchange::NAME, Message::NewView(new)) => exchange::under_other_names(new, byzantine)
+            .map(|new| vec![Message::NewView(Arc::new(new))]),
         _ => None,
     }
 }
@@ -183,10 +182,10 @@ fn equivocate<S: Service>(proposal: &PrePrepare<S>, to: NodeId) -> Vec<Message<S
 
 /// Changes the requests in a proposal: either their numbers, or the lowest number that the client still waits
 /// for.
-fn forge<S: Service>(proposal: &PrePrepare<S>, liar: &mut Liar<'_>) -> Message<S> {
+fn forge<S: Service>(proposal: &PrePrepare<S>, byzantine: &mut ByzantineNode<'_>) -> Message<S> {
     let mut proposal = proposal.clone();
     let mut batch = proposal.batch.to_vec();
-    let renames = liar.rng().below(2) == 0;
+    let renames = byzantine.rng().below(2) == 0;
     for sealed in &mut batch {
         match renames {
             true => sealed.request.id.number += 1,
@@ -216,10 +215,13 @@ fn on_vote<S: Service>(
 }
 
 /// A VIEW-CHANGE message of the Byzantine replica, and its own acknowledgement of it.
-pub(super) fn leave<S: Service>(content: ViewChange, liar: &Liar<'_>) -> Vec<Message<S>> {
+pub(super) fn leave<S: Service>(
+    content: ViewChange,
+    byzantine: &ByzantineNode<'_>,
+) -> Vec<Message<S>> {
     let ViewChange { view, replica, .. } = content;
     let ack = Ack { view, replica, digest: stable_hash(&content) };
-    let seal = liar.seal(&content);
+    let seal = byzantine.seal(&content);
     let change = Arc::new(SealedViewChange { content, seal });
     vec![Message::ViewChange(change), Message::ViewChangeAck(ack)]
 }
@@ -269,12 +271,12 @@ pub(super) fn distort(change: &ViewChange) -> ViewChange {
 
 /// A false NEW-VIEW message. It depends on the VIEW-CHANGE messages with the fewest prepared batches, or on
 /// one message too few, or its choice does not follow from its messages.
-fn misread(new: &NewView, liar: &mut Liar<'_>) -> NewView {
+fn misread(new: &NewView, byzantine: &mut ByzantineNode<'_>) -> NewView {
     let mut new = new.clone();
-    let quorums = Quorums::of(liar.nodes());
+    let quorums = Quorums::of(byzantine.nodes());
 
     // Replace the chosen batches by empty ones, or drop them.
-    let draw = liar.rng().below(4);
+    let draw = byzantine.rng().below(4);
     if draw > 1 {
         new.chosen.iter_mut().for_each(|(_, digest)| *digest = Digest::null());
         new.chosen.truncate(if draw == 2 { new.chosen.len() } else { 0 });
@@ -295,7 +297,8 @@ fn misread(new: &NewView, liar: &mut Liar<'_>) -> NewView {
     new
 }
 
-/// A liar does not know L. Without any bound, it would list all numbers up to one that `seq-exhaust` has chosen.
+/// A Byzantine node does not know L. Without any bound, it would list all numbers up to one that `seq-exhaust` has
+/// chosen.
 pub(super) fn guessed_log_size(new: &NewView) -> u64 {
     new.start.0.saturating_add(new.chosen.len() as u64 + 4_096)
 }

@@ -9,14 +9,14 @@ use super::lies::{distort, leave};
 use super::message::{Digest, Entry, Message, NewView, PrePrepare, ViewChange, Vote};
 use super::quorums::Quorums;
 use sim_core::drive::replay::stable_hash;
-use sim_core::seal::Liar;
+use sim_core::seal::ByzantineNode;
 use sim_core::{NodeId, Service};
 use std::sync::Arc;
 
 /// Returns the message with one of its lists changed. Digests, signatures and decisions fit the new list.
 pub(super) fn with_changed_list<S: Service>(
     message: &Message<S>,
-    liar: &Liar<'_>,
+    byzantine: &ByzantineNode<'_>,
 ) -> Option<Vec<Message<S>>> {
     // The hash of the message serves as the random number.
     let draw = stable_hash(message) >> 16;
@@ -24,11 +24,11 @@ pub(super) fn with_changed_list<S: Service>(
     let changed = match message {
         // Change the requests in one proposal in four, and in every fetched batch.
         Message::PrePrepare(proposal) if draw.is_multiple_of(4) => {
-            let batch = Liar::change_list(&proposal.batch, draw);
+            let batch = ByzantineNode::change_list(&proposal.batch, draw);
             let digest = Digest::of(&batch);
             Message::PrePrepare(PrePrepare { digest, batch: batch.into(), ..*proposal })
         }
-        Message::Batch(batch) => Message::Batch(Liar::change_list(batch, draw).into()),
+        Message::Batch(batch) => Message::Batch(ByzantineNode::change_list(batch, draw).into()),
 
         // Change one of the three lists. Mostly invent elements first, which do most harm if they count several times.
         Message::ViewChange(change) => {
@@ -36,27 +36,32 @@ pub(super) fn with_changed_list<S: Service>(
             let mut change =
                 if keeps_content { change.content.clone() } else { distort(&change.content) };
             match draw % 3 {
-                0 => change.checkpoints = Liar::change_list(&change.checkpoints, draw),
-                1 => change.prepared = Liar::change_list(&change.prepared, draw),
-                _ => change.pre_prepared = Liar::change_list(&change.pre_prepared, draw),
+                0 => change.checkpoints = ByzantineNode::change_list(&change.checkpoints, draw),
+                1 => change.prepared = ByzantineNode::change_list(&change.prepared, draw),
+                _ => change.pre_prepared = ByzantineNode::change_list(&change.pre_prepared, draw),
             }
-            return Some(leave(change, liar));
+            return Some(leave(change, byzantine));
         }
 
-        Message::NewView(new) => Message::NewView(Arc::new(new_view((**new).clone(), draw, liar))),
+        Message::NewView(new) => {
+            Message::NewView(Arc::new(new_view((**new).clone(), draw, byzantine)))
+        }
         _ => return None,
     };
     Some(vec![changed])
 }
 
-fn new_view(mut new: NewView, draw: u64, liar: &Liar<'_>) -> NewView {
+fn new_view(mut new: NewView, draw: u64, byzantine: &ByzantineNode<'_>) -> NewView {
     if draw.is_multiple_of(3) {
-        return NewView { chosen: Liar::change_list(&new.chosen, draw), ..new };
+        return NewView { chosen: ByzantineNode::change_list(&new.chosen, draw), ..new };
     }
-    new.changes = Liar::change_list(&new.changes, draw);
+    new.changes = ByzantineNode::change_list(&new.changes, draw);
     let contents: Vec<&ViewChange> = new.changes.iter().map(|change| &change.content).collect();
-    let rules =
-        Rules { quorums: Quorums::of(liar.nodes()), log_size: u64::MAX, bugs: Bugs::default() };
+    let rules = Rules {
+        quorums: Quorums::of(byzantine.nodes()),
+        log_size: u64::MAX,
+        bugs: Bugs::default(),
+    };
     if let Some(decision) = rules.decide(&contents) {
         (new.start, new.chosen) = (decision.start, decision.chosen);
     }
@@ -66,7 +71,7 @@ fn new_view(mut new: NewView, draw: u64, liar: &Liar<'_>) -> NewView {
 /// Returns a message that its sender may not send, followed by the true one.
 pub(super) fn out_of_range<S: Service>(
     message: &Message<S>,
-    liar: &Liar<'_>,
+    byzantine: &ByzantineNode<'_>,
 ) -> Option<Vec<Message<S>>> {
     // The hash of the message serves as the random number.
     let draw = stable_hash(message) >> 16;
@@ -84,13 +89,15 @@ pub(super) fn out_of_range<S: Service>(
             vec![Message::Committed(Vote { seq: vote.seq + 1, digest: Digest::null(), ..*vote })]
         }
 
-        Message::ViewChange(change) => {
-            leave(with_part_out_of_range(change.content.clone(), draw, liar.nodes()), liar)
-        }
+        Message::ViewChange(change) => leave(
+            with_part_out_of_range(change.content.clone(), draw, byzantine.nodes()),
+            byzantine,
+        ),
 
         // The primary starts a later view of its own, and proposes a batch at a number that is already decided.
         Message::NewView(new) => {
-            let later = NewView { view: new.view + u64::from(liar.nodes()), ..(**new).clone() };
+            let later =
+                NewView { view: new.view + u64::from(byzantine.nodes()), ..(**new).clone() };
             let (start, _) = new.start;
             let decided = start + draw % (new.chosen.len() as u64 + 1);
             vec![

@@ -72,11 +72,11 @@ impl<S: Service> Waiting<S> {
     pub(super) fn first(&self) -> Option<u64> {
         self.queue.keys().next().copied()
     }
-    /// The first requests without a sequence number, at most `most`.
-    fn next(&self, most: usize) -> Vec<SealedRequest<S>> {
+    /// The first requests without a sequence number, at most `max`.
+    fn next(&self, max: usize) -> Vec<SealedRequest<S>> {
         let sealed = self.queue.values().map(|awaited| &awaited.sealed);
         let free = sealed.filter(|sealed| !self.proposed.contains(&sealed.request.id));
-        free.take(most).cloned().collect()
+        free.take(max).cloned().collect()
     }
 }
 

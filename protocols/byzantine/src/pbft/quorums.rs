@@ -18,9 +18,9 @@ pub(crate) struct Quorums {
 impl Quorums {
     /// The quorum sizes for this number of replicas.
     pub(crate) fn of(replicas: u32) -> Quorums {
-        let liars = replicas.saturating_sub(1) / 3;
-        let quorum = (replicas + liars + 2) as usize / 2;
-        Quorums { replicas, liars, quorum, weak: liars as usize + 1 }
+        let byzantine_nodes = replicas.saturating_sub(1) / 3;
+        let quorum = (replicas + byzantine_nodes + 2) as usize / 2;
+        Quorums { replicas, liars: byzantine_nodes, quorum, weak: byzantine_nodes as usize + 1 }
     }
 }
 
@@ -31,13 +31,13 @@ mod tests {
     #[test]
     fn two_quorums_share_an_honest_replica_and_the_honest_are_a_quorum() {
         for n in 1..=200 {
-            let Quorums { liars, quorum, weak, .. } = Quorums::of(n);
+            let Quorums { liars: byzantine_nodes, quorum, weak, .. } = Quorums::of(n);
             let n = n as usize;
-            let liars = liars as usize;
+            let byzantine_nodes = byzantine_nodes as usize;
             assert!(2 * quorum >= n + weak, "{n}");
-            assert!(n - liars >= quorum, "{n}");
-            if n == 3 * liars + 1 {
-                assert_eq!(quorum, 2 * liars + 1);
+            assert!(n - byzantine_nodes >= quorum, "{n}");
+            if n == 3 * byzantine_nodes + 1 {
+                assert_eq!(quorum, 2 * byzantine_nodes + 1);
             }
         }
     }

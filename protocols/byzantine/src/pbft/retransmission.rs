@@ -19,7 +19,7 @@ pub(super) struct Pulse {
 /// Number of status checks after which a replica sends its progress, even if it is not stuck.
 const IDLE: u32 = 10;
 /// Maximum number of sequence numbers for which messages are sent again at once.
-const MOST: usize = 16;
+const MAX: usize = 16;
 
 impl<S: Service> Pbft<S> {
     /// Whether the replica waits for something.
@@ -115,7 +115,7 @@ impl<S: Service> Pbft<S> {
         let is_elsewhere = status.view != self.view || !status.active;
         let finished = status.executed.min(status.prepared);
 
-        for (seq, slot) in self.log.range(finished.saturating_add(1)..).take(MOST) {
+        for (seq, slot) in self.log.range(finished.saturating_add(1)..).take(MAX) {
             let Some(digest) = slot.accepted else { continue };
             let vote = Vote { view: self.view, seq: *seq, digest };
             self.repeat(to, vote, slot.prepared, ctx);

@@ -392,15 +392,15 @@ impl<S: Service> Pbft<S> {
     /// Forwards the waiting requests to the new primary. If `f + 1` primaries in a row have not executed a
     /// request, one of them was honest, so the client is at fault and the request is dropped.
     fn forward_waiting(&mut self, ctx: &mut Context<Self>) {
-        let most = self.quorums.weak as u32;
+        let max = self.quorums.weak as u32;
         let mut given_up = Vec::new();
         for awaited in self.waiting.queue.values_mut() {
             awaited.views += 1;
-            if awaited.views > most {
+            if awaited.views > max {
                 narrate!(
                     ctx,
                     Refusal,
-                    "gives up {}, because {most} primaries have not ordered it",
+                    "gives up {}, because {max} primaries have not ordered it",
                     awaited.sealed.request.id
                 );
                 given_up.push(awaited.sealed.request.id);

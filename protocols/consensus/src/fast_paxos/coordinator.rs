@@ -178,8 +178,8 @@ impl FastPaxos {
 
         // Wait as long as the missing votes could still complete a fast quorum.
         let count = |vote: &Vote| votes.iter().filter(|other| other.value == vote.value).count();
-        let most = votes.iter().map(count).max().unwrap_or(0);
-        if most + (nodes - votes.len().min(nodes)) >= self.quorum(fast) {
+        let max = votes.iter().map(count).max().unwrap_or(0);
+        if max + (nodes - votes.len().min(nodes)) >= self.quorum(fast) {
             return;
         }
 

@@ -136,8 +136,8 @@ impl<S: Service> Log<S> {
         self.places.iter_mut().for_each(|place| place.vote = None);
     }
 
-    /// The chosen values from this slot on, without gaps and at most `most`.
-    pub(super) fn run_of_chosen(&self, from: Slot, most: u64) -> Vec<Value<S>> {
-        (from..from.saturating_add(most)).map_while(|slot| self.chosen(slot).cloned()).collect()
+    /// The chosen values from this slot on, without gaps and at most `max`.
+    pub(super) fn run_of_chosen(&self, from: Slot, max: u64) -> Vec<Value<S>> {
+        (from..from.saturating_add(max)).map_while(|slot| self.chosen(slot).cloned()).collect()
     }
 }

@@ -97,7 +97,9 @@ impl Bugs {
     pub(super) fn counts(
         self,
         tallies: &[Tally<Ballot>],
-        (ballot, value, voter): (Ballot, Value, NodeId),
+        ballot: Ballot,
+        value: Value,
+        voter: NodeId,
     ) -> (Ballot, Value, NodeId) {
         let newest = tallies.iter().max_by_key(|tally| tally.ballot);
         match newest {

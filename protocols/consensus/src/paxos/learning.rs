@@ -25,7 +25,7 @@ impl Paxos {
         let quorum = self.majority();
         let bugs = self.bugs;
         let (counted, value, voter) =
-            bugs.counts(self.node.learner.tallies(key), (ballot, value, from));
+            bugs.counts(self.node.learner.tallies(key), ballot, value, from);
         let votes = self.node.learner.count(key, counted, value, voter).len();
         if from == self.node.id {
             narrate!(ctx, Routine, "counts its own vote in ballot {ballot}");

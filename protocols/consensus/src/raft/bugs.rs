@@ -361,11 +361,11 @@ impl Bugs {
     /// The length of a lease.
     pub(super) fn lease(self, config: &Config) -> Span {
         let Config { election_timeout, lease_drift, .. } = config;
-        let least = election_timeout.from;
+        let min = election_timeout.from;
         match self {
-            _ if self.on(Bug::LeaseWithoutDrift) => least,
+            _ if self.on(Bug::LeaseWithoutDrift) => min,
             _ if self.on(Bug::LeaseDriftOfOneClock) => {
-                Span(least.0 - least.0 / 1_000_000 * u64::from(*lease_drift))
+                Span(min.0 - min.0 / 1_000_000 * u64::from(*lease_drift))
             }
             _ => config.lease(),
         }

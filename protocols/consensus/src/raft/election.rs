@@ -156,7 +156,7 @@ impl<S: Service> Raft<S> {
     }
 
     fn why_refused(&self, from: NodeId, ask: &Candidacy) -> String {
-        words::why_refused((from, ask), (self.term, self.voted_for), self.position())
+        words::why_refused(from, ask, self.term, self.voted_for, self.position())
     }
 
     /// Counts a pre-vote for the next term. A majority of them starts the election.

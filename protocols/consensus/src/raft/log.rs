@@ -93,10 +93,10 @@ impl<S: Service> Log<S> {
         self.slots.truncate(length);
     }
 
-    /// At most `most` entries from this index on, shared by the messages that contain them.
-    pub(super) fn batch(&self, from: Index, most: u64) -> Arc<[Entry<S>]> {
+    /// At most `max` entries from this index on, shared by the messages that contain them.
+    pub(super) fn batch(&self, from: Index, max: u64) -> Arc<[Entry<S>]> {
         let start = (from - self.base() - 1) as usize;
-        let end = self.slots.len().min(start + most as usize);
+        let end = self.slots.len().min(start + max as usize);
         self.slots.range(start..end).map(|slot| slot.entry.clone()).collect()
     }
 

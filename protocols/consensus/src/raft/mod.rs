@@ -230,7 +230,7 @@ impl<S: Service> Process for Raft<S> {
         if S::session(&request.op).is_some()
             && self.front.answers(request, self.role == Role::Leader)
         {
-            self.front.try_renew(request, (&self.service, true), ctx);
+            self.front.try_renew(request, &self.service, true, ctx);
             return;
         }
         if S::is_read(&request.op) && self.config.reads != config::Reads::Log {
@@ -408,7 +408,7 @@ impl<S: Service> Raft<S> {
                 self.on_install_snapshot(from, reply, snapshot, *offset, data, *done, ctx);
             }
             Message::Installed { term, round, last_index, wanted } => {
-                self.on_installed(from, (*term, *round), *last_index, *wanted, ctx);
+                self.on_installed(from, *term, *round, *last_index, *wanted, ctx);
             }
 
             // The leader hands over to this server.

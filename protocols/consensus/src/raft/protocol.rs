@@ -1,12 +1,11 @@
 //! Raft's entry in the catalogue of protocols.
 
-use super::Raft;
 use super::bugs::Bug;
 use super::config::{Config, Reads};
 use super::etcd::Mutex;
 use super::promises::*;
 use super::snapshot::Snapshot;
-use super::start;
+use super::{Raft, start};
 use crate::longest_trip;
 use checkers::Model;
 use harness::planted::unknown_bug;

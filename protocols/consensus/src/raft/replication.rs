@@ -58,8 +58,8 @@ impl<S: Service> Progress<S> {
     }
 
     fn has_room(&self, window: u32) -> bool {
-        let most = if self.probing { 1 } else { window as usize };
-        self.in_flight.len() < most
+        let max = if self.probing { 1 } else { window as usize };
+        self.in_flight.len() < max
     }
 
     /// Records that the logs are equal up to this index. `round` is the leader's newest round.

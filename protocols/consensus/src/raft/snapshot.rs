@@ -160,7 +160,8 @@ impl<S: Service> Raft<S> {
     pub(super) fn on_installed(
         &mut self,
         from: NodeId,
-        (term, round): (Term, u64),
+        term: Term,
+        round: u64,
         last_index: Index,
         wanted: Option<u32>,
         ctx: &mut Context<Self>,

@@ -12,7 +12,7 @@ use sim_core::history::History;
 use sim_core::{NodeId, Service, World};
 use std::collections::BTreeMap;
 
-const MOST_ENTRIES: usize = 100;
+const MAX_ENTRIES: usize = 100;
 /// An exercise adds at most about this many entries.
 const NEW_ENTRIES: usize = 20;
 
@@ -60,9 +60,9 @@ impl Start {
         let mut servers = Vec::new();
         for (id, GivenServer { term, voted_for, log }) in all() {
             let term = term.unwrap_or(highest);
-            if log.len() > MOST_ENTRIES || log.contains(&0) || term > HIGHEST {
+            if log.len() > MAX_ENTRIES || log.contains(&0) || term > HIGHEST {
                 return Err(format!(
-                    "`start` is out of range for {id}; write at most {MOST_ENTRIES} entries, with terms \
+                    "`start` is out of range for {id}; write at most {MAX_ENTRIES} entries, with terms \
                         from 1 to {HIGHEST}"
                 ));
             }

@@ -31,7 +31,7 @@ fn message<S: Service>(message: &Message<S>) -> String {
             ref entries,
             commit,
             ..
-        }) => append_entries(term, (prev_term, prev_index), entries.len() as u64, commit),
+        }) => append_entries(term, prev_term, prev_index, entries.len() as u64, commit),
         Message::Appended { term, outcome, .. } => append_reply(term, outcome),
         Message::OwnSync { index, .. } => format!("entry {index}"),
 
@@ -50,12 +50,7 @@ fn message<S: Service>(message: &Message<S>) -> String {
 }
 
 #[inline(never)]
-fn append_entries(
-    term: Term,
-    (prev_term, prev): (Term, Index),
-    count: u64,
-    commit: Index,
-) -> String {
+fn append_entries(term: Term, prev_term: Term, prev: Index, count: u64, commit: Index) -> String {
     let mut words = format!("term {term}, ");
     words += &if count == 0 { "heartbeat".to_owned() } else { entries(prev + 1, prev + count) };
     if count > 0 && prev > 0 {
@@ -176,8 +171,10 @@ pub(super) fn payload<S: Service>(payload: &Payload<S>) -> String {
 /// Why a server with this term, vote and log refuses a candidate. If none of them is the reason, it is a leader.
 #[inline(never)]
 pub(super) fn why_refused(
-    (from, ask): (NodeId, &Candidacy),
-    (term, vote): (Term, Option<NodeId>),
+    from: NodeId,
+    ask: &Candidacy,
+    term: Term,
+    vote: Option<NodeId>,
     position: (Term, Index),
 ) -> String {
     match vote {

@@ -300,11 +300,11 @@ impl<S: Service> ReadOneWriteAll<S> {
 
     fn execute(&mut self, slot: Slot, write: &Request<S>, ctx: &mut Context<Self>) -> S::Reply {
         let reply = self.service.apply(&write.op);
-        let most = self.config.sessions;
+        let max = self.config.sessions;
         let client = write.id.client.index() as u32;
         let number = write.id.number;
         ctx.claim(Fact::Executes { slot, client, number });
-        self.sessions.record(write.id, write.oldest, reply.clone(), slot, most);
+        self.sessions.record(write.id, write.oldest, reply.clone(), slot, max);
         reply
     }
 

@@ -137,30 +137,30 @@ impl<R: Copy + Ord> Learner<R> {
         overdue
     }
 
-    /// At most `most` of the missing keys. Each call continues after the last one, because some keys may never be
+    /// At most `max` of the missing keys. Each call continues after the last one, because some keys may never be
     /// decided. New gaps wait for the next round. Otherwise the node might never ask again for an old one.
-    pub fn missing(&mut self, most: usize) -> Arc<[Key]> {
-        if self.missing.len() <= most {
+    pub fn missing(&mut self, max: usize) -> Arc<[Key]> {
+        if self.missing.len() <= max {
             return self.missing.iter().copied().collect();
         }
 
         // Continue this round after the last key that was asked for. If too few keys are left, start the next round.
         let after = self.missing.range(self.asked.saturating_add(1)..).copied();
-        let mut keys = Vec::from_iter(after.take_while(|key| *key <= self.round_end).take(most));
-        if keys.len() < most {
+        let mut keys = Vec::from_iter(after.take_while(|key| *key <= self.round_end).take(max));
+        if keys.len() < max {
             self.round_end = self.highest();
             let others = self.missing.iter().filter(|key| !keys.contains(key));
-            keys.extend(Vec::from_iter(others.take(most - keys.len()).copied()));
+            keys.extend(Vec::from_iter(others.take(max - keys.len()).copied()));
         }
         self.asked = keys.last().copied().unwrap_or(0);
         keys.into()
     }
 
-    /// At most `most` of the decisions that another node needs.
-    pub fn those(&self, beyond: Key, missing: &[Key], most: usize) -> Arc<[(Key, Value)]> {
+    /// At most `max` of the decisions that another node needs.
+    pub fn those(&self, beyond: Key, missing: &[Key], max: usize) -> Arc<[(Key, Value)]> {
         let gaps = missing.iter().filter_map(|key| Some((*key, self.decided(*key)?)));
         let later = self.decided.range(beyond.saturating_add(1)..);
-        gaps.chain(later.map(|(key, value)| (*key, *value))).take(most).collect()
+        gaps.chain(later.map(|(key, value)| (*key, *value))).take(max).collect()
     }
 
     /// Counts a vote. Returns all voters for this value so far.

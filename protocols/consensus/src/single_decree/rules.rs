@@ -94,7 +94,7 @@ pub struct Rules<R> {
     /// The highest forgotten key. Messages about keys up to this one are not checked.
     forgotten: Key,
     /// Number of starts of each node.
-    lives: Vec<u32>,
+    incarnations: Vec<u32>,
     /// A second chosen value that is not reported yet. A step reports one violation, so it can wait for the next.
     conflict: Option<String>,
 }
@@ -104,7 +104,7 @@ const DECISIONS: usize = 1 << 14;
 
 impl<R> Default for Rules<R> {
     fn default() -> Self {
-        Rules { places: BTreeMap::new(), forgotten: 0, lives: Vec::new(), conflict: None }
+        Rules { places: BTreeMap::new(), forgotten: 0, incarnations: Vec::new(), conflict: None }
     }
 }
 
@@ -185,11 +185,11 @@ impl<R: Number> Place<R> {
         }
     }
 
-    /// Checks a message that a node sends. `life` is the number of the node's starts.
-    fn hear(&mut self, node: NodeId, life: u32, saying: Saying<R>) -> RuleResult {
+    /// Checks a message that a node sends. `incarnation` is the number of the node's starts.
+    fn hear(&mut self, node: NodeId, incarnation: u32, saying: Saying<R>) -> RuleResult {
         match saying {
             Saying::Begins(ballot) => {
-                let begins = self.sent[node.index()].begun.begins(node, ballot, life);
+                let begins = self.sent[node.index()].begun.begins(node, ballot, incarnation);
                 begins.map_err(|why| BALLOT_UNIQUENESS.violation(why))
             }
             Saying::Promises { ballot, vote } => self.on_promise(node, ballot, vote),
@@ -421,11 +421,11 @@ impl<R: Number> Rules<R> {
 
     /// Checks one effect of a step: a message or a decision.
     #[inline]
-    fn see<P: Decides<Number = R>>(
+    fn observe<P: Decides<Number = R>>(
         &mut self,
         effect: &Effect<P>,
         step: &Step<'_, P>,
-        life: u32,
+        incarnation: u32,
         nodes: usize,
     ) -> RuleResult {
         match effect {
@@ -433,7 +433,7 @@ impl<R: Number> Rules<R> {
                 let Some((key, saying)) = P::saying(message) else { return Ok(()) };
                 let Some(place) = self.place(key, nodes) else { return Ok(()) };
                 place.now = step.at;
-                let found = place.hear(step.node, life, saying);
+                let found = place.hear(step.node, incarnation, saying);
 
                 // A vote may also have chosen a second value. `agreement` reports that separately.
                 if let Some(why) = place.conflict.take() {
@@ -485,8 +485,8 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
         let count = nodes.len();
 
         // An exercise may start with promises and votes that are already given.
-        if self.lives.is_empty() {
-            self.lives.resize(count, 0);
+        if self.incarnations.is_empty() {
+            self.incarnations.resize(count, 0);
             if let Some((key, given)) = P::given(nodes.config()) {
                 self.start_from(key, &given)?;
             }
@@ -494,9 +494,9 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
 
         // Count the restarts, because a proposer must not use a ballot again after one.
         if matches!(step.cause, Cause::Boot) {
-            self.lives[step.node.index()] += 1;
+            self.incarnations[step.node.index()] += 1;
         }
-        let life = self.lives[step.node.index()];
+        let incarnation = self.incarnations[step.node.index()];
 
         // Record the value that a client asks for, because only such values may be proposed.
         if let Cause::Request(request) = &step.cause
@@ -511,7 +511,7 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
         // recorded.
         let mut verdict = Ok(());
         for effect in step.effects {
-            let of_effect = self.see(effect, step, life, count);
+            let of_effect = self.observe(effect, step, incarnation, count);
             if verdict.is_ok() {
                 verdict = of_effect.and_then(|()| self.agreement());
             }

@@ -188,8 +188,8 @@ pub(crate) trait Synod<R: Copy + Ord + Default + Debug>:
         let node = self.node();
         look_again(node.pace.catch_up, ctx);
         if let Some(peer) = another_node(ctx) {
-            let most = if deviations.ignores_gaps { 0 } else { node.pace.batch };
-            ctx.send(peer, Self::LACKS(node.learner.highest(), node.learner.missing(most)));
+            let max = if deviations.ignores_gaps { 0 } else { node.pace.batch };
+            ctx.send(peer, Self::LACKS(node.learner.highest(), node.learner.missing(max)));
         }
         for key in node.learner.overdue(|key| node.proposals.contains_key(key)) {
             self.pursue(key, None, ctx);

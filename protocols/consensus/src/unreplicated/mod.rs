@@ -104,8 +104,8 @@ impl<S: Service> Unreplicated<S> {
         self.executed += 1;
         let slot = self.executed;
         let id = request.id;
-        let most = self.most_sessions;
-        self.sessions.record(id, request.oldest, reply.clone(), slot, most);
+        let max = self.most_sessions;
+        self.sessions.record(id, request.oldest, reply.clone(), slot, max);
         if ctx.nodes() == 1 {
             let client = id.client.index() as u32;
             let number = id.number;

@@ -107,7 +107,7 @@ fn can_make_progress<S: Model>(nodes: &Nodes<Zab<S>>) -> bool {
 }
 
 fn warnings<S: Model>(setup: &Setup<'_, Zab<S>>) -> Vec<SettingWarning> {
-    let most = setup.settings.nodes.saturating_sub(1);
-    let lowered = || SettingWarning::changed("observers", most, "at least one node must vote");
-    Vec::from_iter((setup.config.observers > most).then(lowered))
+    let max = setup.settings.nodes.saturating_sub(1);
+    let lowered = || SettingWarning::changed("observers", max, "at least one node must vote");
+    Vec::from_iter((setup.config.observers > max).then(lowered))
 }

@@ -19,7 +19,7 @@ impl<S: Service> Zab<S> {
         if leader.is_none() || !self.front.answers(request, leads) {
             return ctx.refuse(request.id, leader);
         }
-        let session = self.front.try_renew(request, (&self.service, leads), ctx);
+        let session = self.front.try_renew(request, &self.service, leads, ctx);
         self.touched.extend(session.filter(|_| !leads));
     }
 

@@ -42,7 +42,7 @@ pub(crate) struct Watches {
 
 impl ClientCheck<EtcdService> for Watches {
     /// Judges the answers to a client's watches, and where it opens them again.
-    fn see(&mut self, act: &ClientAct<'_, EtcdService>) {
+    fn observe(&mut self, act: &ClientAct<'_, EtcdService>) {
         let mut wrong = None;
 
         // Compare an answer to a watch with the changes that clients have learned of.

@@ -110,7 +110,7 @@ impl ClientCheck<EtcdService> for Copies {
         self.is_off = clients.load.recipe != super::load::Recipe::Copies;
     }
     /// Follows what a client receives, and judges the transactions that rely on its copy.
-    fn see(&mut self, act: &ClientAct<'_, EtcdService>) {
+    fn observe(&mut self, act: &ClientAct<'_, EtcdService>) {
         if self.is_off {
             return;
         }
@@ -156,7 +156,7 @@ impl ClientCheck<EtcdService> for Copies {
         }
     }
     fn fault(&mut self, step: &FaultStep<'_>) {
-        self.faults.see(step);
+        self.faults.observe(step);
     }
     fn found(&self) -> Vec<TimedViolation> {
         self.report.found()

@@ -18,13 +18,13 @@ pub(crate) mod watch;
 
 pub use service::{EtcdOp, EtcdReply, EtcdService};
 
-use crate::locks::checks::{LockCheck, progress::Turns};
-use crate::properties::Combined;
+use crate::locks::checks::LockCheck;
+use crate::locks::checks::progress::Turns;
 use crate::properties::oracle::Exactly;
 use crate::properties::progress::{Goal, Workers};
 use crate::properties::replay::Replay;
 use crate::properties::sessions::{Purpose, SessionOps, Status};
-use crate::properties::*;
+use crate::properties::{Combined, *};
 use crate::resources::payments::{Paid, Payments};
 use crate::session::{application, unused_settings};
 use bugs::{Bug, Bugs};

@@ -49,14 +49,14 @@ impl<S: Model> ClientCheck<S> for Combined<S> {
             all.filter(|property| (self.applies)(clients, settings.clients, property)).collect();
         self.checks.iter_mut().for_each(|check| check.start(clients, settings));
     }
-    fn see(&mut self, act: &ClientAct<'_, S>) {
-        self.checks.iter_mut().for_each(|check| check.see(act));
+    fn observe(&mut self, act: &ClientAct<'_, S>) {
+        self.checks.iter_mut().for_each(|check| check.observe(act));
     }
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.checks.iter_mut().for_each(|check| check.fault(step));
     }
-    fn see_order(&mut self, order: &[&Operation<S>]) {
-        self.checks.iter_mut().for_each(|check| check.see_order(order));
+    fn on_order(&mut self, order: &[&Operation<S>]) {
+        self.checks.iter_mut().for_each(|check| check.on_order(order));
     }
     fn found(&self) -> Vec<TimedViolation> {
         let mut found = self.gather(|check| check.found());

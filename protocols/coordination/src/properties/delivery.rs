@@ -45,9 +45,9 @@ impl Delivery {
     }
 
     pub(crate) fn fault(&mut self, step: &FaultStep<'_>) {
-        self.faults.see(step);
+        self.faults.observe(step);
         self.newest.retain(|client, _| !(step.kind.is_crash() && step.hit.contains(client)));
-        self.troubles.extend((step.phase != FaultPhase::Idle).then_some(step.at));
+        self.troubles.extend((step.phase != FaultPhase::NoEffect).then_some(step.at));
     }
 
     pub(crate) fn watch(&mut self, id: RequestId, replica: NodeId, now: Time) {

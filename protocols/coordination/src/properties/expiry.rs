@@ -17,7 +17,7 @@ impl Expiry {
     }
 
     /// Judges the timeouts of the service after the log has executed a request that was sent at `report.now()`.
-    pub(crate) fn see(
+    pub(crate) fn observe(
         &mut self,
         sender: NodeId,
         leases: &mut Leases,

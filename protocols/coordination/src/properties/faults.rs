@@ -8,7 +8,7 @@ use sim_core::{FaultStep, NodeId};
 pub(crate) struct Faults(Vec<(FaultId, FaultKind, Vec<NodeId>)>);
 
 impl Faults {
-    pub(crate) fn see(&mut self, step: &FaultStep<'_>) {
+    pub(crate) fn observe(&mut self, step: &FaultStep<'_>) {
         match step.phase {
             FaultPhase::Starts if step.kind.lasts() => {
                 self.0.push((step.id, step.kind, step.hit.to_vec()))

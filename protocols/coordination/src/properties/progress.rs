@@ -231,7 +231,7 @@ impl<S: SessionOps> ClientCheck<S> for Workers<S> {
     }
 
     /// Counts the attempts, the turns and the completed work of a worker.
-    fn see(&mut self, act: &ClientAct<'_, S>) {
+    fn observe(&mut self, act: &ClientAct<'_, S>) {
         let progress = &mut self.progress;
         let is_worker = act.client.index() < progress.workers.len();
         if !is_worker {
@@ -244,7 +244,7 @@ impl<S: SessionOps> ClientCheck<S> for Workers<S> {
         if self.goal == Goal::LeaderPays {
             progress.attempt(act.client);
         } else if !is_random {
-            progress.sessions.see(act);
+            progress.sessions.observe(act);
         }
 
         for effect in act.effects {

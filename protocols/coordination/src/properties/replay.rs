@@ -8,13 +8,12 @@ use super::report::Report;
 use crate::properties::{WATCHES_FIRE, is_one_of};
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
 use common::front::FIRST_RENEWAL;
-use sim_core::Property;
 use sim_core::history::Operation;
 use sim_core::policy::Watches;
 use sim_core::service::CONNECTION;
 use sim_core::{
     Answer, ClientCause, ClientEffect, ClientPolicy, CompactSort, Ending, Evidence, FaultStep,
-    Highlight, NodeId, Request, RequestId, Service, Settings, Span, Time, VecMap,
+    Highlight, NodeId, Property, Request, RequestId, Service, Settings, Span, Time, VecMap,
 };
 use std::collections::BTreeMap;
 
@@ -171,7 +170,7 @@ impl<S: Service> Replay<S> {
             {
                 expiry.renew(session, sent);
             }
-            expiry.see(operation.id.client, oracle.leases(), &timeouts, &mut self.report);
+            expiry.observe(operation.id.client, oracle.leases(), &timeouts, &mut self.report);
 
             // Judge the watches that this operation is a witness of: its end proves that they had to fire.
             for watch in witnessed.remove(&operation.id).unwrap_or_default() {
@@ -225,7 +224,7 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
         self.delivery.start(settings);
     }
     /// Records the watches, renewals and calls of a client, for the replay at the end of the run.
-    fn see(&mut self, act: &ClientAct<'_, S>) {
+    fn observe(&mut self, act: &ClientAct<'_, S>) {
         let Some(oracle) = &self.oracle else { return };
         let at = act.at;
         let step = act.number;
@@ -288,7 +287,7 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
         self.delivery.fault(step);
         self.first_fault = self.first_fault.min(step.at);
     }
-    fn see_order(&mut self, order: &[&Operation<S>]) {
+    fn on_order(&mut self, order: &[&Operation<S>]) {
         let Some(mut oracle) = self.oracle.take() else { return };
         self.lacks_order &= order.is_empty();
         if self.lacks_order || !self.replay(&mut *oracle, order) {

@@ -109,7 +109,7 @@ impl Sessions {
     }
 
     /// Follows how a client opens, renews, uses and gives up its session.
-    pub(crate) fn see<S: SessionOps>(&mut self, act: &ClientAct<'_, S>) {
+    pub(crate) fn observe<S: SessionOps>(&mut self, act: &ClientAct<'_, S>) {
         self.report.advance(act.at, act.number);
         self.wake(act.client);
 
@@ -269,7 +269,7 @@ impl Sessions {
             }
         }
 
-        self.faults.see(step);
+        self.faults.observe(step);
         for &client in
             step.hit.iter().filter(|node| node.is_client() && step.phase == FaultPhase::Starts)
         {

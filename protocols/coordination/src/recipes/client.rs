@@ -8,8 +8,7 @@ use super::service::{Op, Recipes, Reply};
 use crate::resources::LOCK;
 use crate::resources::payments::Database;
 use crate::resources::tasks::{Task, Tasks};
-use crate::session::application;
-use crate::session::{Input, forward_inputs};
+use crate::session::{Input, application, forward_inputs};
 use serde::Serialize;
 use sim_core::policy::Application;
 use sim_core::{

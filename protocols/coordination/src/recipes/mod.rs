@@ -24,11 +24,10 @@ mod specification;
 
 pub use service::{Op, Recipes, Reply};
 
-use crate::properties::Combined;
 use crate::properties::oracle::Exactly;
 use crate::properties::replay::Replay;
 use crate::properties::sessions::{Purpose, SessionOps, Status};
-use crate::properties::{PROGRESS, TIMELY_EXPIRY, TRUE_EVENTS};
+use crate::properties::{Combined, PROGRESS, TIMELY_EXPIRY, TRUE_EVENTS};
 use crate::resources::payments::{Paid, Pay, PaymentOps};
 use crate::resources::tasks::Task;
 use crate::session::application;

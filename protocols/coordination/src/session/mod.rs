@@ -176,7 +176,7 @@ impl<S: Service, L: Clone> Session<S, L> {
                 if id.number >= FIRST_RENEWAL || id.number == CONNECTION =>
             {
                 self.caller.on_answer(from, id, answer, ctx);
-                return self.on_renewal_answer((from, id, answer), ctx);
+                return self.on_renewal_answer(from, id, answer, ctx);
             }
             Input::Answer(_, id, Answer::Done(reply)) if id.number > FIRST_DIRECT => {
                 return SessionEvent::Replica(id.number, reply);

@@ -49,7 +49,9 @@ impl<S: Service, L: Clone> Session<S, L> {
     /// Handles an answer if it ends the open renewal.
     pub(super) fn on_renewal_answer(
         &mut self,
-        (from, id, answer): (NodeId, RequestId, &Answer<S::Reply>),
+        from: NodeId,
+        id: RequestId,
+        answer: &Answer<S::Reply>,
         ctx: &mut ClientContext<S>,
     ) -> SessionEvent<'static, S> {
         let is_asked = self.renewal.as_ref().is_some_and(|(server, _)| *server == from);

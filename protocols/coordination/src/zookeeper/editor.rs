@@ -12,7 +12,7 @@ const PATHS: [&str; 5] = ["/a", "/b", "/a/x", "/a/y", "/b/x"];
 /// The tree refuses to create or to delete these.
 const ODD_PATHS: [&str; 4] = ["/", "/a/", "a", "a/x"];
 /// Sequential nodes would pile up. A client that finds more children than this deletes one.
-const MOST_CHILDREN: usize = 12;
+const MAX_CHILDREN: usize = 12;
 
 /// A client without a plan.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -150,7 +150,7 @@ impl Editor {
                 self.session.id = None;
             }
             (TreeOp::Ask { what: Ask::Children(path), .. }, TreeResult::Children(names))
-                if names.len() > MOST_CHILDREN =>
+                if names.len() > MAX_CHILDREN =>
             {
                 let sequential = names.iter().max_by_key(|name| name.len());
                 self.surplus =

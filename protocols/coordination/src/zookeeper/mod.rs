@@ -14,18 +14,20 @@ pub mod tree;
 
 pub use service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 
-use crate::locks::checks::{LockCheck, progress::Turns};
-use crate::properties::Combined;
+use crate::locks::checks::LockCheck;
+use crate::locks::checks::progress::Turns;
 use crate::properties::oracle::Exactly;
 use crate::properties::progress::{Goal, Workers};
 use crate::properties::replay::Replay;
 use crate::properties::sessions::{Purpose, SessionOps, Status};
-use crate::properties::*;
+use crate::properties::{Combined, *};
 use crate::resources::payments::{Paid, Payments};
 use crate::session::{application, unused_settings};
 use bugs::{Bug, Bugs};
 use checkers::model::{BugAbout, ClientCheck, ClientsOf, Model, ServicePromise, Specification};
-use checks::{events::Events, queue::Queue, session_order::SessionOrder};
+use checks::events::Events;
+use checks::queue::Queue;
+use checks::session_order::SessionOrder;
 use load::Recipe;
 use sim_core::{ClientPolicy, Service, SettingWarning, Settings, Span};
 use specification::TreeRules;

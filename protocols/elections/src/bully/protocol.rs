@@ -104,11 +104,11 @@ impl Protocol for Bully {
 }
 
 fn validate(config: Configured<'_, Bully>) -> Option<String> {
-    let least = |span: Span| span < Span::millis(1);
+    let min = |span: Span| span < Span::millis(1);
     let delay = Span(config.answer.0 / 2);
     common::first_complaint(&[
-        (least(config.answer), "answer must be at least 1ms"),
-        (least(config.heartbeat), "heartbeat must be at least 1ms"),
+        (min(config.answer), "answer must be at least 1ms"),
+        (min(config.heartbeat), "heartbeat must be at least 1ms"),
         (
             config.coordinator < config.answer + delay,
             "coordinator must be at least 1.5 times answer: the higher node first waits for replies itself, and \

@@ -97,14 +97,14 @@ fn warnings(setup: &Setup<'_, Ring>) -> Vec<SettingWarning> {
 }
 
 fn validate(config: Configured<'_, Ring>) -> Option<String> {
-    let least = |span: Span| span < Span::millis(1);
+    let min = |span: Span| span < Span::millis(1);
     let mut order = config.order.clone();
     order.compact_sort_by(Ord::cmp);
     let is_odd = order.windows(2).any(|pair| pair[0] == pair[1]) || order.first() == Some(&0);
     common::first_complaint(&[
         (is_odd, "order must contain node numbers from 1, each at most once"),
-        (least(config.answer), "answer must be at least 1ms"),
-        (least(config.heartbeat), "heartbeat must be at least 1ms"),
+        (min(config.answer), "answer must be at least 1ms"),
+        (min(config.heartbeat), "heartbeat must be at least 1ms"),
         (
             config.silence < config.heartbeat + Span(config.answer.0 / 2),
             "silence must be at least heartbeat plus half of answer (the longest message delay); otherwise a \

@@ -69,9 +69,9 @@ impl Account {
         self.owe_between(kind, (count, count));
     }
 
-    fn owe_between(&mut self, kind: Kind, (least, most): (u64, u64)) {
+    fn owe_between(&mut self, kind: Kind, (min, max): (u64, u64)) {
         let due = &mut self.due[kind as usize];
-        *due = (due.0 + least, due.1 + most);
+        *due = (due.0 + min, due.1 + max);
     }
 
     fn compares(&self, rules: &Rules) -> bool {
@@ -193,9 +193,9 @@ impl Account {
         let due = std::mem::take(&mut self.due);
         let sent = std::mem::take(&mut self.sent);
         for (kind, name) in NAMES.iter().enumerate() {
-            let (least, most) = due[kind];
+            let (min, max) = due[kind];
             let sent = sent[kind];
-            let due = sent.clamp(least, most);
+            let due = sent.clamp(min, max);
             if sent != due {
                 return Err(format!("sent {sent} {name} instead of {due}"));
             }

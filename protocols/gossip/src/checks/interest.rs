@@ -90,9 +90,9 @@ impl Interest {
         let rules = contacts.rules;
         let mut sum = (0, 0);
         for hot in self.0.iter_mut().filter(|hot| !(rules.lockstep && hot.is_fresh)) {
-            let (least, most) =
+            let (min, max) =
                 if rules.feedback { (peers, peers) } else { contacts.spend(hot, peers) };
-            sum = (sum.0 + least, sum.1 + most);
+            sum = (sum.0 + min, sum.1 + max);
         }
         self.0.retain(|hot| hot.contacts_left > 0);
         sum

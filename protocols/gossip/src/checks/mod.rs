@@ -16,8 +16,8 @@ use sim_core::{Op, Reply, VecMap};
 pub(crate) type Nodes<R> = sim_core::Nodes<Gossip<R>>;
 pub(crate) type Step<'a, R> = sim_core::Step<'a, Gossip<R>>;
 
-/// A check remembers at most this many events for the story of a run.
-pub(crate) const MOST_HIGHLIGHTS: usize = 2_000;
+/// A check remembers at most this many events for the counterexample of a run.
+pub(crate) const MAX_HIGHLIGHTS: usize = 2_000;
 
 /// For each part of the data, such as a key: the version that takes part in gossip. Higher versions are newer.
 pub(crate) type Marks = VecMap<u32, [u64; 3]>;

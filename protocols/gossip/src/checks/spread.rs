@@ -1,7 +1,7 @@
 //! Follows each update from its origin to all nodes. Checks `durability` and `convergence`, and measures residue,
 //! traffic and delay.
 
-use super::{Inspect, MOST_HIGHLIGHTS, Nodes, Step};
+use super::{Inspect, MAX_HIGHLIGHTS, Nodes, Step};
 use crate::bits::Bits;
 use crate::node::{Gossip, Record, Rules};
 use crate::properties::{CONVERGENCE, DURABILITY};
@@ -124,7 +124,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
 
     /// Describes how far each of the first updates has spread.
     fn highlights(&self) -> Vec<Highlight> {
-        let updates = self.made_by(self.due.get()).take(MOST_HIGHLIGHTS);
+        let updates = self.made_by(self.due.get()).take(MAX_HIGHLIGHTS);
         updates.map(|update| self.describe(update)).collect()
     }
 

@@ -2,7 +2,7 @@
 
 use super::entries::{Entries, Entry};
 use super::service::Key;
-use crate::checks::{MOST_HIGHLIGHTS, Nodes, Step, brought, own_update};
+use crate::checks::{MAX_HIGHLIGHTS, Nodes, Step, brought, own_update};
 use crate::node::Gossip;
 use crate::properties::{MONOTONICITY, NO_RESURRECTION, VALIDITY};
 use sim_core::outcome::Outcome;
@@ -61,7 +61,7 @@ impl Invariant<Gossip<Entries>> for Versions {
             let text = format!("a deleted value of {key:?} comes back to {}", NodeId(*machine));
             Highlight { at: *at, text, kind: "resurrections" }
         });
-        highlights.take(MOST_HIGHLIGHTS).collect()
+        highlights.take(MAX_HIGHLIGHTS).collect()
     }
 
     fn add_measures(&self, _: &Nodes<Entries>, _: Time, outcome: &mut Outcome) {

@@ -81,7 +81,7 @@ impl Invariant<Gossip<News>> for Hearsay {
 
     /// Nodes store nothing, so a damaged disk causes no violation.
     fn excuses(&self, _: &str, kind: FaultKind) -> bool {
-        !kind.hurts_disks()
+        !kind.loses_synced_data()
     }
 
     fn add_measures(&self, nodes: &Nodes<News>, _: Time, outcome: &mut Outcome) {
@@ -106,7 +106,7 @@ mod tests {
         let mut world = World::new(settings, Default::default(), Vec::new(), Default::default(), 1);
         world.start(&mut Digest::default());
         let mut hearsay = Hearsay::default();
-        let mut see = |machine, cause| {
+        let mut observe = |machine, cause| {
             let at = Time::ZERO;
             let node = NodeId(machine);
             let kinds = Kinds::NONE;
@@ -124,9 +124,9 @@ mod tests {
             };
             hearsay.check(world.nodes(), &step).map_err(|violation| violation.property)
         };
-        assert_eq!(see(0, Cause::Timer(Round)), Err("validity"));
-        assert_eq!(see(0, Cause::Boot), Ok(()));
+        assert_eq!(observe(0, Cause::Timer(Round)), Err("validity"));
+        assert_eq!(observe(0, Cause::Boot), Ok(()));
         let mail = Cause::Message { from: NodeId(0), message: &Message::Mail(News(true)) };
-        assert_eq!(see(1, mail), Err("monotonicity"));
+        assert_eq!(observe(1, mail), Err("monotonicity"));
     }
 }

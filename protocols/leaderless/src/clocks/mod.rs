@@ -16,7 +16,7 @@ use service::{Command, Events, Reading};
 use sim_core::{Context, NodeId, Process, Request};
 use std::fmt;
 
-const MOST_NODES: u32 = 32;
+const MAX_NODES: u32 = 32;
 
 /// An event with its clocks. A message is the event of its sending.
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]

@@ -4,7 +4,7 @@ use super::bugs::Bug;
 use super::commands::Commands;
 use super::invariants::HappenedBefore;
 use super::properties::{CLOCK_CONDITION, EVENTS_COUNTED, LIVE_AGAIN, VECTOR_ORDER, VERSION_ORDER};
-use super::{Clocks, MOST_NODES};
+use super::{Clocks, MAX_NODES};
 use checkers::kit::DamagedDisks;
 use checkers::properties::CATCH_UP;
 use harness::promise::CRASH_RECOVERY;
@@ -37,7 +37,7 @@ impl Protocol for Clocks {
             .without(&[CATCH_UP])
             .only_when(can_update, &[VERSION_ORDER])
             .measures(crate::measures::clocks())
-            .nodes(1..=MOST_NODES)
+            .nodes(1..=MAX_NODES)
             .roles(&[])
             // A client waits for the node that its command names.
             .can_make_progress(|nodes| nodes.live().count() == nodes.len())

@@ -27,7 +27,7 @@ pub(crate) enum Reading {
 
 fn read_node(text: &str) -> Option<NodeId> {
     let number: u32 = text.strip_prefix('n')?.parse().ok()?;
-    (1..=super::MOST_NODES).contains(&number).then(|| NodeId(number - 1))
+    (1..=super::MAX_NODES).contains(&number).then(|| NodeId(number - 1))
 }
 
 impl Service for Events {

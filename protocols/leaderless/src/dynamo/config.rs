@@ -122,7 +122,7 @@ impl RingChange {
     fn node(&self) -> Option<NodeId> {
         let name = self.join.as_ref().xor(self.leave.as_ref())?;
         let number = name.strip_prefix('n')?.parse::<u32>().ok()?;
-        (1..=super::MOST_NODES).contains(&number).then(|| NodeId(number - 1))
+        (1..=super::MAX_NODES).contains(&number).then(|| NodeId(number - 1))
     }
 }
 
@@ -143,15 +143,15 @@ impl Config {
     pub(crate) fn validate(&self) -> Option<String> {
         // Each row has an option, its value, its maximum, and another way to make it valid.
         let numbers = [
-            ("n", self.n, super::MOST_NODES, ""),
+            ("n", self.n, super::MAX_NODES, ""),
             ("r", self.r, self.n, ", or raise n"),
             ("w", self.w, self.n, ", or raise n"),
             ("virtual-nodes", self.virtual_nodes, 256, ""),
             ("merkle-depth", self.merkle_depth, 10, ""),
         ];
-        for (name, value, most, reason) in numbers {
-            if !(1..=most).contains(&value) {
-                return Some(format!("{name} is {value}; write a number from 1 to {most}{reason}"));
+        for (name, value, max, reason) in numbers {
+            if !(1..=max).contains(&value) {
+                return Some(format!("{name} is {value}; write a number from 1 to {max}{reason}"));
             }
         }
 
@@ -267,14 +267,13 @@ impl Config {
     /// Returns warnings about the options that a cluster of this size lowers, and those that have no effect.
     pub(crate) fn warnings(&self, nodes: u32) -> Vec<SettingWarning> {
         // N, R and W cannot be larger than the smallest ring.
-        let least = self.smallest_ring(nodes);
-        let group = if least == nodes { "cluster" } else { "smallest ring" };
-        let small =
-            format!("the {group} has only {least} node{}", if least == 1 { "" } else { "s" });
+        let min = self.smallest_ring(nodes);
+        let group = if min == nodes { "cluster" } else { "smallest ring" };
+        let small = format!("the {group} has only {min} node{}", if min == 1 { "" } else { "s" });
         let mut all = Vec::new();
         for (key, value) in [("n", self.n), ("r", self.r), ("w", self.w)] {
-            if value > least {
-                all.push(SettingWarning::changed(key, least, &small));
+            if value > min {
+                all.push(SettingWarning::changed(key, min, &small));
             }
         }
 

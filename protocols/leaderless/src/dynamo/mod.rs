@@ -46,7 +46,7 @@ use serde::Serialize;
 use sim_core::{Context, NodeId, NodeSet, Process, Reporting, Request, Span, Time, VecMap, VecSet};
 use version::Siblings;
 
-const MOST_NODES: u32 = 64;
+const MAX_NODES: u32 = 64;
 
 type Ctx = Context<Dynamo>;
 

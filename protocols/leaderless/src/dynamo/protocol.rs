@@ -9,7 +9,7 @@ use super::invariants::{
 use super::membership::STAGES;
 use super::properties::*;
 use super::quorum::ATTEMPTS;
-use super::{Dynamo, MOST_NODES};
+use super::{Dynamo, MAX_NODES};
 use crate::store::{Action, can_read};
 use checkers::kit::DamagedDisks;
 use checkers::properties::{CATCH_UP, LIVE_AGAIN};
@@ -113,7 +113,7 @@ impl Protocol for Dynamo {
             .measures(crate::measures::dynamo())
             .closed_forms(&[MESSAGES])
             .optional_kinds(&["reap", "finished", "stream", "stream-ack"])
-            .nodes(1..=MOST_NODES)
+            .nodes(1..=MAX_NODES)
             .roles(&[])
             .can_make_progress(can_make_progress)
             .recovery_time(|settings| recovery_time(config, settings))

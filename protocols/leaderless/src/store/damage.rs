@@ -62,7 +62,7 @@ impl Damage {
 }
 
 impl ClientCheck<Store> for Damage {
-    fn see(&mut self, act: &ClientAct<'_, Store>) {
+    fn observe(&mut self, act: &ClientAct<'_, Store>) {
         for effect in act.effects {
             match effect {
                 ClientEffect::Invoke { id, op } => {

@@ -109,15 +109,15 @@ impl Tuning {
     /// Why Consul would refuse the sessions of these options, if it would.
     pub(super) fn session_complaint(&self, config: &Config) -> Option<String> {
         let ttl = config.session_ttl?;
-        let least = self.session_ttl_min?;
-        let most = Span::secs(24 * 3_600);
-        if ttl > most {
+        let min = self.session_ttl_min?;
+        let max = Span::secs(24 * 3_600);
+        if ttl > max {
             return Some("session-ttl must be at most 24h; leave it out for no limit".to_owned());
         }
-        (ttl < least).then(|| {
+        (ttl < min).then(|| {
             format!(
-                "session-ttl must be at least {least}, or Consul refuses the session; \
-                 write session-ttl = \"{least}\", or session-ttl-min = \"{ttl}\""
+                "session-ttl must be at least {min}, or Consul refuses the session; \
+                 write session-ttl = \"{min}\", or session-ttl-min = \"{ttl}\""
             )
         })
     }

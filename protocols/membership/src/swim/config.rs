@@ -90,10 +90,10 @@ impl Config {
     pub(crate) fn warnings(&self, section: &str, members: u32) -> Vec<SettingWarning> {
         let mut all = Vec::new();
         for (key, wanted, excluded) in [("relays", self.relays, 2), ("fanout", self.fanout, 1)] {
-            let most = members.saturating_sub(excluded);
-            if wanted > most {
+            let max = members.saturating_sub(excluded);
+            if wanted > max {
                 let why = format!("a group of {members} has too few members for a higher value");
-                all.push(SettingWarning::changed(&format!("{section}.{key}"), most, &why));
+                all.push(SettingWarning::changed(&format!("{section}.{key}"), max, &why));
             }
         }
         all

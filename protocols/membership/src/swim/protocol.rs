@@ -51,7 +51,7 @@ impl Protocol for Swim {
 
         // Members store nothing, so no fault of a disk matters.
         let mut faults = FaultKind::BASIC.to_vec();
-        faults.retain(|kind| CRASH_RECOVERY.contains(kind) || kind.hurts_disks());
+        faults.retain(|kind| CRASH_RECOVERY.contains(kind) || kind.loses_synced_data());
 
         Description::<Self>::new()
             .promise(&faults, &promised)

@@ -98,12 +98,12 @@ impl Config {
 
     /// The first invalid option and how to correct it, if there is one.
     pub(super) fn complaint(&self) -> Option<String> {
-        let least = |span: Span| span < Span::millis(1);
+        let min = |span: Span| span < Span::millis(1);
         common::first_complaint(&[
-            (least(self.resend), "resend must be at least 1ms"),
-            (least(self.redelivery), "redelivery must be at least 1ms"),
-            (least(self.watchdog), "watchdog must be at least 1ms"),
-            (least(self.heartbeat), "heartbeat must be at least 1ms"),
+            (min(self.resend), "resend must be at least 1ms"),
+            (min(self.redelivery), "redelivery must be at least 1ms"),
+            (min(self.watchdog), "watchdog must be at least 1ms"),
+            (min(self.heartbeat), "heartbeat must be at least 1ms"),
             (
                 self.step_timeout <= self.resend,
                 "step-timeout must be longer than resend; otherwise a step times out before its first retry",

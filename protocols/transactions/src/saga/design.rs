@@ -9,7 +9,7 @@ use sim_core::{Chance, Span, SpanRange};
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
 
-const MOST_STEPS: usize = 20;
+const MAX_STEPS: usize = 20;
 const LONGEST_NAME: usize = 60;
 const LONGEST_STEP: Span = Span::secs(600);
 
@@ -111,9 +111,9 @@ impl Keys<Config> for Listed {
     }
     /// Returns the first mistake in the list of steps and how to correct it, if there is one.
     fn complaint(&self) -> Option<String> {
-        if !(1..=MOST_STEPS).contains(&self.steps.len()) {
+        if !(1..=MAX_STEPS).contains(&self.steps.len()) {
             return Some(format!(
-                "`steps` has {} entries; list 1 to {MOST_STEPS}",
+                "`steps` has {} entries; list 1 to {MAX_STEPS}",
                 self.steps.len()
             ));
         }

@@ -179,7 +179,8 @@ impl<S: Sagas> Saga<S> {
     pub(super) fn on_acquire(
         &mut self,
         epoch: u64,
-        (from, life): (NodeId, u32),
+        from: NodeId,
+        life: u32,
         ctx: &mut Context<Self>,
     ) {
         let Some(store) = &mut self.store else { return };
@@ -202,7 +203,9 @@ impl<S: Sagas> Saga<S> {
     pub(super) fn on_append(
         &mut self,
         from: NodeId,
-        (epoch, saga, at): (u64, SagaId, u32),
+        epoch: u64,
+        saga: SagaId,
+        at: u32,
         entry: &Entry<S>,
         ctx: &mut Context<Self>,
     ) {

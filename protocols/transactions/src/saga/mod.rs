@@ -310,10 +310,10 @@ impl<S: Sagas> Saga<S> {
                 let is_sender_active = true;
                 self.on_epoch(*epoch, is_sender_active, ctx);
             }
-            Message::Acquire { epoch, life } => self.on_acquire(*epoch, (from, *life), ctx),
+            Message::Acquire { epoch, life } => self.on_acquire(*epoch, from, *life, ctx),
             Message::Acquired { epoch, life, log } => self.on_acquired(*epoch, *life, log, ctx),
             Message::Append { epoch, saga, at, entry } => {
-                self.on_append(from, (*epoch, *saga, *at), entry, ctx);
+                self.on_append(from, *epoch, *saga, *at, entry, ctx);
             }
             Message::Appended { epoch, saga, at } => self.on_appended(*epoch, *saga, *at, ctx),
             Message::Fenced { epoch, holder } => self.on_fenced(*epoch, *holder, ctx),

@@ -16,7 +16,7 @@ const STOCK: u32 = 2;
 const SHIPPING: u32 = 3;
 const NAMES: [&str; orders::SERVICES] = ["order", "payment", "stock", "shipping"];
 
-/// Names the services of a node at its first fault, for the story of the run. What clients see needs no check: each
+/// Names the services of a node at its first fault, for the timeline of the run. What clients see needs no check: each
 /// question goes to a single service.
 #[derive(Clone, Debug, Default)]
 pub struct Hosts {

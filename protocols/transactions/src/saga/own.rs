@@ -8,7 +8,7 @@ use checkers::model::{Judged, Model};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::context::Kinds;
-use sim_core::judge::{Claim, Source};
+use sim_core::judge::{Check, Source};
 use sim_core::outcome::Outcome;
 use sim_core::{ClientContext, Invariant, Nodes, Service, Span, Step, Time, VecMap, Violation};
 use smallvec::SmallVec;
@@ -41,7 +41,7 @@ pub(crate) fn defaults(config: &mut Config) {
 }
 
 /// What is wrong with a written operation.
-pub(super) fn objection(design: &Design, text: &str) -> Option<String> {
+pub(super) fn validate_operation(design: &Design, text: &str) -> Option<String> {
     let plan = design.0.as_ref()?;
     let name = Effects::read_op(text)?.refused?;
     let refusable = plan.steps.iter().take_while(|step| step.kind < Kind::Retriable).count();
@@ -175,10 +175,10 @@ impl Sagas for Effects {
     /// Each saga has done all steps or none.
     fn imbalance(services: &[&Effects]) -> Option<String> {
         let all = || services.iter().flat_map(|service| service.0.iter());
-        let least = all().min_by_key(|(_, effects)| *effects)?;
-        let most = all().max_by_key(|(_, effects)| *effects)?;
-        (least.1 != most.1).then(|| {
-            format!("step {} has {} effects, and step {} has {}", most.0, most.1, least.0, least.1)
+        let min = all().min_by_key(|(_, effects)| *effects)?;
+        let max = all().max_by_key(|(_, effects)| *effects)?;
+        (min.1 != max.1).then(|| {
+            format!("step {} has {} effects, and step {} has {}", max.0, max.1, min.0, min.1)
         })
     }
 }
@@ -296,7 +296,7 @@ impl Invariant<Saga<Effects>> for Advice {
         let up_to_pivot = &plan.listed[..super::steps::point_of_no_return(&plan.steps) as usize];
         let has_completed = outcome.counts.get("committed") > Some(&0);
         if let Some(why) = never_in_time(config, up_to_pivot, has_completed) {
-            outcome.untested.push(Claim::open(Source::Evidence, "sagas can complete", &why));
+            outcome.untested.push(Check::open(Source::Evidence, "sagas can complete", &why));
             return;
         }
 
@@ -305,12 +305,12 @@ impl Invariant<Saga<Effects>> for Advice {
     }
 }
 
-/// Leaves a claim open for each weakness of a design that the run did not test.
+/// Leaves a check open for each weakness of a design that the run did not test.
 fn claim_untested(config: &Config, plan: &Outline, outcome: &mut Outcome) {
     let holds = outcome.verdict() == sim_core::outcome::Verdict::Holds;
     let has_undone = outcome.counts.get("aborted") != Some(&0);
     let mut open = |source, name, why, advice| {
-        outcome.untested.push(Claim::open(source, name, why).advising(advice));
+        outcome.untested.push(Check::open(source, name, why).advising(advice));
     };
 
     // A weak compensation is tested only if a later step is refused, or if a saga is undone for another reason.

@@ -3,7 +3,8 @@
 use super::bugs::Bug;
 use super::config::{Config, Locks, Style};
 use super::design::Design;
-use super::invariants::{self, Invariants, durable, duties::Duties};
+use super::invariants::duties::Duties;
+use super::invariants::{self, Invariants, durable};
 use super::layout::Layout;
 use super::promises::*;
 use super::{Saga, Sagas};
@@ -36,7 +37,7 @@ impl<S: Sagas> Protocol for Saga<S> {
         let base = Description::<Self>::new();
         let base = if S::IS_LISTED { base } else { base.duties::<Duties>() };
 
-        base.checks_operations(move |text| super::own::objection(&design, text))
+        base.checks_operations(move |text| super::own::validate_operation(&design, text))
             .only_if(!is_weak, &invariants::OF_SOUND_DESIGNS)
             // The promises hold under crashes and restarts.
             .promise(CRASH_RECOVERY, &[SAGA_ATOMICITY, STEPS_ONCE, UNDO_WHAT_WAS_DONE])

@@ -127,11 +127,11 @@ fn step_state(row: Row, step: u32, design: &Design) -> (Tone, &'static str) {
 
 /// The entries with the highest keys. `text` says how many others there are.
 fn newest<'m, K, V>(map: &'m BTreeMap<K, V>, text: &mut String) -> Vec<(&'m K, &'m V)> {
-    const MOST: usize = 5;
-    if map.len() > MOST {
-        let _ = write!(text, ", {} older entries left out", map.len() - MOST);
+    const MAX: usize = 5;
+    if map.len() > MAX {
+        let _ = write!(text, ", {} older entries left out", map.len() - MAX);
     }
-    let mut entries: Vec<(&K, &V)> = map.iter().rev().take(MOST).collect();
+    let mut entries: Vec<(&K, &V)> = map.iter().rev().take(MAX).collect();
     entries.reverse();
     entries
 }

@@ -55,7 +55,7 @@ pub trait Sagas: Model {
     /// What diagrams call its services.
     const SERVICE_NAMES: &'static [&'static str] = &[];
 
-    /// What stories call its steps.
+    /// What timelines call its steps.
     const STEP_NAMES: &'static [&'static str] = &[];
 
     /// Whether a scenario lists its steps.

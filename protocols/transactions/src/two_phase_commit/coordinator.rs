@@ -405,8 +405,8 @@ impl Coordinator {
         self.answered += 1;
         let id = request.id;
         let oldest = request.oldest;
-        let most = self.options.config.sessions;
-        self.sessions.record(id, oldest, reply.clone(), self.answered, most);
+        let max = self.options.config.sessions;
+        self.sessions.record(id, oldest, reply.clone(), self.answered, max);
         Answered { id, oldest, reply }
     }
 

@@ -3,7 +3,8 @@
 use super::TwoPhaseCommit;
 use super::bugs::Bug;
 use super::config::Config;
-use super::invariants::{Invariants, durable, duties::Duties};
+use super::invariants::duties::Duties;
+use super::invariants::{Invariants, durable};
 use super::promises::*;
 use checkers::model::bank::BankOp;
 use checkers::properties::CATCH_UP;

@@ -101,9 +101,9 @@ impl Coordinator {
             return;
         }
         self.answered += 1;
-        let most = self.options.config.sessions;
+        let max = self.options.config.sessions;
         let reply = answer.reply.clone();
-        self.sessions.record(answer.id, answer.oldest, reply, self.answered, most);
+        self.sessions.record(answer.id, answer.oldest, reply, self.answered, max);
     }
 
     /// Reopens a transaction from the log, and sends its decision to the participants.

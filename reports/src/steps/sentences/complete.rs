@@ -1,9 +1,9 @@
 //! A step of an exact order of events, with all that it writes, claims, sends and changes.
 
 use super::{Explainer, cause, client_act, in_brackets};
+use crate::counterexample::causal_past::Row;
 use crate::steps::debug_text::{content, plain};
-use crate::steps::node_states::Lives;
-use crate::story::causal_past::Row;
+use crate::steps::node_states::Incarnations;
 use crate::words::{cut, join};
 use results::NodeId;
 use results::trace::{TraceCause, TraceEffect};
@@ -13,10 +13,10 @@ const LONGEST: usize = 400;
 
 impl Explainer<'_> {
     /// Returns the sentence of a row in which no effect is left out, with the new state of the node below it.
-    pub(super) fn complete(&self, node: NodeId, row: &Row, lives: &Lives) -> String {
+    pub(super) fn complete(&self, node: NodeId, row: &Row, incarnations: &Incarnations) -> String {
         let step = &self.trace.steps[row.step];
         let mut says = Vec::from_iter(match step.cause {
-            TraceCause::Boot if lives.knows(node) => Some("restarts".to_owned()),
+            TraceCause::Boot if incarnations.knows(node) => Some("restarts".to_owned()),
             TraceCause::Answer { .. } => None,
             _ => Some(cause(&step.cause)),
         });

@@ -150,7 +150,7 @@ impl<'a> Clients<'a> {
     }
 
     /// The length of a gap from the time `start` to the time `end`.
-    fn length(&self, (from, to): (EventIndex, EventIndex), start: u64, end: u64) -> u64 {
+    fn length(&self, from: EventIndex, to: EventIndex, start: u64, end: u64) -> u64 {
         let interrupted = self.interruptions(from, to).pop().filter(|_| !self.has_failed(from, to));
         let excused = interrupted.map_or(0, |(stop, again)| {
             again.map_or(end, |again| self.log.at(again)) - self.log.at(stop)
@@ -212,10 +212,11 @@ pub fn outages(log: &Log) -> (Times, Times) {
     let under_fault = first.zip(log.faults.first()).filter(|((_, to), fault)| fault.start < *to);
     let under_fault = under_fault.map(|(gap, fault)| (gap, gap.0.max(fault.start)));
     let ended = ended.map(|gap| (gap, gap.0)).chain(under_fault);
-    let longest = ended.map(|(gap, start)| clients.length(gap, log.at(start), log.at(gap.1))).max();
+    let longest =
+        ended.map(|(gap, start)| clients.length(gap.0, gap.1, log.at(start), log.at(gap.1))).max();
     let open = gaps.last().filter(|gap| gap.to.is_none());
     let open = open.and_then(|gap| Some((gap.from, clients.last_attempt(gap.from)?)));
-    let length = |(from, until)| clients.length((from, log.events.len()), log.at(from), until);
+    let length = |(from, until)| clients.length(from, log.events.len(), log.at(from), until);
     let unavailable = match open.map(length) {
         _ if gaps.is_empty() => Times::default(),
         Some(open) if open > longest.unwrap_or(0) => Times { ended: vec![], open: vec![open] },

@@ -1,8 +1,7 @@
 //! A trace as a list of events, and the state of the faults after each of them.
 
 use harness::DynProtocol;
-use sim_core::fault::FaultKind;
-use sim_core::fault::FaultPhase;
+use sim_core::fault::{FaultKind, FaultPhase};
 use sim_core::outcome::Outcome;
 use sim_core::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use sim_core::{Fact, NodeId, Time};
@@ -69,7 +68,7 @@ pub struct Log {
     pub heal: u64,
     pub nodes: Vec<NodeId>,
     pub clients: Vec<NodeId>,
-    pub liars: BTreeSet<NodeId>,
+    pub byzantine_nodes: BTreeSet<NodeId>,
     /// For each message between two nodes: its sender, its arrival, and the index of the next event.
     pub arrivals: Vec<(NodeId, u64, EventIndex)>,
     /// The requests that are sent because of an answer.
@@ -99,7 +98,7 @@ impl Fault {
 }
 
 impl Log {
-    pub fn of(trace: &Trace, outcome: &Outcome, heal: Time, entry: &dyn DynProtocol) -> Log {
+    pub fn of(trace: &Trace, outcome: &Outcome, heal: Time, protocol: &dyn DynProtocol) -> Log {
         let mut log = Log {
             events: Vec::new(),
             faults: Vec::new(),
@@ -107,7 +106,7 @@ impl Log {
             heal: heal.0,
             nodes: (0..outcome.nodes).map(NodeId).collect(),
             clients: (0..outcome.clients).map(NodeId::client).collect(),
-            liars: BTreeSet::new(),
+            byzantine_nodes: BTreeSet::new(),
             arrivals: Vec::new(),
             redirected: BTreeSet::new(),
             first_decisions: BTreeMap::new(),
@@ -117,7 +116,8 @@ impl Log {
             if let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause {
                 let kind = FaultKind::named(kind.name()).expect("a kind");
                 if *phase == FaultPhase::Starts {
-                    log.liars.extend(hit.iter().filter(|_| entry.info().makes_liars(kind)));
+                    log.byzantine_nodes
+                        .extend(hit.iter().filter(|_| protocol.info().is_byzantine(kind)));
                     ids.insert(id, log.faults.len());
                     log.start_fault(kind, hit, text, step.at);
                 } else if *phase == FaultPhase::Heals {
@@ -175,7 +175,7 @@ impl Log {
         }
         for effect in &step.effects {
             match effect {
-                TraceEffect::Claim { fact } if !self.liars.contains(&node) => {
+                TraceEffect::Claim { fact } if !self.byzantine_nodes.contains(&node) => {
                     if let Fact::Decides { .. } = fact {
                         self.first_decisions.entry(node).or_insert(self.events.len());
                     }

@@ -24,15 +24,15 @@ fn shares(log: &Log, bin: u64) -> (f64, f64) {
     let total = |length: &dyn Fn(u64) -> u64| {
         lengths.iter().map(|it| length(*it)).filter(|it| *it >= SECOND).sum::<u64>() as f64
     };
-    let (least, most) = (total(&|it| it.saturating_sub(2 * bin)), total(&|it| it + bin));
-    (least / (last - first + bin) as f64, most / (last - first - bin) as f64)
+    let (min, max) = (total(&|it| it.saturating_sub(2 * bin)), total(&|it| it + bin));
+    (min / (last - first + bin) as f64, max / (last - first - bin) as f64)
 }
 
 #[test]
 #[ignore = "`.ci/run` runs it"]
 fn sized_a_seed_is_blocked_if_outages_take_most_of_the_time_of_its_faults() {
-    let shipped = LIBRARY.iter().find(|one| one.name == "survival/matrix").unwrap();
-    let all = read(shipped.text.as_bytes(), shipped.name, &crate::all()).unwrap();
+    let built_in = LIBRARY.iter().find(|one| one.name == "survival/matrix").unwrap();
+    let all = read(built_in.text.as_bytes(), built_in.name, &crate::all()).unwrap();
     let (mut live, mut split) = (0, 0);
     for class in ["crash-of-few", "crash-of-most", "partition", "pauses"] {
         let is_it =
@@ -40,8 +40,8 @@ fn sized_a_seed_is_blocked_if_outages_take_most_of_the_time_of_its_faults() {
         let scenario = all.each().iter().find(is_it).unwrap();
         for subject in &scenario.subjects {
             let runners =
-                [Runner::new(crate::all(), shipped.name, scenario, subject, &[]).unwrap()];
-            let (runner, name) = (&runners[0], runners[0].entry().name());
+                [Runner::new(crate::all(), built_in.name, scenario, subject, &[]).unwrap()];
+            let (runner, name) = (&runners[0], runners[0].protocol().name());
             if !["raft", "two-phase-commit", "saga-transfer"].contains(&name) {
                 continue;
             }
@@ -55,14 +55,14 @@ fn sized_a_seed_is_blocked_if_outages_take_most_of_the_time_of_its_faults() {
                 let (cell, case) = (&found.rows[0].cells[0], runner.case(seed));
                 let run = runner.run_case(&case, Extras::traced(TraceDetail::Steps), &());
                 let log =
-                    Log::of(&run.trace.unwrap(), &run.outcome, case.plan.heal, runner.entry());
-                let (least, most) = shares(&log, run.outcome.details.time_series.bin.0);
+                    Log::of(&run.trace.unwrap(), &run.outcome, case.plan.heal, runner.protocol());
+                let (min, max) = shares(&log, run.outcome.details.time_series.bin.0);
                 let is_right = match cell.state {
-                    State::Live => least <= 0.5,
-                    State::Blocked => most > 0.5,
+                    State::Live => min <= 0.5,
+                    State::Blocked => max > 0.5,
                     _ => false,
                 };
-                assert!(is_right, "{name}, {class}, seed {seed}: {least} to {most}, but {cell:?}");
+                assert!(is_right, "{name}, {class}, seed {seed}: {min} to {max}, but {cell:?}");
                 live += usize::from(cell.state == State::Live);
                 split +=
                     usize::from(cell.shown.as_ref().is_some_and(|it| it.why.ends_with(" outages")));

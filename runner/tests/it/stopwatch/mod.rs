@@ -73,9 +73,9 @@ fn compare(name: &str, scenario: &Scenario, seeds: Range<u64>) -> (Vec<String>, 
             let case = runner.case(seed);
             let run = runner.run_case(&case, Extras::traced(TraceDetail::Steps), &());
             let trace = run.trace.expect("a trace");
-            let log = Log::of(&trace, &run.outcome, case.plan.heal, runner.entry());
+            let log = Log::of(&trace, &run.outcome, case.plan.heal, runner.protocol());
             let mut all = Vec::from(expected(&log, &run.outcome));
-            if ["raft", "multi-paxos", "pbft", "saga"].contains(&runner.entry().name()) {
+            if ["raft", "multi-paxos", "pbft", "saga"].contains(&runner.protocol().name()) {
                 all.push(("write-outage", clients::write_outage(log)));
             }
             for (measure, times) in all {
@@ -96,9 +96,9 @@ fn swarms_agree(seeds: Range<u64>) {
     let swarms: Vec<_> = LIBRARY.iter().filter(|one| one.name.ends_with("swarm")).collect();
     let found: Vec<_> = swarms
         .par_iter()
-        .map(|shipped| {
-            let scenario = read(shipped.text.as_bytes(), shipped.name, &crate::all());
-            compare(shipped.name, &scenario.expect("a shipped scenario"), seeds.clone())
+        .map(|built_in| {
+            let scenario = read(built_in.text.as_bytes(), built_in.name, &crate::all());
+            compare(built_in.name, &scenario.expect("a shipped scenario"), seeds.clone())
         })
         .collect();
     let mut counts = BTreeMap::<&str, usize>::new();
@@ -182,7 +182,7 @@ fn a_byzantine_node_that_becomes_the_primary_ends_a_failover() {
                 &run.trace.expect("a trace"),
                 &run.outcome,
                 sim_core::Time::ZERO,
-                runner.entry(),
+                runner.protocol(),
             );
             let views = log.claims(0).filter_map(|(.., fact)| match fact {
                 sim_core::Fact::Leads { epoch } => Some(epoch),

@@ -25,7 +25,8 @@ pub fn catch_up(log: &Log, open: &[u64]) -> Times {
             _ => None,
         });
         let slots: Vec<(EventIndex, u64)> = slots.collect();
-        let is_member = !slots.is_empty() && !changes_members && !log.liars.contains(&node);
+        let is_member =
+            !slots.is_empty() && !changes_members && !log.byzantine_nodes.contains(&node);
         let is_present = |it| log.runs(node, it) && !log.is_cut_off(node, &log.cuts(it), it);
         let returns = |index: EventIndex| {
             let cuts = log.cuts(index - 1);

@@ -132,9 +132,9 @@ pub(super) fn read(
 /// Whether both readings of a number such as `1,080` are plausible.
 fn may_have_thousands(number: &str, separator: char, unit: Span) -> bool {
     let Some((whole, rest)) = number.split_once(separator) else { return false };
-    let most_digits = if unit < MILLISECOND { 3 } else { 1 };
+    let max_digits = if unit < MILLISECOND { 3 } else { 1 };
     unit <= MILLISECOND
-        && (1..=most_digits).contains(&whole.len())
+        && (1..=max_digits).contains(&whole.len())
         && whole != "0"
         && rest.len() == 3
 }

@@ -16,8 +16,8 @@ pub(super) struct Speaker<'v> {
 type Keys = Vec<(&'static str, String)>;
 
 impl<'v> Speaker<'v> {
-    pub(crate) fn new(entry: &dyn DynProtocol) -> Self {
-        Speaker { roles: entry.info().roles.clone() }
+    pub(crate) fn new(protocol: &dyn DynProtocol) -> Self {
+        Speaker { roles: protocol.info().roles.clone() }
     }
 
     fn word(&self, target: &Target) -> Result<String, String> {

@@ -2,11 +2,11 @@
 
 use crate::cli::files;
 use histories::Error;
-use histories::read::{self, MOST_BYTES};
+use histories::read::{self, MAX_BYTES};
 use std::path::Path;
 
 pub(crate) fn text(path: &Path, is_cancelled: &dyn Fn() -> bool) -> Result<String, String> {
-    let bytes = files::read_cancellable(path, MOST_BYTES, is_cancelled);
+    let bytes = files::read_cancellable(path, MAX_BYTES, is_cancelled);
     let text = bytes.and_then(|bytes| read::decode_cancellable(bytes, is_cancelled));
     text.map_err(|why| format!("cannot read {}: {why}", path.display()))
 }

@@ -9,7 +9,7 @@ use sim_core::fault::Verb;
 const REPEATING: [&str; 3] = ["variants", "swarm.rare", "sweep"];
 
 /// `list` shows longer lists of words, such as the protocols.
-const MOST_WORDS: usize = 12;
+const MAX_WORDS: usize = 12;
 
 /// A key that the schema describes.
 struct Key {
@@ -145,7 +145,7 @@ fn details(key: &Value, whole: &Value) -> String {
     }
 
     let mut text = String::new();
-    if (1..=MOST_WORDS).contains(&words.len()) {
+    if (1..=MAX_WORDS).contains(&words.len()) {
         text += &format!(" Values: {}.", words.join(", "));
     }
 

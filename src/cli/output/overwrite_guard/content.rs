@@ -38,7 +38,7 @@ pub(crate) enum Content {
     /// A scenario that a user wrote, or another TOML file.
     Scenario,
     /// A scenario that `shrink` wrote.
-    Reduced,
+    ShrunkFile,
     /// A scenario that `test --save` wrote.
     SavedTest,
     Compose,
@@ -76,7 +76,7 @@ impl Content {
     /// What such a file is called, if only an output of the same kind may replace it.
     pub(crate) fn to_keep(self) -> Option<&'static str> {
         match self {
-            Content::Scenario | Content::Reduced | Content::SavedTest => Some("a scenario"),
+            Content::Scenario | Content::ShrunkFile | Content::SavedTest => Some("a scenario"),
             Content::Compose => Some("a compose file"),
             Content::Program => Some("a program"),
             Content::Archive => Some("an archive"),
@@ -108,7 +108,7 @@ fn of_output(text: &str) -> Option<Content> {
     // Recognise the other files by their title or their first lines.
     let title = text.lines().find(|line| line.starts_with("title")).unwrap_or_default();
     if is_title_of_shrink(title) {
-        return Some(Content::Reduced);
+        return Some(Content::ShrunkFile);
     }
     if stored_text::is_title_of_saved_test(title) {
         return Some(Content::SavedTest);
@@ -120,12 +120,13 @@ fn of_output(text: &str) -> Option<Content> {
         return Some(Content::ExportedHistory);
     }
 
-    // Take a story as a report too, but not a comment or a scenario that only starts like one.
+    // Take a counterexample as a report too, but not a comment or a scenario that only starts like one.
     let is_report = REPORTS.iter().any(|start| text.starts_with(start))
         || TABLES.iter().any(|head| text.contains(head));
     let is_comment = first.starts_with(['#', '/']);
-    let is_story = stored_text::starts_story(first) && !is_comment && title.is_empty();
-    if is_report || is_story { Some(Content::Report) } else { None }
+    let is_counterexample =
+        stored_text::starts_counterexample(first) && !is_comment && title.is_empty();
+    if is_report || is_counterexample { Some(Content::Report) } else { None }
 }
 
 /// Whether the first event has the keys of `--export`, in their order.

@@ -41,9 +41,12 @@ impl Stopped {
                 false => threads.push((report, real, registers)),
             }
         }
-        let own =
-            history.alive.iter().filter(|((node, _), _)| *node == history.lives[place.life].node);
-        let processes = own.map(|(_, life)| history.lives[*life].name()).collect();
+        let own = history
+            .alive
+            .iter()
+            .filter(|((node, _), _)| *node == history.incarnations[place.incarnation].node);
+        let processes =
+            own.map(|(_, incarnation)| history.incarnations[*incarnation].name()).collect();
         Stopped { process, threads, time: place.time(), processes }
     }
 

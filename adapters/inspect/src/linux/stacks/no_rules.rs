@@ -7,7 +7,7 @@ use iced_x86::{Decoder, DecoderOptions, Instruction, Mnemonic, OpKind, Register}
 use std::collections::BTreeSet;
 
 /// The most instructions that one search reads.
-const MOST_STEPS: usize = 4_000;
+const MAX_STEPS: usize = 4_000;
 
 /// Where a frame has the values of its caller, as offsets from its stack pointer.
 #[derive(Debug, PartialEq, Eq)]
@@ -62,7 +62,7 @@ pub(crate) type Code<'a> = &'a dyn Fn(u64) -> Option<&'a [u8]>;
 fn search(code: Code<'_>, start: u64, is_goal: &dyn Fn(&Instruction) -> bool) -> Option<Point> {
     let mut open = vec![Point { address: start, stack_pointer: 0, pushed: None, popped: None }];
     let mut seen = BTreeSet::new();
-    while let Some(point) = open.pop().filter(|_| seen.len() < MOST_STEPS) {
+    while let Some(point) = open.pop().filter(|_| seen.len() < MAX_STEPS) {
         let Some(bytes) = code(point.address).filter(|_| seen.insert(point.address)) else {
             continue;
         };

@@ -8,7 +8,7 @@ use crate::kernel::{Id, Kernel, Result, require};
 type Head = [u64; 3];
 
 /// Linux follows a list only this far, because it may be a circle.
-const MOST_ENTRIES: usize = 2_048;
+const MAX_ENTRIES: usize = 2_048;
 
 impl Kernel {
     pub fn set_robust_list(&mut self, at: Address, length: u64) -> Result {
@@ -33,7 +33,7 @@ impl Kernel {
         // The lowest bit marks priority inheritance.
         let next = |entry: &u64| memory.words(Address(entry & !1)).ok().map(|[next]| next);
         let entries = std::iter::successors(Some(first), next).take_while(|entry| *entry != head.0);
-        let entries = entries.take(MOST_ENTRIES).chain((pending != 0).then_some(pending));
+        let entries = entries.take(MAX_ENTRIES).chain((pending != 0).then_some(pending));
         entries.map(|entry| Address((entry & !1).wrapping_add(offset))).collect()
     }
 

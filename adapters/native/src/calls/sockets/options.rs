@@ -115,8 +115,8 @@ impl Kernel {
         // Read the value, which has at most two numbers. Only the options of IP may be shorter than their size.
         let (level, _) = name;
         let size = size(socket, name)?;
-        let least_length = if level == SOL_IP { 0 } else { size as c_int };
-        require(length >= least_length, EINVAL)?;
+        let min_length = if level == SOL_IP { 0 } else { size as c_int };
+        require(length >= min_length, EINVAL)?;
         let [first, second] = stored(&self.memory().read(at, size.min(length as usize))?);
         let first = self.check_option(socket, name, [first, second])?;
 

@@ -84,7 +84,7 @@ impl Kernel {
         }
         let (peer_machine, _) = peer;
         if !self.network.is_own(peer_machine) {
-            self.see_system_reached();
+            self.on_system_reached();
         }
         self.send_packet(peer_machine, packet);
         Ok(())

@@ -12,10 +12,10 @@ use crate::real::text_of;
 use std::rc::Rc;
 
 /// The default of `max_dgram_qlen`.
-const MOST_DATAGRAMS: usize = 512;
+const MAX_DATAGRAMS: usize = 512;
 /// The size of a `cmsghdr`, and the most bytes of control data.
 const HEADER: u64 = size_of::<cmsghdr>() as u64;
-const MOST_CONTROL: u64 = 1_024;
+const MAX_CONTROL: u64 = 1_024;
 
 fn ends(kind: c_int) -> [Stream; 2] {
     let [there, back] = [(); 2].map(|()| Some(Pipe::new(SOCKET_CAPACITY, kind != SOCK_STREAM)));
@@ -132,7 +132,7 @@ impl Kernel {
             return Err(EPERM);
         };
         let mut queue = queue.borrow_mut();
-        if queue.entries.len() >= MOST_DATAGRAMS {
+        if queue.entries.len() >= MAX_DATAGRAMS {
             return self.wait_to_write(open_file, flags);
         }
         let datagram = (bytes.to_vec(), self.real_credentials());
@@ -143,7 +143,7 @@ impl Kernel {
 
     /// The descriptors in the control data of `sendmsg`. Other control data only tunes a packet.
     pub(super) fn read_rights(&self, Buffer { at, length }: Buffer) -> Result<Vec<Rc<OpenFile>>> {
-        require(length <= MOST_CONTROL, ENOBUFS)?;
+        require(length <= MAX_CONTROL, ENOBUFS)?;
         let mut passed = Vec::new();
         let mut offset = 0;
         while offset + HEADER <= length {

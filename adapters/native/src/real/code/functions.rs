@@ -164,7 +164,7 @@ fn is_runtime(name: &[u8]) -> bool {
 
 /// Newer versions have the start of their code only in `moduledata`, which begins with the address of the table.
 fn start_of_module(table: u64, sections: &[Section<'_>]) -> Option<u64> {
-    const LEAST_ADDRESS: u64 = 20;
+    const MIN_ADDRESS: u64 = 20;
     const TEXT: u64 = 22;
     sections
         .iter()
@@ -173,6 +173,6 @@ fn start_of_module(table: u64, sections: &[Section<'_>]) -> Option<u64> {
             let first =
                 section.bytes.chunks(8).position(|word| word == table.to_le_bytes())? as u64;
             let word = |index| number(section.bytes, 8 * (first + index), 8);
-            word(TEXT).filter(|text| word(LEAST_ADDRESS) == Some(*text))
+            word(TEXT).filter(|text| word(MIN_ADDRESS) == Some(*text))
         })
 }

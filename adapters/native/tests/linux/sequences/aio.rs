@@ -9,7 +9,7 @@ fn request(context: i64, command: i64, fd: i64, [at, length]: [i64; 2], counter:
     if show!(SYS_io_submit, context, 1, &[block.as_ptr() as i64]) == 1 {
         get(counter, 8);
         show!(SYS_io_getevents, context, 1, 1, &mut event, NULL);
-        see!(event[0], event[1] == block.as_ptr() as i64, event[2]);
+        observe!(event[0], event[1] == block.as_ptr() as i64, event[2]);
     }
 }
 
@@ -22,7 +22,7 @@ sequences!(
         show!(SYS_io_setup, 4, &mut id);
         request(id[0], 1, synced, part(b"ab", 2), counter);
         request(id[0], 0, fd, part(&mut bytes, 9), counter);
-        see!(text(&bytes));
+        observe!(text(&bytes));
         request(id[0], 0, synced, part(&mut bytes, 9), counter);
         request(id[0], 99, fd, [0, 0], counter);
         request(id[0], 0, fd, [0, 0], fd);

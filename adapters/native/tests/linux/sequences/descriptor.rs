@@ -14,7 +14,7 @@ sequences!(
     fn lowest_free_number() {
         let (a, b) = (file(c"a", ""), file(c"b", ""));
         close(a);
-        see!(raw!(SYS_dup, b) == a);
+        observe!(raw!(SYS_dup, b) == a);
         close(0);
         show!(SYS_open, c"a", O_RDONLY);
     }
@@ -131,7 +131,7 @@ sequences!(
             let mut count = -1i32;
             get(fd, 1);
             show!(SYS_ioctl, fd, FIONREAD, &mut count);
-            see!(count);
+            observe!(count);
             show!(SYS_ioctl, fd, FIONREAD, UNMAPPED);
         }
     }

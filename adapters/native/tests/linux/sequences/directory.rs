@@ -14,14 +14,14 @@ fn list(fd: i64, size: usize) {
         }
     }
     entries.sort();
-    see!(entries);
+    observe!(entries);
 }
 
 sequences!(
     fn make() {
         file(c"f", "");
         for path in [c"d", c"d", c"d/e/", c"f", c"f/d", c"none/d", c".", c""] {
-            see!(path);
+            observe!(path);
             show!(SYS_mkdir, path, 0o755);
         }
         show!(SYS_mkdir, UNMAPPED, 0o755);
@@ -32,7 +32,7 @@ sequences!(
         directory(c"d/e");
         file(c"f", "");
         for path in [c"d", c"d/e/.", c"d/e/..", c"f", c"d/e/", c"d", c"d"] {
-            see!(path);
+            observe!(path);
             show!(SYS_rmdir, path);
         }
         show!(SYS_rmdir, NULL);
@@ -42,7 +42,7 @@ sequences!(
         directory(c"d");
         file(c"f", "");
         for path in [c"d", c".", c"f/", c"f", c"f", c""] {
-            see!(path);
+            observe!(path);
             show!(SYS_unlink, path);
         }
         show!(SYS_unlink, UNMAPPED);
@@ -70,7 +70,7 @@ sequences!(
         show!(SYS_access, c"a", F_OK);
         content(c"b");
         get(old, 9);
-        see!(status(old).st_nlink);
+        observe!(status(old).st_nlink);
     }
 
     fn rename_errors() {
@@ -94,7 +94,7 @@ sequences!(
         directory(c"b");
         let result = raw!(SYS_rename, c"b", c"a");
         // The manual allows both errors, and file systems differ.
-        see!([ENOTEMPTY, EEXIST].contains(&(-result as i32)));
+        observe!([ENOTEMPTY, EEXIST].contains(&(-result as i32)));
         show!(SYS_rename, c"a", c"b");
         content(c"b/f");
         get(check!(SYS_openat, dir, c"f", O_RDONLY), 9);
@@ -144,7 +144,7 @@ sequences!(
         for i in 0..200 {
             std::fs::write(format!("a/b/{i}"), "x").unwrap();
         }
-        see!(std::fs::remove_dir_all("a").is_ok());
+        observe!(std::fs::remove_dir_all("a").is_ok());
         list(open(c".", O_RDONLY), 4096);
     }
 
@@ -171,7 +171,7 @@ sequences!(
         show!(SYS_rename, c"../d", c"../e");
         let mut bytes = [0u8; 4096];
         let length = check!(SYS_getcwd, &mut bytes, 4096);
-        see!(length as usize - top.as_os_str().len(), text(&bytes).ends_with("/e"));
+        observe!(length as usize - top.as_os_str().len(), text(&bytes).ends_with("/e"));
         check!(SYS_getcwd, &mut bytes, length);
         check!(SYS_getcwd, &mut bytes, length - 1);
         check!(SYS_getcwd, UNMAPPED, 4096);

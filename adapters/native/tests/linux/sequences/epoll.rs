@@ -19,7 +19,7 @@ fn collect(epoll: i64, timeout: i32) {
     let count = must!(SYS_epoll_wait, epoll, &mut events, 8, timeout);
     let events = &mut events[..count.max(0) as usize];
     events.sort();
-    see!(events);
+    observe!(events);
 }
 
 sequences!(
@@ -120,7 +120,7 @@ sequences!(
         let (mut first, mut second) = ([0i32; 3], [0i32; 3]);
         show!(SYS_epoll_wait, epoll, &mut first, 1, 0);
         show!(SYS_epoll_wait, epoll, &mut second, 1, 0);
-        see!(first != second);
+        observe!(first != second);
     }
 
     fn control_errors() {
@@ -164,6 +164,6 @@ sequences!(
         block(&[SIGUSR1]);
         raise(SIGUSR1);
         show!(SYS_epoll_pwait, watching(0, EPOLLIN), &mut [0i32; 3], 1, -1, &0u64, 8);
-        see!(caught(), blocked(SIGUSR1));
+        observe!(caught(), blocked(SIGUSR1));
     }
 );

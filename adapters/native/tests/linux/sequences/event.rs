@@ -52,7 +52,7 @@ sequences!(
         nap(21);
         let mut count = 0u64;
         show!(SYS_read, fd, &mut count, 8);
-        see!(count >= 10);
+        observe!(count >= 10);
     }
 
     fn timer_in_the_past() {
@@ -67,9 +67,9 @@ sequences!(
         show!(SYS_timerfd_settime, fd, 0, &[7i64, 0, 100, 0], NULL);
         get(fd, 8);
         show!(SYS_timerfd_settime, fd, 0, &once(0), &mut old);
-        see!(old[0], (50..=100).contains(&old[2]));
+        observe!(old[0], (50..=100).contains(&old[2]));
         show!(SYS_timerfd_gettime, fd, &mut old);
-        see!(old);
+        observe!(old);
     }
 
     fn timer_errors() {
@@ -93,10 +93,10 @@ sequences!(
         get(fd, 128);
         raise(SIGUSR1);
         ready(fd);
-        see!(raw!(SYS_signalfd4, fd, &set(&[SIGUSR1, SIGUSR2]), 8, 0) == fd);
+        observe!(raw!(SYS_signalfd4, fd, &set(&[SIGUSR1, SIGUSR2]), 8, 0) == fd);
         let mut found = [[0i32; 32]; 3];
         show!(SYS_read, fd, &mut found, 384);
-        see!(found[0][0], found[1][0], i64::from(found[0][3]) == pid(), pending());
+        observe!(found[0][0], found[1][0], i64::from(found[0][3]) == pid(), pending());
     }
 
     fn signal_read_waits() {

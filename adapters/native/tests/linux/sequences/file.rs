@@ -69,7 +69,7 @@ sequences!(
         let fd = open(c"f", O_PATH | O_RDWR | O_TRUNC);
         get(fd, 1);
         put(fd, "x");
-        see!(status(fd).st_size);
+        observe!(status(fd).st_size);
         show!(SYS_lseek, fd, 0, SEEK_SET);
         show!(SYS_fsync, fd);
         show!(SYS_fchmod, fd, 0o600);
@@ -94,7 +94,7 @@ sequences!(
         file(c"f", "");
         for path in [c"f/", c"f/.", c"f/..", c"f/x", c"d/", c"d//.//", c"d/../f", c"none/../f", c""]
         {
-            see!(path);
+            observe!(path);
             check!(SYS_open, path, O_RDONLY);
         }
         check!(SYS_open, c"new/", O_WRONLY | O_CREAT, 0o644);
@@ -117,7 +117,7 @@ sequences!(
         show!(SYS_pwritev2, fd, &part(c"y", 1), 1, 0, 0, RWF_APPEND);
         show!(SYS_pwritev2, fd, &part(c"z", 1), 1, 0, 0, BAD_FLAG);
         show!(SYS_preadv2, fd, &part(&mut bytes, 8), 1, -1, 0, 0);
-        see!(text(&bytes));
+        observe!(text(&bytes));
         content(c"f");
     }
 
@@ -179,7 +179,7 @@ sequences!(
         let mut bytes = [0u8; 8];
         show!(SYS_pwrite64, fd, b"XY", 2, 2);
         show!(SYS_pread64, fd, &mut bytes, 8, 1);
-        see!(text(&bytes));
+        observe!(text(&bytes));
         show!(SYS_pread64, fd, &mut bytes, 8, 100);
         show!(SYS_pread64, fd, &mut bytes, 8, -1);
         show!(SYS_pwrite64, fd, b"x", 1, -1);
@@ -196,10 +196,10 @@ sequences!(
         let parts = [part(&mut a, 2), part(&mut b, 8)];
         show!(SYS_readv, fd, &parts, 2);
         show!(SYS_preadv, fd, &parts, 2, 1, 0);
-        see!(a, b);
+        observe!(a, b);
         show!(SYS_lseek, fd, 0, SEEK_SET);
         show!(SYS_readv, fd, &parts, 2);
-        see!(a, b);
+        observe!(a, b);
     }
 
     fn bad_vectors() {
@@ -225,7 +225,7 @@ sequences!(
         show!(SYS_lseek, fd, 0, 99);
         get(fd, 1);
         show!(SYS_lseek, fd, 100, SEEK_END);
-        see!(status(fd).st_size);
+        observe!(status(fd).st_size);
         show!(SYS_lseek, fd, 0, SEEK_DATA);
         show!(SYS_lseek, fd, 0, SEEK_HOLE);
         show!(SYS_lseek, fd, 6, SEEK_DATA);
@@ -256,7 +256,7 @@ sequences!(
     fn allocate() {
         let fd = file(c"f", "abc");
         show!(SYS_fallocate, fd, FALLOC_FL_KEEP_SIZE, 0, 8192);
-        see!(status(fd).st_size);
+        observe!(status(fd).st_size);
         show!(SYS_fallocate, fd, 0, 4, 4);
         show!(SYS_fallocate, fd, 0, 0, 1);
         content(c"f");
@@ -268,11 +268,11 @@ sequences!(
         show!(SYS_fallocate, fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 1, 2);
         content(c"f");
         show!(SYS_ftruncate, fd, 1 << 20);
-        see!(status(fd).st_blocks < 100);
+        observe!(status(fd).st_blocks < 100);
         show!(SYS_fallocate, fd, 0, 0, 1 << 20);
-        see!(status(fd).st_blocks >= 2_048);
+        observe!(status(fd).st_blocks >= 2_048);
         show!(SYS_fallocate, fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, 2 << 20);
-        see!((status(fd).st_blocks < 100, status(fd).st_size));
+        observe!((status(fd).st_blocks < 100, status(fd).st_size));
     }
 
     fn a_directory_has_the_time_of_its_last_entry() {
@@ -281,7 +281,7 @@ sequences!(
             let before = status(folder);
             nap(20);
             action();
-            see!(
+            observe!(
                 (status(folder).st_mtime, status(folder).st_mtime_nsec)
                     > (before.st_mtime, before.st_mtime_nsec)
             );
@@ -312,7 +312,7 @@ sequences!(
     fn sparse() {
         let fd = file(c"f", "start");
         show!(SYS_pwrite64, fd, b"end", 3, (200 << 20) - 3);
-        see!(status(fd).st_size);
+        observe!(status(fd).st_size);
         for offset in [3, 100 << 20, (200 << 20) - 5] {
             show!(SYS_lseek, fd, offset, SEEK_SET);
             get(fd, 8);
@@ -322,7 +322,7 @@ sequences!(
     fn large_round_trip() {
         let bytes: Vec<u8> = (0..1_000_003).map(|i| (i % 251) as u8).collect();
         show!(SYS_write, file(c"f", ""), &bytes[..], bytes.len());
-        see!(std::fs::read("f").unwrap() == bytes);
+        observe!(std::fs::read("f").unwrap() == bytes);
     }
 
     fn synchronize() {
@@ -364,12 +364,12 @@ sequences!(
     fn unlinked_but_open() {
         let fd = file(c"f", "old");
         show!(SYS_unlink, c"f");
-        see!(status(fd).st_nlink);
+        observe!(status(fd).st_nlink);
         file(c"f", "new");
         get(fd, 9);
         put(fd, "more");
         show!(SYS_fsync, fd);
-        see!(status(fd).st_size);
+        observe!(status(fd).st_size);
         content(c"f");
     }
 
@@ -381,7 +381,7 @@ sequences!(
             show!(SYS_lseek, fd, 5, SEEK_SET);
             show!(SYS_fsync, fd);
             ready(fd);
-            see!(status(fd).st_mode & S_IFMT == S_IFCHR);
+            observe!(status(fd).st_mode & S_IFMT == S_IFCHR);
         }
     }
 
@@ -390,7 +390,7 @@ sequences!(
         let (mut a, mut b) = ([0u8; 32], [0u8; 32]);
         show!(SYS_read, fd, &mut a, 32);
         show!(SYS_read, fd, &mut b, 32);
-        see!(a != b);
+        observe!(a != b);
         show!(SYS_read, fd, UNMAPPED, 8);
         put(fd, "x");
     }
@@ -400,9 +400,9 @@ sequences!(
         get(fd, 4);
         get(must!(SYS_dup, fd), 2);
         show!(SYS_lseek, fd, 0, SEEK_CUR);
-        see!(raw!(SYS_lseek, fd, 0, SEEK_END) == status(fd).st_size);
+        observe!(raw!(SYS_lseek, fd, 0, SEEK_END) == status(fd).st_size);
         get(fd, 4);
         put(fd, "x");
-        see!(load(map(1, PROT_READ, MAP_PRIVATE, fd), 4));
+        observe!(load(map(1, PROT_READ, MAP_PRIVATE, fd), 4));
     }
 );

@@ -37,7 +37,7 @@ sequences!(
         ready(fd);
         let mut waiting = 0i32;
         must!(SYS_ioctl, fd, FIONREAD, &mut waiting);
-        see!(waiting);
+        observe!(waiting);
         events(fd);
         events(fd);
     }

@@ -9,8 +9,8 @@ sequences!(
             let listener = TcpListener::bind((own, 0)).unwrap();
             let address = listener.local_addr().unwrap();
             let client = TcpStream::connect(address).unwrap();
-            see!(client.local_addr().unwrap().ip(), listener.accept().unwrap().1.ip());
-            see!(
+            observe!(client.local_addr().unwrap().ip(), listener.accept().unwrap().1.ip());
+            observe!(
                 TcpListener::bind(address).is_ok(),
                 TcpListener::bind((other, address.port())).is_ok()
             );
@@ -20,7 +20,7 @@ sequences!(
     fn datagrams_name_their_sender() {
         let [a, b] = [(); 2].map(|()| UdpSocket::bind("[::1]:0").unwrap());
         b.connect(a.local_addr().unwrap()).unwrap();
-        see!(a.send_to(b"x", b.local_addr().unwrap()));
-        see!(b.recv_from(&mut [0]).unwrap() == (1, a.local_addr().unwrap()));
+        observe!(a.send_to(b"x", b.local_addr().unwrap()));
+        observe!(b.recv_from(&mut [0]).unwrap() == (1, a.local_addr().unwrap()));
     }
 );

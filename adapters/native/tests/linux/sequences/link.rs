@@ -6,14 +6,14 @@ sequences!(
     fn hard_link() {
         let fd = file(c"f", "old");
         show!(SYS_link, c"f", c"g");
-        see!(status(fd).st_nlink, status(open(c"g", O_RDONLY)).st_ino == status(fd).st_ino);
+        observe!(status(fd).st_nlink, status(open(c"g", O_RDONLY)).st_ino == status(fd).st_ino);
         show!(SYS_rename, c"f", c"g");
         show!(SYS_unlink, c"f");
         put(fd, "new");
         content(c"g");
-        see!(status(fd).st_nlink);
+        observe!(status(fd).st_nlink);
         show!(SYS_unlink, c"g");
-        see!(status(fd).st_nlink);
+        observe!(status(fd).st_nlink);
     }
 
     fn errors() {
@@ -37,7 +37,7 @@ sequences!(
         content(c"d/l");
         show!(SYS_readlink, c"d/l", &mut target, 3);
         must!(SYS_lstat, c"d/l", &mut data);
-        see!(text(&target), data.st_mode, data.st_size);
+        observe!(text(&target), data.st_mode, data.st_size);
         check!(SYS_open, c"d/l", O_NOFOLLOW);
         for (name, flags) in [(c"a", 0), (c"b", AT_SYMLINK_FOLLOW)] {
             show!(SYS_linkat, folder, c"l", folder, name, flags);

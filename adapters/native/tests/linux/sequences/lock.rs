@@ -10,7 +10,7 @@ fn range(kind: i32, start: i64, length: i64) -> flock {
 fn holder(fd: i64, offset: i64) {
     let mut lock = range(F_WRLCK, offset, 1);
     show!(SYS_fcntl, fd, F_OFD_GETLK, &mut lock);
-    see!((lock.l_type, lock.l_start, lock.l_len, lock.l_pid.signum()));
+    observe!((lock.l_type, lock.l_start, lock.l_len, lock.l_pid.signum()));
 }
 
 sequences!(
@@ -51,7 +51,7 @@ sequences!(
         in_child(|| {
             let mut lock = range(F_RDLCK, 0, 0);
             show!(SYS_fcntl, fd, F_GETLK, &mut lock);
-            see!(lock.l_start, i64::from(lock.l_pid) == raw!(SYS_getppid));
+            observe!(lock.l_start, i64::from(lock.l_pid) == raw!(SYS_getppid));
             show!(SYS_fcntl, fd, F_SETLK, &range(F_RDLCK, 19, 5));
             show!(SYS_fcntl, fd, F_SETLK, &range(F_WRLCK, 20, 5));
         });

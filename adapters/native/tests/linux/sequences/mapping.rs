@@ -9,7 +9,7 @@ sequences!(
         store(start, "XY");
         get(fd, 4);
         put(fd, "12");
-        see!(load(start, 8));
+        observe!(load(start, 8));
     }
 
     fn private_is_a_copy() {
@@ -17,9 +17,9 @@ sequences!(
         let start = map(1, READ_WRITE, MAP_PRIVATE, open(c"f", O_RDONLY));
         store(start, "X");
         get(fd, 9);
-        see!(load(start, 3));
+        observe!(load(start, 3));
         show!(SYS_madvise, start, PAGE, MADV_DONTNEED);
-        see!(load(start, 3));
+        observe!(load(start, 3));
     }
 
     fn two_views() {
@@ -27,14 +27,14 @@ sequences!(
         let whole = map(2, READ_WRITE, MAP_SHARED, fd);
         let second = check!(SYS_mmap, NULL, PAGE, PROT_READ, MAP_SHARED, fd, PAGE);
         store(whole + PAGE, "X");
-        see!(load(second, 2));
+        observe!(load(second, 2));
     }
 
     fn follows_the_size() {
         let fd = file(c"f", "abcdef");
         let start = map(2, READ_WRITE, MAP_SHARED, fd);
         show!(SYS_ftruncate, fd, 2);
-        see!(load(start, 6));
+        observe!(load(start, 6));
         show!(SYS_ftruncate, fd, 2 * PAGE);
         store(start + PAGE, "X");
         show!(SYS_lseek, fd, PAGE - 1, SEEK_SET);
@@ -49,7 +49,7 @@ sequences!(
         content(c"f");
         show!(SYS_unlink, c"f");
         file(c"g", "other");
-        see!(load(start, 3));
+        observe!(load(start, 3));
     }
 
     fn kept_after_unmapping() {
@@ -63,8 +63,10 @@ sequences!(
     fn fixed_address() {
         let start = map(2, READ_WRITE, MAP_PRIVATE, -1);
         let fd = file(c"f", "abc");
-        see!(raw!(SYS_mmap, start + PAGE, PAGE, PROT_READ, MAP_SHARED | MAP_FIXED, fd, 0) - start);
-        see!(load(start + PAGE - 1, 4));
+        observe!(
+            raw!(SYS_mmap, start + PAGE, PAGE, PROT_READ, MAP_SHARED | MAP_FIXED, fd, 0) - start
+        );
+        observe!(load(start + PAGE - 1, 4));
     }
 
     fn bad_arguments() {
@@ -100,7 +102,7 @@ sequences!(
             let start = map(1, READ_WRITE, if fd == -1 { MAP_PRIVATE } else { MAP_SHARED }, fd);
             store(start, "X");
             show!(SYS_madvise, start, PAGE, MADV_DONTNEED);
-            see!(load(start, 2));
+            observe!(load(start, 2));
             show!(SYS_madvise, start, PAGE, 999);
             show!(SYS_madvise, start + 1, 1, MADV_NORMAL);
         }
@@ -114,7 +116,7 @@ sequences!(
             map(1, READ_WRITE, MAP_SHARED, file(c"f", "abc")),
         ];
         in_child(|| starts.map(|start| store(start, "X")));
-        see!(starts.map(|start| load(start, 2)));
+        observe!(starts.map(|start| load(start, 2)));
         content(c"f");
     }
 

@@ -13,7 +13,7 @@ sequences!(
         print(&status(fd));
         for number in [SYS_stat, SYS_lstat] {
             let mut found = blank_status();
-            see!(raw!(number, c"f", &mut found));
+            observe!(raw!(number, c"f", &mut found));
             print(&found);
         }
     }
@@ -48,7 +48,7 @@ sequences!(
         let mut found = [0u32; 64];
         show!(SYS_statx, AT_FDCWD, c"f", 0, STATX_BASIC_STATS, &mut found);
         let (links, mode, size) = (found[4], found[7] & 0xffff, found[10]);
-        see!(links, mode, size, found[0] & STATX_SIZE);
+        observe!(links, mode, size, found[0] & STATX_SIZE);
         show!(SYS_statx, AT_FDCWD, c"none", 0, 0, &mut found);
         show!(SYS_statx, AT_FDCWD, c"f", BAD_FLAG, 0, &mut found);
         show!(SYS_statx, AT_FDCWD, c"f", 0, 1u32 << 31, &mut found);
@@ -57,15 +57,15 @@ sequences!(
 
     fn types() {
         for fd in [file(c"f", ""), directory(c"d"), pipe(0).0, pair(SOCK_STREAM).0] {
-            see!(status(fd).st_mode >> 12);
+            observe!(status(fd).st_mode >> 12);
         }
     }
 
     fn identity() {
         let (a, b) = (file(c"a", ""), file(c"b", ""));
-        see!(status(a).st_ino == status(b).st_ino, status(a).st_dev == status(b).st_dev);
+        observe!(status(a).st_ino == status(b).st_ino, status(a).st_dev == status(b).st_dev);
         show!(SYS_rename, c"a", c"c");
-        see!(status(a).st_ino == status(open(c"c", O_RDONLY)).st_ino);
+        observe!(status(a).st_ino == status(open(c"c", O_RDONLY)).st_ino);
     }
 
     fn accessibility() {
@@ -93,7 +93,7 @@ sequences!(
     fn creation_mask() {
         must!(SYS_umask, 0o027);
         print(&status(must!(SYS_creat, c"f", 0o777)));
-        see!(status(directory(c"d")).st_mode & 0o777);
+        observe!(status(directory(c"d")).st_mode & 0o777);
         in_child(|| show!(SYS_umask, 0));
         show!(SYS_umask, -1);
         show!(SYS_umask, 0);
@@ -103,11 +103,11 @@ sequences!(
     fn set_times() {
         let fd = file(c"f", "");
         show!(SYS_utimensat, AT_FDCWD, c"f", &[1000i64, 1, 2000, 2], 0);
-        see!(status(fd).st_mtime == 2000, status(fd).st_mtime_nsec == 2);
+        observe!(status(fd).st_mtime == 2000, status(fd).st_mtime_nsec == 2);
         show!(SYS_utimensat, fd, NULL, &[3000, 0, 0, UTIME_OMIT], 0);
-        see!(status(fd).st_atime == 3000, status(fd).st_mtime == 2000);
+        observe!(status(fd).st_atime == 3000, status(fd).st_mtime == 2000);
         poke(fd);
-        see!(status(fd).st_mtime > 2000);
+        observe!(status(fd).st_mtime > 2000);
     }
 
     fn set_times_errors() {
@@ -133,7 +133,7 @@ sequences!(
         show!(SYS_readlink, c"/proc/self/exe", &mut bytes, 0);
         show!(SYS_readlink, c"/proc/self/exe", UNMAPPED, 9);
         show!(SYS_readlink, c"/proc/self/exe", &mut bytes, 1);
-        see!(text(&bytes));
+        observe!(text(&bytes));
         check!(SYS_readlinkat, AT_FDCWD, c"/proc/self/exe", &mut bytes, 4095);
         get(must!(SYS_open, &bytes, O_RDONLY), 4);
     }

@@ -44,6 +44,6 @@ sequences!(
         interrupted(0, || show!(SYS_open, c"p", O_RDONLY));
         show!(SYS_open, c"p", O_WRONLY | O_NONBLOCK);
         later(|| std::fs::write("p", "late"));
-        see!(std::fs::read_to_string("p"));
+        observe!(std::fs::read_to_string("p"));
     }
 );

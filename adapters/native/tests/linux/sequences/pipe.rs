@@ -53,7 +53,7 @@ sequences!(
         catch(SIGPIPE, 0);
         put(writer, "");
         put(writer, "x");
-        see!(caught());
+        observe!(caught());
         reset(SIGPIPE);
         in_child(|| put(writer, "x"));
     }
@@ -94,7 +94,7 @@ sequences!(
         });
         show!(SYS_write, writer, &vec![1u8; 300_000][..], 300_000);
         close(writer);
-        see!(counter.join().unwrap());
+        observe!(counter.join().unwrap());
     }
 
     fn reader_leaves_waiting_writer() {

@@ -13,7 +13,7 @@ sequences!(
         let fds = [reader, writer, file(c"f", ""), -1, CLOSED, writer];
         let mut entries = fds.map(|fd| watch(fd, POLLIN | POLLOUT));
         show!(SYS_poll, &mut entries, 6, -1);
-        see!(entries.map(|entry| entry.revents));
+        observe!(entries.map(|entry| entry.revents));
     }
 
     fn hangup_is_always_reported() {
@@ -21,7 +21,7 @@ sequences!(
         let mut entry = watch(reader, 0);
         later(move || close(writer));
         show!(SYS_poll, &mut entry, 1, -1);
-        see!(entry.revents);
+        observe!(entry.revents);
     }
 
     fn timeouts() {
@@ -29,7 +29,7 @@ sequences!(
         takes(10, || show!(SYS_poll, NULL, 0, 10));
         let mut left = span(10 * MS);
         takes(10, || show!(SYS_ppoll, NULL, 0, &mut left, NULL, 8));
-        see!(left);
+        observe!(left);
     }
 
     fn woken_by_data() {
@@ -37,7 +37,7 @@ sequences!(
         let mut left = [100i64, 0];
         later(move || poke(writer));
         show!(SYS_ppoll, &mut watch(reader, POLLIN), 1, &mut left, NULL, 8);
-        see!((50..=100).contains(&left[0]));
+        observe!((50..=100).contains(&left[0]));
     }
 
     fn errors() {
@@ -61,11 +61,11 @@ sequences!(
         block(&[SIGUSR1]);
         raise(SIGUSR1);
         show!(SYS_ppoll, NULL, 0, NULL, &0u64, 8);
-        see!(caught(), blocked(SIGUSR1));
+        observe!(caught(), blocked(SIGUSR1));
         raise(SIGUSR1);
         let mask = &0u64;
         show!(SYS_pselect6, 0, NULL, NULL, NULL, NULL, &part(mask, 8));
-        see!(caught(), blocked(SIGUSR1));
+        observe!(caught(), blocked(SIGUSR1));
     }
 
     fn select_sets() {
@@ -73,13 +73,13 @@ sequences!(
         poke(b);
         let [mut reads, mut writes, mut errors] = [only(a) | only(b); 3];
         show!(SYS_select, 64, &mut reads, &mut writes, &mut errors, NULL);
-        see!(reads == only(a), writes == only(a) | only(b), errors);
+        observe!(reads == only(a), writes == only(a) | only(b), errors);
     }
 
     fn select_timeout() {
         let (mut reads, mut left) = (only(0), [0i64, 20_000]);
         takes(20, || show!(SYS_select, 1, &mut reads, NULL, NULL, &mut left));
-        see!(reads, left);
+        observe!(reads, left);
     }
 
     fn select_waits() {

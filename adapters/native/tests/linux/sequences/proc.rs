@@ -9,7 +9,7 @@ use std::process::Command;
 sequences!(
     fn each_control_group_has_a_path() {
         let groups = std::fs::read_to_string("/proc/self/cgroup").unwrap();
-        see!(groups.lines().all(|line| line.splitn(3, ':').nth(2).unwrap().starts_with('/')));
+        observe!(groups.lines().all(|line| line.splitn(3, ':').nth(2).unwrap().starts_with('/')));
     }
 
     fn a_child_has_a_directory() {
@@ -23,24 +23,28 @@ sequences!(
             }
         };
         reach('S');
-        see!(read("cmdline"), read("environ"), read("comm"));
-        see!(fs::read_dir("/proc").unwrap().flatten().any(|it| it.file_name() == *id));
+        observe!(read("cmdline"), read("environ"), read("comm"));
+        observe!(fs::read_dir("/proc").unwrap().flatten().any(|it| it.file_name() == *id));
         child.kill().unwrap();
         reach('Z');
-        see!(read("cmdline"), child.wait(), read("stat"));
+        observe!(read("cmdline"), child.wait(), read("stat"));
     }
 
     fn a_listener_is_in_the_table() {
         let (fd, address) = listening(0);
         let inode = status(fd).st_ino;
-        see!(
+        observe!(
             read_link(format!("/proc/self/fd/{fd}")).unwrap().to_str()
                 == Some(&format!("socket:[{inode}]"))
         );
         let table = read_to_string("/proc/net/tcp").unwrap();
         let mut rows = table.lines().map(|line| Vec::from_iter(line.split_whitespace()));
         let row = rows.find(|row| row[9] == inode.to_string()).unwrap();
-        see!(row[1] == format!("0100007F:{:02X}{:02X}", address[2], address[3]), row[2], row[3]);
+        observe!(
+            row[1] == format!("0100007F:{:02X}{:02X}", address[2], address[3]),
+            row[2],
+            row[3]
+        );
     }
 
     fn a_subreaper_gets_orphans() {
@@ -48,7 +52,7 @@ sequences!(
         in_child(|| fork(|| quit(7)));
         let mut status = 0;
         must!(SYS_wait4, -1, &mut status, 0, NULL);
-        see!(status);
+        observe!(status);
     }
 
     fn new_files_can_be_executed() {
@@ -62,7 +66,7 @@ sequences!(
             fs::write(name, script).unwrap();
             for mode in [0o644, 0o755] {
                 fs::set_permissions(name, fs::Permissions::from_mode(mode)).unwrap();
-                see!(Command::new(name).arg("z").output());
+                observe!(Command::new(name).arg("z").output());
             }
         }
     }

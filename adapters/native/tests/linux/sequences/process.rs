@@ -11,13 +11,13 @@ pub fn as_child(arguments: &[String]) {
     let words: Vec<_> =
         arguments.iter().map(String::as_str).skip_while(|word| *word == "--child").collect();
     match words[0] {
-        "echo" => see!(words, std::env::var_os("GREETING")),
+        "echo" => observe!(words, std::env::var_os("GREETING")),
         "descriptors" => {
             get(50, 9);
             get(51, 9);
         }
-        "signals" => see!([SIGUSR1, SIGUSR2].map(disposition), blocked(SIGTERM), pending()),
-        "identity" => see!(pid().to_string() == words[1], raw!(SYS_gettid) == pid()),
+        "signals" => observe!([SIGUSR1, SIGUSR2].map(disposition), blocked(SIGTERM), pending()),
+        "identity" => observe!(pid().to_string() == words[1], raw!(SYS_gettid) == pid()),
         "input" => get(0, 9),
         "file" => content(c"f"),
         other => panic!("unknown role of a child: {other}"),
@@ -67,13 +67,13 @@ sequences!(
         });
         let (mut status, mut info) = ([0_i32], Info::default());
         show!(SYS_waitid, P_PID, child, &mut info, WSTOPPED | WNOWAIT, NULL);
-        see!(info[2], info[6]);
-        see!(raw!(SYS_wait4, child, &mut status, WUNTRACED, NULL) == child, status);
+        observe!(info[2], info[6]);
+        observe!(raw!(SYS_wait4, child, &mut status, WUNTRACED, NULL) == child, status);
         show!(SYS_wait4, child, NULL, WUNTRACED | WCONTINUED | WNOHANG, NULL);
         nap(20);
         ready(from_child);
         must!(SYS_kill, child, SIGCONT);
-        see!(raw!(SYS_wait4, child, &mut status, WCONTINUED, NULL) == child, status);
+        observe!(raw!(SYS_wait4, child, &mut status, WCONTINUED, NULL) == child, status);
         await_byte(from_child);
         poke(to_child);
         reap(child);
@@ -112,7 +112,9 @@ sequences!(
 
     fn identifiers() {
         let parent = pid();
-        in_child(|| see!(pid() == parent, raw!(SYS_getppid) == parent, raw!(SYS_gettid) == pid()));
+        in_child(|| {
+            observe!(pid() == parent, raw!(SYS_getppid) == parent, raw!(SYS_gettid) == pid())
+        });
     }
 
     fn exit_ends_all_threads() {
@@ -135,7 +137,7 @@ sequences!(
         show!(SYS_wait4, child, NULL, WNOHANG, NULL);
         interrupted(0, || show!(SYS_wait4, child, NULL, 0, NULL));
         poke(writer);
-        see!(raw!(SYS_wait4, -1, NULL, 0, NULL) == child);
+        observe!(raw!(SYS_wait4, -1, NULL, 0, NULL) == child);
     }
 
     fn wait_errors() {
@@ -151,7 +153,7 @@ sequences!(
     fn wait_and_keep() {
         let (child, mut info) = (fork(|| quit(3)), Info::default());
         show!(SYS_waitid, P_PID, child, &mut info, WEXITED | WNOWAIT, NULL);
-        see!(info[0], info[2], i64::from(info[4]) == child, info[6]);
+        observe!(info[0], info[2], i64::from(info[4]) == child, info[6]);
         show!(SYS_kill, child, 0);
         reap(child);
     }
@@ -165,7 +167,7 @@ sequences!(
         block(&[SIGCHLD]);
         let (child, mut info) = (fork(|| quit(3)), Info::default());
         show!(SYS_rt_sigtimedwait, &set(&[SIGCHLD]), &mut info, NULL, 8);
-        see!(info[2], i64::from(info[4]) == child, info[6]);
+        observe!(info[2], i64::from(info[4]) == child, info[6]);
         reap(child);
     }
 
@@ -198,7 +200,7 @@ sequences!(
             let parent = pid();
             fork(|| {
                 await_byte(gate);
-                see!(raw!(SYS_getppid) == parent);
+                observe!(raw!(SYS_getppid) == parent);
             })
         });
         close(writer);
@@ -251,23 +253,23 @@ sequences!(
 
     fn command_output() {
         let output = command("echo").env("GREETING", "hi").output().unwrap();
-        see!(output.status.code(), text(&output.stdout), output.stderr);
+        observe!(output.status.code(), text(&output.stdout), output.stderr);
     }
 
     fn command_input() {
         let mut child = command("input").stdin(Stdio::piped()).spawn().unwrap();
         child.stdin.take().unwrap().write_all(b"abc").unwrap();
-        see!(child.wait().unwrap().code());
+        observe!(child.wait().unwrap().code());
     }
 
     fn command_directory() {
         directory(c"d");
         file(c"d/f", "inner");
-        see!(command("file").current_dir("d").status().unwrap().code());
+        observe!(command("file").current_dir("d").status().unwrap().code());
     }
 
     fn command_is_missing() {
-        see!(Command::new("./none").status().map_err(|error| error.kind()));
+        observe!(Command::new("./none").status().map_err(|error| error.kind()));
         check!(SYS_wait4, -1, NULL, WNOHANG, NULL);
     }
 
@@ -275,13 +277,13 @@ sequences!(
         let mut limit = [0u64; 2];
         show!(SYS_setrlimit, RLIMIT_NOFILE, &[40u64, 50]);
         show!(SYS_prlimit64, 0, RLIMIT_NOFILE, &[20u64, 50], &mut limit);
-        see!(limit);
+        observe!(limit);
         in_child(|| {
             show!(SYS_getrlimit, RLIMIT_NOFILE, &mut limit);
-            see!(limit);
+            observe!(limit);
         });
         show!(SYS_dup2, 0, 20);
-        see!((0..30).map(|_| raw!(SYS_dup, 0)).max());
+        observe!((0..30).map(|_| raw!(SYS_dup, 0)).max());
         check!(SYS_creat, c"f", 0o644);
         show!(SYS_access, c"f", F_OK);
         show!(SYS_pipe, &mut [0i32; 2]);
@@ -299,7 +301,7 @@ sequences!(
         let (mut a, mut b) = ([0u8; 256], [0u8; 256]);
         show!(SYS_getrandom, &mut a, 256, 0);
         show!(SYS_getrandom, &mut b, 256, GRND_NONBLOCK);
-        see!(a != b);
+        observe!(a != b);
         show!(SYS_getrandom, NULL, 0, 0);
         show!(SYS_getrandom, read_only(), 8, 0);
         show!(SYS_getrandom, &mut a, 8, BAD_FLAG);
@@ -308,7 +310,7 @@ sequences!(
     fn system_name() {
         let mut names = [0u8; 390];
         show!(SYS_uname, &mut names);
-        see!(text(&names));
+        observe!(text(&names));
         show!(SYS_uname, NULL);
     }
 

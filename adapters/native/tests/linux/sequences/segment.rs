@@ -15,7 +15,7 @@ fn describe(id: i64) {
     show!(SYS_shmctl, id, IPC_STAT, &mut data);
     let (mode, size, is_creator, attachments) =
         (data[5], data[12], data[20] == pid() as i32, data[22]);
-    see!(mode, size, is_creator, attachments);
+    observe!(mode, size, is_creator, attachments);
 }
 
 sequences!(
@@ -25,7 +25,7 @@ sequences!(
             store(address, "child");
             describe(id);
         });
-        see!(load(address, 6));
+        observe!(load(address, 6));
         describe(id);
         show!(SYS_shmdt, address);
         describe(id);
@@ -35,14 +35,14 @@ sequences!(
         let (id, address) = attached(2 * PAGE);
         let second = check!(SYS_shmat, id, NULL, SHM_RDONLY);
         store(address + PAGE, "both");
-        see!(load(second + PAGE, 4));
+        observe!(load(second + PAGE, 4));
         show!(SYS_getcwd, second, PAGE);
         check!(SYS_shmat, id, second, 0);
         show!(SYS_shmdt, second + PAGE);
         show!(SYS_shmdt, second);
         show!(SYS_shmdt, second);
         check!(SYS_shmat, id, second + 1, 0);
-        see!(raw!(SYS_shmat, id, second + 1, SHM_RND) == second);
+        observe!(raw!(SYS_shmat, id, second + 1, SHM_RND) == second);
         show!(SYS_shmctl, id, IPC_STAT, UNMAPPED);
         check!(SYS_shmat, -1, NULL, 0);
     }
@@ -52,7 +52,7 @@ sequences!(
         must!(SYS_getrandom, &mut key, 4, 0);
         let id = check!(SYS_shmget, key, 100, new);
         assert!(id >= 0);
-        see!(raw!(SYS_shmget, key, 0, 0) == id);
+        observe!(raw!(SYS_shmget, key, 0, 0) == id);
         check!(SYS_shmget, key, 100, new);
         check!(SYS_shmget, key, 101, 0);
         show!(SYS_shmctl, id, IPC_RMID, NULL);
@@ -66,7 +66,7 @@ sequences!(
         show!(SYS_ftruncate, fd, PAGE);
         in_child(|| store(map(1, READ_WRITE, MAP_SHARED, fd), "child"));
         get(fd, 6);
-        see!(status(fd).st_nlink, status(fd).st_size);
+        observe!(status(fd).st_nlink, status(fd).st_size);
 
         // Its link in `/proc` opens it anew, with a position of its own.
         let link = std::ffi::CString::new(format!("/proc/self/fd/{fd}")).unwrap();

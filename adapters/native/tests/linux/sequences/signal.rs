@@ -10,7 +10,7 @@ static SHARED: AtomicI64 = AtomicI64::new(0);
 
 /// Allocates memory, so it suits only signals that arrive at a known point.
 extern "C" fn describe(signal: i32, info: &Info) {
-    see!(signal, info[2], i64::from(info[4]) == pid(), blocked(SIGUSR1), blocked(SIGUSR2));
+    observe!(signal, info[2], i64::from(info[4]) == pid(), blocked(SIGUSR1), blocked(SIGUSR2));
 }
 
 sequences!(
@@ -18,25 +18,25 @@ sequences!(
         handle(SIGUSR1, 0, &[], describe);
         show!(SYS_kill, pid(), SIGUSR1);
         show!(SYS_tgkill, pid(), raw!(SYS_gettid), SIGUSR1);
-        see!(blocked(SIGUSR1));
+        observe!(blocked(SIGUSR1));
     }
 
     fn handler_masks() {
         handle(SIGUSR1, SA_NODEFER, &[SIGUSR2], describe);
         raise(SIGUSR1);
-        see!(blocked(SIGUSR2));
+        observe!(blocked(SIGUSR2));
     }
 
     fn handler_is_reset() {
         catch(SIGUSR1, SA_RESETHAND);
         raise(SIGUSR1);
-        see!(caught(), disposition(SIGUSR1));
+        observe!(caught(), disposition(SIGUSR1));
         in_child(|| raise(SIGUSR1));
     }
 
     fn alternate_stack() {
         extern "C" fn locate(signal: i32, _: &Info) {
-            see!((0..32 * PAGE).contains(&((&signal).register() - SHARED.load(SeqCst))));
+            observe!((0..32 * PAGE).contains(&((&signal).register() - SHARED.load(SeqCst))));
         }
         let stack = map(32, READ_WRITE, MAP_PRIVATE, -1);
         SHARED.store(stack, SeqCst);
@@ -65,7 +65,7 @@ sequences!(
         show!(SYS_rt_sigprocmask, SIG_BLOCK, UNMAPPED, NULL, 8);
         show!(SYS_rt_sigpending, UNMAPPED, 8);
         show!(SYS_rt_sigprocmask, SIG_SETMASK, &u64::MAX, NULL, 8);
-        see!([SIGKILL, SIGSTOP, SIGTERM].map(blocked));
+        observe!([SIGKILL, SIGSTOP, SIGTERM].map(blocked));
     }
 
     fn standard_signals_merge() {
@@ -73,24 +73,24 @@ sequences!(
         block(&[SIGUSR1]);
         raise(SIGUSR1);
         raise(SIGUSR1);
-        see!(caught(), pending());
-        in_child(|| see!(pending(), blocked(SIGUSR1)));
+        observe!(caught(), pending());
+        in_child(|| observe!(pending(), blocked(SIGUSR1)));
         unblock(&[SIGUSR1]);
-        see!(caught(), pending());
+        observe!(caught(), pending());
     }
 
     fn ignoring_discards() {
         block(&[SIGUSR1]);
         raise(SIGUSR1);
         ignore(SIGUSR1);
-        see!(pending());
+        observe!(pending());
         raise(SIGUSR1);
-        see!(pending());
+        observe!(pending());
         unblock(&[SIGUSR1]);
         for signal in [SIGCHLD, SIGURG, SIGWINCH] {
             raise(signal);
         }
-        see!(pending());
+        observe!(pending());
     }
 
     fn real_time_signals_queue() {
@@ -100,7 +100,7 @@ sequences!(
             raise(REAL_TIME);
         }
         unblock(&[REAL_TIME]);
-        see!(caught());
+        observe!(caught());
     }
 
     fn queued_values_keep_their_order() {
@@ -113,7 +113,7 @@ sequences!(
         }
         for _ in 0..4 {
             show!(SYS_rt_sigtimedwait, &set(&signals), &mut info, &span(0), 8);
-            see!(info[6]);
+            observe!(info[6]);
         }
     }
 
@@ -122,7 +122,7 @@ sequences!(
         block(&[SIGUSR1]);
         later(|| raise(SIGUSR1));
         show!(SYS_rt_sigsuspend, &0u64, 8);
-        see!(caught(), blocked(SIGUSR1));
+        observe!(caught(), blocked(SIGUSR1));
         show!(SYS_rt_sigsuspend, UNMAPPED, 8);
         show!(SYS_rt_sigsuspend, &0u64, 4);
     }
@@ -173,16 +173,16 @@ sequences!(
     fn sent_to_one_thread() {
         block(&[SIGUSR1]);
         show!(SYS_tgkill, pid(), raw!(SYS_gettid), SIGUSR1);
-        see!(pending(), thread(pending).join().unwrap());
+        observe!(pending(), thread(pending).join().unwrap());
     }
 
     fn handled_by_the_unblocked_thread() {
         catch(SIGUSR1, 0);
         block(&[SIGUSR1]);
         raise(SIGUSR1);
-        see!(caught());
+        observe!(caught());
         thread(|| unblock(&[SIGUSR1])).join().unwrap();
-        see!(caught(), blocked(SIGUSR1));
+        observe!(caught(), blocked(SIGUSR1));
     }
 
     fn interrupts_a_computation() {
@@ -197,13 +197,13 @@ sequences!(
     fn handled_fault() {
         extern "C" fn repair(signal: i32, info: &Info) {
             let page = SHARED.load(SeqCst);
-            see!(signal, info[2], info[4] == page as i32);
+            observe!(signal, info[2], info[4] == page as i32);
             show!(SYS_mprotect, page, PAGE, READ_WRITE);
         }
         let page = read_only();
         SHARED.store(page, SeqCst);
         handle(SIGSEGV, 0, &[], repair);
         store(page, "ab");
-        see!(load(page, 2));
+        observe!(load(page, 2));
     }
 );

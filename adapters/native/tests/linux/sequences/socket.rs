@@ -41,7 +41,7 @@ sequences!(
             show!(SYS_recvfrom, b, &mut bytes, 8, MSG_DONTWAIT, NULL, NULL);
             show!(SYS_sendto, a, b"abc", 3, 0, NULL, 0);
             show!(SYS_recvfrom, b, &mut bytes, 2, MSG_PEEK, NULL, NULL);
-            see!(text(&bytes));
+            observe!(text(&bytes));
             get(b, 9);
         }
     }
@@ -54,7 +54,7 @@ sequences!(
             let parts = [part(&mut bytes, 4)];
             let mut header = message(&parts);
             show!(SYS_recvmsg, b, &mut header, 0);
-            see!(text(&bytes), header[6]);
+            observe!(text(&bytes), header[6]);
             ready(b);
         }
     }
@@ -83,9 +83,9 @@ sequences!(
         ready(a);
         get(a, 1);
         show!(SYS_sendto, a, b"x", 1, MSG_NOSIGNAL, NULL, 0);
-        see!(caught());
+        observe!(caught());
         put(a, "x");
-        see!(caught());
+        observe!(caught());
     }
 
     fn peer_closes_with_unread_data() {
@@ -103,9 +103,9 @@ sequences!(
             let mut results = std::iter::repeat_with(|| raw!(number, fd, &mut [0u8; 16384], 16384));
             results.find(|result| *result <= 0).map(outcome)
         };
-        see!(repeat(SYS_write, a));
+        observe!(repeat(SYS_write, a));
         ready(a);
-        see!(repeat(SYS_read, b));
+        observe!(repeat(SYS_read, b));
         ready(a);
     }
 

@@ -8,7 +8,7 @@ sequences!(
         let fd = fresh(SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC);
         show!(SYS_fcntl, fd, F_GETFD);
         show!(SYS_fcntl, fd, F_GETFL);
-        see!(status(fd).st_mode, local(fd));
+        observe!(status(fd).st_mode, local(fd));
         show!(SYS_socket, AF_INET, SOCK_STREAM | BAD_FLAG, 0);
         show!(SYS_socket, AF_INET, SOCK_STREAM, IPPROTO_UDP);
         show!(SYS_socket, 999, SOCK_STREAM, 0);
@@ -21,7 +21,7 @@ sequences!(
             ready(fd);
             get(fd, 1);
             put(fd, "a");
-            see!(unread(fd), option(fd, SOL_SOCKET, SO_ACCEPTCONN));
+            observe!(unread(fd), option(fd, SOL_SOCKET, SO_ACCEPTCONN));
             show!(SYS_accept, fd, NULL, NULL);
             show!(SYS_getpeername, fd, &mut [0u8; 16], &mut 16);
             show!(SYS_shutdown, fd, SHUT_WR);
@@ -69,16 +69,16 @@ sequences!(
             nap(20);
             raw!(SYS_poll, &mut watch(fd, POLLOUT), 1, timeout)
         };
-        see!([9_000, 9_000, 50].map(connects));
+        observe!([9_000, 9_000, 50].map(connects));
         must!(SYS_listen, listener, 9);
-        see!(connects(9_000));
+        observe!(connects(9_000));
     }
 
     fn a_small_send_buffer_takes_a_part() {
         let (fd, bytes) = (connection().0, vec![0_u8; 200_000]);
         set_option(fd, SOL_SOCKET, SO_SNDBUF, 4_096);
         let count = raw!(SYS_sendto, fd, &bytes[..], bytes.len(), MSG_DONTWAIT, NULL, 0);
-        see!((4_096..200_000).contains(&count));
+        observe!((4_096..200_000).contains(&count));
     }
 
     fn a_second_small_write_waits_for_a_delayed_ack() {
@@ -94,7 +94,7 @@ sequences!(
                 await_byte(a);
                 now(CLOCK_MONOTONIC) - start > 30 * MS
             };
-            see!((0..12).filter(is_slow).count() > 5);
+            observe!((0..12).filter(is_slow).count() > 5);
         }
     }
 
@@ -114,11 +114,11 @@ sequences!(
         let (client, mut peer, mut length) = (dial(&address), [0u8; 16], 99);
         show!(SYS_accept4, listener, NULL, NULL, BAD_FLAG);
         let server = check!(SYS_accept4, listener, &mut peer, &mut length, SOCK_NONBLOCK);
-        see!(length, peer == local(client), local(server) == address);
+        observe!(length, peer == local(client), local(server) == address);
         get(server, 1);
         (peer, length) = ([0; 16], 4);
         show!(SYS_getpeername, client, &mut peer, &mut length);
-        see!(length, peer[..4] == address[..4], peer[4]);
+        observe!(length, peer[..4] == address[..4], peer[4]);
         show!(SYS_connect, client, &address, 16);
         show!(SYS_connect, listener, &address, 16);
         show!(SYS_listen, client, 1);
@@ -127,7 +127,7 @@ sequences!(
     fn refused_then_accepted() {
         let ((server, address), (fd, _)) = (bound(SOCK_STREAM), bound(SOCK_STREAM));
         show!(SYS_connect, fd, &address, 16);
-        see!(option(fd, SOL_SOCKET, SO_ERROR));
+        observe!(option(fd, SOL_SOCKET, SO_ERROR));
         must!(SYS_listen, server, 1);
         show!(SYS_connect, fd, &address, 16);
     }
@@ -135,7 +135,7 @@ sequences!(
     fn connect_without_blocking() {
         let (address, fd) = (listening(0).1, fresh(SOCK_STREAM | SOCK_NONBLOCK));
         show!(SYS_connect, fd, &address, 16);
-        see!(next_edge(edges(fd, EPOLLIN | EPOLLOUT), -1), option(fd, SOL_SOCKET, SO_ERROR));
+        observe!(next_edge(edges(fd, EPOLLIN | EPOLLOUT), -1), option(fd, SOL_SOCKET, SO_ERROR));
         show!(SYS_connect, fd, &address, 16);
         show!(SYS_connect, fd, &address, 16);
     }
@@ -146,7 +146,7 @@ sequences!(
         await_event(fd, POLLOUT);
         for _ in 0..2 {
             ready(fd);
-            see!(option(fd, SOL_SOCKET, SO_ERROR));
+            observe!(option(fd, SOL_SOCKET, SO_ERROR));
         }
         get(fd, 1);
         put(fd, "a");
@@ -159,11 +159,11 @@ sequences!(
         put(a, "abcd");
         show!(SYS_recvfrom, b, &mut bytes, 1, MSG_PEEK, NULL, NULL);
         show!(SYS_recvfrom, b, &mut bytes, 2, MSG_TRUNC, NULL, NULL);
-        see!(text(&bytes), unread(b));
+        observe!(text(&bytes), unread(b));
         later(move || poke(a));
         show!(SYS_recvfrom, b, &mut bytes, 3, MSG_PEEK | MSG_WAITALL, NULL, NULL);
         later(move || close(a));
-        see!(text(&receive_all(b, 8)));
+        observe!(text(&receive_all(b, 8)));
     }
 
     fn half_close() {
@@ -191,9 +191,9 @@ sequences!(
         get(a, 1);
         ready(a);
         let epoll = edges(a, EPOLLIN);
-        see!(next_edge(epoll, -1));
+        observe!(next_edge(epoll, -1));
         show!(SYS_shutdown, a, SHUT_WR);
-        see!(next_edge(epoll, -1));
+        observe!(next_edge(epoll, -1));
         later(move || must!(SYS_shutdown, listener, SHUT_RD));
         show!(SYS_accept, listener, NULL, NULL);
     }
@@ -207,7 +207,7 @@ sequences!(
         await_event(a, POLLHUP);
         put(a, "b");
         show!(SYS_sendto, a, b"c", 1, MSG_NOSIGNAL, NULL, 0);
-        see!(caught());
+        observe!(caught());
         ready(a);
     }
 
@@ -250,7 +250,7 @@ sequences!(
         for _ in 0..2 {
             poke(a);
             dial(&address);
-            see!(
+            observe!(
                 next_edge(data, -1),
                 next_edge(data, 0),
                 next_edge(clients, -1),
@@ -258,16 +258,16 @@ sequences!(
             );
         }
         close(a);
-        see!(next_edge(data, -1));
+        observe!(next_edge(data, -1));
     }
 
     fn back_pressure() {
         let (a, b) = connection();
         let epoll = edges(a, EPOLLOUT);
         for _ in 0..3 {
-            see!(next_edge(epoll, -1));
+            observe!(next_edge(epoll, -1));
             let sent = fill(a) as usize;
-            see!(receive_all(b, sent).len() == sent);
+            observe!(receive_all(b, sent).len() == sent);
         }
     }
 
@@ -284,7 +284,9 @@ sequences!(
         takes(10, || show!(SYS_accept, listener, NULL, NULL));
         set_option(a, SOL_SOCKET, SO_SNDBUF, 65_536);
         let bytes = vec![0u8; 64 << 20];
-        takes(10, || see!((1..64 << 20).contains(&raw!(SYS_write, a, &bytes[..], bytes.len()))));
+        takes(10, || {
+            observe!((1..64 << 20).contains(&raw!(SYS_write, a, &bytes[..], bytes.len())))
+        });
         show!(SYS_setsockopt, a, SOL_SOCKET, SO_RCVTIMEO, &[0i64, 1_000_000], 16);
         show!(SYS_setsockopt, a, SOL_SOCKET, SO_RCVTIMEO, &time, 8);
     }
@@ -294,7 +296,7 @@ sequences!(
         interrupted(0, || show!(SYS_accept, listener, NULL, NULL));
         poke(b);
         await_event(a, POLLIN);
-        interrupted(SA_RESTART, || see!(receive_all(a, 2)));
+        interrupted(SA_RESTART, || observe!(receive_all(a, 2)));
         must!(SYS_setsockopt, a, SOL_SOCKET, SO_RCVTIMEO, &[30i64, 0], 16);
         interrupted(SA_RESTART, || get(a, 1));
     }
@@ -340,9 +342,9 @@ sequences!(
         names.iter().for_each(|(level, name)| set_option(listener, *level, *name, 20_000));
         dial(&address);
         let fd = must!(SYS_accept, listener, NULL, NULL);
-        see!(names.map(|(level, name)| option(fd, level, name)));
-        see!([SO_TYPE, SO_DOMAIN, SO_PROTOCOL].map(|name| option(fd, SOL_SOCKET, name)));
-        see!([fd, listener].map(|fd| option(fd, SOL_TCP, TCP_INFO) as u8));
+        observe!(names.map(|(level, name)| option(fd, level, name)));
+        observe!([SO_TYPE, SO_DOMAIN, SO_PROTOCOL].map(|name| option(fd, SOL_SOCKET, name)));
+        observe!([fd, listener].map(|fd| option(fd, SOL_TCP, TCP_INFO) as u8));
     }
 
     fn option_errors() {
@@ -376,7 +378,7 @@ sequences!(
         show!(SYS_sendfile, a, fd, &mut offset, 9);
         show!(SYS_sendfile, a, fd, &mut offset, 9);
         show!(SYS_sendfile, a, fd, NULL, 3);
-        see!(offset, text(&receive_all(b, 5)));
+        observe!(offset, text(&receive_all(b, 5)));
         get(fd, 1);
         show!(SYS_sendfile, a, fd, UNMAPPED, 1);
         show!(SYS_sendfile, a, fd, &mut -1i64, 1);

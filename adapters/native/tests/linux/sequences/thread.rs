@@ -21,9 +21,9 @@ fn waiter(bits: u32) -> JoinHandle<i64> {
 
 sequences!(
     fn identifiers() {
-        see!(raw!(SYS_gettid) == pid());
+        observe!(raw!(SYS_gettid) == pid());
         let (process, id) = thread(|| (pid(), raw!(SYS_gettid))).join().unwrap();
-        see!(process == pid(), id == pid());
+        observe!(process == pid(), id == pid());
         show!(SYS_sched_yield);
     }
 
@@ -41,17 +41,17 @@ sequences!(
                 });
             }
         });
-        see!(total.into_inner().unwrap());
+        observe!(total.into_inner().unwrap());
     }
 
     fn robust_mutex() {
         let [of_thread, of_child] = [new_robust_mutex(), new_robust_mutex()];
-        see!(thread(move || lock_mutex(of_thread)).join().unwrap(), lock_mutex(of_thread));
+        observe!(thread(move || lock_mutex(of_thread)).join().unwrap(), lock_mutex(of_thread));
         let (reader, writer) = pipe(0);
         let child = fork(|| (lock_mutex(of_child), poke(writer), nap(20_000)));
         await_byte(reader);
         later(move || must!(SYS_kill, child, SIGKILL));
-        see!(lock_mutex(of_child));
+        observe!(lock_mutex(of_child));
         show!(SYS_set_robust_list, NULL, 1);
     }
 
@@ -59,22 +59,22 @@ sequences!(
         static LOCK: AtomicU32 = AtomicU32::new(0);
         let call = |command: c_int| raw!(SYS_futex, &LOCK, command, 0, NULL, NULL, 0);
         let owner = || i64::from(LOCK.load(std::sync::atomic::Ordering::SeqCst) & FUTEX_TID_MASK);
-        see!(call(FUTEX_UNLOCK_PI), call(FUTEX_LOCK_PI), owner() == raw!(SYS_gettid));
-        see!(call(FUTEX_LOCK_PI), call(FUTEX_TRYLOCK_PI));
-        see!(thread(move || [call(FUTEX_TRYLOCK_PI), call(FUTEX_UNLOCK_PI)]).join().unwrap());
+        observe!(call(FUTEX_UNLOCK_PI), call(FUTEX_LOCK_PI), owner() == raw!(SYS_gettid));
+        observe!(call(FUTEX_LOCK_PI), call(FUTEX_TRYLOCK_PI));
+        observe!(thread(move || [call(FUTEX_TRYLOCK_PI), call(FUTEX_UNLOCK_PI)]).join().unwrap());
 
         let waiter = thread(move || {
             (call(FUTEX_LOCK_PI), owner() == raw!(SYS_gettid), call(FUTEX_UNLOCK_PI))
         });
         nap(10);
-        see!(call(FUTEX_UNLOCK_PI), waiter.join().unwrap(), owner());
+        observe!(call(FUTEX_UNLOCK_PI), waiter.join().unwrap(), owner());
     }
 
     fn channel() {
         let (sender, receiver) = mpsc::sync_channel(0);
-        takes(10, || see!(receiver.recv_timeout(Duration::from_millis(10))));
+        takes(10, || observe!(receiver.recv_timeout(Duration::from_millis(10))));
         thread(move || (0..20).try_for_each(|i| sender.send(i)));
-        see!(receiver.iter().collect::<Vec<_>>());
+        observe!(receiver.iter().collect::<Vec<_>>());
     }
 
     fn condition() {
@@ -84,7 +84,7 @@ sequences!(
             *other.0.lock().unwrap() = true;
             other.1.notify_all();
         });
-        see!(*shared.1.wait_while(shared.0.lock().unwrap(), |done| !*done).unwrap());
+        observe!(*shared.1.wait_while(shared.0.lock().unwrap(), |done| !*done).unwrap());
     }
 
     fn spinning() {
@@ -92,7 +92,7 @@ sequences!(
         while WORD.load(SeqCst) == 0 {
             std::hint::spin_loop();
         }
-        see!(WORD);
+        observe!(WORD);
     }
 
     fn names() {
@@ -102,9 +102,9 @@ sequences!(
             text(&bytes)
         };
         show!(SYS_prctl, PR_SET_NAME, c"a name of more than 15 bytes");
-        see!(thread(name).join().unwrap());
+        observe!(thread(name).join().unwrap());
         thread(|| must!(SYS_prctl, PR_SET_NAME, c"other")).join().unwrap();
-        see!(name());
+        observe!(name());
         show!(SYS_prctl, PR_SET_NAME, UNMAPPED);
         show!(SYS_prctl, PR_GET_NAME, NULL);
     }
@@ -114,7 +114,7 @@ sequences!(
         for (clock, flag) in [(CLOCK_MONOTONIC, 0), (CLOCK_REALTIME, FUTEX_CLOCK_REALTIME)] {
             let end = now(clock) + 10 * MS;
             show!(SYS_futex, &WORD, FUTEX_WAIT_BITSET | flag, 0, &span(end), NULL, -1);
-            see!(now(clock) >= end);
+            observe!(now(clock) >= end);
         }
     }
 
@@ -136,7 +136,7 @@ sequences!(
         for count in [1, i32::MAX, 1] {
             show!(SYS_futex, &PARKED, FUTEX_WAKE, count);
         }
-        see!(waiters.map(|waiter| waiter.join().unwrap()));
+        observe!(waiters.map(|waiter| waiter.join().unwrap()));
     }
 
     fn futex_bit_sets() {
@@ -144,7 +144,7 @@ sequences!(
         for bits in [8, 2, 6, 1] {
             show!(SYS_futex, &PARKED, FUTEX_WAKE_BITSET, 9, NULL, NULL, bits);
         }
-        see!(waiters.map(|waiter| waiter.join().unwrap()));
+        observe!(waiters.map(|waiter| waiter.join().unwrap()));
     }
 
     fn futex_requeue() {
@@ -152,7 +152,7 @@ sequences!(
         show!(SYS_futex, &PARKED, FUTEX_REQUEUE, 1, 1, &WORD);
         show!(SYS_futex, &WORD, FUTEX_WAKE, 9);
         show!(SYS_futex, &PARKED, FUTEX_WAKE, 9);
-        see!(waiters.map(|waiter| waiter.join().unwrap()));
+        observe!(waiters.map(|waiter| waiter.join().unwrap()));
     }
 
     fn futex_wake_with_operation() {
@@ -161,7 +161,7 @@ sequences!(
         for _ in 0..2 {
             show!(SYS_futex, &WORD, FUTEX_WAKE_OP, 1, 1, &PARKED, add);
         }
-        see!(PARKED, waiter.join().unwrap());
+        observe!(PARKED, waiter.join().unwrap());
     }
 
     fn futex_across_processes() {

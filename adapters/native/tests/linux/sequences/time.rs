@@ -16,7 +16,7 @@ sequences!(
         for clock in [CLOCK_REALTIME, CLOCK_MONOTONIC, CLOCK_MONOTONIC_RAW, CLOCK_BOOTTIME] {
             let start = now(clock);
             nap(5);
-            see!(now(clock) - start >= 4 * MS);
+            observe!(now(clock) - start >= 4 * MS);
         }
     }
 
@@ -27,14 +27,14 @@ sequences!(
             CLOCK_PROCESS_CPUTIME_ID,
             CLOCK_THREAD_CPUTIME_ID,
         ] {
-            see!([now(clock), library_now(clock), now(clock)].is_sorted());
+            observe!([now(clock), library_now(clock), now(clock)].is_sorted());
         }
     }
 
     fn busy_wait_ends() {
         let end = library_now(CLOCK_MONOTONIC) + MS;
         while library_now(CLOCK_MONOTONIC) < end {}
-        see!(now(CLOCK_MONOTONIC) >= end);
+        observe!(now(CLOCK_MONOTONIC) >= end);
     }
 
     fn clock_errors() {
@@ -48,7 +48,7 @@ sequences!(
     fn resolution() {
         let mut step = [-1i64; 2];
         show!(SYS_clock_getres, CLOCK_MONOTONIC, &mut step);
-        see!(step[0], step[1] > 0);
+        observe!(step[0], step[1] > 0);
         show!(SYS_clock_getres, CLOCK_MONOTONIC, NULL);
         show!(SYS_clock_getres, 99, &mut step);
         show!(SYS_clock_getres, CLOCK_MONOTONIC, UNMAPPED);
@@ -59,8 +59,8 @@ sequences!(
         show!(SYS_gettimeofday, &mut day, NULL);
         show!(SYS_gettimeofday, NULL, NULL);
         let seconds = raw!(SYS_time, &mut stored);
-        see!(seconds == stored, (seconds - day[0]).abs() < 30, day[1] < 1_000_000);
-        see!((span(now(CLOCK_REALTIME))[0] - seconds).abs() < 30);
+        observe!(seconds == stored, (seconds - day[0]).abs() < 30, day[1] < 1_000_000);
+        observe!((span(now(CLOCK_REALTIME))[0] - seconds).abs() < 30);
     }
 
     fn sleep() {
@@ -73,7 +73,7 @@ sequences!(
         for clock in [CLOCK_MONOTONIC, CLOCK_REALTIME] {
             let end = now(clock) + 10 * MS;
             show!(SYS_clock_nanosleep, clock, TIMER_ABSTIME, &span(end), NULL);
-            see!(now(clock) >= end);
+            observe!(now(clock) >= end);
             show!(SYS_clock_nanosleep, clock, TIMER_ABSTIME, &span(0), NULL);
         }
     }
@@ -89,20 +89,20 @@ sequences!(
     fn sleep_interrupted() {
         let mut left = [0i64; 2];
         interrupted(SA_RESTART, || show!(SYS_nanosleep, &[100i64, 0], &mut left));
-        see!((50..=100).contains(&left[0]));
+        observe!((50..=100).contains(&left[0]));
         let mut untouched = [7i64; 2];
         let end = [i64::MAX, 0];
         interrupted(0, || {
             show!(SYS_clock_nanosleep, CLOCK_MONOTONIC, TIMER_ABSTIME, &end, &mut untouched)
         });
-        see!(untouched);
+        observe!(untouched);
         interrupted(0, || show!(SYS_nanosleep, &end, UNMAPPED));
     }
 
     fn alarm_is_replaced() {
         show!(SYS_alarm, 100);
         in_child(|| show!(SYS_alarm, 0));
-        see!((50..=100).contains(&raw!(SYS_alarm, 0)));
+        observe!((50..=100).contains(&raw!(SYS_alarm, 0)));
         show!(SYS_alarm, 0);
     }
 
@@ -110,14 +110,14 @@ sequences!(
         let mut value = [0i64; 4];
         show!(SYS_setitimer, ITIMER_REAL, &[3i64, 4, 100, 0], NULL);
         show!(SYS_getitimer, ITIMER_REAL, &mut value);
-        see!(&value[..2], (50..=100).contains(&value[2]));
+        observe!(&value[..2], (50..=100).contains(&value[2]));
         block(&[SIGALRM]);
         takes(10, || {
             show!(SYS_setitimer, ITIMER_REAL, &[0i64, 0, 0, 10_000], NULL);
             show!(SYS_rt_sigtimedwait, &set(&[SIGALRM]), NULL, NULL, 8);
         });
         show!(SYS_getitimer, ITIMER_REAL, &mut value);
-        see!(value);
+        observe!(value);
     }
 
     fn timers_on_cpu_time_count_only_work() {
@@ -129,13 +129,13 @@ sequences!(
             show!(SYS_setitimer, which, &[0i64, 0, 0, 30_000], NULL);
         }
         nap(60);
-        see!(pending());
+        observe!(pending());
         while pending() != set(&[SIGALRM, SIGPROF, SIGVTALRM]) {
             (0..500).for_each(|_| _ = library_now(CLOCK_MONOTONIC));
         }
         let mut value = [1i64; 4];
         show!(SYS_getitimer, ITIMER_PROF, &mut value);
-        see!(value);
+        observe!(value);
     }
 
     fn interval_timer_errors() {
@@ -151,14 +151,14 @@ sequences!(
             show!(SYS_timer_settime, id, 0, &once(10 * MS), NULL);
             show!(SYS_rt_sigtimedwait, &set(&[SIGUSR1]), &mut info, NULL, 8);
         });
-        see!(info[2], info[6]);
+        observe!(info[2], info[6]);
     }
 
     fn timer_is_read_and_deleted() {
         let (id, mut value) = (timer(), [0i64; 4]);
         show!(SYS_timer_settime, id, 0, &[5i64, 6, 100, 0], NULL);
         show!(SYS_timer_gettime, id, &mut value);
-        see!(&value[..2], (50..=100).contains(&value[2]));
+        observe!(&value[..2], (50..=100).contains(&value[2]));
         in_child(|| show!(SYS_timer_gettime, id, &mut value));
         show!(SYS_timer_delete, id);
         show!(SYS_timer_delete, id);

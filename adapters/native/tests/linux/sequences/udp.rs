@@ -16,7 +16,7 @@ sequences!(
         let epoll = edges(b, EPOLLIN);
         for datagram in ["abc", "", "d"] {
             put(a, datagram);
-            see!(next_edge(epoll, -1), unread(b));
+            observe!(next_edge(epoll, -1), unread(b));
         }
         (0..3).for_each(|_| get(b, 2));
         ready(b);
@@ -29,7 +29,7 @@ sequences!(
         let parts = [part(&mut bytes, 2)];
         let mut header = message(&parts);
         show!(SYS_recvmsg, b, &mut header, 0);
-        see!(from == local(a), text(&bytes), header[6]);
+        observe!(from == local(a), text(&bytes), header[6]);
     }
 
     fn errors() {
@@ -52,7 +52,7 @@ sequences!(
         let epoll = edges(a, EPOLLIN);
         for _ in 0..2 {
             put(a, "a");
-            see!(next_edge(epoll, -1));
+            observe!(next_edge(epoll, -1));
             get(a, 1);
         }
         ready(a);
@@ -84,10 +84,10 @@ sequences!(
         // The length of each message follows its header.
         let mut headers = [&message(&parts)[..], &[0]].concat().repeat(3);
         show!(SYS_sendmmsg, a, &mut headers[..], 2, 0);
-        see!(headers[7], headers[15], headers[23]);
+        observe!(headers[7], headers[15], headers[23]);
         headers[15] = 0;
         show!(SYS_recvmmsg, b, &mut headers[..], 2, 0, NULL);
-        see!(headers[15]);
+        observe!(headers[15]);
         poke(a);
         show!(SYS_recvmmsg, b, &mut headers[..], 3, MSG_WAITFORONE, NULL);
         show!(SYS_recvmmsg, b, &mut headers[..], 3, MSG_DONTWAIT, NULL);
@@ -101,7 +101,7 @@ sequences!(
         request[..2].copy_from_slice(b"lo");
         for command in [SIOCGIFINDEX, SIOCGIFNAME, SIOCGIFFLAGS, SIOCGIFADDR, SIOCGIFNETMASK] {
             show!(SYS_ioctl, fd, command, &mut request);
-            see!(&request[16..24]);
+            observe!(&request[16..24]);
         }
         show!(SYS_ioctl, fd, SIOCGIFINDEX, UNMAPPED);
         show!(SYS_ioctl, fd, SIOCGIFNAME, &mut [0u8; 40]);

@@ -23,7 +23,7 @@ fn show_names(fd: i64) {
     for number in [SYS_getsockname, SYS_getpeername] {
         let (mut address, mut length) = ([0u8; 110], 110);
         show!(number, fd, &mut address, &mut length);
-        see!(length, text(&address[2..]));
+        observe!(length, text(&address[2..]));
     }
 }
 
@@ -44,7 +44,7 @@ fn take(socket: i64, room: i64, flags: i32) -> i64 {
     let mut header = message(&parts);
     [header[4], header[5]] = part(&mut control, room);
     show!(SYS_recvmsg, socket, &mut header, flags);
-    see!(text(&bytes), header[5], header[6], &control[..4]);
+    observe!(text(&bytes), header[5], header[6], &control[..4]);
     control[4].into()
 }
 
@@ -90,7 +90,7 @@ sequences!(
     fn name_is_a_file() {
         let (listener, mut data) = (server(SOCK_STREAM, "s"), blank_status());
         must!(SYS_stat, c"s", &mut data);
-        see!(data.st_mode & S_IFMT);
+        observe!(data.st_mode & S_IFMT);
         check!(SYS_open, c"s", O_RDONLY);
         must!(SYS_rename, c"s", c"t");
         let waiting = client(SOCK_STREAM, "t");
@@ -105,7 +105,7 @@ sequences!(
         let (fd, mut name, mut length) = (unnamed(SOCK_STREAM), path(""), 110);
         show!(SYS_bind, fd, &name, 2);
         must!(SYS_getsockname, fd, &mut name, &mut length);
-        see!(length, name[2]);
+        observe!(length, name[2]);
         must!(SYS_listen, fd, 1);
         show!(SYS_bind, unnamed(SOCK_STREAM), &name, length);
         show!(SYS_connect, unnamed(SOCK_STREAM), &name, length);
@@ -117,7 +117,7 @@ sequences!(
             let (mut from, mut length) = ([0u8; 110], 110);
             show!(SYS_sendto, sender, b"abc", 3, 0, &path("r"), 110);
             show!(SYS_recvfrom, receiver, &mut [0u8; 2], 2, 0, &mut from, &mut length);
-            see!(length, text(&from[2..]));
+            observe!(length, text(&from[2..]));
             put(sender, "a");
         }
         let sender = client(SOCK_DGRAM, "r");
@@ -130,14 +130,14 @@ sequences!(
         let parent = pid() as i32;
         let child = fork(|| {
             let fd = client(SOCK_STREAM, "s");
-            see!(option(fd, SOL_SOCKET, SO_PEERCRED) == parent);
+            observe!(option(fd, SOL_SOCKET, SO_PEERCRED) == parent);
             await_byte(fd);
         });
         let fd = must!(SYS_accept, listener, NULL, NULL);
         let peer = option(fd, SOL_SOCKET, SO_PEERCRED);
         close(fd);
         reap(child);
-        see!(peer == child as i32);
+        observe!(peer == child as i32);
     }
 
     fn credentials_name_the_sender() {
@@ -147,9 +147,9 @@ sequences!(
             let child = fork(|| poke(a));
             reap(child);
             put(a, "own");
-            see!(take(b, 64, MSG_PEEK) == child);
-            see!(take(b, 64, 0) == child);
-            see!(take(b, 64, 0) == pid());
+            observe!(take(b, 64, MSG_PEEK) == child);
+            observe!(take(b, 64, 0) == child);
+            observe!(take(b, 64, 0) == pid());
         }
     }
 
@@ -158,7 +158,7 @@ sequences!(
             let (a, b) = pair(SOCK_STREAM);
             set_option(b, SOL_SOCKET, SO_PASSCRED, 1);
             pass(a, &[a]);
-            see!(take(b, room, 0) == pid());
+            observe!(take(b, room, 0) == pid());
         }
     }
 

@@ -9,12 +9,12 @@ use std::path::Path;
 use std::process::{ChildStderr, ChildStdin, ChildStdout, Command, Output, Stdio};
 use std::sync::Once;
 use std::time::Duration;
-use wasi_host::{End, MOST_MEMORY, MOST_OUTPUT, Turn};
+use wasi_host::{End, MAX_MEMORY, MAX_OUTPUT, Turn};
 
 /// Its input ends with splitbrain, even if that is killed. It then removes a temporary directory, and kills its group.
 const WATCHDOG: &str = r#"trap '' HUP; read -r line; rm -rf -- "$1"; kill -s KILL 0"#;
 /// A turn keeps about this many bytes of standard error: the last ones.
-const MOST_ERRORS: usize = 1 << 20;
+const MAX_ERRORS: usize = 1 << 20;
 
 pub(crate) struct Child {
     process: std::process::Child,
@@ -112,7 +112,7 @@ impl Child {
 
         let is_open = read(&mut self.stdout, &mut turn.stdout);
         self.read_errors(turn);
-        if turn.stdout.len() > MOST_OUTPUT {
+        if turn.stdout.len() > MAX_OUTPUT {
             turn.end = Some(End::TooMuchOutput);
         } else if !is_open {
             self.wait_for_exit(turn);
@@ -123,8 +123,8 @@ impl Child {
     /// Adds what is in the pipe of standard error.
     fn read_errors(&mut self, turn: &mut Turn) {
         self.stderr.take_if(|stderr| !read(stderr, &mut turn.stderr));
-        if turn.stderr.len() > 2 * MOST_ERRORS {
-            turn.stderr.drain(..turn.stderr.len() - MOST_ERRORS);
+        if turn.stderr.len() > 2 * MAX_ERRORS {
+            turn.stderr.drain(..turn.stderr.len() - MAX_ERRORS);
         }
     }
 
@@ -157,7 +157,7 @@ impl Child {
         let stat = std::fs::read_to_string(format!("/proc/{}/stat", self.process.id())).ok()?;
         let fields = Vec::from_iter(stat.rsplit_once(") ")?.1.split(' '));
         let field = |number: usize| fields.get(number - 3)?.parse::<u64>().ok();
-        if field(24)? * rustix::param::page_size() as u64 > MOST_MEMORY {
+        if field(24)? * rustix::param::page_size() as u64 > MAX_MEMORY {
             turn.end = Some(End::OutOfMemory);
         }
         let ticks = field(14)? + field(15)?;
@@ -181,9 +181,9 @@ impl Drop for Child {
 /// Appends what is in a pipe. Returns false at its end.
 fn read(pipe: &mut impl Read, bytes: &mut Vec<u8>) -> bool {
     // More than a pipe holds, but a limit: the writer may be faster than this loop.
-    const MOST: u64 = 2 << 20;
-    match pipe.take(MOST).read_to_end(bytes) {
-        Ok(count) => count as u64 == MOST,
+    const MAX: u64 = 2 << 20;
+    match pipe.take(MAX).read_to_end(bytes) {
+        Ok(count) => count as u64 == MAX,
         Err(why) => why.kind() == ErrorKind::WouldBlock,
     }
 }

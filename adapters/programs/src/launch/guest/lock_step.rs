@@ -14,7 +14,7 @@ use wasi_host::{Clocks, End, Input, Turn};
 pub(crate) const UNSUPPORTED: i32 = 86;
 
 /// The limits of one turn. The processor time does not depend on the load of the machine.
-const MOST_WORK: Duration = Duration::from_secs(5);
+const MAX_WORK: Duration = Duration::from_secs(5);
 const LONGEST_TURN: Duration = Duration::from_secs(30);
 /// Memory and time are checked this often in a long turn, and otherwise after this many turns.
 const CHECK_AFTER: Duration = Duration::from_millis(50);
@@ -142,7 +142,7 @@ impl LockStep {
                 checked = Instant::now();
                 let work = self.child.check(&mut turn);
                 let worked = work.map(|work| work.saturating_sub(*first_work.get_or_insert(work)));
-                if worked > Some(MOST_WORK) || started.elapsed() > LONGEST_TURN {
+                if worked > Some(MAX_WORK) || started.elapsed() > LONGEST_TURN {
                     turn.end.get_or_insert(End::NeverWaits);
                 }
             }

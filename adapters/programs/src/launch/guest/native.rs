@@ -93,8 +93,8 @@ impl Guest for Native {
             self.machine.interrupt_loops(&loops);
         }
         let turn = self.machine.turn(clocks, files);
-        loops::see(&turn, clocks.now);
-        opened::see(&turn);
+        loops::observe(&turn, clocks.now);
+        opened::observe(&turn);
         if let Some((_, crash)) = turn.crashes.last() {
             self.crash = Some(threads::line(crash));
         }
@@ -128,5 +128,5 @@ impl Guest for Native {
 
 // Reports state one limit for all programs.
 const _: () = assert!(
-    native::MOST_MEMORY == wasi_host::MOST_MEMORY && native::MOST_OUTPUT == wasi_host::MOST_OUTPUT
+    native::MAX_MEMORY == wasi_host::MAX_MEMORY && native::MAX_OUTPUT == wasi_host::MAX_OUTPUT
 );

@@ -18,7 +18,7 @@ use wasi_host::{Clocks, End, Input, Turn};
 /// The time between two polls, in nanoseconds: short after a message, and then doubled each time.
 const POLLS: [u64; 2] = [100_000, 5_000_000];
 /// After a longer stall, the simulation does not catch up: its timeouts would pass faster than the program can answer.
-const MOST_LAG: Duration = Duration::from_millis(20);
+const MAX_LAG: Duration = Duration::from_millis(20);
 /// How long the start of a run waits for the first output of a program.
 const LONGEST_START: Duration = Duration::from_secs(5);
 /// The most tapes of runs that passed, and of all runs.
@@ -77,7 +77,7 @@ impl Pace {
 
     fn wait_until(&self, now: Duration) {
         let zero = self.zero.get().unwrap_or_else(Instant::now);
-        let lag = zero.elapsed().saturating_sub(now + MOST_LAG);
+        let lag = zero.elapsed().saturating_sub(now + MAX_LAG);
         self.zero.set(Some(zero + lag));
         std::thread::sleep(now.saturating_sub(zero.elapsed()));
     }

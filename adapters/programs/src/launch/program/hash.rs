@@ -9,7 +9,7 @@ use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 /// A script may lie in a large directory. Only this many entries around it are looked at, the nearest first.
-const MOST_ENTRIES: usize = 2_000;
+const MAX_ENTRIES: usize = 2_000;
 
 pub(crate) fn of_bytes(bytes: &[u8]) -> String {
     let mut hash = Fold::default();
@@ -48,11 +48,11 @@ fn of_tree(path: &Path, endings: &[&str]) -> String {
         false => (of_file(path), path.parent().unwrap_or(path)),
     };
     let mut entries = entries_of(root);
-    for index in 0..MOST_ENTRIES {
+    for index in 0..MAX_ENTRIES {
         let Some(entry) = entries.get(index) else { break };
         if entry.is_file() && endings.contains(&ending(entry).as_str()) {
             hashes += &of_file(entry);
-        } else if entries.len() < MOST_ENTRIES && !entry.is_symlink() {
+        } else if entries.len() < MAX_ENTRIES && !entry.is_symlink() {
             entries.extend(entries_of(entry));
         }
     }

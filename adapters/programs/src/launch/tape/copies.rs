@@ -14,7 +14,7 @@ use std::sync::atomic::Ordering;
 const LATER: usize = 12;
 
 /// The most bytes of the copies of all threads.
-fn most_bytes() -> u64 {
+fn max_bytes() -> u64 {
     let written =
         std::env::var("SPLITBRAIN_COPIES").map(|text| text.trim().parse::<u64>().unwrap_or(0));
     written.unwrap_or(4_096).saturating_mul(1 << 20)
@@ -60,7 +60,7 @@ impl Drop for Copied {
 
 /// Does nothing if a machine cannot be copied, or if there is no room.
 pub(super) fn add(purpose: Purpose, machines: &mut Machines, tape: &Tape) {
-    if most_bytes() == 0
+    if max_bytes() == 0
         || tape.entries.last().is_none_or(|(hash, _)| at(tape.entries.len(), *hash).is_some())
     {
         return;
@@ -77,7 +77,7 @@ pub(super) fn add(purpose: Purpose, machines: &mut Machines, tape: &Tape) {
         let is_later = |copy: &Rc<Copied>| copy.purpose == Purpose::Later;
         while !all.is_empty()
             && (all.iter().filter(|copy| is_later(copy)).count() > LATER
-                || SESSION.tapes.bytes_of_copies.load(Ordering::Relaxed) > most_bytes())
+                || SESSION.tapes.bytes_of_copies.load(Ordering::Relaxed) > max_bytes())
         {
             all.remove(all.iter().position(is_later).unwrap_or(all.len() - 1));
         }

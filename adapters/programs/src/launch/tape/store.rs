@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 /// The most bytes of one tape, and of all.
 pub(crate) const LONGEST: usize = 256 << 20;
-const MOST: usize = 512 << 20;
+const MAX: usize = 512 << 20;
 /// The most tapes that no report needs. The next attempt to shrink a failure may.
 const RECENT: usize = 4;
 
@@ -21,7 +21,7 @@ pub(super) fn add(tape: Arc<Tape>) {
         let entry = known.map_or((tape, false), |index| all.remove(index));
         all.push(entry);
         while all.iter().filter(|(_, is_kept)| !is_kept).count() > RECENT
-            || all.iter().map(|(tape, _)| tape.bytes).sum::<usize>() > MOST
+            || all.iter().map(|(tape, _)| tape.bytes).sum::<usize>() > MAX
         {
             all.remove(all[..all.len() - 1].iter().position(|(_, is_kept)| !is_kept).unwrap_or(0));
         }

@@ -22,7 +22,7 @@ pub(crate) fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> 
     let sent = Vec::from_iter(journal.sent.iter().filter(is_relevant));
     let to_node = sent.iter().filter(|entry| entry.message.dest == Address::Id(node));
 
-    // Start the story where a node first received the value.
+    // Start the counterexample where a node first received the value.
     let mut clues = Vec::from_iter(received.first().map(|entry| describe_receipt(entry, value)));
     let mut ending = String::new();
     if let Some(last) = received.iter().rfind(|entry| entry.node == node) {

@@ -7,14 +7,14 @@ use sockets::Packet;
 use sockets::tcp::Tcp;
 
 #[derive(Default)]
-pub(crate) struct Lives {
+pub(crate) struct Incarnations {
     /// For each machine that has run: when it last started after a power cut, and its uptime then.
     boots: VecMap<NodeId, Option<(Time, u64)>>,
     /// The connections of the machines that were killed, until their restart.
     killed: VecMap<NodeId, Tcp>,
 }
 
-impl Lives {
+impl Incarnations {
     /// Prepares a new machine. `uptime` is asked only after a power cut.
     pub(crate) fn begin(
         &mut self,

@@ -127,7 +127,7 @@ impl Client {
         // The client of `put` and `get` also reports what it has seen of the answers of the store.
         let reply = json::parse(&line);
         if let Some(kind) = reply["about_answers"].as_str() {
-            ctx.run.store_answers.see(kind, &reply["content"]);
+            ctx.run.store_answers.observe(kind, &reply["content"]);
             return Ok(());
         }
 
@@ -145,7 +145,7 @@ impl Client {
             return Ok(());
         }
         let is_cas = asked["type"] == "cas";
-        ctx.run.clients.exchanges.entry(client).or_default().see_reply(&reply);
+        ctx.run.clients.exchanges.entry(client).or_default().on_reply(&reply);
 
         // If the client does not support `cas`, go on without it.
         if is_cas && reply["code"] == UNSUPPORTED {
@@ -155,7 +155,7 @@ impl Client {
         }
 
         if reply["type"] != "error" {
-            ctx.shared.see_success(ctx.now());
+            ctx.shared.on_success(ctx.now());
         }
         ctx.reply(RequestId { client, number: number as u32 }, Json(line));
         Ok(())

@@ -15,7 +15,7 @@ use crate::server::spec::networks;
 use crate::server::spec::roles::Start;
 use containers::compose::Service;
 use native::{
-    Choice, Clocks, Command, Container, End, Host, Job, MOST_MEMORY, Machine, Turn, UPTIME,
+    Choice, Clocks, Command, Container, End, Host, Job, MAX_MEMORY, Machine, Turn, UPTIME,
 };
 use sim_core::fault::FaultKind;
 use sim_core::{Highlight, NodeId, Rng, Span, Time};
@@ -200,13 +200,13 @@ impl Computer {
             machine.log_calls(dump::wants_calls());
             machine.end_turns_at_lines(awaits_lines);
             if let Some(watcher) = watch::watcher() {
-                watcher.see_machine(id, &mut machine);
+                watcher.on_machine(id, &mut machine);
             }
             Ok(machine)
         })?;
 
         if let Some(transcript) = &mut shared.evidence.transcript {
-            transcript.see_boot(id);
+            transcript.on_boot(id);
         }
 
         // Apply the choices of the kernel, which are behaviours that Linux allows, unless the start is still shared.
@@ -216,7 +216,7 @@ impl Computer {
         }
 
         // Give the machine its uptime. It is short only if that is one of the choices.
-        shared.choices.lives.begin(id, &machine, world.now(), || {
+        shared.choices.incarnations.begin(id, &machine, world.now(), || {
             if !choices.contains(&Choice::ShortUptime) {
                 return UPTIME;
             }
@@ -261,8 +261,8 @@ impl Computer {
 
     /// Returns the packets with which Linux closes the connections of killed programs.
     pub(crate) fn kill(&self, shared: &mut RunState) -> Vec<(NodeId, Packet)> {
-        let packets = shared.choices.lives.kill(self.id, &self.machine);
-        capture::see_killed(self.id, &packets);
+        let packets = shared.choices.incarnations.kill(self.id, &self.machine);
+        capture::on_killed(self.id, &packets);
         packets
     }
 
@@ -360,7 +360,7 @@ impl Computer {
                 let text =
                     format!("a message from {from} to {} ({packet}) is lost in the reset", self.id);
                 highlight("resets", text, ctx);
-                ctx.shared.see_end_of_connection_fault(id, ctx.true_now());
+                ctx.shared.on_end_of_connection_fault(id, ctx.true_now());
                 self.receive(from, &reset, ctx);
                 self.send(Vec::from_iter(packet.reset().map(|reset| (from, reset))), ctx);
             }
@@ -386,7 +386,7 @@ impl Computer {
             let text =
                 format!("the held message from {from} reaches {}, {} late", self.id, after.short());
             highlight("held messages", text, ctx);
-            ctx.shared.see_end_of_connection_fault(id, now);
+            ctx.shared.on_end_of_connection_fault(id, now);
             for packet in &packets {
                 self.receive(from, packet, ctx);
             }
@@ -394,7 +394,7 @@ impl Computer {
     }
 
     fn receive(&self, from: NodeId, packet: &Packet, ctx: &mut Ctx<'_>) {
-        capture::see_arrived(ctx.shared.settings.date + ctx.true_now().0, [from, self.id], packet);
+        capture::on_arrived(ctx.shared.settings.date + ctx.true_now().0, [from, self.id], packet);
         if self.id.is_client() && packet.can_be_answer() {
             ctx.run
                 .clients
@@ -405,23 +405,23 @@ impl Computer {
                 .insert(from, ctx.world.now());
         }
 
-        ctx.shared.evidence.connections.see_arrived(packet, ctx.world.true_now());
+        ctx.shared.evidence.connections.on_arrived(packet, ctx.world.true_now());
         if let Some(transcript) = &mut ctx.shared.evidence.transcript {
-            transcript.see_arrived([from, self.id], packet, ctx.world.true_now());
+            transcript.on_arrived([from, self.id], packet, ctx.world.true_now());
         }
         if let Some(message) = packet.message() {
             ctx.shared.ports.links.insert([from, self.id]);
             let facts = &mut ctx.run.facts;
             if facts.terms.usual_participants().contains(&self.id) {
-                facts.transactions.requests.see_message(
+                facts.transactions.requests.on_message(
                     self.id,
                     message.bytes,
                     ctx.world.true_now(),
                 );
             }
             match [from, self.id].map(|end| ctx.shared.settings.end(end).is_under_test) {
-                [true, true] => facts.see_message(from, self.id),
-                [false, true] => facts.see_work(self.id),
+                [true, true] => facts.on_message(from, self.id),
+                [false, true] => facts.on_work(self.id),
                 [_, false] => {}
             }
         }
@@ -431,7 +431,7 @@ impl Computer {
 
     fn send(&self, packets: Vec<(NodeId, Packet)>, ctx: &mut Ctx<'_>) {
         let now = ctx.true_now();
-        capture::see_sent(ctx.shared.settings.date + now.0, self.id, &packets);
+        capture::on_sent(ctx.shared.settings.date + now.0, self.id, &packets);
         dump::write_lines(&self.id, "packets", || {
             packets.iter().map(|(to, packet)| whole(ctx.now(), *to, packet)).collect()
         });
@@ -448,11 +448,11 @@ impl Computer {
             }
 
             ctx.shared.ports.senders.insert(self.id);
-            ctx.shared.connections.see_sent(self.id, &packet, now);
-            ctx.shared.crash_points.see_sent(&packet, now);
-            ctx.shared.evidence.connections.see_sent([self.id, to], &packet, now);
+            ctx.shared.connections.on_sent(self.id, &packet, now);
+            ctx.shared.crash_points.on_sent(&packet, now);
+            ctx.shared.evidence.connections.on_sent([self.id, to], &packet, now);
             if let Some(transcript) = &mut ctx.shared.evidence.transcript {
-                transcript.see_sent([self.id, to], &packet, now);
+                transcript.on_sent([self.id, to], &packet, now);
             }
             ctx.send(to, packet);
         }
@@ -477,9 +477,9 @@ impl Computer {
         ctx.shared.uncopied += took;
 
         // Record what they have done.
-        loops::see(&turn, ctx.true_now().0);
-        opened::see(&turn);
-        ctx.shared.ports.see(self.id, &turn);
+        loops::observe(&turn, ctx.true_now().0);
+        opened::observe(&turn);
+        ctx.shared.ports.observe(self.id, &turn);
         self.note_problems(&turn, ctx);
         if turn.end.is_some() {
             // Drop the files and the packets. How far the machine came before a limit depends on the host, so nothing
@@ -489,7 +489,7 @@ impl Computer {
             turn.wake = None;
         }
         self.collect_evidence(&mut turn, ctx);
-        self.obstacle = self.obstacle.take().or(listing::see_turn(&turn, ctx));
+        self.obstacle = self.obstacle.take().or(listing::on_turn(&turn, ctx));
 
         // Send the packets, and wake up when a held message or a program is due.
         self.send(std::mem::take(&mut turn.packets), ctx);
@@ -567,7 +567,7 @@ impl Computer {
             turn.obstacle.take().map(|why| format!("{} {why}", self.id)).or(self.obstacle.take());
         for name in &turn.missing_processes {
             for id in ctx.shared.operator.freezes_of(self.id, name) {
-                ctx.shared.connections.unfelt.push((id, FaultKind::Freeze));
+                ctx.shared.connections.no_effect.push((id, FaultKind::Freeze));
             }
         }
         for note in &turn.notes {
@@ -596,7 +596,7 @@ impl Drop for Computer {
             run_state::with(|shared| {
                 if shared.may_hang(self.id) || shared.evidence.has_overdue_facts {
                     let threads = self.threads(shared);
-                    shared.see_threads(self.id, threads);
+                    shared.on_threads(self.id, threads);
                 }
             });
         }
@@ -630,12 +630,12 @@ pub(crate) fn describe(end: &End) -> String {
         End::Exited(code) => format!("exited with code {code}"),
         End::Crashed(why) => format!("crashed ({why})"),
         End::NeverWaits => "reached the limit of work without waiting".into(),
-        End::OutOfMemory => format!("needed more than {} MiB of memory", MOST_MEMORY >> 20),
+        End::OutOfMemory => format!("needed more than {} MiB of memory", MAX_MEMORY >> 20),
         End::TooMuchOutput => "reached the limit of output without waiting".into(),
     }
 }
 
-/// Adds an event to the log, and to the stories of the run.
+/// Adds an event to the log, and to the counterexamples of the run.
 pub(crate) fn highlight(kind: &'static str, text: String, ctx: &mut Ctx<'_>) {
     ctx.log(format!("({text})"));
     ctx.shared.evidence.highlights.push(Highlight { at: ctx.true_now(), text, kind });

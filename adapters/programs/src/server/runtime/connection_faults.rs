@@ -73,7 +73,7 @@ pub(crate) struct Connections {
     traps: Vec<Trap>,
     holds: Vec<Hold>,
     /// The faults that have occurred, but have met no message, or no process of their name.
-    pub unfelt: Vec<(FaultId, FaultKind)>,
+    pub no_effect: Vec<(FaultId, FaultKind)>,
 }
 
 fn caller(segment: &Segment) -> SocketId {
@@ -83,21 +83,20 @@ fn caller(segment: &Segment) -> SocketId {
 impl Connections {
     pub(crate) fn new(plan: &Plan, seed: u64) -> Connections {
         let mut planned = Vec::new();
-        for strike in plan.strikes.iter().filter(|strike| strike.fault.kind().is_of_connection()) {
+        for fault in plan.faults.iter().filter(|fault| fault.fault.kind().is_of_connection()) {
             let rng =
-                &mut Rng::named(seed, u64::from(strike.id.fault) << 32 | u64::from(strike.id.nth));
-            let longer = match strike.fault {
+                &mut Rng::named(seed, u64::from(fault.id.fault) << 32 | u64::from(fault.id.nth));
+            let longer = match fault.fault {
                 Fault::HoldConnection { longer: Some(longer), .. } => longer.draw(rng),
                 _ => Span::ZERO,
             };
-            let lasts =
-                if let Lasts::For(lasts) = strike.lasts { lasts } else { Span(plan.heal.0) };
-            planned.push(Planned { id: strike.id, kind: strike.fault.kind(), lasts, longer });
+            let lasts = if let Lasts::For(lasts) = fault.lasts { lasts } else { Span(plan.heal.0) };
+            planned.push(Planned { id: fault.id, kind: fault.fault.kind(), lasts, longer });
         }
         Connections { planned, healed: plan.heal, ..Connections::default() }
     }
 
-    pub(crate) fn see_fault(&mut self, step: &FaultStep<'_>, awaited: &dyn Fn(NodeId) -> Awaited) {
+    pub(crate) fn on_fault(&mut self, step: &FaultStep<'_>, awaited: &dyn Fn(NodeId) -> Awaited) {
         if step.phase != FaultPhase::Starts {
             return;
         }
@@ -113,7 +112,7 @@ impl Connections {
             let until = if awaited == Awaited::IncomingRequest { self.healed } else { until };
             self.traps.push(Trap { fault, node, awaited, until });
         }
-        self.unfelt.push((fault.id, fault.kind));
+        self.no_effect.push((fault.id, fault.kind));
     }
 
     /// Decides what happens to a packet that reaches its machine: it arrives, is held, or turns into a reset.
@@ -142,7 +141,7 @@ impl Connections {
 
         // Use up the trap, and record that its fault has had an effect.
         let Trap { fault, until, .. } = self.traps.remove(index);
-        self.unfelt.retain(|(id, _)| *id != fault.id);
+        self.no_effect.retain(|(id, _)| *id != fault.id);
         if fault.kind == FaultKind::Reset {
             return Fate::Reset(fault.id, Packet::Tcp(Segment { body: Body::Reset, ..*segment }));
         }
@@ -163,7 +162,7 @@ impl Connections {
         Fate::Held(fault.id)
     }
 
-    pub(crate) fn see_sent(&mut self, from: NodeId, packet: &Packet, at: Time) {
+    pub(crate) fn on_sent(&mut self, from: NodeId, packet: &Packet, at: Time) {
         if let Packet::Tcp(segment) = packet
             && let Some(hold) = self.hold_at(from, segment)
         {
@@ -173,7 +172,7 @@ impl Connections {
 
     /// The engine has also counted the faults that have met no message.
     pub(crate) fn count_only_effects(&self, outcome: &mut Outcome) {
-        for (_, kind) in &self.unfelt {
+        for (_, kind) in &self.no_effect {
             outcome.faults.counts.take_back(*kind);
             if let Some(count) = outcome.counts.get_mut("faults-struck") {
                 *count = count.saturating_sub(1);

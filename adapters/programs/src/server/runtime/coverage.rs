@@ -31,13 +31,13 @@ pub(crate) fn measures() -> Vec<OwnMeasure> {
 
 impl Coverage {
     /// After each start and end of a fault.
-    pub(crate) fn see_faults(&mut self, at: Time, is_any_active: bool) {
+    pub(crate) fn on_faults(&mut self, at: Time, is_any_active: bool) {
         self.fault_time += at.since(self.since.unwrap_or(at));
         self.since = is_any_active.then_some(at);
     }
 
     pub(crate) fn report(&mut self, healed: Time, outcome: &mut Outcome) {
-        self.see_faults(healed.min(Time::ZERO + outcome.duration), false);
+        self.on_faults(healed.min(Time::ZERO + outcome.duration), false);
         let all = [
             ("fault-time", Some(self.fault_time.0)),
             ("drivers-passed", self.drivers_passed),

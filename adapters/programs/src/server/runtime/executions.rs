@@ -1,7 +1,7 @@
 //! The runs behind one result: the run itself, and its rehearsals.
 
+use super::fault_free_run::{self, Answers, Break, FaultFreeRun, Question};
 use super::kernel_choices::Machines;
-use super::rehearsal::{self, Answers, Break, Question, Rehearsal};
 use super::repetition::Proofs;
 use super::run_state::{self, RunState};
 use crate::launch::program::permission;
@@ -55,7 +55,7 @@ pub(crate) fn around(job: &Job<'_>, monitor: &dyn Monitor, simulate: Simulate<'_
     let output = executions.run_as_recorded(subject, job.foreign.recorded.as_ref());
     worker().repetition.last_seed.set(Some(job.seed));
     if is_step_by_step && !native::host_limit::is_met() {
-        proofs.see_cold_run(&output.outcome);
+        proofs.on_cold_run(&output.outcome);
     }
 
     // Keep the answers only if neither the user nor the host has interrupted the run, or a rehearsal has shown nothing.
@@ -87,8 +87,8 @@ fn store_answers(key: String, mut found: Answers) {
 
 /// Changes a plan so that no node comes back after a crash.
 fn remove_restarts(job: &mut Job<'_>) {
-    job.plan.strikes.retain(|planned| planned.fault.kind() != FaultKind::Restart);
-    for planned in &mut job.plan.strikes {
+    job.plan.faults.retain(|planned| planned.fault.kind() != FaultKind::Restart);
+    for planned in &mut job.plan.faults {
         if planned.fault.kind().is_crash() {
             planned.lasts = Lasts::Forever;
         }
@@ -100,7 +100,7 @@ impl Executions<'_> {
     fn run_as_recorded(&self, subject: Option<Question>, recorded: Option<&Recorded>) -> RunOutput {
         let own = self.known.borrow().clone();
         let mut stored =
-            recorded.map_or(Vec::new(), |recorded| recorded.other_runs.rehearsals.clone());
+            recorded.map_or(Vec::new(), |recorded| recorded.other_runs.fault_free_runs.clone());
         stored.retain(|(key, _)| own.iter().all(|(known, _)| known != key));
         self.known.borrow_mut().extend(stored.iter().cloned());
 
@@ -154,7 +154,7 @@ impl Executions<'_> {
     /// Runs the other seeds of the command until each log pattern with these keys has matched. Returns whether they do.
     fn match_in_other_seeds(&self, mut keys: Vec<&str>) -> bool {
         let monitor = &|_| self.monitor.is_cancelled(Time::ZERO);
-        for job in rehearsal::other_jobs(self.job) {
+        for job in fault_free_run::other_jobs(self.job) {
             if keys.is_empty() || monitor.is_cancelled(Time::ZERO) {
                 break;
             }
@@ -194,7 +194,7 @@ impl Executions<'_> {
         });
 
         shared.finish_set_up(&output.outcome);
-        let end = shared.rehearsal.end.take();
+        let end = shared.fault_free_run.end.take();
         shared.conclude(&mut output);
         output.outcome.program.files = opened::take();
         (output, end)
@@ -222,7 +222,7 @@ impl Executions<'_> {
             shared.evidence.connections.keep_requests();
             shared.evidence.transcript = Some(Default::default());
         }
-        shared.rehearsal = Rehearsal::new(subject.clone(), self.known.borrow().clone());
+        shared.fault_free_run = FaultFreeRun::new(subject.clone(), self.known.borrow().clone());
         shared
     }
 }

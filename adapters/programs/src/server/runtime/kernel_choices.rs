@@ -1,6 +1,6 @@
 //! Which of Linux's legal answers a run gets.
 
-use super::after_kill::Lives;
+use super::after_kill::Incarnations;
 use crate::server::spec::options::Options;
 use crate::server::spec::placeholders;
 use native::Choice;
@@ -20,7 +20,7 @@ pub(crate) struct Choices {
     chosen: Vec<Choice>,
     /// Those that have changed an answer in this run.
     pub taken: VecSet<Choice>,
-    pub lives: Lives,
+    pub incarnations: Incarnations,
 }
 
 /// How many of four seeds make it.
@@ -88,7 +88,7 @@ impl Choices {
             self.taken.insert(Choice::VanishingNames);
             return None;
         }
-        self.lives.answer(packet)
+        self.incarnations.answer(packet)
     }
 
     /// A server that exits after this may have failed at its first request, and not at its settings.

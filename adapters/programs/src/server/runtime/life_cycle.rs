@@ -66,7 +66,7 @@ pub(crate) struct Exit {
     /// Its restarts so far, the pause before the last one, and how long it has run since.
     pub restarts: u32,
     pub last_pause: Span,
-    pub life: Span,
+    pub incarnation: Span,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -161,7 +161,7 @@ fn after_exit(policy: &Policy, exit: Exit) -> (State, Action) {
     };
 
     match then {
-        Then::Restart if policy.attempts.is_none_or(|most| exit.restarts < most) => {
+        Then::Restart if policy.attempts.is_none_or(|max| exit.restarts < max) => {
             (State::Waiting, Action::Restart(pause(policy, exit)))
         }
         _ if policy.is_optional => (State::Ended, Action::Skip),
@@ -175,7 +175,7 @@ fn after_exit(policy: &Policy, exit: Exit) -> (State, Action) {
 fn pause(policy: &Policy, exit: Exit) -> Span {
     if !policy.backs_off {
         RETRY
-    } else if exit.life >= LONG_LIFE {
+    } else if exit.incarnation >= LONG_LIFE {
         PAUSES.0
     } else {
         (exit.last_pause * 2).clamp(PAUSES.0, PAUSES.1)
@@ -256,7 +256,11 @@ mod tests {
             (always, finished, Restart(ms(100))),
             (always, Exit { last_pause: ms(400), ..failure }, Restart(ms(800))),
             (always, Exit { last_pause: ms(51_200), ..failure }, Restart(ms(60_000))),
-            (always, Exit { last_pause: ms(400), life: ms(10_000), ..failure }, Restart(ms(100))),
+            (
+                always,
+                Exit { last_pause: ms(400), incarnation: ms(10_000), ..failure },
+                Restart(ms(100)),
+            ),
             (twice, Exit { restarts: 1, ..failure }, Restart(ms(100))),
             (twice, Exit { restarts: 2, ..failure }, Exhaust),
             (twice, success, Fail),

@@ -9,7 +9,7 @@ use native::Turn;
 
 /// The most turns with a [spinning thread](Turn::spinning). Each stands for about a second of CPU time. A runtime can
 /// work for long before its program starts, so one of a node that is ready counts several times.
-const MOST_SPINS: u32 = 15;
+const MAX_SPINS: u32 = 15;
 const WEIGHT_IF_READY: u32 = 3;
 
 #[derive(Default)]
@@ -30,7 +30,7 @@ pub(crate) struct Seen {
 
 impl Listing {
     pub(crate) fn is_cut_short(&self) -> bool {
-        self.spins >= MOST_SPINS
+        self.spins >= MAX_SPINS
     }
 }
 
@@ -42,11 +42,11 @@ fn only_lists(ctx: &Ctx<'_>) -> bool {
         && settings.tester.is_none()
         && settings.roles.clients.is_empty()
         && settings.roles.nodes.iter().all(|role| role.patterns.is_empty())
-        && ctx.shared.rehearsal.subject.is_none()
+        && ctx.shared.fault_free_run.subject.is_none()
 }
 
 /// Counts the work of a turn. Returns why the run must end, if this has reached the limit.
-pub(crate) fn see_turn(turn: &Turn, ctx: &mut Ctx<'_>) -> Option<String> {
+pub(crate) fn on_turn(turn: &Turn, ctx: &mut Ctx<'_>) -> Option<String> {
     let statements = &ctx.shared.evidence.statements;
     if ctx.shared.listing.published < statements.count_kinds() {
         ctx.shared.listing.published = statements.count_kinds();

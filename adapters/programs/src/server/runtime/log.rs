@@ -80,7 +80,7 @@ impl Log {
             Vec::from_iter(parts.map(|part| printable(&strip_str(part).to_string(), LOGGED)));
 
         if !lines.is_empty() {
-            self.see_output(ctx.true_now());
+            self.on_output(ctx.true_now());
         }
         for line in &lines {
             self.count += 1;
@@ -113,7 +113,7 @@ impl Log {
             .to_string()
     }
 
-    fn see_output(&mut self, now: Time) {
+    fn on_output(&mut self, now: Time) {
         while self.recent.front().is_some_and(|(at, _)| now.since(*at) > UNTIL_EXIT) {
             self.recent.pop_front();
         }
@@ -178,7 +178,7 @@ impl Log {
         all
     }
 
-    fn quote(&self, is_error: fn(&str) -> bool, most: usize) -> Output {
+    fn quote(&self, is_error: fn(&str) -> bool, max: usize) -> Output {
         if self.last.is_empty() {
             return Output::default();
         }
@@ -190,7 +190,7 @@ impl Log {
             .filter(|_| errors.is_empty() || self.first[0].0 > 1 || errors[0].0 == 1);
         let last =
             self.last.iter().rev().take(if errors.is_empty() { LAST_LINES } else { FIRST_LINES });
-        let errors = errors.iter().take(most).chain(errors.iter().rev().take(most)).copied();
+        let errors = errors.iter().take(max).chain(errors.iter().rev().take(max)).copied();
         let lines =
             VecMap::from_iter(first.chain(errors).chain(last).map(|(number, line)| (number, line)));
         Output(

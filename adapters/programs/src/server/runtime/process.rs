@@ -2,9 +2,8 @@
 
 use super::client::Client;
 use super::computer::{self, Computer};
-use super::rehearsal::Break;
-use super::run_state::{self, RunState};
-use super::run_state::{Complaint, Suspect};
+use super::fault_free_run::Break;
+use super::run_state::{self, Complaint, RunState, Suspect};
 use super::supervisor::Supervisor;
 use super::tester::Tester;
 use crate::launch::watch::HasMachine;
@@ -161,7 +160,7 @@ impl Server {
         let (computer, software) = &mut *running.get();
         enter(|shared, run| {
             let ctx = &mut Ctx { world, shared, run };
-            ctx.run.facts.see_time(ctx.world.true_now());
+            ctx.run.facts.on_time(ctx.world.true_now());
             ctx.shared.watch_set_up(ctx.run);
             ctx.shared.crash_points.leave();
 
@@ -175,11 +174,11 @@ impl Server {
             let step = computer.obstacle.take().map_or(step, |why| Err(why.into()));
             step.unwrap_or_else(|stop| stop.end_run(ctx));
 
-            ctx.shared.see_step(ctx.true_now());
-            if let Some(Break::Asks(_)) = ctx.shared.rehearsal.end {
-                ctx.shared.see_question();
+            ctx.shared.on_step(ctx.true_now());
+            if let Some(Break::Asks(_)) = ctx.shared.fault_free_run.end {
+                ctx.shared.on_question();
             }
-            if tape::has_missed() || ctx.shared.rehearsal.end.is_some() {
+            if tape::has_missed() || ctx.shared.fault_free_run.end.is_some() {
                 ctx.abort(String::new());
             }
         });
@@ -205,7 +204,7 @@ impl Server {
     pub(crate) fn lack_of_progress(nodes: &Nodes<Server>) -> Vec<(&'static str, String)> {
         let survivors = Server::find_survivors(nodes);
         enter(|shared, run| {
-            if !shared.set_up.has_terms || shared.rehearsal.subject.is_some() {
+            if !shared.set_up.has_terms || shared.fault_free_run.subject.is_some() {
                 return Vec::new();
             }
 
@@ -355,7 +354,7 @@ impl Foreign for Server {
     }
 
     fn on_fault(step: &FaultStep<'_>) -> Option<Wake> {
-        run_state::with(|shared| shared.see_fault(step));
+        run_state::with(|shared| shared.on_fault(step));
         step.kind.is_for_servers().then_some(Wake)
     }
     fn is_awaited(fault: u32, line: &str) -> bool {

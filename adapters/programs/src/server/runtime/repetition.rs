@@ -65,7 +65,7 @@ impl Proofs {
     }
 
     /// For the run that follows `must_repeat`.
-    pub(crate) fn see_cold_run(&self, outcome: &Outcome) {
+    pub(crate) fn on_cold_run(&self, outcome: &Outcome) {
         if worker().repetition.expected.take().is_some_and(|digest| digest != outcome.digest) {
             self.is_unsteady.store(true, Ordering::Relaxed);
         }

@@ -9,7 +9,7 @@ use harness::catalogue::Erased;
 use native::LONGEST_RULE;
 use serde::Deserialize;
 use serde_json::Value;
-use sim_core::judge::{Claim, Source};
+use sim_core::judge::{Check, Source};
 use sim_core::outcome::{Finding, Outcome, Rule, RuleKind, Verdict};
 use sim_core::reason::Reason;
 use sim_core::trace::Trace;
@@ -17,12 +17,12 @@ use sim_core::{NodeId, Time};
 use std::collections::BTreeMap;
 
 /// The most rules of a run. Beyond it, as many violated ones are kept.
-const MOST_RULES: usize = 1_000;
+const MAX_RULES: usize = 1_000;
 /// The most characters of a message or a file name, and of details.
 const LONGEST_NAME: usize = 200;
 const LONGEST_DETAILS: usize = 600;
-/// The most values of a violation that its story looks for in the logs.
-const MOST_VALUES: usize = 8;
+/// The most values of a violation that its counterexample looks for in the logs.
+const MAX_VALUES: usize = 8;
 
 /// Values, each with its key.
 pub(crate) type Values = Vec<(String, String)>;
@@ -34,7 +34,7 @@ pub(crate) struct Rules {
     pub is_set_up: bool,
     /// The names of those that are not judged.
     ignored: Vec<String>,
-    skipped: Vec<Claim>,
+    skipped: Vec<Check>,
 }
 
 struct State {
@@ -154,7 +154,7 @@ impl Rules {
     pub(crate) fn skip(&mut self, name: &str) {
         let why = "a test seems to have executed no case";
         self.doubt(name, why);
-        self.skipped.push(Claim::open(Source::Test, name, why));
+        self.skipped.push(Check::open(Source::Test, name, why));
     }
 
     /// Whether a program has passed a rule of its own that could have failed.
@@ -242,7 +242,7 @@ impl Rules {
 
         if let Some(assertion) = line.remove("antithesis_assert") {
             let assertion = serde_json::from_value(assertion).map_err(|_| MALFORMED)?;
-            return self.see(assertion, node, at);
+            return self.observe(assertion, node, at);
         }
         // Reject an assertion that lacks its wrapper.
         if line.contains_key("assert_type") {
@@ -255,7 +255,12 @@ impl Rules {
     }
 
     /// Applies an assertion to its rule. Only the first violation of a rule is kept.
-    fn see(&mut self, assertion: Assertion, node: NodeId, at: Time) -> Result<Line, &'static str> {
+    fn observe(
+        &mut self,
+        assertion: Assertion,
+        node: NodeId,
+        at: Time,
+    ) -> Result<Line, &'static str> {
         let (kind, is_true) = assertion.read_result().ok_or(MALFORMED)?;
         let name = name_for(assertion.title().ok_or(MALFORMED)?);
         let is_hit = assertion.is_hit();
@@ -268,7 +273,7 @@ impl Rules {
         }
 
         // Refuse a new rule beyond the limit. Violations get twice the room, so that they are not lost.
-        let limit = if is_violation { 2 * MOST_RULES } else { MOST_RULES };
+        let limit = if is_violation { 2 * MAX_RULES } else { MAX_RULES };
         if self.by_name.len() >= limit && !self.by_name.contains_key(&name) {
             return Err(
                 "stated more than 1000 rules. The others were ignored; put values into the details",
@@ -377,7 +382,7 @@ fn from_here(file: &str) -> String {
 /// Of a list, only the first item counts: one example explains a violation best.
 fn collect(key: &str, value: &Value, all: &mut Values) {
     match value {
-        _ if all.len() == MOST_VALUES => {}
+        _ if all.len() == MAX_VALUES => {}
         Value::Object(table) => table.iter().for_each(|(key, value)| collect(key, value, all)),
         Value::Array(items) => items.iter().take(1).for_each(|item| collect(key, item, all)),
         Value::Number(number) => all.push((printable(key, 40), number.to_string())),
@@ -434,7 +439,7 @@ mod tests {
         );
         lines.extend([failure, pass]);
         let all = verdicts(&lines);
-        assert_eq!((all[0], all.len()), (Verdict::Broken, MOST_RULES + 2));
+        assert_eq!((all[0], all.len()), (Verdict::Broken, MAX_RULES + 2));
     }
 
     #[test]

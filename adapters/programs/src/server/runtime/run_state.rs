@@ -24,10 +24,10 @@ pub(super) use verdict::{Complaint, Suspect};
 use super::addresses::Addresses;
 use super::connection_faults::Connections;
 use super::deadlines::Deadlines;
+use super::fault_free_run::{FaultFreeRun, Question};
 use super::kernel_choices::{Choices, Machines};
 use super::life_cycle::{self, Action, Event, State};
 use super::operator::{Membership, Operator};
-use super::rehearsal::{Question, Rehearsal};
 use super::requests::Traffic;
 use super::rules::Rules;
 use super::shared_start::{Phase, SharedStart};
@@ -68,7 +68,7 @@ pub(crate) struct RunState {
     pub(super) addresses: Addresses,
     pub(super) crash_points: CrashPoints,
     pub(super) connections: Connections,
-    pub(super) rehearsal: Rehearsal,
+    pub(super) fault_free_run: FaultFreeRun,
     pub(super) set_up: set_up::SetUp,
     /// What the clients and the checks of facts knew at the end. It is empty before.
     run: run::Run,
@@ -218,32 +218,32 @@ impl Cluster for Servers {
             }
         })
     }
-    fn has_story(&self) -> bool {
+    fn has_counterexample(&self) -> bool {
         with(|shared| shared.evidence.transcript.is_some())
     }
     fn value_offset(&self) -> i64 {
         with(|shared| if shared.settings.has_http_client { VALUE_OFFSET } else { 0 })
     }
-    fn see_call(&self, id: RequestId, node: NodeId) {
+    fn on_call(&self, id: RequestId, node: NodeId) {
         with(|shared| {
             if let Some(transcript) = &mut shared.evidence.transcript {
                 transcript.programs.asked.insert(id, node);
             }
         });
     }
-    fn see_blame(&self, cited: &[RequestId], _: bool, all: &[Operation<Requests>]) {
+    fn on_blame(&self, cited: &[RequestId], _: bool, all: &[Operation<Requests>]) {
         with(|shared| {
             if let Some(transcript) = &mut shared.evidence.transcript
                 && shared.settings.has_http_client
             {
-                transcript.see_blame(cited, all);
+                transcript.on_blame(cited, all);
             }
         });
     }
     fn must_all_serve(&self) -> bool {
         with(|shared| shared.settings.must_all_serve)
     }
-    fn see_end(&self, run: run::Run) {
+    fn on_end(&self, run: run::Run) {
         with(|shared| shared.run = run);
     }
     fn must_recover(&self) -> bool {
@@ -290,7 +290,7 @@ impl RunState {
     }
 
     /// Before a run stops for a rehearsal. Both can go on from here.
-    pub(super) fn see_question(&self) {
+    pub(super) fn on_question(&self) {
         if self.start.phase != Phase::Own {
             tape::copy(tape::Purpose::Later);
         }
@@ -305,7 +305,7 @@ impl RunState {
     /// After each step of a node.
     pub(super) fn reach(&mut self, node: NodeId, state: State, point: Option<Point>, at: Time) {
         if matches!(state, State::Ready | State::Ended) {
-            self.crash_points.aim.see_ready(node, at);
+            self.crash_points.aim.on_ready(node, at);
         }
         let Some(point) = point else { return };
         let other = point.transfer.as_ref().map_or(node, |transfer| transfer.other);
@@ -350,7 +350,7 @@ impl RunState {
     }
 
     /// After each step: ends the shared start, and makes the copies that later runs can use.
-    pub(super) fn see_step(&mut self, now: Time) {
+    pub(super) fn on_step(&mut self, now: Time) {
         if let Some(transcript) = &mut self.evidence.transcript {
             transcript.now = now;
         }
@@ -358,7 +358,7 @@ impl RunState {
         if self.start.phase != Phase::Own {
             self.uncopied = Duration::ZERO;
             if self.is_ready() {
-                self.start.see_ready(now);
+                self.start.on_ready(now);
             }
         } else if self.settings.is_attempt
             && now < self.settings.deadlines.healed
@@ -372,9 +372,9 @@ impl RunState {
         {
             self.started_at = Some(now);
             self.evidence.connections.healed = Some(self.settings.deadlines.healed);
-            self.rehearsal.answer(&Question::Starts, true);
+            self.fault_free_run.answer(&Question::Starts, true);
         } else if self.first_call.is_some_and(|first| now > first + run::RECOVERY) {
-            self.rehearsal.answer(&Question::Starts, false);
+            self.fault_free_run.answer(&Question::Starts, false);
         }
     }
 
@@ -409,10 +409,10 @@ impl RunState {
         }) && !self.operator.is_upgrading()
     }
 
-    pub(super) fn see_preparation(&mut self, at: Time) {
+    pub(super) fn on_preparation(&mut self, at: Time) {
         self.is_prepared = true;
         if self.settings.roles.clients.is_empty() {
-            self.see_success(at);
+            self.on_success(at);
         }
     }
 
@@ -451,30 +451,30 @@ impl RunState {
     }
 
     /// Returns whether it is the first one of its fault.
-    pub(super) fn see_disk_error(&mut self, node: NodeId) -> bool {
-        let before = self.evidence.unfelt.len();
+    pub(super) fn on_disk_error(&mut self, node: NodeId) -> bool {
+        let before = self.evidence.no_effect.len();
         self.evidence
-            .unfelt
+            .no_effect
             .retain(|(id, _, nodes)| !(self.active.contains(id) && nodes.contains(&node)));
-        self.evidence.unfelt.len() < before
+        self.evidence.no_effect.len() < before
     }
 
-    pub(super) fn see_success(&mut self, at: Time) {
+    pub(super) fn on_success(&mut self, at: Time) {
         self.has_served = true;
         self.evidence.is_tested |= !self.active.is_empty() && at <= self.settings.deadlines.healed;
     }
 
     /// A reset ends later than the engine knows, and a hold earlier.
-    pub(super) fn see_end_of_connection_fault(&mut self, id: FaultId, at: Time) {
-        self.see_end(id, at);
+    pub(super) fn on_end_of_connection_fault(&mut self, id: FaultId, at: Time) {
+        self.on_end(id, at);
         self.active.retain(|other| *other != id);
         self.evidence
             .coverage
-            .see_faults(at.min(self.settings.deadlines.healed), !self.active.is_empty());
-        self.crash_points.see_effect(id, at);
+            .on_faults(at.min(self.settings.deadlines.healed), !self.active.is_empty());
+        self.crash_points.on_effect(id, at);
     }
 
-    fn see_end(&mut self, id: FaultId, at: Time) {
+    fn on_end(&mut self, id: FaultId, at: Time) {
         if let Some((_, _, end, _)) =
             self.disturbances.iter_mut().rfind(|disturbance| disturbance.0 == id)
         {
@@ -483,11 +483,11 @@ impl RunState {
     }
 
     /// Informs all parts of the run that a fault has occurred, has healed, or has had no effect.
-    pub(crate) fn see_fault(&mut self, step: &FaultStep<'_>) {
-        capture::see_fault(self.settings.date + step.at.0);
+    pub(crate) fn on_fault(&mut self, step: &FaultStep<'_>) {
+        capture::on_fault(self.settings.date + step.at.0);
 
         // A fault ends the shared start.
-        if step.phase != FaultPhase::Idle {
+        if step.phase != FaultPhase::NoEffect {
             self.start.enter(Phase::Own);
             // Put the faults of processes and disks on the tape. The others reach a machine only through its inputs.
             let bypasses_inputs = matches!(
@@ -503,23 +503,23 @@ impl RunState {
         // Pass the step on to those that carry out faults or wait for them.
         self.active.retain(|id| *id != step.id);
         if let Some(fault) = self.settings.faults.get(&step.id) {
-            self.operator.see(step, fault);
+            self.operator.observe(step, fault);
         }
         if step.phase == FaultPhase::Heals {
-            self.see_end(step.id, step.at);
+            self.on_end(step.id, step.at);
         }
-        self.evidence.highlights.extend(self.crash_points.see_fault(step));
-        self.connections.see_fault(step, &|node| self.crash_points.awaited(step.id, node));
+        self.evidence.highlights.extend(self.crash_points.on_fault(step));
+        self.connections.on_fault(step, &|node| self.crash_points.awaited(step.id, node));
         if step.phase == FaultPhase::Starts {
-            self.see_strike(step);
+            self.on_fault_start(step);
         }
 
         let at = step.at.min(self.settings.deadlines.healed);
-        self.evidence.coverage.see_faults(at, !self.active.is_empty());
+        self.evidence.coverage.on_faults(at, !self.active.is_empty());
 
         // Mark each node with a damaged disk as disturbed: after this fault, the cluster may need the damaged data for
         // the first time.
-        if step.phase != FaultPhase::Idle {
+        if step.phase != FaultPhase::NoEffect {
             for past in &mut self.nodes {
                 past.is_disturbed = past.damage.is_some();
             }
@@ -527,13 +527,13 @@ impl RunState {
     }
 
     /// Records a fault that has just occurred.
-    fn see_strike(&mut self, step: &FaultStep<'_>) {
+    fn on_fault_start(&mut self, step: &FaultStep<'_>) {
         let hit_nodes = || step.hit.iter().filter(|node| !node.is_client());
         self.note_fault(step);
 
         // A fault of the disk has no effect until a call meets it.
         if [FaultKind::FullDisk, FaultKind::IoError].contains(&step.kind) {
-            self.evidence.unfelt.push((step.id, step.kind, step.hit.to_vec()));
+            self.evidence.no_effect.push((step.id, step.kind, step.hit.to_vec()));
         }
 
         // Any fault but one of a clock can explain why a service does not answer.

@@ -45,8 +45,8 @@ pub(crate) struct SharedStart {
 
 /// The seeds that have the same start as this one. If the family `grows`, the first ranges are short, so that a short
 /// search has many starts.
-fn family(seed: u64, most: u64, grows: bool) -> Range<u64> {
-    let size = if seed < most && grows { 1 << seed.max(1).ilog2() } else { most };
+fn family(seed: u64, max: u64, grows: bool) -> Range<u64> {
+    let size = if seed < max && grows { 1 << seed.max(1).ilog2() } else { max };
     let first = seed - seed % size;
     first..first.saturating_add(size)
 }
@@ -57,12 +57,12 @@ impl SharedStart {
         // Find how many seeds may share a start. With early faults or drawn clocks, no two starts are the same anyway.
         let starts_differ = options.faults_at_start || job.settings.clocks != Default::default();
         let seeds_per_start = options.seeds_per_start.unwrap_or(SEEDS_PER_START);
-        let most = if starts_differ { 1 } else { u64::from(seeds_per_start) };
+        let max = if starts_differ { 1 } else { u64::from(seeds_per_start) };
 
         // Make the setup a phase of its own only if each node that starts first has one.
         let first_nodes =
             || roles.nodes.iter().filter(|role| role.at == Time::ZERO && role.after.is_empty());
-        let has_setup = most > 1
+        let has_setup = max > 1
             && first_nodes().next().is_some()
             && first_nodes().all(|role| role.setup.is_some());
 
@@ -74,14 +74,14 @@ impl SharedStart {
             || services.has_terminals
             || services.algorithm.is_some()
             || roles.test.as_ref().is_some_and(|test| test.template.is_some());
-        let family = family(job.seed, most, start_matters);
+        let family = family(job.seed, max, start_matters);
 
         let phase = if has_setup { Phase::Setup } else { Phase::Start };
         let warm_up = job.foreign.warm_up.max(options.warm_up).unwrap_or_default();
 
         // List the seeds of the three phases: the setup, the start, and the run's own.
         let seeds = [
-            stable_hash(&("setup", job.seed / (most * STARTS_PER_SETUP))),
+            stable_hash(&("setup", job.seed / (max * STARTS_PER_SETUP))),
             stable_hash(&family.start),
             job.seed,
         ];
@@ -110,14 +110,14 @@ impl SharedStart {
         }
     }
 
-    pub(crate) fn see_first_server(&mut self) {
+    pub(crate) fn on_first_server(&mut self) {
         if self.phase == Phase::Setup {
             tape::copy(Purpose::AfterSetup);
             self.enter(Phase::Start);
         }
     }
 
-    pub(crate) fn see_ready(&mut self, now: Time) {
+    pub(crate) fn on_ready(&mut self, now: Time) {
         if !self.busy_clients.is_empty() && now < *self.waits_since.get_or_insert(now) + PATIENCE {
             return;
         }

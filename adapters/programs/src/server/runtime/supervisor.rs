@@ -13,9 +13,9 @@ mod task;
 mod typing;
 
 use super::computer::{Computer, describe, highlight};
+use super::fault_free_run::Question;
 use super::life_cycle::{Action, Event, State, Status};
 use super::process::{Ctx, Step, Stop};
-use super::rehearsal::Question;
 use super::run_state::{Past, RunState};
 use super::shared_start::Phase;
 use crate::json::{printable, quoted};
@@ -54,7 +54,7 @@ pub(crate) struct Supervisor {
     epoch: Option<u64>,
     logged: log_transactions::Logged,
     copies: copies::Copies,
-    /// The places of the lines that are about to be typed.
+    /// The indices of the lines that are about to be typed.
     to_type: Vec<usize>,
 }
 
@@ -63,7 +63,7 @@ impl Supervisor {
     pub(crate) fn new(ctx: &mut Ctx<'_>) -> Supervisor {
         let id = ctx.id();
         let role = ctx.shared.settings.roles.nodes[id.index()].clone();
-        log_facts::see_start(&role, ctx);
+        log_facts::on_start(&role, ctx);
         ctx.shared.apply(id, Event::MachineLost);
         let past = &ctx.shared.nodes[id.index()];
         if role.policy.lacks_restart && past.starts > 0 && !past.has_ended() {
@@ -205,7 +205,7 @@ impl Supervisor {
             }
             past.listened_in = Some(past.starts);
             past.first_port.get_or_insert(ctx.world.true_now());
-            ctx.shared.rehearsal.answer(&Question::OpensPort(self.id), true);
+            ctx.shared.fault_free_run.answer(&Question::OpensPort(self.id), true);
             ctx.shared.apply(self.id, Event::Sign(Readiness::Port));
         }
         ctx.shared.apply(self.id, Event::Sign(Readiness::AtOnce));
@@ -233,7 +233,7 @@ impl Supervisor {
         }
 
         if !past.was_ready {
-            ctx.shared.rehearsal.see_ready(self.id, ctx.world.true_now());
+            ctx.shared.fault_free_run.on_ready(self.id, ctx.world.true_now());
         }
         let past = self.past_mut(ctx.shared);
         past.was_ready = true;
@@ -273,7 +273,7 @@ impl Supervisor {
     fn read(&mut self, line: &str, ctx: &mut Ctx<'_>) {
         let Role { ready, highlight, .. } = &*self.role;
         if let Some(signs) = ctx.shared.signs() {
-            signs.see_line(self.id, line);
+            signs.on_line(self.id, line);
         }
         if highlight.as_ref().is_some_and(|pattern| pattern.is_match(line)) {
             let text = format!("{} | {}", self.id, printable(&logs::message(line), 300));
@@ -346,9 +346,9 @@ impl Supervisor {
     fn run_server(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
         ctx.files().show_damage();
         if let Some(signs) = ctx.shared.signs() {
-            signs.see_start(self.id);
+            signs.on_start(self.id);
         }
-        ctx.shared.start.see_first_server();
+        ctx.shared.start.on_first_server();
         self.type_at_start();
         self.take_address(ctx);
         self.judge_first_start(ctx);
@@ -382,7 +382,7 @@ impl Supervisor {
         let is_server = self.role.policy.is_container && !self.role.policy.is_job();
         if is_server && past.starts > 0 && !past.was_ready && ctx.shared.has_faults {
             let half = Span(ctx.shared.settings.deadlines.settle.0 / 2);
-            let can_start = ctx.shared.rehearsal.ask(Question::BecomesReady(self.id, half));
+            let can_start = ctx.shared.fault_free_run.ask(Question::BecomesReady(self.id, half));
             self.past_mut(ctx.shared).owes_first_start = can_start;
         }
     }

@@ -7,9 +7,9 @@ mod transitions;
 
 use super::computer::{Computer, describe};
 use super::deadlines::Deadlines;
+use super::fault_free_run::Question;
 use super::log::Log;
 use super::process::{Ctx, Step, Stop};
-use super::rehearsal::Question;
 use super::rules;
 use super::shared_start::Phase;
 use crate::json::{printable, quoted};
@@ -31,7 +31,7 @@ pub(crate) struct Tester {
     steps: Steps,
     /// None after the last one.
     stage: Option<Stage>,
-    /// The commands of this stage that have yet to pass, by their places.
+    /// The commands of this stage that have yet to pass, by their indices.
     pending: VecSet<usize>,
     running: VecMap<Job, Running>,
     /// When each free place for a command can be used.
@@ -399,7 +399,7 @@ impl Tester {
         }
 
         match stage {
-            Stage::First => ctx.shared.see_preparation(now),
+            Stage::First => ctx.shared.on_preparation(now),
             _ if is_skipped => ctx.shared.evidence.rules.skip(stage.name()),
             _ if idle.is_some() => {
                 ctx.shared.evidence.rules.doubt(stage.name(), &idle.unwrap_or_default())

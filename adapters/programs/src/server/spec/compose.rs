@@ -4,7 +4,7 @@ use super::groups;
 use super::options::{OnExit, Options, paths};
 use crate::launch::program::permission;
 use crate::session::{SESSION, lock};
-use crate::workload::MOST_NODES;
+use crate::workload::MAX_NODES;
 use containers::compose::{self, Condition, Project, Restart, Service};
 use std::borrow::Cow;
 use std::path::PathBuf;
@@ -50,9 +50,9 @@ pub(crate) fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
 
     let mut expanded = options.clone();
     let machines = services(&project).count();
-    if machines > MOST_NODES as usize {
+    if machines > MAX_NODES as usize {
         return Err(format!(
-            "the compose file has {machines} services, and at most {MOST_NODES} can run. List others in `without`"
+            "the compose file has {machines} services, and at most {MAX_NODES} can run. List others in `without`"
         ));
     }
 

@@ -3,11 +3,10 @@
 use super::compose;
 use super::networks::{self, Networks};
 use super::options::{FirstStart, Group, Options};
-use crate::workload::MOST_NODES;
+use crate::workload::MAX_NODES;
 use crate::workload::facts::Algorithm;
 use harness::Services;
-use sim_core::CompactSort;
-use sim_core::NodeId;
+use sim_core::{CompactSort, NodeId};
 
 /// The name of the version with which a node has started.
 pub(crate) const ORIGINAL: &str = "original";
@@ -47,12 +46,12 @@ fn numbered(name: &str, count: u32) -> Result<Vec<NodeId>, String> {
 /// The nodes of the groups with a `count`, each with its group and its name. They get the lowest free numbers.
 fn counted(options: &Options) -> Vec<(NodeId, &str, String)> {
     let fixed = options.groups.values().flat_map(|group| &group.nodes).flat_map(|text| words(text));
-    let taken = Vec::from_iter(fixed.flat_map(|name| numbered(name, MOST_NODES)).flatten());
+    let taken = Vec::from_iter(fixed.flat_map(|name| numbered(name, MAX_NODES)).flatten());
     let mut free = (0..).map(NodeId).filter(|node| !taken.contains(node));
     let mut all = Vec::new();
     for (name, group) in options.groups.iter().filter(|(_, group)| group.nodes.is_none()) {
         let count = group.count.unwrap_or(1);
-        for (number, node) in (1..=count.min(MOST_NODES)).zip(&mut free) {
+        for (number, node) in (1..=count.min(MAX_NODES)).zip(&mut free) {
             all.push((
                 node,
                 name.as_str(),
@@ -131,7 +130,7 @@ fn find_mistake(name: &str, group: &Group, options: &Options) -> Option<&'static
     if group.nodes.is_some() {
         return group.count.is_some().then_some("has both `nodes` and `count`; keep one");
     }
-    if group.count.is_some_and(|count| !(1..=MOST_NODES).contains(&count)) {
+    if group.count.is_some_and(|count| !(1..=MAX_NODES).contains(&count)) {
         return Some("needs a `count` from 1 to 100");
     }
 
@@ -191,7 +190,7 @@ fn add_groups(services: &mut Services, options: &Options) {
         if group.nodes.as_deref() == Some("all") {
             continue;
         }
-        let nodes = nodes_named(name, options, MOST_NODES).unwrap_or_default();
+        let nodes = nodes_named(name, options, MAX_NODES).unwrap_or_default();
         services.nodes = nodes.last().map_or(0, |last| last.0 + 1).max(services.nodes);
         if group.leads.as_ref().or(options.leads.as_ref()).is_none_or(String::is_empty) {
             services.never_lead.extend(&nodes);
@@ -209,7 +208,7 @@ fn add_actions(services: &mut Services, options: &Options) {
             services.removals.push(name.clone());
         }
         if let Some(nodes) = &action.random {
-            let nodes = nodes_named(nodes, options, MOST_NODES).unwrap_or_default();
+            let nodes = nodes_named(nodes, options, MAX_NODES).unwrap_or_default();
             services.random_actions.push((name.clone(), nodes));
         }
     }

@@ -10,7 +10,7 @@ use crate::launch::guest::native::files_at_start;
 use crate::launch::program::{self, Launch, permission, surroundings};
 use crate::launch::secrets;
 use crate::session::{SESSION, lock};
-use crate::workload::MOST_NODES;
+use crate::workload::MAX_NODES;
 use harness::External;
 use native::{Command, Exec, HOME, Host, Machine, PROVIDED, Project};
 use sim_core::NodeId;
@@ -222,12 +222,12 @@ impl Installed {
     fn libraries(&self, options: &Options) -> Result<Vec<PathBuf>, String> {
         // Resolve the largest cluster with one client, so that each program has a command line.
         let bin = Some(options.bin.clone().unwrap_or_default());
-        let roles = Roles::new(&Options { bin, ..options.clone() }, MOST_NODES, 1)?;
+        let roles = Roles::new(&Options { bin, ..options.clone() }, MAX_NODES, 1)?;
         let starts = roles.nodes.iter().map(|role| &role.server).chain(&roles.clients);
         let on_host = starts.filter(|start| start.container.is_none());
 
         // Start each program once on a machine of its own, and see which files it loads.
-        let host = Host { id: NodeId(0), nodes: MOST_NODES, clients: 0, processors: None };
+        let host = Host { id: NodeId(0), nodes: MAX_NODES, clients: 0, processors: None };
         let mut all = Vec::new();
         for name in self.programs.keys() {
             let Some(start) = on_host.clone().find(|start| start.bin == *name) else { continue };

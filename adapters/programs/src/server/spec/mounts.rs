@@ -4,7 +4,7 @@ use super::groups::nodes_named;
 use super::images::{self, Directory};
 use super::options::{Options, paths};
 use crate::json::printable;
-use crate::workload::MOST_NODES;
+use crate::workload::MAX_NODES;
 use containers::compose::{Service, Source};
 use containers::volumes::{self, Placed};
 use native::{Content, Mount};
@@ -45,7 +45,7 @@ pub(crate) fn of_services(
     }
     let mut users = Vec::new();
     for ((name, service), image) in services.iter().zip(&images) {
-        let replicas = nodes_named(name, options, MOST_NODES)?.len();
+        let replicas = nodes_named(name, options, MAX_NODES)?.len();
         users.push((*service, replicas, image.as_ref().map(|unpacked| &unpacked.0)));
     }
     let placed = volumes::place(&users, &Path::new(".").canonicalize().unwrap_or_default());

@@ -3,7 +3,7 @@
 use super::compose;
 use super::groups::nodes_named;
 use super::options::Options;
-use crate::workload::MOST_NODES;
+use crate::workload::MAX_NODES;
 use containers::compose::{Project, Service};
 use sim_core::{CompactSort, NodeId};
 
@@ -18,7 +18,7 @@ struct Replica<'a> {
 fn replicas<'a>(project: &'a Project, options: &Options) -> Vec<Replica<'a>> {
     let mut all = Vec::new();
     for (group, service) in compose::services(project) {
-        let nodes = nodes_named(&group, options, MOST_NODES).unwrap_or_default();
+        let nodes = nodes_named(&group, options, MAX_NODES).unwrap_or_default();
         for (number, node) in (1..).zip(nodes) {
             all.push(Replica {
                 node,

@@ -253,8 +253,8 @@ pub(crate) enum Commands {
     Several(Vec<String>),
 }
 
-/// The built-in protocol that `algorithm` names, once a catalogue has resolved the name. It follows from that key, so it
-/// takes no part in comparisons.
+/// The built-in protocol that `algorithm` names, once a catalogue has resolved the name. It follows from that key, so
+/// it takes no part in comparisons.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct AlgorithmModel(pub Option<&'static dyn harness::DynProtocol>);
 
@@ -451,7 +451,7 @@ impl Options {
         super::groups::check(self)?;
 
         // The remaining mistakes show when the roles are resolved, so try that for the largest cluster.
-        self.check_names(crate::workload::MOST_NODES)
+        self.check_names(crate::workload::MAX_NODES)
     }
 
     /// Finds the mistakes that depend on the number of nodes, such as the name of a node that does not exist.

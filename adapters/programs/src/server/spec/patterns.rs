@@ -1,4 +1,7 @@
 //! The patterns that turn log lines into facts.
+//!
+//! An unmodified program cannot report that it has become the leader. So the user's patterns turn its lines into the
+//! same events that built-in protocols report.
 
 use super::groups::nodes_named;
 use super::options::{Group, Options};
@@ -42,7 +45,7 @@ const KEYS: [(Statement, &str); 11] = [
 const NAME: &str = r"[\w.:-]*\w";
 const NAME_OR_URL: &str = r"(?:\w+://[\w.:-]*\w/?|[\w.:-]*\w)";
 /// The time to compile a pattern grows faster than its number of placeholders.
-const MOST_PLACEHOLDERS: usize = 50;
+const MAX_PLACEHOLDERS: usize = 50;
 /// The placeholders that capture a part of a line.
 const CAPTURES: [(&str, &str); 5] = [
     ("leader", NAME_OR_URL),
@@ -141,9 +144,9 @@ pub(crate) fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>,
         let names_of_groups = CAPTURES.map(|(name, _)| name).into_iter().chain(["epoch"]);
         let count: usize =
             names_of_groups.map(|name| text.matches(&format!("{{{name}}}")).count()).sum();
-        if count > MOST_PLACEHOLDERS {
+        if count > MAX_PLACEHOLDERS {
             return Err(format!(
-                "`{key}` has {count} placeholders; write at most {MOST_PLACEHOLDERS}"
+                "`{key}` has {count} placeholders; write at most {MAX_PLACEHOLDERS}"
             ));
         }
 

@@ -4,7 +4,7 @@ use super::groups::nodes_named;
 use super::options::{Options, SHELL};
 use super::placeholders::Placeholders;
 use super::roles::{in_key, pattern};
-use crate::workload::MOST_NODES;
+use crate::workload::MAX_NODES;
 use crate::workload::facts::Algorithm;
 use regex_lite::Regex;
 use sim_core::{Span, Time};
@@ -78,10 +78,10 @@ pub(crate) fn check(options: &Options) -> Result<(), String> {
         return Err("`terminals` already names all programs; remove `bin`, `args`, `root` and `compose`, and give \
                     each group its `nodes`"
             .into());
-    } else if terminals.len() > MOST_NODES as usize
+    } else if terminals.len() > MAX_NODES as usize
         || terminals.iter().any(|command| command.trim().is_empty())
     {
-        return Err(format!("`terminals` needs 1 to {MOST_NODES} commands, and none may be empty"));
+        return Err(format!("`terminals` needs 1 to {MAX_NODES} commands, and none may be empty"));
     }
 
     // Reject a command that would run a compiler. `split` replaces only a plain `go run` or `cargo run` with its

@@ -8,7 +8,7 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 /// Only the start of a larger file is compared.
-const MOST_BYTES: u64 = 1 << 20;
+const MAX_BYTES: u64 = 1 << 20;
 
 /// A command without its numbers.
 pub(crate) struct Shape {
@@ -27,7 +27,7 @@ fn hash_of_file(path: &Path) -> Option<u64> {
     // To open a named pipe would block.
     path.is_file().then_some(())?;
     let mut bytes = Vec::new();
-    std::fs::File::open(path).ok()?.take(MOST_BYTES).read_to_end(&mut bytes).ok()?;
+    std::fs::File::open(path).ok()?.take(MAX_BYTES).read_to_end(&mut bytes).ok()?;
     Some(text_hash(&without_digits(&String::from_utf8_lossy(&bytes))))
 }
 

@@ -1,4 +1,4 @@
-//! The algorithms that a scenario can name. Their promises, faults and quorums come from the shipped models.
+//! The algorithms that a scenario can name. Their promises, faults and quorums come from the built-in models.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Algorithm {

@@ -2,7 +2,7 @@
 
 use super::proposals::{Origin, Proposals};
 use super::terms::{Baseline, Terms, include};
-use super::{Algorithm, Facts, Lives, Numbers};
+use super::{Algorithm, Facts, Incarnations, Numbers};
 use crate::json::quoted;
 use checkers::liveness::CatchUp;
 use checkers::properties::{AGREEMENT, EXACTLY_ONCE};
@@ -93,10 +93,10 @@ impl Facts {
     /// Records a value that a node has applied, from a line without a slot. The value before it names its place in the
     /// order, so all nodes must apply the same value after the same one.
     pub(crate) fn applies(&mut self, node: NodeId, decided: Decided<'_>) {
-        let Facts { decisions, lives, terms, .. } = self;
-        let stops = lives.stops(node);
+        let Facts { decisions, incarnations, terms, .. } = self;
+        let stops = incarnations.stops(node);
         let value = decided.value;
-        lives.see_fact(node);
+        incarnations.on_fact(node);
 
         // Count how often the node has applied this value in its current life. A request must be applied only once.
         let times = decisions.applied.0.entry(format!("{node} {stops} {value}")).or_default();
@@ -113,8 +113,8 @@ impl Facts {
         last_applied.resize(last_applied.len().max(node.index() + 1), None);
         let last =
             last_applied[node.index()].replace(Applied { value: value.into(), times, stops });
-        let last_in_this_life = last.filter(|last| last.stops == stops);
-        match last_in_this_life {
+        let last_in_this_incarnation = last.filter(|last| last.stops == stops);
+        match last_in_this_incarnation {
             None if stops == 0 => {
                 let start = Place { key: "", words: "at the start", name: "", previous: None };
                 self.decides_at(node, &start, decided);
@@ -126,7 +126,7 @@ impl Facts {
                 self.decides_at(node, &Place { key, words, name: "", previous }, decided);
             }
             // A restarted node may go on anywhere, so only a unique value shows its place.
-            _ => decisions.see_unplaced(node, lives.now),
+            _ => decisions.on_unplaced(node, incarnations.now),
         }
 
         if is_repeated_request {
@@ -139,18 +139,18 @@ impl Facts {
         let Decided { value, rest } = decided;
         let place = at.words;
         let number = self.decisions.numbers.of(at.key);
-        self.subjects.see_decision(self.lives.now, node, number, value);
+        self.subjects.on_decision(self.incarnations.now, node, number, value);
         if number as usize > self.decisions.slots.len() {
-            self.see_new_slot(node, at, decided);
+            self.on_new_slot(node, at, decided);
         }
         if !self.decisions.slots[number as usize - 1].nodes.contains(&node) {
-            self.see_result(node);
+            self.on_result(node);
         }
 
-        let Facts { decisions, lives, terms, .. } = self;
+        let Facts { decisions, incarnations, terms, .. } = self;
         decisions.count += 1;
         let catch_up = decisions.catch_up.get_or_insert_with(|| CatchUp::new(terms.healed, true));
-        catch_up.reach(node.0, number, lives.now);
+        catch_up.reach(node.0, number, incarnations.now);
 
         let slot = &mut decisions.slots[number as usize - 1];
         include(&mut slot.nodes, node);
@@ -170,8 +170,8 @@ impl Facts {
     }
 
     /// Adds a slot that is decided for the first time, and checks that its value was proposed.
-    fn see_new_slot(&mut self, node: NodeId, at: &Place<'_>, Decided { value, rest }: Decided<'_>) {
-        let Facts { decisions, lives, terms, .. } = self;
+    fn on_new_slot(&mut self, node: NodeId, at: &Place<'_>, Decided { value, rest }: Decided<'_>) {
+        let Facts { decisions, incarnations, terms, .. } = self;
         let place = at.words;
 
         // The first node that decides a slot defines its value.
@@ -182,14 +182,14 @@ impl Facts {
             place: place.into(),
             value: value.into(),
             rest: rest.into(),
-            at: lives.now,
+            at: incarnations.now,
             nodes: Vec::new(),
         });
 
         // Count it as progress only if it was proposed, because a cluster that decides only no-ops does no work.
         let is_proposed = decisions.proposals.origin(value) != Origin::Unknown;
         if is_proposed || !terms.baseline.decides_typed_values {
-            decisions.last_progress = lives.now;
+            decisions.last_progress = incarnations.now;
             decisions.last_progress_slot = Some(decisions.slots.len() as u64);
             return;
         }
@@ -226,7 +226,7 @@ impl Decisions {
     }
 
     /// If all values repeat, a restarted node can only show that it works.
-    fn see_unplaced(&mut self, node: NodeId, now: Time) {
+    fn on_unplaced(&mut self, node: NodeId, now: Time) {
         if 2 * self.repeated.0.len() >= self.values.0.len()
             && let Some(catch_up) = &mut self.catch_up
         {
@@ -269,12 +269,12 @@ impl Decisions {
     pub(crate) fn gap_of(
         &self,
         node: NodeId,
-        lives: &Lives,
+        incarnations: &Incarnations,
         healed: Time,
     ) -> Option<(u64, String)> {
         for (number, slot) in (1..).zip(&self.slots).take_while(|(_, slot)| slot.at <= healed) {
-            let is_lacking = !slot.nodes.contains(&node) && lives.stops(node) == 0;
-            if is_lacking && slot.nodes.iter().any(|other| lives.stops(*other) == 0) {
+            let is_lacking = !slot.nodes.contains(&node) && incarnations.stops(node) == 0;
+            if is_lacking && slot.nodes.iter().any(|other| incarnations.stops(*other) == 0) {
                 return Some((number, format!("{node} did not learn the decision {}", slot.place)));
             }
         }

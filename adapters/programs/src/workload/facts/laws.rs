@@ -15,8 +15,8 @@ fn facts(algorithm: Algorithm) -> Facts {
 impl Facts {
     /// The node acts on a message. Returns whether it prints its line, or else crashes before it.
     fn acts(&mut self, node: NodeId, rng: &mut Rng) -> bool {
-        self.see_time(self.lives.now + Span::millis(1));
-        self.lives.see_input(node);
+        self.on_time(self.incarnations.now + Span::millis(1));
+        self.incarnations.on_input(node);
 
         let crashes = node != NODES[2] && rng.below(8) == 0;
         if crashes {
@@ -85,12 +85,12 @@ fn a_stop_excuses_a_vote_without_a_line_but_nothing_else_does() {
                 if facts.acts(node, rng) {
                     facts.concludes(node, name, true, &[]);
                     let found =
-                        facts.transactions.check_own_votes(name, &facts.terms, &facts.lives);
+                        facts.transactions.check_own_votes(name, &facts.terms, &facts.incarnations);
                     facts.report(found);
                 }
             }
         }
-        let absence = facts.transactions.absence(&NODES[1..], &facts.terms, &facts.lives);
+        let absence = facts.transactions.absence(&NODES[1..], &facts.terms, &facts.incarnations);
         absence.is_some() || !facts.found.is_empty()
     });
 }

@@ -94,7 +94,7 @@ impl Leaders {
         let shard = &mut self.shards[number - 1];
         shard.beliefs.resize(shard.beliefs.len().max(node.index() + 1), None);
         let old = shard.beliefs[node.index()].replace(belief);
-        self.finished.see_role(node, old, belief);
+        self.finished.on_role(node, old, belief);
         shard
     }
 
@@ -174,12 +174,12 @@ impl Leaders {
     }
 
     /// Its machine is down. It cannot step down, but it is no rival.
-    pub(crate) fn see_crash(&mut self, node: NodeId) {
+    pub(crate) fn on_crash(&mut self, node: NodeId) {
         if self.finished.nodes.contains(&node) {
             return;
         }
         if self.tenure.has_role(node) {
-            self.finished.see_change();
+            self.finished.on_change();
         }
         self.tenure.forget(node);
     }
@@ -223,7 +223,7 @@ impl Leaders {
 
     pub(crate) fn forget(&mut self, node: NodeId) {
         if self.is_elector(node) {
-            self.finished.see_change();
+            self.finished.on_change();
         }
         self.tenure.forget(node);
         for shard in &mut self.shards {

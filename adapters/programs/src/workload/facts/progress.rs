@@ -89,25 +89,25 @@ impl Progress {
 }
 
 impl Facts {
-    pub(crate) fn see_work(&mut self, node: NodeId) {
-        self.lives.see_work(node);
-        self.progress.attempts += u64::from(self.lives.now > self.terms.healed);
-        self.progress.last_request = Some(self.lives.now);
+    pub(crate) fn on_work(&mut self, node: NodeId) {
+        self.incarnations.on_work(node);
+        self.progress.attempts += u64::from(self.incarnations.now > self.terms.healed);
+        self.progress.last_request = Some(self.incarnations.now);
     }
 
     /// A node gets a message from another node.
-    pub(crate) fn see_message(&mut self, from: NodeId, to: NodeId) {
+    pub(crate) fn on_message(&mut self, from: NodeId, to: NodeId) {
         let terms = &self.terms;
         if terms.work == Work::Nothing && terms.baseline.clients.contains(&from) {
-            return self.see_work(to);
+            return self.on_work(to);
         }
 
         // A client that listens for responses looks like any other server. So its messages cannot prove a violation,
         // but they keep a standstill from passing.
         if terms.outsiders.contains(&from) && !terms.outsiders.contains(&to) {
-            self.progress.last_request = Some(self.lives.now);
+            self.progress.last_request = Some(self.incarnations.now);
         }
-        self.lives.see_message(to);
+        self.incarnations.on_message(to);
     }
 
     pub(crate) fn look_at_progress(&mut self, nodes: &Survivors) {
@@ -231,7 +231,7 @@ impl Facts {
     /// Judges a cluster that makes no progress. `is_due` says that its work cannot have run out.
     fn standstill(&mut self, output: &Output, is_due: bool, nodes: &Survivors) -> Option<Standing> {
         let what = output.lack;
-        let Facts { terms, lives, progress, .. } = self;
+        let Facts { terms, incarnations, progress, .. } = self;
 
         // Unless the work is due, only a run without faults shows whether it would go on.
         match progress.endurance {
@@ -251,7 +251,7 @@ impl Facts {
                 return Some(Standing::Unclear(why));
             }
             Endurance::Unknown | Endurance::Wanted => {
-                if lives.now >= terms.recovery_at(33) {
+                if incarnations.now >= terms.recovery_at(33) {
                     progress.endurance = Endurance::Wanted;
                 }
                 return Some(Standing::Untested("the run ended early"));
@@ -296,13 +296,13 @@ impl Facts {
     /// Judges a standstill that a run without faults would not have. It is a violation only if a live node has kept
     /// getting work, or if all nodes are up and need none.
     fn blame_standstill(&self, what: &str, nodes: &Survivors) -> Standing {
-        let Facts { terms, lives, progress, leaders, .. } = self;
+        let Facts { terms, incarnations, progress, leaders, .. } = self;
         if nodes.ended.iter().any(|node| terms.baseline.deciders.contains(node)) {
             return Standing::Untested("a node had exited");
         }
 
         // Look for a live node that has kept getting work in the second half of the recovery time.
-        let gets_work = |node: NodeId| lives.last_work(node) >= Some(terms.recovery_at(50));
+        let gets_work = |node: NodeId| incarnations.last_work(node) >= Some(terms.recovery_at(50));
         if progress.attempts >= ATTEMPTS
             && let Some(worker) = nodes.up.iter().find(|node| gets_work(**node))
         {
@@ -347,7 +347,7 @@ impl Facts {
 
     /// Judges whether each live node that states decisions has learnt those of the others. None if it need not.
     fn catches_up(&mut self, nodes: &Survivors) -> Option<Standing> {
-        let Facts { terms, decisions, lives, progress, .. } = self;
+        let Facts { terms, decisions, incarnations, progress, .. } = self;
 
         // Demand it only if decisions go on after the faults, or if the model of the algorithm promises it.
         let gets_work = terms.work != Work::Nothing && !terms.has_one_decision;
@@ -361,7 +361,7 @@ impl Facts {
         for node in terms.baseline.learners.iter().filter(|node| nodes.up.contains(node)) {
             // Demand each single decision from Paxos: without a log, no snapshot could replace one.
             if terms.algorithm == Some(Algorithm::Paxos)
-                && let Some((slot, gap)) = decisions.gap_of(*node, lives, terms.healed)
+                && let Some((slot, gap)) = decisions.gap_of(*node, incarnations, terms.healed)
             {
                 progress.missed_slot = Some(slot);
                 return Some(Standing::Late(gap));

@@ -53,7 +53,7 @@ pub(super) const LATE_LINE: Span = Span::millis(500);
 impl Facts {
     /// Lists the promises about facts that are not met yet. An entry that names no property only keeps the run going.
     pub(super) fn unfinished(&self) -> Vec<(&'static str, String)> {
-        let Facts { leaders, transactions, terms, lives, survivors, .. } = self;
+        let Facts { leaders, transactions, terms, incarnations, survivors, .. } = self;
         let mut unmet = Vec::new();
 
         // Demand one leader. It must also stay, unless lost heartbeats can unseat any leader.
@@ -69,7 +69,7 @@ impl Facts {
         } else if leaders.is_promised() && leaders.electors() > 0 {
             let lower = leaders.lower_leader(electorate, terms);
             unmet.extend(lower.map(|why| (HIGHEST_LEADS.name, why)));
-            if must_stay && !leaders.tenure.is_stable(lives.now, terms) {
+            if must_stay && !leaders.tenure.is_stable(incarnations.now, terms) {
                 unmet.push(("", String::new()));
             }
         }
@@ -80,7 +80,8 @@ impl Facts {
 
         // A transaction may wait for a node that is down, so all must end only if the cluster is whole.
         if survivors.is_whole() {
-            let doubt = transactions.in_doubt().or_else(|| transactions.surely_lost_vote(lives));
+            let doubt =
+                transactions.in_doubt().or_else(|| transactions.surely_lost_vote(incarnations));
             unmet.extend(doubt.map(|why| (ALL_END.name, why)));
             unmet.extend(transactions.awaits_commit().then(|| ("", String::new())));
             let unknown = transactions.unknown_commit(terms.usual_participants(), terms);
@@ -92,7 +93,7 @@ impl Facts {
     /// Whether a promise is still not met in the second half of the recovery time.
     pub(crate) fn is_long_overdue(&self) -> bool {
         let is_late = |(_, standing): &(&str, Standing)| matches!(standing, Standing::Late(_));
-        self.lives.now >= self.terms.recovery_at(50)
+        self.incarnations.now >= self.terms.recovery_at(50)
             && (self.progress.standings.iter().any(is_late)
                 || self.unfinished().iter().any(|(name, _)| !name.is_empty()))
     }
@@ -157,8 +158,8 @@ impl Facts {
             && transactions.absence(terms.usual_participants(), terms, without_stops).is_some()
     }
 
-    fn see_step(&mut self) {
-        let of_roles = self.leaders.see_roles(self.lives.now, &self.terms);
+    fn on_step(&mut self) {
+        let of_roles = self.leaders.on_roles(self.incarnations.now, &self.terms);
         self.report(of_roles);
 
         let is_saga = self.terms.algorithm == Some(Algorithm::Saga);
@@ -168,10 +169,11 @@ impl Facts {
             self.report(Some(property.violation(why)));
         }
 
-        let Facts { transactions, terms, lives, .. } = &*self;
-        let is_due = lives.now >= (terms.healed + LATE_LINE).min(terms.recovery_at(50));
+        let Facts { transactions, terms, incarnations, .. } = &*self;
+        let is_due = incarnations.now >= (terms.healed + LATE_LINE).min(terms.recovery_at(50));
         if is_due && !self.has_checked_participants {
-            if let Some((name, why)) = transactions.find_absence(&terms.participants, terms, lives)
+            if let Some((name, why)) =
+                transactions.find_absence(&terms.participants, terms, incarnations)
             {
                 self.subjects.turn_to(Topic::Transaction(name.into()));
                 self.report(Some(property.violation(why)));
@@ -197,8 +199,8 @@ impl<P: Process> Invariant<P> for Stated {
 
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         run::with(|run| {
-            run.facts.see_time(step.at);
-            run.facts.see_step();
+            run.facts.on_time(step.at);
+            run.facts.on_step();
             run.facts.found.pop().map_or(Ok(()), Err)
         })
     }
@@ -208,22 +210,22 @@ impl<P: Process> Invariant<P> for Stated {
         let live = checkers::liveness::live(nodes, None);
         run::with(|run| {
             let facts = &mut run.facts;
-            facts.see_time(step.at);
+            facts.on_time(step.at);
 
             // Idle nodes take no steps, so their roles must be judged before a crash ends them.
-            let of_roles = facts.leaders.see_roles(step.at, &facts.terms);
+            let of_roles = facts.leaders.on_roles(step.at, &facts.terms);
             facts.report(of_roles);
 
             facts.leaders.tenure.disturbed = step.at;
-            if step.phase != FaultPhase::Idle {
+            if step.phase != FaultPhase::NoEffect {
                 facts.progress.last_fault = step.at;
             }
             if !matches!(step.kind.disturbs(), Disturbs::Links | Disturbs::Messages) {
-                facts.lives.disturbed.extend(step.hit.iter().copied());
+                facts.incarnations.disturbed.extend(step.hit.iter().copied());
             }
             for node in (0..nodes.len() as u32).map(NodeId).filter(|node| !live.contains(node)) {
-                facts.lives.see_stop(node);
-                facts.leaders.see_crash(node);
+                facts.incarnations.on_stop(node);
+                facts.leaders.on_crash(node);
                 facts.transactions.forget(node);
             }
         });

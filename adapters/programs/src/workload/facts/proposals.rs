@@ -3,7 +3,7 @@
 use super::Numbers;
 
 /// The most words of a value that are compared with the typed lines.
-const MOST_WORDS: usize = 32;
+const MAX_WORDS: usize = 32;
 
 #[derive(Default)]
 pub(crate) struct Proposals {
@@ -47,7 +47,7 @@ impl Proposals {
         }
 
         self.endings.of(bare(line));
-        for (space, _) in line.match_indices(' ').take(MOST_WORDS) {
+        for (space, _) in line.match_indices(' ').take(MAX_WORDS) {
             self.endings.of(bare(&line[space..]));
         }
     }
@@ -69,7 +69,7 @@ impl Proposals {
     pub(crate) fn typed_length(&self, text: &str) -> usize {
         let mut length = 0;
         let mut end = 0;
-        for word in text.split_inclusive(' ').take(MOST_WORDS) {
+        for word in text.split_inclusive(' ').take(MAX_WORDS) {
             end += word.len();
             let start = text[..end].trim_end_matches(|letter: char| !letter.is_alphanumeric());
             if start.contains(' ') && self.endings.has(bare(start)) {

@@ -91,7 +91,7 @@ impl Facts {
     pub(crate) fn does(&mut self, node: NodeId, saga: &str, step: Option<&str>) {
         self.transactions.takes_part(node, saga);
         self.sagas.steps += 1;
-        let index = self.sagas.begins(node, saga, self.lives.now);
+        let index = self.sagas.begins(node, saga, self.incarnations.now);
         let saga = &mut self.sagas.all[index];
         let name = step_name(node, step);
         if !self.sagas.step_names.contains(&name) {
@@ -102,7 +102,7 @@ impl Facts {
             Some(step) if step.is_undone => (UNDO_WHAT_WAS_DONE, "after its compensation"),
             Some(_) => (STEPS_ONCE, "twice"),
             None => {
-                let done = Some(self.lives.now);
+                let done = Some(self.incarnations.now);
                 let is_late = saga.steps.iter().any(|step| step.is_undone);
                 return saga.steps.push(Step { name, node, done, is_late, is_undone: false });
             }
@@ -113,9 +113,9 @@ impl Facts {
 
     /// Records the compensation of a step. Each step that was done is undone at most once, in reverse order.
     pub(crate) fn undoes(&mut self, node: NodeId, saga: &str, step: Option<&str>) {
-        let Facts { sagas, lives, .. } = self;
+        let Facts { sagas, incarnations, .. } = self;
         sagas.compensations += 1;
-        let index = sagas.begins(node, saga, lives.now);
+        let index = sagas.begins(node, saga, incarnations.now);
         let saga = &mut sagas.all[index];
         let name = step_name(node, step);
 
@@ -143,7 +143,7 @@ impl Facts {
             });
             sagas.unfounded.push(node);
             let missing_lines = sagas.unfounded.iter().filter(|other| **other == node).count();
-            if missing_lines > lives.stops(node) {
+            if missing_lines > incarnations.stops(node) {
                 mistake = Some((UNDO_WHAT_WAS_DONE, "although it was not done".into()));
             }
         }
@@ -175,7 +175,7 @@ impl Facts {
     }
 
     pub(crate) fn ends_saga(&mut self, node: NodeId, saga: &str, commits: bool) {
-        let index = self.sagas.begins(node, saga, self.lives.now);
+        let index = self.sagas.begins(node, saga, self.incarnations.now);
         self.sagas.all[index].commits = Some(commits);
         self.check_atomicity(index);
     }
@@ -228,8 +228,8 @@ impl Facts {
         for Step { name, node, done, .. } in saga.steps.iter().filter(|step| !step.is_undone) {
             silent.push(*node);
             let lines = silent.iter().filter(|other| *other == node).count();
-            let may_know = self.lives.stops_after_input(*node, done.unwrap_or_default()) > 0;
-            if !may_know || lines > self.lives.stops(*node) {
+            let may_know = self.incarnations.stops_after_input(*node, done.unwrap_or_default()) > 0;
+            if !may_know || lines > self.incarnations.stops(*node) {
                 return Standing::Late(format!(
                     "saga {} failed, but {name} was not undone",
                     saga.name
@@ -245,7 +245,7 @@ impl Facts {
     /// For a saga without an outcome.
     fn end_of(&self, saga: &Saga) -> Standing {
         let mut enders = self.deciders.iter().chain([&saga.starter]);
-        let stopped = enders.find(|node| self.lives.stops_since(**node, saga.begun) > 0);
+        let stopped = enders.find(|node| self.incarnations.stops_since(**node, saga.begun) > 0);
         let in_effect = saga.steps.iter().filter(|step| !step.is_undone).count();
         let is_half_done = (1..self.terms.baseline.steps).contains(&in_effect);
 

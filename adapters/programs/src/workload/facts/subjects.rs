@@ -39,21 +39,21 @@ struct Stated {
 
 impl Subjects {
     /// The next facts come from this line.
-    pub(crate) fn see_line(&mut self, line: &str) {
+    pub(crate) fn on_line(&mut self, line: &str) {
         self.topic = None;
         if self.keeps_lines {
             line.clone_into(&mut self.line);
         }
     }
 
-    pub(super) fn see_decision(&mut self, at: Time, node: NodeId, slot: u64, value: &str) {
-        self.see_fact(at, node, Topic::Slot(slot));
+    pub(super) fn on_decision(&mut self, at: Time, node: NodeId, slot: u64, value: &str) {
+        self.on_fact(at, node, Topic::Slot(slot));
         if let Some(stated) = self.stated.last_mut() {
             stated.value = value.into();
         }
     }
 
-    pub(crate) fn see_fact(&mut self, at: Time, node: NodeId, topic: Topic) {
+    pub(crate) fn on_fact(&mut self, at: Time, node: NodeId, topic: Topic) {
         if self.keeps_lines {
             let quote = (at, node, self.line.clone());
             self.stated.push(Stated { topic: topic.clone(), quote, value: String::new() });
@@ -66,7 +66,7 @@ impl Subjects {
         self.topic = Some(topic);
     }
 
-    pub(super) fn see_violation(&mut self, property: &'static str) {
+    pub(super) fn on_violation(&mut self, property: &'static str) {
         if self.blamed.iter().all(|(known, _)| *known != property) {
             self.blamed.extend(self.topic.clone().map(|topic| (property, topic)));
         }
@@ -127,7 +127,7 @@ impl Facts {
         if of_leaders.iter().any(|known| known.name == property) {
             Some(Topic::Leaders)
         } else if property == ALL_END.name {
-            self.transactions.unended(&self.lives).map(transaction)
+            self.transactions.unended(&self.incarnations).map(transaction)
         } else if property == COMMITS_AGAIN.name {
             self.transactions.first_after_faults().map(transaction)
         } else if property == SAGAS_END.name {

@@ -3,7 +3,7 @@
 mod requests;
 mod votes;
 
-use super::{Lives, Numbers};
+use super::{Incarnations, Numbers};
 use crate::json::quoted;
 use checkers::safety::AtomicCommitment;
 use sim_core::{Fact, NodeId, Property, Time, Violation};
@@ -162,7 +162,7 @@ impl Transactions {
             true => quoted(&format!("{name} (number {transaction})")),
             false => quoted(name),
         };
-        let conflicts = self.checker.violations_named(node, (transaction, &shown), commits);
+        let conflicts = self.checker.violations_named(node, transaction, &shown, commits);
         let violations = conflicts.into_iter().chain(state.lacks_yes(name, participants)).collect();
         (is_new.then_some(Fact::Concludes { transaction, commits }), violations)
     }
@@ -206,12 +206,12 @@ impl Transactions {
     }
 
     /// Describes a lost vote, unless its node has stopped again when it may have stored the commit.
-    pub(crate) fn missed_commit(&self, lives: &Lives) -> Option<String> {
+    pub(crate) fn missed_commit(&self, incarnations: &Incarnations) -> Option<String> {
         let is_missed = |&&Forgotten { vote: (node, number), may_know_commit }: &&Forgotten| {
             let ended = self.all[number as usize - 1].ended;
             self.is_committed(number)
                 && !may_know_commit
-                && lives.stops_after_input(node, ended) == 0
+                && incarnations.stops_after_input(node, ended) == 0
         };
         let (node, transaction) = self.forgotten.iter().find(is_missed)?.vote;
         Some(format!(
@@ -221,10 +221,11 @@ impl Transactions {
     }
 
     /// A lost vote whose node got no message before it stopped. So it cannot have stored the commit without a line.
-    fn find_lost_vote(&self, lives: &Lives) -> Option<(NodeId, u64)> {
+    fn find_lost_vote(&self, incarnations: &Incarnations) -> Option<(NodeId, u64)> {
         for &Forgotten { vote: (node, number), .. } in &self.forgotten {
             let voted = self.all[number as usize - 1].first_yes(node)?;
-            let may_know = lives.stops_after_input(node, voted) > 0 || lives.may_coordinate(node);
+            let may_know = incarnations.stops_after_input(node, voted) > 0
+                || incarnations.may_coordinate(node);
             if self.is_committed(number) && !may_know {
                 return Some((node, number));
             }
@@ -232,8 +233,8 @@ impl Transactions {
         None
     }
 
-    pub(crate) fn surely_lost_vote(&self, lives: &Lives) -> Option<String> {
-        let (node, number) = self.find_lost_vote(lives)?;
+    pub(crate) fn surely_lost_vote(&self, incarnations: &Incarnations) -> Option<String> {
+        let (node, number) = self.find_lost_vote(incarnations)?;
         let name = quoted(self.numbers.name(number));
         Some(format!(
             "{node} voted yes on transaction {name} and restarted. It committed elsewhere, but not at {node}"
@@ -241,8 +242,9 @@ impl Transactions {
     }
 
     /// The name of the transaction that violates `all-end`.
-    pub(crate) fn unended(&self, lives: &Lives) -> Option<&str> {
-        let (_, number) = self.doubts.first().copied().or_else(|| self.find_lost_vote(lives))?;
+    pub(crate) fn unended(&self, incarnations: &Incarnations) -> Option<&str> {
+        let (_, number) =
+            self.doubts.first().copied().or_else(|| self.find_lost_vote(incarnations))?;
         Some(self.numbers.name(number))
     }
 
@@ -299,7 +301,7 @@ mod tests {
             assert_eq!(all.has_unstated_commit(), is_missed, "{events}");
             let is_lost = is_missed && !before.contains('c') && after.starts_with('r');
             assert_eq!(all.has_lost_vote(), is_lost, "{events}");
-            assert_eq!(all.missed_commit(&Lives::default()).is_some(), is_lost, "{events}");
+            assert_eq!(all.missed_commit(&Incarnations::default()).is_some(), is_lost, "{events}");
             assert_eq!(all.awaits_commit(), is_missed, "{events}");
             all.has_clients = true;
             assert_eq!(all.awaits_commit(), is_lost, "{events}");

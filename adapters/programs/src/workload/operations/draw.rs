@@ -76,7 +76,7 @@ impl Drawn {
         }
 
         // Give each third seed large numbers, with which two mistakes in a sum rarely cancel each other.
-        let most = if self.seed % 3 == 2 { 100 } else { 5 };
+        let max = if self.seed % 3 == 2 { 100 } else { 5 };
 
         match load.workload {
             Workload::Echo => Op::Echo(format!("Please echo {}", rng.below(128))),
@@ -100,8 +100,8 @@ impl Drawn {
             Workload::Bank => transfer(load, rng),
             Workload::Broadcast => Op::Broadcast(self.values.next(rng)),
             Workload::GSet => Op::Add(self.values.next(rng)),
-            Workload::GCounter => Op::Add(rng.below(most) as i64),
-            Workload::PnCounter => Op::Add(rng.below(2 * most) as i64 - most as i64),
+            Workload::GCounter => Op::Add(rng.below(max) as i64),
+            Workload::PnCounter => Op::Add(rng.below(2 * max) as i64 - max as i64),
         }
     }
 

@@ -242,9 +242,9 @@ impl Load {
             ("accounts", self.accounts, 2, 1_000),
             ("balance", self.balance, 1, 1_000_000),
         ];
-        let (key, _, least, most) =
-            limits.into_iter().find(|(_, value, least, most)| !(*least..=*most).contains(value))?;
-        Some(format!("`{key}` must be from {least} to {most}"))
+        let (key, _, min, max) =
+            limits.into_iter().find(|(_, value, min, max)| !(*min..=*max).contains(value))?;
+        Some(format!("`{key}` must be from {min} to {max}"))
     }
 
     /// The sum of all balances of a bank.

@@ -2,7 +2,7 @@
 
 use super::fs::{self, File};
 use super::paths::prepare;
-use crate::record::{at, note, see, status};
+use crate::record::{at, note, observe, status};
 use std::io::{IoSlice, Result, SeekFrom};
 use std::pin::Pin;
 use tokio::io::{AsyncReadExt, AsyncSeek, AsyncSeekExt, AsyncWriteExt};
@@ -28,12 +28,12 @@ async fn failing() -> Result<File> {
 
 async fn flush_reports_a_late_error() -> Result<()> {
     let mut a = failing().await?;
-    see(a.sync_all().await);
-    see(a.sync_data().await);
+    observe(a.sync_all().await);
+    observe(a.sync_data().await);
     status(a.metadata().await);
-    see(a.try_clone().await?.flush().await);
-    see(a.read(&mut [0]).await);
-    see(a.rewind().await);
+    observe(a.try_clone().await?.flush().await);
+    observe(a.read(&mut [0]).await);
+    observe(a.rewind().await);
     note([a.flush().await.is_ok(), a.flush().await.is_ok()]);
     Ok(())
 }
@@ -46,22 +46,22 @@ async fn write_reports_a_late_error() -> Result<()> {
 }
 
 async fn file_errors_without_a_kind() -> Result<()> {
-    see(failing().await?.flush().await);
-    see(File::create(at("n")).await?.read(&mut [0]).await);
+    observe(failing().await?.flush().await);
+    observe(File::create(at("n")).await?.read(&mut [0]).await);
     Ok(())
 }
 
 async fn calls_wait_for_a_write() -> Result<()> {
     let mut a = open().await?;
-    see(a.write(b"x").await);
-    see(a.read_u8().await);
+    observe(a.write(b"x").await);
+    observe(a.read_u8().await);
     a.write_all(b"longer").await?;
     note(a.metadata().await?.len());
-    see(a.write(b"x").await);
+    observe(a.write(b"x").await);
     a.set_len(3).await?;
-    see(a.write(b"x").await);
+    observe(a.write(b"x").await);
     a.sync_all().await?;
-    see(fs::read_to_string(at("f")).await);
+    observe(fs::read_to_string(at("f")).await);
     Ok(())
 }
 
@@ -76,12 +76,12 @@ async fn dropped_file_is_written() -> Result<()> {
 async fn seeks() -> Result<()> {
     let mut a = open().await?;
     for to in [SeekFrom::Current(-1), SeekFrom::Start(u64::MAX), SeekFrom::End(2)] {
-        see(a.seek(to).await);
+        observe(a.seek(to).await);
     }
-    see(a.write(b"x").await);
-    see(Pin::new(&mut a).start_seek(SeekFrom::Start(0)));
-    see(a.stream_position().await);
-    see(fs::read_to_string(at("f")).await);
+    observe(a.write(b"x").await);
+    observe(Pin::new(&mut a).start_seek(SeekFrom::Start(0)));
+    observe(a.stream_position().await);
+    observe(fs::read_to_string(at("f")).await);
     Ok(())
 }
 
@@ -89,8 +89,8 @@ async fn removed_while_open() -> Result<()> {
     let (mut a, mut b) = (open().await?, File::open(at("d/g")).await?);
     fs::rename(at("d/g"), at("f")).await?;
     fs::remove_file(at("f")).await?;
-    see(a.read(&mut [0; 9]).await);
-    see(b.read(&mut [0; 9]).await);
+    observe(a.read(&mut [0; 9]).await);
+    observe(b.read(&mut [0; 9]).await);
     Ok(())
 }
 
@@ -98,10 +98,10 @@ async fn append() -> Result<()> {
     prepare().await?;
     let mut a = File::options().append(true).open(at("f")).await?;
     for bytes in ["", "!"] {
-        see(a.write(bytes.as_bytes()).await);
-        see(a.stream_position().await);
+        observe(a.write(bytes.as_bytes()).await);
+        observe(a.stream_position().await);
     }
-    see(fs::read_to_string(at("f")).await);
+    observe(fs::read_to_string(at("f")).await);
     Ok(())
 }
 
@@ -109,20 +109,20 @@ async fn lengths_and_clones() -> Result<()> {
     let mut a = open().await?;
     let mut b = a.try_clone().await?;
     a.seek(SeekFrom::End(0)).await?;
-    see(a.set_len(2).await);
-    see(a.set_len(u64::MAX).await);
-    see(File::open(at("f")).await?.set_len(0).await);
-    see(b.stream_position().await);
-    see(fs::read_to_string(at("f")).await);
+    observe(a.set_len(2).await);
+    observe(a.set_len(u64::MAX).await);
+    observe(File::open(at("f")).await?.set_len(0).await);
+    observe(b.stream_position().await);
+    observe(fs::read_to_string(at("f")).await);
     Ok(())
 }
 
 async fn large_transfers() -> Result<()> {
     let (mut a, mut bytes) = (open().await?, vec![0; 3 << 20]);
-    see(a.write(&bytes).await);
-    see(a.write(b"x").await);
+    observe(a.write(&bytes).await);
+    observe(a.write(b"x").await);
     a.rewind().await?;
-    see(a.read(&mut bytes).await);
+    observe(a.read(&mut bytes).await);
     Ok(())
 }
 
@@ -130,10 +130,10 @@ async fn own_buffer_size() -> Result<()> {
     let mut a = open().await?;
     a.set_max_buf_size(3);
     note(a.try_clone().await?.max_buf_size());
-    see(a.read(&mut [0; 9]).await);
-    see(a.write_vectored(&[IoSlice::new(b"ab"), IoSlice::new(b"cd")]).await);
+    observe(a.read(&mut [0; 9]).await);
+    observe(a.write_vectored(&[IoSlice::new(b"ab"), IoSlice::new(b"cd")]).await);
     a.flush().await?;
-    see(fs::read_to_string(at("f")).await);
+    observe(fs::read_to_string(at("f")).await);
     Ok(())
 }
 
@@ -151,10 +151,10 @@ async fn custom_flags() -> Result<()> {
     for flags in [libc::O_SYNC, libc::O_APPEND | libc::O_NOFOLLOW] {
         let mut a =
             File::options().write(true).mode(0o600).custom_flags(flags).open(at("f")).await?;
-        see(a.write(b"x").await);
+        observe(a.write(b"x").await);
         a.flush().await?;
     }
-    see(fs::read_to_string(at("f")).await);
+    observe(fs::read_to_string(at("f")).await);
     for name in ["f", "d"] {
         status(File::options().read(true).custom_flags(libc::O_DIRECTORY).open(at(name)).await);
     }
@@ -170,7 +170,7 @@ async fn other_flags() -> Result<()> {
 async fn open_directory() -> Result<()> {
     prepare().await?;
     let mut a = File::open(at("d")).await?;
-    see(a.sync_all().await);
-    see(a.read(&mut [0]).await);
+    observe(a.sync_all().await);
+    observe(a.read(&mut [0]).await);
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! Paths, names and directories.
 
 use super::fs::{self, DirBuilder, File};
-use crate::record::{at, note, see, status};
+use crate::record::{at, note, observe, status};
 use std::ffi::OsStr;
 use std::future::poll_fn;
 use std::io::Result;
@@ -41,10 +41,10 @@ fn pairs() -> impl Iterator<Item = (&'static str, &'static str)> {
 async fn look() -> Result<()> {
     for name in NAMES {
         let path = fresh(name).await?;
-        see(fs::read_to_string(&path).await);
+        observe(fs::read_to_string(&path).await);
         status(fs::read_dir(&path).await);
-        see(fs::try_exists(&path).await);
-        see(fs::symlink_metadata(&path).await.map(|it| (it.is_dir(), it.is_symlink())));
+        observe(fs::try_exists(&path).await);
+        observe(fs::symlink_metadata(&path).await.map(|it| (it.is_dir(), it.is_symlink())));
     }
     Ok(())
 }
@@ -53,7 +53,7 @@ async fn canonicalize() -> Result<()> {
     for name in NAMES {
         let path = fresh(name).await?;
         let root = fs::canonicalize(at("")).await?;
-        see(fs::canonicalize(path).await.map(|it| it.strip_prefix(root).map(PathBuf::from)));
+        observe(fs::canonicalize(path).await.map(|it| it.strip_prefix(root).map(PathBuf::from)));
     }
     Ok(())
 }
@@ -61,7 +61,7 @@ async fn canonicalize() -> Result<()> {
 async fn write() -> Result<()> {
     for name in NAMES {
         let path = fresh(name).await?;
-        see(fs::write(path, "x").await);
+        observe(fs::write(path, "x").await);
     }
     Ok(())
 }
@@ -77,7 +77,7 @@ async fn create_new() -> Result<()> {
 async fn create_dir() -> Result<()> {
     for name in NAMES {
         let path = fresh(name).await?;
-        see(fs::create_dir(path).await);
+        observe(fs::create_dir(path).await);
     }
     Ok(())
 }
@@ -85,7 +85,7 @@ async fn create_dir() -> Result<()> {
 async fn create_dir_all() -> Result<()> {
     for name in NAMES {
         let path = fresh(name).await?;
-        see(fs::create_dir_all(path).await);
+        observe(fs::create_dir_all(path).await);
     }
     Ok(())
 }
@@ -93,7 +93,7 @@ async fn create_dir_all() -> Result<()> {
 async fn remove_file() -> Result<()> {
     for name in NAMES {
         let path = fresh(name).await?;
-        see(fs::remove_file(path).await);
+        observe(fs::remove_file(path).await);
     }
     Ok(())
 }
@@ -101,7 +101,7 @@ async fn remove_file() -> Result<()> {
 async fn remove_dir() -> Result<()> {
     for name in NAMES {
         let path = fresh(name).await?;
-        see(fs::remove_dir(path).await);
+        observe(fs::remove_dir(path).await);
     }
     Ok(())
 }
@@ -109,7 +109,7 @@ async fn remove_dir() -> Result<()> {
 async fn remove_dir_all() -> Result<()> {
     for name in NAMES {
         let path = fresh(name).await?;
-        see(fs::remove_dir_all(path).await);
+        observe(fs::remove_dir_all(path).await);
     }
     Ok(())
 }
@@ -117,8 +117,8 @@ async fn remove_dir_all() -> Result<()> {
 async fn rename() -> Result<()> {
     for (from, to) in pairs() {
         let (from, to) = (fresh(from).await?, at(to));
-        see(fs::rename(from, &to).await);
-        see(fs::read_to_string(to).await);
+        observe(fs::rename(from, &to).await);
+        observe(fs::read_to_string(to).await);
     }
     Ok(())
 }
@@ -126,8 +126,8 @@ async fn rename() -> Result<()> {
 async fn copy() -> Result<()> {
     for (from, to) in pairs() {
         let (from, to) = (fresh(from).await?, at(to));
-        see(fs::copy(from, &to).await);
-        see(fs::read_to_string(to).await);
+        observe(fs::copy(from, &to).await);
+        observe(fs::read_to_string(to).await);
     }
     Ok(())
 }
@@ -135,8 +135,8 @@ async fn copy() -> Result<()> {
 async fn hard_link() -> Result<()> {
     for (from, to) in pairs() {
         let (from, to) = (fresh(from).await?, at(to));
-        see(fs::hard_link(from, &to).await);
-        see(fs::read_to_string(to).await);
+        observe(fs::hard_link(from, &to).await);
+        observe(fs::read_to_string(to).await);
     }
     Ok(())
 }
@@ -144,7 +144,7 @@ async fn hard_link() -> Result<()> {
 async fn long_names() -> Result<()> {
     prepare().await?;
     for name in ["a".repeat(255), "a".repeat(256), "./".repeat(2_048) + "a"] {
-        see(fs::write(at(name), "x").await);
+        observe(fs::write(at(name), "x").await);
     }
     Ok(())
 }
@@ -153,17 +153,17 @@ async fn not_utf8() -> Result<()> {
     prepare().await?;
     let name = |byte| at("e").join(OsStr::from_bytes(&[byte]));
     fs::write(name(0xff), [0xff]).await?;
-    see(fs::try_exists(name(0xfe)).await);
-    see(fs::read_to_string(name(0xff)).await);
+    observe(fs::try_exists(name(0xfe)).await);
+    observe(fs::read_to_string(name(0xff)).await);
     note(fs::read_dir(at("e")).await?.next_entry().await?.map(|it| it.file_name()));
     Ok(())
 }
 
 async fn empty_path() -> Result<()> {
-    see(fs::read("").await);
-    see(fs::write("", "x").await);
-    see(fs::create_dir("").await);
-    see(fs::create_dir_all("").await);
+    observe(fs::read("").await);
+    observe(fs::write("", "x").await);
+    observe(fs::create_dir("").await);
+    observe(fs::create_dir_all("").await);
     Ok(())
 }
 
@@ -193,7 +193,7 @@ async fn inodes() -> Result<()> {
 async fn builder() -> Result<()> {
     prepare().await?;
     for recursive in [false, true, true, false] {
-        see(DirBuilder::new().recursive(recursive).mode(0o700).create(at("n/x")).await);
+        observe(DirBuilder::new().recursive(recursive).mode(0o700).create(at("n/x")).await);
     }
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! Listeners, streams and their halves.
 
 use super::net::{TcpListener, TcpSocket, TcpStream, lookup_host};
-use crate::record::{note, see, status, waits};
+use crate::record::{note, observe, status, waits};
 use std::collections::BTreeMap;
 use std::future::poll_fn;
 use std::io::{ErrorKind, IoSlice, IoSliceMut, Result};
@@ -98,53 +98,53 @@ async fn error_number() -> Result<()> {
 async fn half_close() -> Result<()> {
     let (mut a, mut b) = pair().await?;
     a.shutdown().await?;
-    see(b.read(&mut [0]).await);
+    observe(b.read(&mut [0]).await);
     b.write_all(b"x").await?;
-    see(a.read(&mut [0]).await);
-    see(a.write(b"x").await);
-    see(a.shutdown().await);
+    observe(a.read(&mut [0]).await);
+    observe(a.write(b"x").await);
+    observe(a.shutdown().await);
     status(a.peer_addr());
     drop(b);
-    see(a.read(&mut [0]).await);
+    observe(a.read(&mut [0]).await);
     status(a.peer_addr());
     Ok(())
 }
 
 async fn read_after_reset() -> Result<()> {
     let mut a = reset(pair().await?).await?;
-    see(a.read(&mut [0]).await);
-    see(a.read(&mut [0]).await);
-    see(a.write(b"x").await);
+    observe(a.read(&mut [0]).await);
+    observe(a.read(&mut [0]).await);
+    observe(a.write(b"x").await);
     Ok(())
 }
 
 async fn write_after_reset() -> Result<()> {
     let mut a = reset(pair().await?).await?;
-    see(a.write(b"x").await);
-    see(a.write(b"x").await);
-    see(a.read(&mut [0]).await);
+    observe(a.write(b"x").await);
+    observe(a.write(b"x").await);
+    observe(a.read(&mut [0]).await);
     Ok(())
 }
 
 async fn state_after_reset() -> Result<()> {
     let mut a = reset(pair().await?).await?;
-    see(a.ready(BOTH | Interest::ERROR).await);
+    observe(a.ready(BOTH | Interest::ERROR).await);
     status(a.peer_addr());
     status(a.local_addr());
-    see(a.shutdown().await);
+    observe(a.shutdown().await);
     note(a.take_error()?.map(|error| error.kind()));
     note(a.take_error()?.map(|error| error.kind()));
-    see(a.read(&mut [0]).await);
+    observe(a.read(&mut [0]).await);
     Ok(())
 }
 
 async fn write_after_close() -> Result<()> {
     let (mut a, _) = pair().await?;
-    see(a.read(&mut [0]).await);
-    see(a.write(b"x").await);
+    observe(a.read(&mut [0]).await);
+    observe(a.write(b"x").await);
     a.ready(Interest::ERROR).await?;
-    see(a.write(b"x").await);
-    see(a.read(&mut [0]).await);
+    observe(a.write(b"x").await);
+    observe(a.read(&mut [0]).await);
     Ok(())
 }
 
@@ -153,18 +153,18 @@ async fn data_before_reset() -> Result<()> {
     b.write_all(b"x").await?;
     a.peek(&mut [0]).await?;
     let mut a = reset((a, b)).await?;
-    see(a.read(&mut [0]).await);
-    see(a.read(&mut [0]).await);
+    observe(a.read(&mut [0]).await);
+    observe(a.read(&mut [0]).await);
     Ok(())
 }
 
 async fn zero_linger() -> Result<()> {
     let (mut a, b) = pair().await?;
-    see(b.linger());
+    observe(b.linger());
     b.set_zero_linger()?;
-    see(b.linger());
+    observe(b.linger());
     drop(b);
-    see(a.read(&mut [0]).await);
+    observe(a.read(&mut [0]).await);
     Ok(())
 }
 
@@ -213,7 +213,7 @@ async fn time_wait() -> Result<()> {
     let (listener, to) = listen().await?;
     let mut a = TcpStream::connect(to).await?;
     listener.accept().await?;
-    see(a.read(&mut [0]).await);
+    observe(a.read(&mut [0]).await);
     drop((a, listener));
     status(bound(to, [false; 2]));
     Ok(())
@@ -246,18 +246,18 @@ async fn backlog() -> Result<()> {
 
 async fn small_reads() -> Result<()> {
     let (mut a, mut b) = pair().await?;
-    see(a.try_read(&mut [0]));
+    observe(a.try_read(&mut [0]));
     b.write_all(b"abc").await?;
-    see(a.peek(&mut [0]).await);
-    see(a.read_u8().await);
-    see(a.read_u16().await);
+    observe(a.peek(&mut [0]).await);
+    observe(a.read_u8().await);
+    observe(a.read_u16().await);
     waits(a.read_u8()).await;
     Ok(())
 }
 
 async fn empty_buffers() -> Result<()> {
     let (mut a, _b) = pair().await?;
-    see(a.write(b"").await);
+    observe(a.write(b"").await);
     waits(a.read(&mut [])).await;
     Ok(())
 }
@@ -271,31 +271,31 @@ async fn full_window() -> Result<()> {
     while sum > 0 {
         sum -= b.read(&mut bytes).await?;
     }
-    see(poll_fn(|cx| a.poll_write_ready(cx)).await);
-    see(a.write(b"x").await);
+    observe(poll_fn(|cx| a.poll_write_ready(cx)).await);
+    observe(a.write(b"x").await);
     Ok(())
 }
 
 async fn stream_readiness() -> Result<()> {
     let (a, mut b) = pair().await?;
-    see(a.ready(BOTH).await);
+    observe(a.ready(BOTH).await);
     waits(a.readable()).await;
     b.write_all(b"x").await?;
-    see(poll_fn(|cx| a.poll_read_ready(cx)).await);
+    observe(poll_fn(|cx| a.poll_read_ready(cx)).await);
     for _ in 0..2 {
-        see(a.try_read(&mut [0; 4]));
-        see(a.ready(BOTH).await);
+        observe(a.try_read(&mut [0; 4]));
+        observe(a.ready(BOTH).await);
     }
     drop(b);
     a.readable().await?;
-    see(a.ready(BOTH).await);
+    observe(a.ready(BOTH).await);
     Ok(())
 }
 
 async fn accepted_stream_is_ready() -> Result<()> {
     let (_a, b) = pair().await?;
-    see(b.ready(BOTH).await);
-    see(b.try_read(&mut [0]));
+    observe(b.ready(BOTH).await);
+    observe(b.try_read(&mut [0]));
     waits(b.readable()).await;
     Ok(())
 }
@@ -303,20 +303,20 @@ async fn accepted_stream_is_ready() -> Result<()> {
 async fn short_read_ends_readiness() -> Result<()> {
     let (mut a, mut b) = pair().await?;
     b.write_all(b"x").await?;
-    see(a.read(&mut [0; 4]).await);
+    observe(a.read(&mut [0; 4]).await);
     waits(a.readable()).await;
     Ok(())
 }
 
 async fn own_operations() -> Result<()> {
     let (a, mut b) = pair().await?;
-    see(a.try_io(Interest::READABLE, || Ok(1)));
-    see(a.try_io(Interest::WRITABLE, || Ok(2)));
+    observe(a.try_io(Interest::READABLE, || Ok(1)));
+    observe(a.try_io(Interest::WRITABLE, || Ok(2)));
     b.write_all(b"x").await?;
-    see(a.async_io(Interest::READABLE, || Ok(3)).await);
+    observe(a.async_io(Interest::READABLE, || Ok(3)).await);
     waits(a.async_io::<()>(Interest::READABLE, || Err(ErrorKind::WouldBlock.into()))).await;
     b.write_all(b"y").await?;
-    see(a.readable().await);
+    observe(a.readable().await);
     Ok(())
 }
 
@@ -324,14 +324,14 @@ async fn borrowed_halves() -> Result<()> {
     let (mut a, mut b) = pair().await?;
     let (writer, mut reader, mut bytes) = (a.split().1, b.split().0, Vec::new());
     writer.writable().await?;
-    see(writer.try_write_vectored(&[IoSlice::new(b"a"), IoSlice::new(b"bc")]));
-    see(reader.peek(&mut [0]).await);
-    see(poll_fn(|cx| reader.poll_peek(cx, &mut ReadBuf::new(&mut [0]))).await);
-    see(reader.ready(Interest::READABLE).await);
-    see(reader.try_read_vectored(&mut [IoSliceMut::new(&mut []), IoSliceMut::new(&mut [0])]));
-    see(reader.try_read(&mut [0]));
-    see(reader.try_read_buf(&mut bytes));
-    see(reader.try_read_buf(&mut bytes));
+    observe(writer.try_write_vectored(&[IoSlice::new(b"a"), IoSlice::new(b"bc")]));
+    observe(reader.peek(&mut [0]).await);
+    observe(poll_fn(|cx| reader.poll_peek(cx, &mut ReadBuf::new(&mut [0]))).await);
+    observe(reader.ready(Interest::READABLE).await);
+    observe(reader.try_read_vectored(&mut [IoSliceMut::new(&mut []), IoSliceMut::new(&mut [0])]));
+    observe(reader.try_read(&mut [0]));
+    observe(reader.try_read_buf(&mut bytes));
+    observe(reader.try_read_buf(&mut bytes));
     note(bytes);
     Ok(())
 }
@@ -339,9 +339,9 @@ async fn borrowed_halves() -> Result<()> {
 async fn write_half_dropped() -> Result<()> {
     let (mut a, b) = pair().await?;
     let (mut reader, _) = b.into_split();
-    see(a.read(&mut [0]).await);
-    see(a.write(b"x").await);
-    see(reader.read_u8().await);
+    observe(a.read(&mut [0]).await);
+    observe(a.write(b"x").await);
+    observe(reader.read_u8().await);
     Ok(())
 }
 
@@ -351,7 +351,7 @@ async fn write_half_forgotten() -> Result<()> {
     writer.forget();
     waits(a.read_u8()).await;
     drop(reader);
-    see(a.read(&mut [0]).await);
+    observe(a.read(&mut [0]).await);
     Ok(())
 }
 
@@ -360,8 +360,8 @@ async fn reunite() -> Result<()> {
     let (a, b) = (a.into_split(), b.into_split());
     let wrong = a.0.reunite(b.1).unwrap_err();
     let (mut a, mut b) = (wrong.0.reunite(a.1).unwrap(), wrong.1.reunite(b.0).unwrap());
-    see(a.write(b"x").await);
-    see(b.read_u8().await);
+    observe(a.write(b"x").await);
+    observe(b.read_u8().await);
     Ok(())
 }
 
@@ -416,14 +416,14 @@ async fn inherited_options() -> Result<()> {
     socket.set_nodelay(true)?;
     let listener = socket.listen(1)?;
     for ttl in [0, 256, 9] {
-        see(listener.set_ttl(ttl));
+        observe(listener.set_ttl(ttl));
     }
-    see(listener.take_error());
+    observe(listener.take_error());
     for stream in [TcpStream::connect(to).await?, listener.accept().await?.0] {
         note((stream.nodelay()?, stream.ttl()?));
         // Linux also changes this option by itself, so only a value that was just set is certain.
         stream.set_quickack(false)?;
-        see(stream.quickack());
+        observe(stream.quickack());
     }
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! UDP sockets. Broadcast and multicast would leave the machine, so only the simulation tests them.
 
 use super::net::UdpSocket;
-use crate::record::{note, see, status, waits};
+use crate::record::{note, observe, status, waits};
 use std::future::poll_fn;
 use std::io::Result;
 use std::time::Duration;
@@ -40,7 +40,7 @@ async fn sender(from: &str, bound: &str, to: &str) -> Result<()> {
     let from = b.recv_from(&mut [0]).await?.1;
     note([from, a.local_addr()?, a.peer_addr()?].map(|it| it.ip()));
     b.send_to(b"y", from).await?;
-    see(a.recv(&mut [0]).await);
+    observe(a.recv(&mut [0]).await);
     Ok(())
 }
 
@@ -60,7 +60,7 @@ async fn ipv6_senders() -> Result<()> {
 
 async fn ipv6_limits() -> Result<()> {
     let (a, b) = (UdpSocket::bind("[::1]:0").await?, bind().await?);
-    see(a.send_to(b"x", b.local_addr()?).await);
+    observe(a.send_to(b"x", b.local_addr()?).await);
     for size in [65_527, 65_528] {
         note(a.send_to(&vec![0; size], a.local_addr()?).await.ok());
     }
@@ -71,7 +71,7 @@ async fn ipv6_limits() -> Result<()> {
 
 async fn ipv6_target_of_ipv4() -> Result<()> {
     let b = UdpSocket::bind("[::1]:0").await?;
-    see(bind().await?.send_to(b"x", b.local_addr()?).await);
+    observe(bind().await?.send_to(b"x", b.local_addr()?).await);
     Ok(())
 }
 
@@ -85,18 +85,18 @@ async fn port_taken() -> Result<()> {
 
 async fn refusal_ends_send() -> Result<()> {
     let (a, _b) = refused().await?;
-    see(a.send(b"x").await);
+    observe(a.send(b"x").await);
     note(a.take_error()?.map(|error| error.kind()));
-    see(a.send(b"x").await);
+    observe(a.send(b"x").await);
     Ok(())
 }
 
 async fn refusal_ends_recv() -> Result<()> {
     let (a, _b) = refused().await?;
-    see(a.try_recv(&mut [0]));
+    observe(a.try_recv(&mut [0]));
     waits(a.readable()).await;
     waits(poll_fn(|cx| a.poll_peek_sender(cx))).await;
-    see(a.recv(&mut [0]).await);
+    observe(a.recv(&mut [0]).await);
     waits(a.recv(&mut [0])).await;
     Ok(())
 }
@@ -110,7 +110,7 @@ async fn refusal_is_taken() -> Result<()> {
 
 async fn no_refusal_without_connect() -> Result<()> {
     let (a, (b, _peer)) = (bind().await?, pair().await?);
-    see(a.send_to(b"x", b.local_addr()?).await);
+    observe(a.send_to(b"x", b.local_addr()?).await);
     waits(b.recv(&mut [0])).await;
     note(a.take_error()?.map(|error| error.kind()));
     status(a.peer_addr());
@@ -120,23 +120,23 @@ async fn no_refusal_without_connect() -> Result<()> {
 async fn sizes() -> Result<()> {
     let (a, b) = pair().await?;
     for size in [0, 65_507] {
-        see(a.send(&vec![0; size]).await);
-        see(b.recv(&mut vec![0; 70_000]).await);
+        observe(a.send(&vec![0; size]).await);
+        observe(b.recv(&mut vec![0; 70_000]).await);
     }
     Ok(())
 }
 
 async fn socket_errors_without_a_kind() -> Result<()> {
     let (a, b) = pair().await?;
-    see(a.send(&vec![0; 65_508]).await);
-    see(b.send(b"x").await);
+    observe(a.send(&vec![0; 65_508]).await);
+    observe(b.send(b"x").await);
     Ok(())
 }
 
 async fn short_buffer() -> Result<()> {
     let (a, b) = pair().await?;
     a.send(b"abcdef").await?;
-    see(b.recv(&mut [0; 2]).await);
+    observe(b.recv(&mut [0; 2]).await);
     waits(b.recv(&mut [0; 2])).await;
     Ok(())
 }
@@ -158,8 +158,8 @@ async fn peeks() -> Result<()> {
     let ((a, b), mut bytes) = (pair().await?, [0; 4]);
     status(b.try_peek_sender());
     a.send(b"abc").await?;
-    see(b.peek(&mut bytes).await);
-    see(b.try_peek(&mut [0; 2]));
+    observe(b.peek(&mut bytes).await);
+    observe(b.try_peek(&mut [0; 2]));
     let mut buf = ReadBuf::new(&mut bytes);
     poll_fn(|cx| b.poll_peek(cx, &mut buf)).await?;
     let senders = [
@@ -170,7 +170,7 @@ async fn peeks() -> Result<()> {
         poll_fn(|cx| b.poll_peek_from(cx, &mut buf)).await?,
     ];
     note((senders == [a.local_addr()?; 5], buf.filled()));
-    see(b.try_recv(&mut [0; 4]));
+    observe(b.try_recv(&mut [0; 4]));
     Ok(())
 }
 
@@ -179,10 +179,10 @@ async fn growing_buffers() -> Result<()> {
     for _ in 0..4 {
         a.send(b"ab").await?;
     }
-    see(b.recv_buf(&mut bytes).await);
+    observe(b.recv_buf(&mut bytes).await);
     note(b.recv_buf_from(&mut bytes).await?.0);
     b.peek_sender().await?;
-    see(b.try_recv_buf(&mut bytes));
+    observe(b.try_recv_buf(&mut bytes));
     b.peek_sender().await?;
     note((b.try_recv_buf_from(&mut bytes)?.0, bytes));
     Ok(())
@@ -191,22 +191,22 @@ async fn growing_buffers() -> Result<()> {
 async fn datagram_readiness() -> Result<()> {
     let (a, b) = pair().await?;
     poll_fn(|cx| a.poll_send_ready(cx)).await?;
-    see(b.try_io(Interest::READABLE, || Ok(1)));
-    see(a.try_send(b"x"));
+    observe(b.try_io(Interest::READABLE, || Ok(1)));
+    observe(a.try_send(b"x"));
     poll_fn(|cx| b.poll_recv_ready(cx)).await?;
     for _ in 0..2 {
-        see(b.try_recv(&mut [0]));
-        see(b.ready(Interest::READABLE | Interest::WRITABLE).await);
+        observe(b.try_recv(&mut [0]));
+        observe(b.ready(Interest::READABLE | Interest::WRITABLE).await);
     }
-    see(poll_fn(|cx| a.poll_send(cx, b"y")).await);
-    see(b.async_io(Interest::READABLE, || Ok(2)).await);
-    see(poll_fn(|cx| b.poll_recv(cx, &mut ReadBuf::new(&mut [0]))).await);
+    observe(poll_fn(|cx| a.poll_send(cx, b"y")).await);
+    observe(b.async_io(Interest::READABLE, || Ok(2)).await);
+    observe(poll_fn(|cx| b.poll_recv(cx, &mut ReadBuf::new(&mut [0]))).await);
     Ok(())
 }
 
 async fn try_before_readiness() -> Result<()> {
     let a = bind().await?;
-    see(a.try_send_to(b"x", a.local_addr()?));
+    observe(a.try_send_to(b"x", a.local_addr()?));
     Ok(())
 }
 
@@ -216,13 +216,13 @@ async fn datagram_options() -> Result<()> {
         note((a.broadcast()?, a.multicast_loop_v4()?));
         a.set_broadcast(true)?;
         a.set_multicast_loop_v4(false)?;
-        see(a.set_ttl(value));
-        see(a.set_multicast_ttl_v4(value));
-        see(a.set_tos_v4(value));
+        observe(a.set_ttl(value));
+        observe(a.set_multicast_ttl_v4(value));
+        observe(a.set_tos_v4(value));
         note((a.ttl()?, a.multicast_ttl_v4()?, a.tos_v4()?));
     }
     note(a.bind_device(Some(b"missing")).is_err());
-    see(a.bind_device(Some(b"lo")));
-    see(a.device());
+    observe(a.bind_device(Some(b"lo")));
+    observe(a.device());
     Ok(())
 }

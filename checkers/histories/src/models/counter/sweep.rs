@@ -251,16 +251,16 @@ impl<'s> Sweep<'s> {
 
         // Work out how many additions of this class leave a rest that the later classes can make up. Signs are turned
         // so that this amount counts as positive.
-        let (least_later, most_later) = self.reach_after(class, &chosen);
+        let (min_later, max_later) = self.reach_after(class, &chosen);
         let wanted = gap * amount.signum();
         let size = amount.abs();
-        let fewest = (-(most_later - wanted).div_euclid(size)).max(1); // Rounds up.
-        let most = (wanted - least_later).div_euclid(size).min(available);
+        let fewest = (-(max_later - wanted).div_euclid(size)).max(1); // Rounds up.
+        let max = (wanted - min_later).div_euclid(size).min(available);
 
         // Try the count that comes closest to the gap first, then smaller ones, then none, and then larger ones.
-        let closest = wanted.div_euclid(size).min(most);
+        let closest = wanted.div_euclid(size).min(max);
         let smaller = (fewest..=closest).rev();
-        let larger = (closest + 1).max(fewest)..=most;
+        let larger = (closest + 1).max(fewest)..=max;
         for count in smaller.chain([0]).chain(larger) {
             if *budget == 0 || !self.task.spend(self.amounts.len()) {
                 self.is_cut = true;
@@ -278,18 +278,18 @@ impl<'s> Sweep<'s> {
     /// direction of its amount.
     fn reach_after(&self, class: usize, chosen: &Configuration) -> (i128, i128) {
         let amount = self.amounts[class];
-        let mut least = 0;
-        let mut most = 0;
+        let mut min = 0;
+        let mut max = 0;
         for later in class + 1..self.amounts.len() {
             if self.amounts[later] == -amount {
                 continue;
             }
             let unused = self.called[later] - chosen.used[later];
             let total = self.amounts[later] * unused * amount.signum();
-            least += total.min(0);
-            most += total.max(0);
+            min += total.min(0);
+            max += total.max(0);
         }
-        (least, most)
+        (min, max)
     }
 }
 

@@ -15,7 +15,7 @@ pub(crate) fn judge(task: &Task<'_>, counter: Counter<'_>) -> Finding {
             Vec::from_iter(indices.iter().copied().filter(|at| counter.all[*at].verb == Verb::Add));
         let found = impossible_read(task, counter, &adds, &phases.reads);
         found
-            .or_else(|| converges(task, counter, &adds, &phases, (&mut stale, &mut latency)))
+            .or_else(|| converges(task, counter, &adds, &phases, &mut stale, &mut latency))
             .unwrap_or_default()
     });
     task.count(&[("stale-after-last-add", stale)]);
@@ -60,7 +60,8 @@ fn converges(
     counter: Counter<'_>,
     adds: &[usize],
     phases: &Phases,
-    (stale, latency): (&mut u64, &mut u64),
+    stale: &mut u64,
+    latency: &mut u64,
 ) -> Option<Finding> {
     let all = counter.all;
 

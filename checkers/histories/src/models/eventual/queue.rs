@@ -60,8 +60,8 @@ fn one_queue(task: &Task<'_>, indices: &[usize], counts: &mut Counts) -> Finding
     // drain any number.
     let mut unseen: usize = 0;
     for &taker in takers.iter().filter(|at| !all[**at].is_ok()) {
-        let most = if all[taker].verb == Verb::Drain { usize::MAX } else { 1 };
-        unseen = unseen.saturating_add(most);
+        let max = if all[taker].verb == Verb::Drain { usize::MAX } else { 1 };
+        unseen = unseen.saturating_add(max);
     }
 
     // Report a loss if more values than that are missing after the last drain.
@@ -139,7 +139,7 @@ fn receive<'h>(
     Ok(duplicate)
 }
 
-/// The enqueues that had finished before this place, and whose values no operation received.
+/// The enqueues that had finished before this index, and whose values no operation received.
 fn missing(history: &History, values: &Deliveries<'_>, before: u32) -> Vec<usize> {
     let all = &history.operations;
     let missing = values.values().flat_map(|(enqueues, received, _)| {

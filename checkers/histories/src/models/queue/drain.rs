@@ -29,8 +29,8 @@ pub(crate) fn expand(history: &History) -> (History, Vec<usize>) {
 
             // A drain with an unknown result may have taken all values, and a failed one has taken none.
             Verb::Drain if operation.ret() == NEVER => {
-                let most = enqueued[operation.key as usize];
-                operations.extend(std::iter::repeat_n(dequeue(&Value::Nil), most));
+                let max = enqueued[operation.key as usize];
+                operations.extend(std::iter::repeat_n(dequeue(&Value::Nil), max));
             }
             Verb::Drain => {}
             _ => operations.push(operation.clone()),

@@ -147,8 +147,8 @@ impl Certificates {
     fn committers(&self, (seq, view, value): Batch, others: NodeSet) -> Option<NodeSet> {
         let commits = self.commits.0.range((seq, 0, 0)..=(seq, view, u64::MAX));
         let same = commits.filter(|((.., other), _)| *other == value).map(|(_, who)| *who);
-        let most = same.max_by_key(|who| who.or(others).len());
-        most.or_else(|| self.commits.senders((seq, 0, 0)))
+        let max = same.max_by_key(|who| who.or(others).len());
+        max.or_else(|| self.commits.senders((seq, 0, 0)))
     }
 
     /// Explains why an effect depends on too few messages, if it does.
@@ -281,7 +281,7 @@ fn batch(vote: &Vote) -> Batch {
 }
 
 pub(super) fn byzantine<S: Service>(nodes: &Nodes<Pbft<S>>) -> NodeSet {
-    let replicas = (0..nodes.len() as u32).filter(|replica| nodes.is_liar(*replica));
+    let replicas = (0..nodes.len() as u32).filter(|replica| nodes.is_byzantine(*replica));
     replicas.map(NodeId).collect()
 }
 

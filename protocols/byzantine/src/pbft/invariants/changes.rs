@@ -70,7 +70,7 @@ impl Changes {
             // An honest author must have sent the message. A Byzantine author's message must have reached enough
             // replicas, unless it is signed.
             let witnesses = known.or(byzantine(nodes));
-            let is_proven = if !nodes.is_liar(author.0) {
+            let is_proven = if !nodes.is_byzantine(author.0) {
                 known.contains(author)
             } else if is_signed {
                 true

@@ -126,7 +126,7 @@ impl<S: Service> Invariant<Pbft<S>> for Validity {
         // Compute a digest again only where the batch may not match it.
         let is_doubtful = match &step.cause {
             Cause::Message { message: Message::Batch(_), .. } => true,
-            Cause::Message { from, .. } => nodes.is_liar(from.0),
+            Cause::Message { from, .. } => nodes.is_byzantine(from.0),
             _ => false,
         };
 

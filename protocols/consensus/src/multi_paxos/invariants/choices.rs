@@ -145,7 +145,8 @@ impl Choices {
     fn propose<S: Service>(
         &mut self,
         node: NodeId,
-        (ballot, slot): (Ballot, Slot),
+        ballot: Ballot,
+        slot: Slot,
         value: &Value<S>,
     ) -> Found {
         // A repeated proposal was checked when it was new.
@@ -173,16 +174,11 @@ impl Choices {
             return Some(RECONFIGURATION_WINDOW.violation(why));
         }
 
-        self.check_proposal_rule(node, (ballot, slot), value.checksum)
+        self.check_proposal_rule(node, ballot, slot, value.checksum)
     }
 
     /// Checks P2c: a majority has promised the ballot, and the value is that of their highest vote, if they have one.
-    fn check_proposal_rule(
-        &self,
-        node: NodeId,
-        (ballot, slot): (Ballot, Slot),
-        value: u64,
-    ) -> Found {
+    fn check_proposal_rule(&self, node: NodeId, ballot: Ballot, slot: Slot, value: u64) -> Found {
         let acceptors = self.acceptors_of(slot);
         let quorum = majority(acceptors.len());
 
@@ -404,7 +400,7 @@ impl Choices {
                 let (first, values) = message.proposals();
                 let mut found = None;
                 for (slot, value) in (first..).zip(values) {
-                    found = found.or(self.propose(node, (*ballot, slot), value));
+                    found = found.or(self.propose(node, *ballot, slot, value));
                 }
                 found
             }
@@ -417,7 +413,7 @@ impl Choices {
                         && let Some(vote) = server.log().vote(slot)
                         && vote.ballot == *ballot
                     {
-                        found = found.or(self.propose(node, (*ballot, slot), &vote.value));
+                        found = found.or(self.propose(node, *ballot, slot, &vote.value));
                     }
                     found = found.or(self.vote(node, *ballot, slot));
                 }

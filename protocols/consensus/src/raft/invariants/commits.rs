@@ -41,7 +41,7 @@ struct Acknowledged {
 impl Acknowledged {
     /// Records that a server has acknowledged the leader of `term` up to `index`. Returns whether this is new.
     #[inline]
-    fn note(&mut self, me: NodeId, (term, index): (Term, Index)) -> bool {
+    fn note(&mut self, me: NodeId, term: Term, index: Index) -> bool {
         if term < self.term {
             return false;
         }
@@ -133,13 +133,8 @@ impl Commits {
 
     /// A server has durably acknowledged the leader of `term` up to `index`.
     #[inline]
-    fn acknowledge<S: Service>(
-        &mut self,
-        raft: &Raft<S>,
-        me: NodeId,
-        (term, index): (Term, Index),
-    ) {
-        if !self.acknowledged.note(me, (term, index)) || self.is_committed(term, index) {
+    fn acknowledge<S: Service>(&mut self, raft: &Raft<S>, me: NodeId, term: Term, index: Index) {
+        if !self.acknowledged.note(me, term, index) || self.is_committed(term, index) {
             return;
         }
 
@@ -259,7 +254,7 @@ impl<S: Service> Invariant<Raft<S>> for Commits {
                         );
                         return Err(COMMITMENT.violation(why));
                     }
-                    self.acknowledge(raft, step.node, (term, index));
+                    self.acknowledge(raft, step.node, term, index);
                 }
 
                 // Note what is applied, and check that a new leader has every committed entry.
@@ -295,10 +290,10 @@ mod tests {
     #[test]
     fn what_is_acknowledged_in_one_term_is_not_in_the_next() {
         let mut acknowledged = Acknowledged::default();
-        assert!(acknowledged.note(NodeId(1), (3, 7)));
+        assert!(acknowledged.note(NodeId(1), 3, 7));
         assert!(acknowledged.holders(3, 7).contains(NodeId(1)));
         assert!(!acknowledged.holders(3, 8).contains(NodeId(1)));
         assert_eq!(acknowledged.holders(4, 7), NodeSet::default(), "no server has, in term 4");
-        assert!(acknowledged.note(NodeId(2), (4, 1)) && !acknowledged.note(NodeId(1), (3, 9)));
+        assert!(acknowledged.note(NodeId(2), 4, 1) && !acknowledged.note(NodeId(1), 3, 9));
     }
 }

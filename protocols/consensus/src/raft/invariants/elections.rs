@@ -56,7 +56,7 @@ impl<S: Service> Invariant<Raft<S>> for ElectionSafety {
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         let violation = |why| Err(ELECTION_SAFETY.violation(why));
-        if let Err(why) = self.leaders.see(step) {
+        if let Err(why) = self.leaders.observe(step) {
             return violation(why);
         }
 

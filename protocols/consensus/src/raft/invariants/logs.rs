@@ -80,7 +80,7 @@ const TERMS: usize = 16;
 
 impl LogMatching {
     /// Returns an earlier entry that contradicts this one.
-    fn see(&mut self, index: Index, new: Written) -> Option<Written> {
+    fn observe(&mut self, index: Index, new: Written) -> Option<Written> {
         if self.written.is_empty() {
             self.base = index;
         }
@@ -111,13 +111,13 @@ impl LogMatching {
 
     /// Remembers the logs with which the servers have started.
     #[cold]
-    fn see_given<S: Service>(&mut self, nodes: &Nodes<Raft<S>>) {
+    fn on_given<S: Service>(&mut self, nodes: &Nodes<Raft<S>>) {
         let start = &nodes.config().start;
         for (by, server) in (0..).map(NodeId).zip(start.servers().unwrap_or_default()) {
             let mut log = super::super::log::Log::<S>::default();
             for (index, &term) in (1..).zip(server.log) {
                 log.push(start::entry(term));
-                self.see(
+                self.observe(
                     index,
                     Written { term, chain: log.chain_at(index).unwrap_or_default(), by },
                 );
@@ -126,12 +126,12 @@ impl LogMatching {
     }
 
     /// Checks what a server has at an index, in its log or as the end of a snapshot.
-    fn see_at<S: Service>(
+    fn on_at<S: Service>(
         &mut self,
         (index, term, chain): (Index, Term, u64),
         step: &Step<'_, Raft<S>>,
     ) -> Result<(), Violation> {
-        let Some(old) = self.see(index, Written { term, chain, by: step.node }) else {
+        let Some(old) = self.observe(index, Written { term, chain, by: step.node }) else {
             return Ok(());
         };
         let actual = if old.term == term { "other entries" } else { "the same entries" };
@@ -144,7 +144,7 @@ impl LogMatching {
         Err(LOG_MATCHING.violation(why))
     }
 
-    fn see_entry<S: Service>(
+    fn on_entry<S: Service>(
         &mut self,
         raft: &Raft<S>,
         index: Index,
@@ -154,7 +154,7 @@ impl LogMatching {
         let (Some(term), Some(chain)) = (log.term_at(index), log.chain_at(index)) else {
             return Ok(());
         };
-        self.see_at((index, term, chain), step)
+        self.on_at((index, term, chain), step)
     }
 }
 
@@ -165,23 +165,23 @@ impl<S: Service> Invariant<Raft<S>> for LogMatching {
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         if self.written.is_empty() {
-            self.see_given(nodes);
+            self.on_given(nodes);
         }
 
         for effect in step.effects {
             match effect {
                 Effect::Append { record: Record::Entry { index, .. }, .. } => {
                     let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
-                    self.see_entry(raft, *index, step)?;
+                    self.on_entry(raft, *index, step)?;
                 }
                 Effect::Rewrite { records, .. } => {
                     let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
                     // A new journal starts with the term and the vote. The snapshot follows.
                     if let Some(Record::Snapshot(snapshot)) = records.get(1) {
                         let end = (snapshot.index, snapshot.term, snapshot.chain);
-                        self.see_at(end, step)?;
+                        self.on_at(end, step)?;
                     }
-                    self.see_entry(raft, raft.log().last_index(), step)?;
+                    self.on_entry(raft, raft.log().last_index(), step)?;
                 }
                 _ => {}
             }

@@ -61,7 +61,7 @@ impl<S: Service> Invariant<Raft<S>> for StateMachineSafety {
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
-        self.0.see(step).map_err(|why| {
+        self.0.observe(step).map_err(|why| {
             let why = named(&why, |checksum| {
                 let entry = entries(nodes).find(|entry| entry.checksum == checksum)?;
                 Some(format!("{} from term {}", words::payload(&entry.payload), entry.term))

@@ -104,7 +104,7 @@ impl Known {
 
     /// What decreased in this step.
     #[inline]
-    fn in_one_life<S: Service>(&self, raft: &Raft<S>) -> Option<String> {
+    fn in_one_incarnation<S: Service>(&self, raft: &Raft<S>) -> Option<String> {
         if self.has_kept(raft) { None } else { self.decreased(raft) }
     }
 
@@ -289,9 +289,9 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
                     }
                     _ => None,
                 };
-                known.in_one_life(raft).or(lower_match)
+                known.in_one_incarnation(raft).or(lower_match)
             }
-            _ => known.in_one_life(raft),
+            _ => known.in_one_incarnation(raft),
         };
 
         // Remember the new state and the sent messages, even if the step is a violation.

@@ -27,7 +27,7 @@ fn integrity(why: String) -> Result<(), Violation> {
 
 impl Histories {
     /// Checks a transaction that a server has logged against the one that its leader has broadcast.
-    fn see<S: Service>(
+    fn observe<S: Service>(
         &mut self,
         zab: &Zab<S>,
         index: Index,
@@ -110,7 +110,7 @@ impl<S: Service> Invariant<Zab<S>> for Histories {
                 let why = format!("{me} logged {zxid:?} after {before:?}, and it is {how}");
                 return Err(PRIMARY_ORDER.violation(why));
             }
-            self.see(zab, *index, txn.zxid, step.node)?;
+            self.observe(zab, *index, txn.zxid, step.node)?;
         }
         Ok(())
     }

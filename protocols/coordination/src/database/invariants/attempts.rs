@@ -58,9 +58,11 @@ impl Attempts {
     /// Updates what is known of an open transaction, and judges its abort, its wait and its timer.
     fn judge_transaction(
         &self,
-        (age, open): (Age, &Transaction),
+        age: Age,
+        open: &Transaction,
         known: &mut Open,
-        (has_detected, now): (bool, Time),
+        has_detected: bool,
+        now: Time,
         config: &Config,
     ) -> Result<(), &'static str> {
         let before = *known;
@@ -125,12 +127,8 @@ impl Attempts {
             let Transaction { attempt, aborts, .. } = *open;
             let mut known =
                 before.unwrap_or(Open { id, attempt, aborts, writers, waits_since: None });
-            let judged = self.judge_transaction(
-                (age, open),
-                &mut known,
-                (has_detected, now),
-                &database.config,
-            );
+            let judged =
+                self.judge_transaction(age, open, &mut known, has_detected, now, &database.config);
             if let Err(mistake) = judged {
                 wrong.get_or_insert((id, mistake));
             }

@@ -80,14 +80,14 @@ impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
         self.workers = vec![WorkerCheck::new(self.expiry, servers); settings.clients as usize];
         self.max_attempts = clients.operations;
     }
-    fn see(&mut self, act: &ClientAct<'_, Lock<K>>) {
-        self.lock.see(act);
+    fn observe(&mut self, act: &ClientAct<'_, Lock<K>>) {
+        self.lock.observe(act);
         let ClientAct { at, client, number: step, .. } = *act;
         let Some(worker) = self.workers.get_mut(client.index()) else { return };
 
         let since = worker.holds_since;
         let is_stalled = self.lock.holders.is_stalled(client);
-        if let Err((property, mistake)) = worker.see(act, is_stalled)
+        if let Err((property, mistake)) = worker.observe(act, is_stalled)
             && !self.is_careless
             && !self.drifting.contains(&client)
         {

@@ -24,10 +24,10 @@ use sim_core::{
 use std::collections::BTreeMap;
 use waits::Waits;
 
-/// The maximum number of events of one kind that a check keeps for the story of a run.
+/// The maximum number of events of one kind that a check keeps for the timeline of a run.
 pub(crate) const MAX_SHOWN: usize = 1_000;
 
-/// The events of one kind that a check keeps for the story of a run.
+/// The events of one kind that a check keeps for the timeline of a run.
 pub(crate) type Shown<T> = checkers::kit::Highlights<T, MAX_SHOWN>;
 
 /// Fails with these words unless the condition holds.
@@ -105,7 +105,7 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
         }
     }
     /// Follows who asks for the lock, who holds it, and which payments the database accepts.
-    fn see(&mut self, act: &ClientAct<'_, S>) {
+    fn observe(&mut self, act: &ClientAct<'_, S>) {
         self.holders.lock = LOCK;
         self.holders.advance(act.at, act.number);
 

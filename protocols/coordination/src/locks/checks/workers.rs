@@ -68,7 +68,7 @@ impl WorkerCheck {
     }
 
     /// Judges a step of the worker, and returns its first mistake.
-    pub(crate) fn see<K: Kind>(
+    pub(crate) fn observe<K: Kind>(
         &mut self,
         act: &ClientAct<'_, Lock<K>>,
         is_stalled: bool,

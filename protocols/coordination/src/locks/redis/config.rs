@@ -84,8 +84,8 @@ impl Config {
             ("min-replicas-max-lag", self.min_replicas_max_lag, Span::secs(1)),
             ("down-after", self.down_after, Span::millis(1)),
         ];
-        let (key, _, least) = times.iter().find(|(_, time, least)| time < least)?;
-        Some(format!("{key} must be at least {least}"))
+        let (key, _, min) = times.iter().find(|(_, time, min)| time < min)?;
+        Some(format!("{key} must be at least {min}"))
     }
 }
 

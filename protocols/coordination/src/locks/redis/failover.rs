@@ -240,8 +240,8 @@ pub struct Failover {
 }
 
 impl Failover {
-    /// Sentinels have rules of their own. This only notes the events that `one-primary` and the story need.
-    fn see_host(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>, host: &Host) {
+    /// Sentinels have rules of their own. This only notes the events that `one-primary` and the counterexample need.
+    fn on_host(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>, host: &Host) {
         for effect in step.effects {
             if let Effect::Claim(claim) = effect
                 && let Fact::Leads { epoch: epoch @ 1.. } = claim.fact
@@ -276,7 +276,7 @@ impl Invariant<Redis> for Failover {
         self.messages += u64::from(matches!(step.cause, Cause::Message { .. }));
 
         if let Some(host) = &redis.host {
-            self.see_host(nodes, step, host);
+            self.on_host(nodes, step, host);
             return Ok(());
         }
 

@@ -70,7 +70,13 @@ impl Backlog {
 
 impl Check for Backlog {
     /// Follows each item from its producer until it is processed and removed.
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
         match seen {
             Observation::Call(Call::Edit(_, edits)) => judge_edits(client, edits, run, report),
 

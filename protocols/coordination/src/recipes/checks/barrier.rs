@@ -18,7 +18,13 @@ pub(crate) struct Barrier {
 
 impl Check for Barrier {
     /// Follows the members through their rounds, and judges when each starts and leaves.
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
         let Observation::Note(note) = seen else { return };
         let round = self.arrived.get(&client).copied().unwrap_or(0);
 

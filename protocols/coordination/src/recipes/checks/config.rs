@@ -22,7 +22,7 @@ pub(crate) struct Config {
 
 impl Config {
     /// Judges the values that a client uses, and measures how their version spreads.
-    fn see_use(&mut self, client: NodeId, values: &[String], run: &mut Run, report: &mut Report) {
+    fn on_use(&mut self, client: NodeId, values: &[String], run: &mut Run, report: &mut Report) {
         report.judge(WHOLE_CONFIG, self.mistake(client, values));
         let Some(version) = values.first() else { return };
 
@@ -80,7 +80,13 @@ impl Config {
 
 impl Check for Config {
     /// Follows each version from its publication to its use.
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
         match seen {
             // The publisher sends a version, and the service acknowledges it.
             Observation::Result(call, _, CallResult::Done) => {
@@ -105,7 +111,7 @@ impl Check for Config {
                 }
             }
 
-            Observation::Note(Note::Uses(values)) => self.see_use(client, values, run, report),
+            Observation::Note(Note::Uses(values)) => self.on_use(client, values, run, report),
             _ => {}
         }
     }

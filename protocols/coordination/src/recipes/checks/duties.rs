@@ -6,7 +6,7 @@ use crate::recipes::load::Recipe;
 use sim_core::{Fact, NodeId};
 
 /// Counts the turns, the attempts and the completed work of a client.
-pub(crate) fn see(client: NodeId, seen: Observation<'_>, run: &mut Run) {
+pub(crate) fn observe(client: NodeId, seen: Observation<'_>, run: &mut Run) {
     let (ends_turn, completes) = match (run.load.recipe, seen) {
         (Recipe::Election, Observation::Outside(_)) => (true, false),
         (_, Observation::Outside(accepted)) => (true, accepted),

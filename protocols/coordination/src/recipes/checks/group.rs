@@ -27,7 +27,13 @@ const BUSY: u32 = 100;
 
 impl Check for Group {
     /// Judges the messages that a member delivers, and the views in which it publishes.
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
         match seen {
             Observation::Note(Note::Delivers(_, text)) => {
                 self.deliver(client, text, report);

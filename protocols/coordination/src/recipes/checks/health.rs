@@ -24,7 +24,7 @@ struct Instance {
 
 impl Health {
     /// Counts a health check that the registrar `client` sends to the instance `to`.
-    fn see_probe(&mut self, client: NodeId, to: NodeId, run: &Run, report: &mut Report) {
+    fn on_probe(&mut self, client: NodeId, to: NodeId, run: &Run, report: &mut Report) {
         let instance = self.0.entry(to).or_default();
         let missed = instance.unanswered;
         instance.unanswered += 1;
@@ -44,7 +44,7 @@ impl Health {
     }
 
     /// Judges that a registrar removes only a failed instance. A registration clears an earlier failure.
-    fn see_edit(&mut self, client: NodeId, edit: &Edit, report: &mut Report) {
+    fn on_edit(&mut self, client: NodeId, edit: &Edit, report: &mut Report) {
         let (Edit::Delete(key) | Edit::Create(key, _) | Edit::Ephemeral(key, _)) = edit else {
             return;
         };
@@ -63,15 +63,21 @@ impl Health {
 
 impl Check for Health {
     /// Counts the health checks of each instance, and judges when its registrar removes it.
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
         match seen {
             Observation::Heard(from, Note::Healthy) => {
                 self.0.entry(from).or_default().unanswered = 0
             }
-            Observation::Sent(to, Note::Probe) => self.see_probe(client, to, run, report),
+            Observation::Sent(to, Note::Probe) => self.on_probe(client, to, run, report),
             Observation::Call(Call::Edit(_, edits)) => {
                 for edit in edits {
-                    self.see_edit(client, edit, report);
+                    self.on_edit(client, edit, report);
                 }
             }
             _ => {}

@@ -37,7 +37,7 @@ impl<C: Coordinator> Default for Holding<C> {
 
 impl<C: Coordinator> Holding<C> {
     /// Follows a reader, which reports its access in notes.
-    fn see_note(&mut self, client: NodeId, note: &Note) {
+    fn on_note(&mut self, client: NodeId, note: &Note) {
         // The load decides whether access is exclusive, whatever the client calls it.
         let is_shared = self.recipe == Some(Recipe::SharedLock);
         let is_exclusive = matches!(self.recipe, Some(Recipe::Lock | Recipe::ReentrantLock));
@@ -69,15 +69,15 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Holding<C> {
         self.recipe = Some(clients.load.recipe);
     }
     /// Follows the writers and readers of the lock, and the tasks that they execute.
-    fn see(&mut self, act: &ClientAct<'_, Recipes<C>>) {
-        self.lock.see(act);
+    fn observe(&mut self, act: &ClientAct<'_, Recipes<C>>) {
+        self.lock.observe(act);
         for effect in act.effects {
             match effect {
                 ClientEffect::Claim(Fact::Enters { .. }) => self.enter(act.client, false),
                 ClientEffect::Claim(Fact::Leaves { .. }) => _ = self.holders.remove(&act.client),
                 ClientEffect::Ask { request, .. } => {
                     if let Op::Note(note) = &request.op {
-                        self.see_note(act.client, note);
+                        self.on_note(act.client, note);
                     }
                 }
 

@@ -24,7 +24,13 @@ impl Limits {
 
 impl Check for Limits {
     /// Counts the clients with shared access, and compares this with the permits of a semaphore.
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
         match seen {
             Observation::Outside(true) => report.complete(true),
 

@@ -65,7 +65,13 @@ enum Observation<'a> {
 
 /// The check of one recipe.
 trait Check {
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report);
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    );
 
     /// What `progress` still requires.
     fn missing(&self, _run: &Run) -> Option<String> {
@@ -156,10 +162,10 @@ impl Checks {
     }
 
     fn show(&mut self, client: NodeId, seen: Observation<'_>) {
-        duties::see(client, seen, &mut self.run);
+        duties::observe(client, seen, &mut self.run);
         self.checks
             .iter_mut()
-            .for_each(|check| check.see(client, seen, &mut self.run, &mut self.report));
+            .for_each(|check| check.observe(client, seen, &mut self.run, &mut self.report));
     }
 
     fn send(&mut self, RequestId { client, number }: RequestId, to: NodeId, op: &Op) {
@@ -229,9 +235,9 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
         self.run.progress.sessions.habits = sessions.habits;
     }
     /// Translates a step of a client into observations, and shows them to the checks of its recipe.
-    fn see(&mut self, act: &ClientAct<'_, Recipes<C>>) {
+    fn observe(&mut self, act: &ClientAct<'_, Recipes<C>>) {
         self.report.advance(act.at, act.number);
-        self.run.progress.sessions.see(act);
+        self.run.progress.sessions.observe(act);
 
         // The client may have received the notification of a watch, or a message of another worker.
         match (act.cause, act.answered) {
@@ -284,7 +290,7 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
                 self.show(client, Observation::Crashed);
             }
         }
-        if step.kind == FaultKind::Pause && step.phase != FaultPhase::Idle {
+        if step.kind == FaultKind::Pause && step.phase != FaultPhase::NoEffect {
             for client in step.hit {
                 self.show(*client, Observation::Paused(!self.run.progress.runs(*client)));
             }

@@ -59,7 +59,13 @@ impl Once {
 
 impl Check for Once {
     /// Follows tasks, orders and items, and finds those that are skipped, repeated or lost.
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
         match seen {
             // Tasks have consecutive numbers, so a higher number means that one was skipped.
             Observation::Task(number, request) => {

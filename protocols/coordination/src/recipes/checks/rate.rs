@@ -55,7 +55,13 @@ impl Rate {
 
 impl Check for Rate {
     /// Counts the permits of the current window, and judges each request that a client admits or refuses.
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
         // Reset the counts in a new window, which starts with all of its permits.
         let window = report.now().0 / run.load.period.0;
         if window > self.window {

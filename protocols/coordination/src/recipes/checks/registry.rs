@@ -53,11 +53,12 @@ fn expected(run: &Run) -> impl Iterator<Item = (NodeId, bool)> {
 
 impl Registry {
     /// Judges a list of instances that a client asked for at `asked`, and notes what has changed in the registry.
-    fn see_list(
+    fn on_list(
         &mut self,
         client: NodeId,
         asked: Time,
-        (revision, keys): (u64, &[Entry]),
+        revision: u64,
+        keys: &[Entry],
         run: &Run,
         report: &mut Report,
     ) {
@@ -133,7 +134,13 @@ impl Registry {
 
 impl Check for Registry {
     /// Follows the calls to instances, and the lists from which these instances are chosen.
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
         let [chooser, caller] = chooser_and_caller(run);
         match seen {
             // A call starts at the caller. The chooser must send it to an instance from its last list.
@@ -172,7 +179,7 @@ impl Check for Registry {
                 Call::List(_, folder),
                 since,
                 CallResult::Found(revision, keys),
-            ) if folder == FOLDER => self.see_list(client, since, (*revision, keys), run, report),
+            ) if folder == FOLDER => self.on_list(client, since, *revision, keys, run, report),
             Observation::Note(Note::Called(reported)) => {
                 self.end_call(client, reported.is_some(), run, report)
             }

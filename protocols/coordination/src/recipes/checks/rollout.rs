@@ -45,7 +45,13 @@ impl Rollout {
 
 impl Check for Rollout {
     /// Follows each version from its trial to its release or its rollback.
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
         match seen {
             // Judge a version that the publisher sends, to the canary alone or `for_all` clients.
             Observation::Call(call) => {
@@ -65,7 +71,7 @@ impl Check for Rollout {
                 }
                 run.progress.complete(client);
 
-                // Show a rollback or a release in the story. The first word of a version is its number.
+                // Show a rollback or a release in the counterexample. The first word of a version is its number.
                 let number =
                     version.split(' ').next().and_then(|word| word.parse().ok()).unwrap_or(0);
                 let was_harmful = old.is_some_and(|old| old.ends_with(HARMFUL));

@@ -60,7 +60,13 @@ fn judge_wait(client: NodeId, until: &Until, is_reader: bool, run: &Run, report:
 
 impl Check for Waiting {
     /// Follows a client through the queue of the lock: it joins, lists the queue, waits, wakes up and enters.
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+    fn observe(
+        &mut self,
+        client: NodeId,
+        seen: Observation<'_>,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
         let (own_key, is_reader) = match self.keys.get(&client) {
             Some((key, is_reader)) => (key.as_str(), *is_reader),
             None => ("", false),

@@ -46,7 +46,7 @@ impl Events {
 }
 
 impl ClientCheck<ZooKeeperService> for Events {
-    fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
+    fn observe(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
         if let (Some((_, id)), ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply)))) =
             (act.answered, act.cause)
             && let Some(why) = self.contradiction(id, reply)

@@ -32,7 +32,7 @@ fn number(name: &str, part: usize) -> Option<u64> {
 
 impl Queue {
     /// Shows the check a list of the queue, and notes the client's place: the highest one of its session.
-    fn see_list(&mut self, client: NodeId, names: &[String]) {
+    fn on_list(&mut self, client: NodeId, names: &[String]) {
         // Sort the names, so that a violation names the earlier of two places first.
         let mut names = names.to_vec();
         names.compact_sort_by(String::cmp);
@@ -50,7 +50,7 @@ impl Queue {
     }
 
     /// Shows the check that a client woke up, and judges whether it reacts.
-    fn see_notification(&mut self, act: &ClientAct<'_, ZooKeeperService>, path: &str) {
+    fn on_notification(&mut self, act: &ClientAct<'_, ZooKeeperService>, path: &str) {
         let client = act.client;
         self.check.wake(client, path, &mut self.report);
 
@@ -76,20 +76,20 @@ impl ClientCheck<ZooKeeperService> for Queue {
             (clients.load.expiry, clients.load.recipe != Recipe::Lock);
     }
     /// Shows the check each list of the queue that a client reads, each notification, and each entry into the lock.
-    fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
+    fn observe(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
         if self.lacks_lock {
             return;
         }
-        self.sessions.see(act);
+        self.sessions.observe(act);
         self.places.entry(act.client).or_default();
         self.report.advance(act.at, act.number);
 
         if let ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply))) = act.cause {
             match &reply.result {
-                TreeResult::Children(names) => self.see_list(act.client, names),
+                TreeResult::Children(names) => self.on_list(act.client, names),
                 // A client ignores what it no longer waits for.
                 TreeResult::Event { path, .. } if !act.effects.is_empty() => {
-                    self.see_notification(act, path)
+                    self.on_notification(act, path)
                 }
                 _ => {}
             }

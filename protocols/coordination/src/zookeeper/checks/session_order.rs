@@ -52,7 +52,7 @@ impl SessionOrder {
 
 impl ClientCheck<ZooKeeperService> for SessionOrder {
     /// Checks that no read is older than what its client had seen, and measures how old reads are.
-    fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
+    fn observe(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
         if let Some((node, id)) = act.answered
             && let ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply))) = act.cause
         {

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 #[derive(Default)]
 pub(crate) struct Lineage {
-    /// Each version that was ever stored, with its place in the order of creation.
+    /// Each version that was ever stored, with its index in the order of creation.
     versions: BTreeMap<VersionId, (usize, Rc<Version>)>,
     /// With last write wins: the first version of each request. A retry writes another one, and only one stays.
     first: BTreeMap<RequestId, VersionId>,

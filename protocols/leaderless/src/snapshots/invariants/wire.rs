@@ -167,7 +167,7 @@ impl Invariant<ChandyLamport> for Wire {
         if kind.is_crash() {
             self.has_restarted || property == SNAPSHOT_ENDS.name
         } else {
-            !kind.hurts_disks()
+            !kind.loses_synced_data()
         }
     }
 

@@ -57,7 +57,7 @@ impl Invariant<Agent> for Causes {
             step.kind == FaultKind::ClockDrift && step.hit.iter().any(|node| node.is_client());
         step.hit
             .iter()
-            .for_each(|node| self.look_at(*node, nodes, step.at, step.kind.hurts_disks()));
+            .for_each(|node| self.look_at(*node, nodes, step.at, step.kind.loses_synced_data()));
     }
 
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
@@ -67,7 +67,7 @@ impl Invariant<Agent> for Causes {
             FaultKind::ClockDrift => {
                 self.has_bad_clock || self.has_drifting_client && property == MUTUAL_EXCLUSION.name
             }
-            _ if kind.hurts_disks() => self.has_bad_disk && needs_catalog,
+            _ if kind.loses_synced_data() => self.has_bad_disk && needs_catalog,
             _ => true,
         }
     }

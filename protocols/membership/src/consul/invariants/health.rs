@@ -1,7 +1,7 @@
 //! Compares health checks with what instances really did, and measures how well discovery avoids failed ones.
 
 use super::{Newest, listed};
-use crate::checking::{Story, evidence_of};
+use crate::checking::{Timeline, evidence_of};
 use crate::consul::Agent;
 use crate::consul::agent::message::Timer;
 use crate::consul::api::{Asker, Direct, Op, Reply};
@@ -43,7 +43,7 @@ pub struct Health {
     outages: Outages,
     passed: u64,
     /// The instances that the catalog stopped listing, each with its node if that was the reason.
-    story: Story<(NodeId, Option<NodeId>)>,
+    timeline: Timeline<(NodeId, Option<NodeId>)>,
 }
 
 impl Health {
@@ -83,7 +83,7 @@ impl Invariant<Agent> for Health {
                 listed(&old).into_iter().filter(|entry| !healthy.contains(entry))
             {
                 self.note_deregistration(instance, node, step.at);
-                self.story.push(step.at, (instance, new.failed.contains(&node).then_some(node)));
+                self.timeline.push(step.at, (instance, new.failed.contains(&node).then_some(node)));
             }
         }
         match (&step.cause, nodes.process(step.machine)) {
@@ -120,7 +120,7 @@ impl Invariant<Agent> for Health {
     }
 
     fn fault(&mut self, _: &Nodes<Agent>, step: &FaultStep<'_>) {
-        self.outages.see(step);
+        self.outages.observe(step);
         self.faults.retain(|(id, ..)| *id != step.id);
         if step.phase == FaultPhase::Starts && step.kind.lasts() {
             self.faults.push((step.id, step.at, step.hit.to_vec()));
@@ -132,7 +132,7 @@ impl Invariant<Agent> for Health {
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        self.story.show(|(instance, node)| {
+        self.timeline.show(|(instance, node)| {
             let why = node.map_or("its check does not pass".to_owned(), |node| {
                 format!("{node} counts as dead")
             });

@@ -35,7 +35,7 @@ impl Invariant<Agent> for Holders {
     }
 
     fn fault(&mut self, _: &Nodes<Agent>, step: &FaultStep<'_>) {
-        self.locks.see_fault(step);
+        self.locks.on_fault(step);
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

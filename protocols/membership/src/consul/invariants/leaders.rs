@@ -122,7 +122,7 @@ impl Leaders {
         due
     }
 
-    fn see_delays(&mut self, nodes: &Nodes<Agent>, agent: &Agent, step: &Step<'_, Agent>) {
+    fn on_delays(&mut self, nodes: &Nodes<Agent>, agent: &Agent, step: &Step<'_, Agent>) {
         if matches!(step.cause, Cause::Boot) && !nodes.config().tuning.lock_delay_restarts {
             self.delays.insert(step.machine, VecMap::new());
         }
@@ -155,7 +155,7 @@ impl Invariant<Agent> for Leaders {
         }
 
         // Only a leader has timeouts and proposes updates.
-        self.see_delays(nodes, agent, step);
+        self.on_delays(nodes, agent, step);
         match (leads(agent), &step.cause) {
             (None, _) | (_, Cause::Boot) => _ = self.timeouts.remove(&step.machine),
             (Some(catalog), Cause::Timer(Timer::Raft(Heartbeat))) => {

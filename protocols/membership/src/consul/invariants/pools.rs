@@ -32,7 +32,7 @@ fn check_groups(node: NodeId, agent: &Agent, places: Places) -> Result<(), Viola
 
 impl Pools {
     /// Shows the part of a step that belongs to one group to the checks of SWIM.
-    fn see(
+    fn observe(
         &mut self,
         pool: Pool,
         event: Event<'_>,
@@ -82,7 +82,7 @@ impl Pools {
 
         // Run the checks. Consul reports all rules of SWIM as one property.
         conduct
-            .see(step.machine, &act)
+            .observe(step.machine, &act)
             .map_err(|violation| Violation { property: SWIM_RULES.name, ..violation })
     }
 }
@@ -96,17 +96,18 @@ impl Invariant<Agent> for Pools {
             self.options = nodes.config().tuning.clone();
             self.mechanisms = nodes.config().swim.mechanisms;
         }
-        let mut see =
-            |pool, event| self.see(pool, event, agent, nodes.clock(step.machine, step.at), step);
+        let mut observe = |pool, event| {
+            self.observe(pool, event, agent, nodes.clock(step.machine, step.at), step)
+        };
         match step.cause {
             Cause::Boot => {
                 check_groups(step.node, agent, Places::new(&agent.config, nodes.len()))?;
-                see(Pool::Lan, Event::Start).and(see(Pool::Wan, Event::Start))
+                observe(Pool::Lan, Event::Start).and(observe(Pool::Wan, Event::Start))
             }
             Cause::Message { from, message: Message::Swim(pool, message) } => {
-                see(*pool, Event::Message(from, message))
+                observe(*pool, Event::Message(from, message))
             }
-            Cause::Timer(Timer::Swim(pool, timer)) => see(pool, Event::Timer(timer)),
+            Cause::Timer(Timer::Swim(pool, timer)) => observe(pool, Event::Timer(timer)),
             _ => Ok(()),
         }
     }

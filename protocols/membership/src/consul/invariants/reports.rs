@@ -31,7 +31,12 @@ struct Record {
 
 impl Record {
     /// Returns the instances whose check starts in this step. None if the step is not about checks.
-    fn see(&mut self, step: &Step<'_, Agent>, is_passive: bool, now: Time) -> Option<Vec<NodeId>> {
+    fn observe(
+        &mut self,
+        step: &Step<'_, Agent>,
+        is_passive: bool,
+        now: Time,
+    ) -> Option<Vec<NodeId>> {
         match step.cause {
             Cause::Boot => *self = Record { since: now, ..Record::default() },
             Cause::Timer(Timer::Check) => {
@@ -116,7 +121,7 @@ impl Invariant<Agent> for Reports {
         let before = record.counts();
         let now = nodes.clock(step.machine, step.at);
         let is_passive = agent.config.check == Check::Passive;
-        let Some(checked) = record.see(step, is_passive, now) else {
+        let Some(checked) = record.observe(step, is_passive, now) else {
             return Ok(());
         };
 

@@ -1,7 +1,7 @@
 //! The contract of sessions and locks, in true time.
 
 use super::{Newest, passes};
-use crate::checking::{Story, evidence_of};
+use crate::checking::{Timeline, evidence_of};
 use crate::consul::Agent;
 use crate::consul::api::{Call, Op, Reply, SessionId, Terms};
 use crate::consul::catalog::{Catalog, Lock};
@@ -35,7 +35,7 @@ pub struct Sessions {
     created: u64,
     grants: u64,
     /// The owners of the sessions that ended while they held the lock.
-    story: Story<NodeId>,
+    timeline: Timeline<NodeId>,
 }
 
 impl Sessions {
@@ -65,7 +65,7 @@ impl Sessions {
         }
         self.invalidated += 1;
         if loses_lock {
-            self.story.push(at, terms.owner);
+            self.timeline.push(at, terms.owner);
         }
 
         // Without health checks, only the time to live can have ended the session.
@@ -194,7 +194,7 @@ impl Invariant<Agent> for Sessions {
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        self.story.show(|owner| {
+        self.timeline.show(|owner| {
             let text =
                 format!("the catalog ends the session of {owner} and takes the lock from it");
             ("ended sessions", text)

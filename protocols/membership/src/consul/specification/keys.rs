@@ -126,7 +126,7 @@ impl Keys {
         let before = self.instances.clone();
         let none = VecSet::new();
         self.has_reports = true;
-        self.see_report();
+        self.on_report();
         self.instances.retain(|(host, _), _| *host != node);
         self.instances.extend(all.iter().map(|(instance, state)| ((node, *instance), *state)));
         for (these, those) in [(&before, &self.instances), (&self.instances, &before)] {
@@ -143,10 +143,10 @@ impl Keys {
         for (_, (service, _)) in self.instances.iter().filter(|((on, _), _)| *on == node) {
             self.changes.push((self.now, Change::Service(*service)));
         }
-        self.see_report();
+        self.on_report();
     }
 
-    pub(crate) fn see_report(&mut self) {
+    pub(crate) fn on_report(&mut self) {
         self.changes.extend(self.has_reports.then_some((self.now, Change::Health)));
     }
 }

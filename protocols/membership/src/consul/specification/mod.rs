@@ -138,7 +138,7 @@ impl CatalogSpecification {
         match update {
             Update::NodeFailed(node) if !self.failed.contains(node) => self.keys.change_node(*node),
             Update::NodeAlive(node) if self.failed.contains(node) => self.keys.change_node(*node),
-            Update::NodeFailed(_) | Update::NodeAlive(_) => self.keys.see_report(),
+            Update::NodeFailed(_) | Update::NodeAlive(_) => self.keys.on_report(),
             Update::EndDelay(id) => self.keys.delayed.retain(|_, by| by != id),
             _ => {}
         }

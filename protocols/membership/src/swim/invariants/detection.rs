@@ -1,7 +1,7 @@
 //! Compares the lists with the truth: how fast crashes are detected, and how often running nodes are accused.
 
 use super::{Change, Lists, Member, is_in};
-use crate::checking::{Story, evidence_of};
+use crate::checking::{Timeline, evidence_of};
 use crate::properties::{CRASHES_DETECTED, MEMBERS_REJOIN};
 use crate::swim::joining::Phase;
 use crate::swim::message::Status;
@@ -39,10 +39,10 @@ pub struct Detection {
     suspected: BTreeMap<(NodeId, NodeId), Time>,
     returns: u64,
     are_all_down: bool,
-    /// The members whose last event in the story is a death, with its incarnation.
+    /// The members whose last event in the timeline is a death, with its incarnation.
     absent: VecMap<NodeId, u32>,
     /// Each with the observer and the member.
-    story: Story<(NodeId, NodeId, News)>,
+    timeline: Timeline<(NodeId, NodeId, News)>,
 }
 
 /// A member is declared dead in one of four states, or it returns.
@@ -106,7 +106,8 @@ impl Detection {
         missed.into_iter().chain(excluded).chain(open).collect()
     }
 
-    /// The story has only the first member that declares an incarnation dead, and the first that sees it return.
+    /// The counterexample has only the first member that declares an incarnation dead, and the first that sees it
+    /// return.
     fn note_story(&mut self, observer: NodeId, change: &Change, is_paused: bool, at: Time) {
         let Change { member, old, new } = *change;
         let is_later = self.absent.get(&member).is_some_and(|dead| new.incarnation > *dead);
@@ -131,7 +132,7 @@ impl Detection {
             News::Returns => self.absent.remove(&member),
             _ => self.absent.insert(member, new.incarnation),
         };
-        self.story.push(at, (observer, member, news));
+        self.timeline.push(at, (observer, member, news));
     }
 
     fn note_accusation<P: Member>(&mut self, nodes: &Nodes<P>, change: &Change, at: Time) {
@@ -215,7 +216,7 @@ impl<P: Member> Invariant<P> for Detection {
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        self.story.show(|&(observer, member, news)| {
+        self.timeline.show(|&(observer, member, news)| {
             let death = format!("{observer} declares {member} dead");
             match news {
                 News::Up => ("false deaths", format!("{death}, although {member} is up")),

@@ -42,7 +42,7 @@ fn size(swim: &Swim) -> usize {
 }
 
 /// The time that a suspect must get.
-fn least_suspicion(config: &Config, members: usize) -> Span {
+fn min_suspicion(config: &Config, members: usize) -> Span {
     let periods = f64::from(config.suspicion) * libm::log10(members.max(10) as f64);
     Span((config.period.0 as f64 * periods) as u64)
 }

@@ -63,11 +63,11 @@ impl Probes {
             return Ok(());
         };
         let gap = period - last;
-        let most = 2 * (swim.list.len() as u64 - 1) - 1;
+        let max = 2 * (swim.list.len() as u64 - 1) - 1;
         self.gaps.push(gap);
-        BOUNDED_PROBE_GAP.require(gap <= most, || {
+        BOUNDED_PROBE_GAP.require(gap <= max, || {
             format!(
-                "{origin} did not probe {target} for {gap} periods, but round-robin needs at most {most}"
+                "{origin} did not probe {target} for {gap} periods, but round-robin needs at most {max}"
             )
         })
     }

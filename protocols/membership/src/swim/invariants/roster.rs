@@ -1,7 +1,7 @@
 //! Compares the lists with the nodes that have really joined and left.
 
 use super::{Change, Lists, is_in, rank};
-use crate::checking::{Story, evidence_of};
+use crate::checking::{Timeline, evidence_of};
 use crate::properties::{JOINS_SPREAD, LEAVES_SPREAD, TRUTHFUL_LEAVES};
 use crate::swim::joining::Phase;
 use crate::swim::message::{Belief, Status};
@@ -35,7 +35,7 @@ pub struct Roster {
     /// Members that missed each other's joins have no other way to meet.
     members: VecSet<NodeId>,
     entries: u64,
-    story: Story<String>,
+    timeline: Timeline<String>,
 }
 
 fn members(nodes: &Nodes<Swim>) -> impl Iterator<Item = &Swim> {
@@ -107,7 +107,7 @@ impl Roster {
                 self.joined.insert(node);
                 self.worst.remove(&node);
                 self.spreading.insert(node, at);
-                self.story.push(at, format!("{node} starts to join"));
+                self.timeline.push(at, format!("{node} starts to join"));
             }
         } else if self.away.insert(node) {
             self.spreading.remove(&node);
@@ -115,7 +115,7 @@ impl Roster {
                 self.left.insert(node);
                 self.worst.insert(node, Status::Alive);
                 self.spreading.insert(node, at);
-                self.story.push(at, format!("{node} starts to leave"));
+                self.timeline.push(at, format!("{node} starts to leave"));
             }
         }
     }
@@ -142,7 +142,7 @@ impl Roster {
             let times = if has_left { &mut self.leave_times } else { &mut self.join_times };
             times.push((at - since).0);
             let state = if has_left { "left" } else { "a member" };
-            self.story.push(at, format!("all members list {member} as {state}"));
+            self.timeline.push(at, format!("all members list {member} as {state}"));
         }
     }
 }
@@ -208,7 +208,7 @@ impl Invariant<Swim> for Roster {
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        self.story.show(|text| ("reports of joins and leaves", text.clone()))
+        self.timeline.show(|text| ("reports of joins and leaves", text.clone()))
     }
 
     fn add_measures(&self, nodes: &Nodes<Swim>, end: Time, outcome: &mut Outcome) {

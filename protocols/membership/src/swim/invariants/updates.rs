@@ -1,6 +1,6 @@
 //! The rules by which an entry of a list may change.
 
-use super::{Change, Lists, Member, ROUNDING, least_suspicion, rank, size};
+use super::{Change, Lists, Member, ROUNDING, min_suspicion, rank, size};
 use crate::checking::evidence_of;
 use crate::properties::{OWN_INCARNATION, TIME_TO_REFUTE, UPDATE_ORDER};
 use crate::swim::Swim;
@@ -29,7 +29,8 @@ impl Updates {
         swim: &Swim,
         change: &Change,
         received: &[Update],
-        (now, members): (Time, usize),
+        now: Time,
+        members: usize,
     ) -> Result<(), Violation> {
         let node = swim.id;
         let Change { member, old, new } = change;
@@ -65,12 +66,12 @@ impl Updates {
         self.verdicts += 1;
         let was_suspect = *old == Belief { status: Status::Suspect, ..*new };
         let waited = if was_suspect { now.since(since) } else { Span::ZERO };
-        let least = least_suspicion(&swim.config, members_then);
-        TIME_TO_REFUTE.require(waited + ROUNDING >= least, || {
+        let min = min_suspicion(&swim.config, members_then);
+        TIME_TO_REFUTE.require(waited + ROUNDING >= min, || {
             let waited = waited.short();
-            let least = least.short();
+            let min = min.short();
             format!(
-                "{node} declared {member} dead after a suspicion of {waited}, but the minimum is {least}"
+                "{node} declared {member} dead after a suspicion of {waited}, but the minimum is {min}"
             )
         })
     }
@@ -102,7 +103,7 @@ impl<P: Member> Invariant<P> for Updates {
         let newcomers = changes.iter().filter(is_new).count();
         for change in &changes {
             let members = size(swim).saturating_sub(newcomers);
-            result = result.and(self.check_change(swim, change, received, (now, members)));
+            result = result.and(self.check_change(swim, change, received, now, members));
         }
 
         // No update about another member may be newer than the list afterwards.

@@ -160,7 +160,7 @@ impl<S: Sagas> SagaHistories<S> {
 
     /// Handles a fact that a node reports. If it is new, `judge` checks it against the history so far. Then
     /// the fact is added to the history. Returns whether it was new.
-    pub(crate) fn see(
+    pub(crate) fn observe(
         &mut self,
         nodes: &Nodes<Saga<S>>,
         step: &Step<'_, Saga<S>>,

@@ -49,7 +49,7 @@ impl MarksExclude {
     }
 
     /// Checks a new fact.
-    pub(crate) fn see<S: Sagas>(
+    pub(crate) fn observe<S: Sagas>(
         &mut self,
         histories: &SagaHistories<S>,
         process: &Saga<S>,

@@ -56,7 +56,7 @@ pub struct Invariants<S: Sagas, V = <S as Sagas>::Views> {
 
 impl<S: Sagas> Invariants<S> {
     /// Adds one effect of a step to the histories, and checks it.
-    fn see(
+    fn observe(
         &mut self,
         nodes: &Nodes<Saga<S>>,
         step: &Step<'_, Saga<S>>,
@@ -65,7 +65,7 @@ impl<S: Sagas> Invariants<S> {
     ) {
         let node = step.node;
         match effect {
-            Effect::Claim(Claim { fact, .. }) => self.see_fact(nodes, step, fact, report),
+            Effect::Claim(Claim { fact, .. }) => self.on_fact(nodes, step, fact, report),
 
             // Compare the outcome that a client receives with the history.
             Effect::Reply { id, answer: Answer::Done(reply) } => {
@@ -90,7 +90,7 @@ impl<S: Sagas> Invariants<S> {
     }
 
     /// Adds a fact that a node reports to the histories. Checks it if it is new, because a restart repeats old facts.
-    fn see_fact(
+    fn on_fact(
         &mut self,
         nodes: &Nodes<Saga<S>>,
         step: &Step<'_, Saga<S>>,
@@ -99,15 +99,15 @@ impl<S: Sagas> Invariants<S> {
     ) {
         let node = step.node;
         let histories = &mut self.histories;
-        let is_new =
-            histories.see(nodes, step, fact, |history| rules::judge(history, node, fact, report));
+        let is_new = histories
+            .observe(nodes, step, fact, |history| rules::judge(history, node, fact, report));
         self.messages.claim(nodes, step, fact, is_new);
 
         if is_new && let Some(process) = nodes.process(step.machine) {
             if let Err(why) = self.outcomes.change(fact) {
                 report(TRUTHFUL_OUTCOMES.violation(why));
             }
-            if let Err(why) = self.marks.see(histories, process, node, fact) {
+            if let Err(why) = self.marks.observe(histories, process, node, fact) {
                 report(MARKS_EXCLUDE.violation(why));
             }
         }
@@ -149,7 +149,7 @@ impl<S: Sagas> Safety<Saga<S>> for Invariants<S> {
         self.histories.hear(step);
         self.messages.hear(step);
         for effect in step.effects {
-            self.see(nodes, step, effect, report);
+            self.observe(nodes, step, effect, report);
         }
         if let Err(violation) = self.conservation.check(&self.histories, nodes, step) {
             report(violation);

@@ -1,5 +1,7 @@
 //! Whether a fault of the swarm takes the current request. A run cannot know what other runs have tried. So all runs
 //! have the kinds in one order, and each round starts where earlier rounds have left the widest gap.
+//!
+//! If a run used what others have tried, its seed alone could not replay it.
 
 use super::kinds::{Kind, Kinds, Request};
 use sim_core::fault::{FaultId, FaultKind};
@@ -97,7 +99,7 @@ impl Aim {
         (self.seed, self.start, self.hundredth) = (seed, start, Span(end.since(start).0 / 100));
     }
 
-    pub(crate) fn see_end(&mut self, fault: FaultId, at: Time) {
+    pub(crate) fn on_end(&mut self, fault: FaultId, at: Time) {
         for state in self.lanes.values_mut() {
             if let State::Busy(id, node) = *state
                 && id == fault
@@ -107,7 +109,7 @@ impl Aim {
         }
     }
 
-    pub(crate) fn see_ready(&mut self, node: NodeId, at: Time) {
+    pub(crate) fn on_ready(&mut self, node: NodeId, at: Time) {
         for state in self.lanes.values_mut().filter(|state| **state == State::Restarts(node)) {
             *state = State::FreeSince(at);
         }
@@ -117,7 +119,8 @@ impl Aim {
     /// of its series: the faults that do the same at the same stage of a request.
     pub(crate) fn takes(
         &mut self,
-        (id, index): (FaultId, usize),
+        id: FaultId,
+        index: usize,
         request: &Request,
         kinds: &Kinds,
         at: Time,

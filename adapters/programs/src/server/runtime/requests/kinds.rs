@@ -31,8 +31,8 @@ const REPEATEDLY: usize = 12;
 /// The failures in a row that count as repeated.
 const REPEATED: u32 = 3;
 /// The shapes of a name that are remembered, and those that can be kinds.
-const MOST_SHAPES: usize = 32;
-const MOST_FORMS: usize = 4;
+const MAX_SHAPES: usize = 32;
+const MAX_FORMS: usize = 4;
 
 /// One end of a connection.
 #[derive(Clone, Copy)]
@@ -171,7 +171,7 @@ impl Kinds {
         if stage == Stage::BeforeRequest && sender.is_under_test {
             let write = if kind.is_read { None } else { Some(hash) };
             let work = Work { node: sender.node, write, first: kind.first };
-            self.late.see_request(work, peer.node, connection, at);
+            self.late.on_request(work, peer.node, connection, at);
         }
 
         Request {
@@ -189,20 +189,20 @@ impl Kinds {
     /// A shape that occurs only once may come from the data. It counts as the first shape of its name.
     fn form(&mut self, title: u64, shape: u64) -> u64 {
         let known = self.shapes.entry(title).or_insert_with(|| vec![(shape, true)]);
-        let has_room = known.iter().filter(|(_, is_kind)| *is_kind).count() < MOST_FORMS;
+        let has_room = known.iter().filter(|(_, is_kind)| *is_kind).count() < MAX_FORMS;
         match known.iter().position(|(known_shape, _)| *known_shape == shape) {
             Some(index) if known[index].1 || has_room => {
                 known[index].1 = true;
                 return shape;
             }
-            None if known.len() < MOST_SHAPES => known.push((shape, false)),
+            None if known.len() < MAX_SHAPES => known.push((shape, false)),
             _ => {}
         }
         known[0].0
     }
 
     /// For each fault that occurs.
-    pub(crate) fn see_fault(&mut self, fault: FaultKind, hit: &[NodeId], at: Time) {
+    pub(crate) fn on_fault(&mut self, fault: FaultKind, hit: &[NodeId], at: Time) {
         self.has_faults |= fault.takes_down() || fault.is_of_connection();
         if fault.counts_as().is_crash() {
             for node in hit {
@@ -212,7 +212,7 @@ impl Kinds {
     }
 
     /// For a fault that has hit this node at a request.
-    pub(crate) fn see_try(&mut self, request: &Request, fault: FaultKind, hit: NodeId) {
+    pub(crate) fn on_try(&mut self, request: &Request, fault: FaultKind, hit: NodeId) {
         let Some(kind) = self.all.get_mut(&request.kind) else { return };
         let (process, message) = match hit {
             _ if hit == request.sender => (SENDER, REQUEST),

@@ -41,18 +41,18 @@ pub(crate) struct Work {
 
 impl LateWork {
     /// Before a service sends a request.
-    pub(crate) fn see_request(&mut self, work: Work, peer: NodeId, connection: SocketId, at: Time) {
+    pub(crate) fn on_request(&mut self, work: Work, peer: NodeId, connection: SocketId, at: Time) {
         self.numbers.remove(&connection);
-        if let Some(number) = self.see(work, at) {
+        if let Some(number) = self.observe(work, at) {
             self.numbers.insert(connection, number);
             self.asked.insert(peer, at);
         }
     }
 
     /// After a service has changed a file. Returns its number, unless it is usual, or the work of a job's database.
-    pub(crate) fn see_change(&mut self, work: Work, at: Time) -> Option<u32> {
+    pub(crate) fn on_change(&mut self, work: Work, at: Time) -> Option<u32> {
         let serves = self.asked.get(&work.node).is_some_and(|asked| at.since(*asked) < PAUSE);
-        if serves || !self.is_new(work) { None } else { self.see(work, at) }
+        if serves || !self.is_new(work) { None } else { self.observe(work, at) }
     }
 
     /// The number of the current request, if it belongs to a job.
@@ -64,7 +64,7 @@ impl LateWork {
         self.from.is_some_and(|from| work.first >= from)
     }
 
-    fn see(&mut self, work: Work, at: Time) -> Option<u32> {
+    fn observe(&mut self, work: Work, at: Time) -> Option<u32> {
         if self.is_new(work) {
             let job = self.jobs.entry(work.node).or_default();
             if at.since(job.last_new) > PAUSE {

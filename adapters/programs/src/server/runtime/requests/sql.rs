@@ -3,7 +3,7 @@
 use super::names::{Label, without_id};
 use sim_core::sorted::VecMap;
 
-const MOST_PREPARED: usize = 1_000;
+const MAX_PREPARED: usize = 1_000;
 /// The statements that a table can follow.
 const VERBS: [&str; 6] = ["SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "REPLACE"];
 /// The second word of the statements that end the second phase of a two-phase commit.
@@ -154,7 +154,7 @@ pub(crate) fn postgres(mut bytes: &[u8], prepared: &mut Prepared) -> Option<Labe
             b'Q' => label(first, Dialect::Postgres),
             b'P' => {
                 let own = label(second, Dialect::Postgres);
-                if prepared.len() < MOST_PREPARED {
+                if prepared.len() < MAX_PREPARED {
                     prepared.insert(String::from_utf8_lossy(first).into(), own.clone());
                 }
                 own

@@ -12,10 +12,10 @@ use std::sync::Arc;
 
 /// Ids that look like words would make ever more names. These are the most names of a port, and the most that differ
 /// only in their last word.
-const MOST_NAMES: usize = 100;
-const MOST_ENDINGS: usize = 16;
+const MAX_NAMES: usize = 100;
+const MAX_ENDINGS: usize = 16;
 /// Beyond this number, closed connections are forgotten.
-const MOST_CLOSED: usize = 1_000;
+const MAX_CLOSED: usize = 1_000;
 /// Bytes that follow this soon, without an answer between them, belong to one request.
 const BURST: Span = Span::micros(300);
 /// A length or a type of up to this many bytes can stand before the words of a request.
@@ -73,7 +73,7 @@ impl Traffic {
     }
 
     /// Tests, clients and a shared start have no crash points, so their requests show only in their packets.
-    pub(crate) fn see_sent(&mut self, packet: &Packet, at: Time) {
+    pub(crate) fn on_sent(&mut self, packet: &Packet, at: Time) {
         let Packet::Tcp(segment) = packet else { return };
         let id = if segment.is_reply { segment.to } else { segment.from };
         match (&segment.body, self.connections.get_mut(&id)) {
@@ -82,7 +82,7 @@ impl Traffic {
             }
             (Body::Data(_), Some(connection)) if segment.number < connection.next_segment => {}
             (Body::Data(bytes), _) if !segment.is_reply => {
-                self.see_request(id, segment.port, &bytes.0, at).next_segment = segment.number + 1;
+                self.on_request(id, segment.port, &bytes.0, at).next_segment = segment.number + 1;
             }
             (Body::Close | Body::Reset, Some(connection)) => {
                 connection.is_closed = true;
@@ -94,7 +94,7 @@ impl Traffic {
             _ => {}
         }
 
-        if self.closed > MOST_CLOSED {
+        if self.closed > MAX_CLOSED {
             self.connections.retain(|_, connection| !connection.is_closed);
             self.closed = 0;
         }
@@ -102,8 +102,8 @@ impl Traffic {
 
     pub(crate) fn pass(&mut self, transfer: &Transfer, at: Time) -> Current {
         if transfer.stage == Stage::BeforeRequest && !transfer.start.is_empty() {
-            self.see_request(transfer.connection, transfer.port, &transfer.start, at)
-                .next_segment = u32::MAX;
+            self.on_request(transfer.connection, transfer.port, &transfer.start, at).next_segment =
+                u32::MAX;
         }
         let connection = self.connections.entry(transfer.connection).or_default();
         connection.answer_parts += u32::from(transfer.stage == Stage::BeforeAnswer);
@@ -120,7 +120,7 @@ impl Traffic {
         }
     }
 
-    fn see_request(&mut self, id: SocketId, port: u16, bytes: &[u8], at: Time) -> &mut Connection {
+    fn on_request(&mut self, id: SocketId, port: u16, bytes: &[u8], at: Time) -> &mut Connection {
         let connection = self.connections.entry(id).or_default();
         let name = match connection.protocol.name(bytes) {
             Name::Sure(name) => Some(name),
@@ -155,9 +155,9 @@ fn limited(known: &mut Vec<(u16, String)>, port: u16, name: String) -> String {
     let of_port = || known.iter().filter(|(own, _)| *own == port).map(|(_, name)| name);
     if of_port().any(|other| *other == name) {
         name
-    } else if of_port().filter(|other| start(other) == start(&name)).count() >= MOST_ENDINGS {
+    } else if of_port().filter(|other| start(other) == start(&name)).count() >= MAX_ENDINGS {
         format!("{}*", start(&name))
-    } else if of_port().count() >= MOST_NAMES {
+    } else if of_port().count() >= MAX_NAMES {
         "*".into()
     } else {
         known.push((port, name.clone()));
@@ -171,7 +171,7 @@ mod tests {
 
     fn name(traffic: &mut Traffic, request: &str, micros: u64) -> String {
         let at = Time::ZERO + Span::micros(micros);
-        traffic.see_request(1, 80, request.as_bytes(), at).name.clone().unwrap().private
+        traffic.on_request(1, 80, request.as_bytes(), at).name.clone().unwrap().private
     }
 
     #[test]

@@ -1,4 +1,5 @@
-//! Follows the connections between machines for the story: who waits in vain, and which request a fault has hit.
+//! Follows the connections between machines for the counterexample: who waits in vain, and which request a fault has
+//! hit.
 
 use crate::server::runtime::requests::Traffic;
 use sim_core::cause::{Awaits, Hit, Silence};
@@ -13,11 +14,11 @@ use std::collections::BTreeMap;
 /// An answer of a live peer is missing after this time.
 const LONG: Span = Span::secs(2);
 /// The most connections, silences and requests that are kept.
-const MOST: usize = 20_000;
+const MAX: usize = 20_000;
 /// The bytes of a request and of an answer that are searched for a value.
 const SEARCHED: usize = 1_000;
-/// A value in more requests is no id. Of the others, a story shows the first ones.
-const MOST_WITH_VALUE: usize = 60;
+/// A value in more requests is no id. Of the others, a counterexample shows the first ones.
+const MAX_WITH_VALUE: usize = 60;
 const SHOWN: usize = 8;
 /// Places in the ends of a connection.
 const CALLER: usize = 0;
@@ -107,9 +108,9 @@ impl ConnectionLog {
     }
 
     /// Follows a packet that `ends[0]` sends to `ends[1]`.
-    pub(crate) fn see_sent(&mut self, ends: [NodeId; 2], packet: &Packet, at: Time) {
+    pub(crate) fn on_sent(&mut self, ends: [NodeId; 2], packet: &Packet, at: Time) {
         let Packet::Tcp(segment) = packet else { return };
-        self.traffic.see_sent(packet, at);
+        self.traffic.on_sent(packet, at);
 
         // A caller that closes its side no longer waits for an answer.
         let (id, sender) = origin(segment);
@@ -118,7 +119,7 @@ impl ConnectionLog {
         }
 
         // Update the state of the connection.
-        let has_room = self.open.len() < MOST;
+        let has_room = self.open.len() < MAX;
         match (&segment.body, self.open.get_mut(&id)) {
             (Body::Connect { .. }, None) if has_room => {
                 let new = Connection {
@@ -140,7 +141,7 @@ impl ConnectionLog {
             // A repeated segment has no new data.
             (Body::Data(bytes), Some(connection)) if segment.number >= connection.next[sender] => {
                 connection.next[sender] = segment.number + 1;
-                self.see_data((id, sender), &bytes.0, at);
+                self.on_data(id, sender, &bytes.0, at);
             }
             (Body::Close | Body::Reset, _) => self.close(id, sender, at),
             _ => {}
@@ -148,7 +149,7 @@ impl ConnectionLog {
     }
 
     /// Records the data that one end of a connection has sent.
-    fn see_data(&mut self, (id, sender): (SocketId, usize), bytes: &[u8], at: Time) {
+    fn on_data(&mut self, id: SocketId, sender: usize, bytes: &[u8], at: Time) {
         let Some(connection) = self.open.get_mut(&id) else { return };
         if sender == CALLER {
             (connection.awaits, connection.since) = (Awaits::Answer, at);
@@ -167,7 +168,7 @@ impl ConnectionLog {
             // Only a run with a trace also keeps the exchange: the request and its answer.
             self.latest.remove(&id);
             if let Some(exchanges) = &mut self.exchanges
-                && exchanges.len() < MOST
+                && exchanges.len() < MAX
             {
                 self.latest.insert(id, exchanges.len());
                 exchanges.push(Exchange {
@@ -192,7 +193,7 @@ impl ConnectionLog {
             kind.has_answer |= sender == CALLED;
         }
 
-        // Keep the first bytes, in which a story searches for values.
+        // Keep the first bytes, in which a counterexample searches for values.
         if let Some(exchange) = self.exchange(id) {
             let start = &mut exchange.bytes[sender];
             start.extend_from_slice(&bytes[..bytes.len().min(SEARCHED - start.len())]);
@@ -211,7 +212,7 @@ impl ConnectionLog {
         }
     }
 
-    pub(crate) fn see_arrived(&mut self, packet: &Packet, at: Time) {
+    pub(crate) fn on_arrived(&mut self, packet: &Packet, at: Time) {
         let Packet::Tcp(segment) = packet else { return };
         let (id, sender) = origin(segment);
         match (&segment.body, sender, self.exchange(id)) {
@@ -252,7 +253,7 @@ impl ConnectionLog {
         let awaits = if end == CALLER { connection.awaits } else { Awaits::Anything };
         let lacks_answer = awaits == Awaits::Answer && self.answering.contains(&port);
         let is_in_vain = lost_in.is_some() || awaits == Awaits::Acceptance || lacks_answer;
-        if is_in_vain && until.since(since) >= LONG && self.silences.len() < MOST {
+        if is_in_vain && until.since(since) >= LONG && self.silences.len() < MAX {
             let request = connection.request.clone();
             self.silences.push(Silence {
                 node: ends[end],
@@ -272,7 +273,7 @@ impl ConnectionLog {
         }
     }
 
-    pub(crate) fn see_crash(&mut self, step: &FaultStep<'_>) {
+    pub(crate) fn on_crash(&mut self, step: &FaultStep<'_>) {
         for id in Vec::from_iter(self.open.keys().copied()) {
             for end in [CALLER, CALLED] {
                 let is_hit = |connection: &Connection| {
@@ -345,7 +346,7 @@ impl ConnectionLog {
             let mut found = Vec::from_iter(
                 all.filter_map(|exchange| Some((exchange.at, exchange.describe(value)?))),
             );
-            if (1..=MOST_WITH_VALUE).contains(&found.len()) {
+            if (1..=MAX_WITH_VALUE).contains(&found.len()) {
                 // A list has the value each time that it is read.
                 found.dedup_by(|next, previous| {
                     next.1 == previous.1 && next.0.since(previous.0) > LONG
@@ -419,10 +420,10 @@ mod tests {
             let mut log = ConnectionLog::default();
             log.keep_requests();
             for one in &sent {
-                log.see_sent([NodeId(0), NodeId(1)], one, Time::ZERO);
+                log.on_sent([NodeId(0), NodeId(1)], one, Time::ZERO);
             }
             for index in arrivals {
-                log.see_arrived(&sent[*index], Time::ZERO);
+                log.on_arrived(&sent[*index], Time::ZERO);
             }
             let has_arrived = log.exchange(1).unwrap().answer == Answer::Arrived;
             assert_eq!(has_arrived, arrivals.contains(&3), "{arrivals:?}");

@@ -25,7 +25,7 @@ const RARE: Span = Span::millis(400);
 /// what a kill leaves unsynced depends on the next fault.
 const TRIES: usize = 3;
 /// Names of files that we cannot recognise as random would make ever more points.
-const MOST_POINTS: usize = 1_000;
+const MAX_POINTS: usize = 1_000;
 
 /// The same call is another point in another service, and in the code that recovers or shuts down.
 pub(crate) struct Place<'a> {
@@ -209,7 +209,7 @@ impl CrashPoints {
     pub(crate) fn new(job: &Job<'_>, traffic: Traffic) -> CrashPoints {
         let mut all =
             CrashPoints { seed: job.seed, until: job.plan.heal, traffic, ..CrashPoints::default() };
-        for (index, planned) in (0..).zip(&job.plan.strikes) {
+        for (index, planned) in (0..).zip(&job.plan.faults) {
             let Some(on) = &planned.on else { continue };
             let Some(text) = on.event.strip_prefix(CRASH_POINT).map(str::trim) else { continue };
             let id = planned.id;
@@ -243,9 +243,9 @@ impl CrashPoints {
         !self.faults.is_empty()
     }
 
-    pub(crate) fn see_sent(&mut self, packet: &Packet, at: Time) {
+    pub(crate) fn on_sent(&mut self, packet: &Packet, at: Time) {
         if self.is_awaited() && at < self.until {
-            self.traffic.see_sent(packet, at);
+            self.traffic.on_sent(packet, at);
         }
     }
 
@@ -278,7 +278,7 @@ impl CrashPoints {
         let is_change =
             reached.side == Side::After && ![Call::Sync, Call::Transfer].contains(&reached.call);
         let work = Work { node, write: Some(text_hash(&name)), first };
-        let in_job = if is_change { self.kinds.late.see_change(work, at) } else { None };
+        let in_job = if is_change { self.kinds.late.on_change(work, at) } else { None };
 
         let mut pass = Pass {
             in_job,
@@ -317,7 +317,7 @@ impl CrashPoints {
         }
 
         // Beyond the limit, let new points share the first two words of their names. Requests have their own limit.
-        if self.short_names.len() >= MOST_POINTS && !self.points.contains_key(&name) {
+        if self.short_names.len() >= MAX_POINTS && !self.points.contains_key(&name) {
             name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
             is_at_start = false;
         }
@@ -357,7 +357,7 @@ impl CrashPoints {
             (Wanted::Any, _) if self.has_only_errors => self.fails_sync(pass),
             (Wanted::Any, _) => pass.is_open && self.draws(pass, fault.id, fault.kind),
             (Wanted::Request(series), Some(request)) => {
-                self.aim.takes((fault.id, *series), request, &self.kinds, pass.at)
+                self.aim.takes(fault.id, *series, request, &self.kinds, pass.at)
             }
             (Wanted::Request(series), None) => pass.in_job.is_some_and(|number| {
                 let change = (text_hash(&pass.name), number);
@@ -387,7 +387,7 @@ impl CrashPoints {
 
     fn draws(&self, pass: &Pass, id: FaultId, kind: FaultKind) -> bool {
         let point = &self.points[&pass.name];
-        let (most, fits) = match kind {
+        let (max, fits) = match kind {
             FaultKind::TornCrash => (TRIES, true),
             FaultKind::Kill if is_unsynced(point) => (TRIES, true),
             FaultKind::IoError => (1, point.call == (Side::Before, Call::Sync)),
@@ -401,7 +401,7 @@ impl CrashPoints {
         let chance = weighted(self.interval(point, pass.at).0, point, kind)
             / (1 + point.tried.len() as u64)
             / self.short_names.get(&pass.short_name).unwrap_or(&1);
-        fits && point.tried.iter().filter(|tried| **tried == kind).count() < most
+        fits && point.tried.iter().filter(|tried| **tried == kind).count() < max
             && Rng::named(self.seed, stable_hash(&(id, &pass.name, point.passes))).below(all)
                 < chance.min(all / 2)
     }
@@ -434,18 +434,18 @@ impl CrashPoints {
     }
 
     /// Follows a step of a fault. If the fault has just occurred at a point, returns a highlight that names the point.
-    pub(crate) fn see_fault(&mut self, step: &FaultStep<'_>) -> Option<Highlight> {
+    pub(crate) fn on_fault(&mut self, step: &FaultStep<'_>) -> Option<Highlight> {
         // Make way for the next fault as soon as this one is over.
         let has_occurred = step.phase == FaultPhase::Starts;
         if !has_occurred || !step.kind.lasts() {
-            self.aim.see_end(step.id, step.at);
+            self.aim.on_end(step.id, step.at);
         }
         if !has_occurred {
             return None;
         }
 
         // If the fault has waited for a point, count it as tried there.
-        self.kinds.see_fault(step.kind, step.hit, step.at);
+        self.kinds.on_fault(step.kind, step.hit, step.at);
         let fault = self.faults.values_mut().find(|fault| fault.id == step.id)?;
         let Pass { node, at, name, shown, .. } = fault.found.clone()?;
         fault.hit = step.hit.to_vec();
@@ -490,8 +490,8 @@ impl CrashPoints {
     }
 
     /// A fault of a connection counts only when it has met a message.
-    pub(crate) fn see_effect(&mut self, id: FaultId, at: Time) {
-        self.aim.see_end(id, at);
+    pub(crate) fn on_effect(&mut self, id: FaultId, at: Time) {
+        self.aim.on_end(id, at);
         self.count_try(id);
     }
 
@@ -502,7 +502,7 @@ impl CrashPoints {
             for node in &fault.hit {
                 // The next request can be of any kind.
                 if fault.awaited(*node) != Awaited::IncomingRequest {
-                    self.kinds.see_try(request, fault.kind, *node);
+                    self.kinds.on_try(request, fault.kind, *node);
                 }
             }
         }

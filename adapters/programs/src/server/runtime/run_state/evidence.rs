@@ -1,4 +1,4 @@
-//! What a run collects for its verdict and its story.
+//! What a run collects for its verdict and its counterexample.
 
 use super::RunState;
 use super::connection_log::ConnectionLog;
@@ -39,7 +39,7 @@ pub(crate) struct Evidence {
     /// Whether a power cut has undone a change.
     pub has_lost_changes: bool,
     /// The faults of disks that no call has met so far, with their nodes.
-    pub unfelt: Vec<(FaultId, FaultKind, Vec<NodeId>)>,
+    pub no_effect: Vec<(FaultId, FaultKind, Vec<NodeId>)>,
     pub rules: Rules,
     pub coverage: Coverage,
     /// Whether a driver never passes without faults.
@@ -54,7 +54,7 @@ pub(crate) struct Evidence {
     pub owed: Option<Complaint>,
     /// What was overdue at the last look.
     pub suspects: Vec<Suspect>,
-    /// Whether a promise about facts was long overdue then, so that a story may need the threads of all nodes.
+    /// Whether a promise about facts was long overdue then, so that a counterexample may need the threads of all nodes.
     pub has_overdue_facts: bool,
 }
 
@@ -73,13 +73,13 @@ impl RunState {
             .or_else(|| self.evidence.connections.hit_of_process(step).filter(|_| is_of_process));
         self.evidence.hits.extend(hit);
         if step.kind.is_crash() {
-            self.evidence.connections.see_crash(step);
+            self.evidence.connections.on_crash(step);
             for node in step.hit {
                 if step.kind != FaultKind::Kill {
                     self.evidence.lost_power.insert(*node);
                 }
                 self.ports.free(*node);
-                self.evidence.names.see_stop(*node);
+                self.evidence.names.on_stop(*node);
             }
         }
     }
@@ -166,7 +166,7 @@ impl RunState {
         text
     }
 
-    /// Adds what the machines have observed to the outcome, and the details for a story to the trace.
+    /// Adds what the machines have observed to the outcome, and the details for a counterexample to the trace.
     pub(super) fn report_observations(&mut self, outcome: &mut Outcome, trace: Option<&mut Trace>) {
         let circumstances = self.circumstances();
         let evidence = &mut self.evidence;

@@ -1,10 +1,13 @@
 //! Log lines leave some things open, such as which node a name means. The checks then work with the likeliest answer.
 //! If a violation may come from a wrong one, this module turns it into a question for the user.
+//!
+//! A guess never removes a promise, and never makes a violation. `tests/programs/algorithms/laws.rs` tests both for all
+//! algorithms.
 
 use super::RunState;
 use crate::workload::facts::{Algorithm, Topic, Work};
 use sim_core::NodeId;
-use sim_core::judge::{Claim, Source};
+use sim_core::judge::{Check, Source};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 
 const OF_ELECTIONS: [&str; 4] = ["leader-again", "one-leader", "no-lower-leader", "highest-leads"];
@@ -27,10 +30,10 @@ impl Guess<'_> {
             {
                 continue;
             }
-            if finding.promised && outcome.untested.iter().all(|claim| claim.name != self.name) {
+            if finding.promised && outcome.untested.iter().all(|check| check.name != self.name) {
                 let (seed, property) = (outcome.seed, &finding.property);
                 let why = format!("in seed {seed}, {property} seems violated, but {}", self.doubt);
-                outcome.untested.push(Claim::open(Source::Runs, self.name, &why));
+                outcome.untested.push(Check::open(Source::Runs, self.name, &why));
             }
 
             finding
@@ -88,10 +91,10 @@ impl RunState {
         }
 
         // The outcome of one transaction can also hide that another one has none.
-        let is_open = outcome.untested.iter().any(|claim| claim.name == name);
+        let is_open = outcome.untested.iter().any(|check| check.name == name);
         if facts.terms.has_one_transaction && facts.terms.baseline.has_repeated_outcomes && !is_open
         {
-            outcome.untested.push(Claim::open(Source::Runs, name, SEVERAL));
+            outcome.untested.push(Check::open(Source::Runs, name, SEVERAL));
         }
     }
 

@@ -1,7 +1,9 @@
-//! The claims that stay open if the nodes have run, but a check of their algorithm could not have failed.
+//! The checks that stay open if the nodes have run, but a check of their algorithm could not have failed.
 //!
-//! Any seed can meet a claim of `Source::Evidence`. One of `Source::Runs` means that a run has shown a sign of a bug,
+//! Any seed can meet a check of `Source::Evidence`. One of `Source::Runs` means that a run has shown a sign of a bug,
 //! which other runs cannot take back, so it needs an answer from the user.
+//!
+//! Missing evidence never takes back a violation.
 
 use super::RunState;
 use crate::json::quoted;
@@ -10,32 +12,32 @@ use crate::server::spec::terminals::When;
 use crate::workload::facts::{self, Algorithm, Facts, Standing};
 use checkers::properties::{CATCH_UP, HIGHEST_LEADS, LEADER_AGAIN};
 use sim_core::VecMap;
-use sim_core::judge::{Claim, Source};
+use sim_core::judge::{Check, Source};
 use sim_core::outcome::{Notes, Outcome, Verdict};
 
 const THE_ALGORITHM: &str = "the algorithm";
 const STALL: &str = "the work goes on";
 const EACH_TAKES_PART: &str = "each participant takes part";
 
-fn open(name: &str, why: &str, seen: Vec<String>) -> Claim {
-    let mut claim = Claim::open(Source::Evidence, name, why);
-    claim.seen = seen;
-    claim
+fn open(name: &str, why: &str, seen: Vec<String>) -> Check {
+    let mut check = Check::open(Source::Evidence, name, why);
+    check.seen = seen;
+    check
 }
 
-fn open_in(seed: u64, name: &str, why: &str) -> Claim {
-    Claim::open(Source::Runs, name, &format!("in seed {seed}, {why}"))
+fn open_in(seed: u64, name: &str, why: &str) -> Check {
+    Check::open(Source::Runs, name, &format!("in seed {seed}, {why}"))
 }
 
 /// Whether a run only lists the lines of its nodes. It has no result that a second run should confirm.
 pub(crate) fn is_first_look(outcome: &Outcome) -> bool {
     outcome.verdict() < Verdict::Unknown
-        && outcome.untested.iter().any(|claim| claim.name == THE_ALGORITHM)
+        && outcome.untested.iter().any(|check| check.name == THE_ALGORITHM)
 }
 
 impl RunState {
-    /// Adds the claims that this run leaves open, and notes on likely mistakes in the scenario.
-    pub(super) fn add_open_claims(&self, outcome: &mut Outcome) {
+    /// Adds the checks that this run leaves open, and notes on likely mistakes in the scenario.
+    pub(super) fn add_untested(&self, outcome: &mut Outcome) {
         self.doubt_guesses(outcome);
         self.add_notes(outcome);
 
@@ -46,7 +48,7 @@ impl RunState {
         let has_other_checks = has_rules || !self.settings.roles.clients.is_empty();
 
         // The set-up must be proved, and something must check the algorithm.
-        let mut claims = self.unproved_set_up(has_other_checks, outcome.seed);
+        let mut checks = self.unproved_set_up(has_other_checks, outcome.seed);
         let is_algorithm = self.settings.has_terminals || self.settings.model.is_some();
         let is_checked = has_other_checks || has_facts || self.patterns().next().is_some();
         if is_algorithm && !is_checked {
@@ -61,24 +63,24 @@ impl RunState {
                 "nothing checks it yet; add a log pattern such as `{one}` or `{other}` to [server], or a final test"
             );
             let seen = [self.open_ports(), self.evidence.statements.list()].concat();
-            claims.push(open(THE_ALGORITHM, why, seen));
+            checks.push(open(THE_ALGORITHM, why, seen));
         }
 
         // A run that has not failed is evidence only if its checks could have failed.
         if !has_failed {
-            claims.extend(self.questions(outcome));
+            checks.extend(self.questions(outcome));
             if !has_other_checks {
-                claims.extend(self.weak_election());
-                claims.extend(self.weak_agreement());
-                claims.extend(self.weak_votes());
+                checks.extend(self.weak_election());
+                checks.extend(self.weak_agreement());
+                checks.extend(self.weak_votes());
             }
             if !has_other_checks || self.run.facts.last_result.is_some() {
-                claims.extend(self.untested_faults());
+                checks.extend(self.untested_faults());
             }
         }
 
         // A commit without a participant's line may lack its vote.
-        if claims.iter().any(|claim| claim.name == EACH_TAKES_PART) {
+        if checks.iter().any(|check| check.name == EACH_TAKES_PART) {
             for finding in &mut outcome.findings {
                 if finding.property == "commit-needs-every-yes" && finding.verdict == Verdict::Holds
                 {
@@ -88,15 +90,15 @@ impl RunState {
                 }
             }
         }
-        outcome.untested.append(&mut claims);
+        outcome.untested.append(&mut checks);
     }
 
-    /// Lists the open claims about the set-up: that the nodes meet, each pattern matches, and work gets done.
-    fn unproved_set_up(&self, has_other_checks: bool, seed: u64) -> Vec<Claim> {
-        let mut claims = Vec::from_iter(self.single_machine());
-        claims.extend(self.unanswered_prompts());
+    /// Lists the open checks about the set-up: that the nodes meet, each pattern matches, and work gets done.
+    fn unproved_set_up(&self, has_other_checks: bool, seed: u64) -> Vec<Check> {
+        let mut checks = Vec::from_iter(self.single_machine());
+        checks.extend(self.unanswered_prompts());
         if let Some(why) = self.isolation(&self.run) {
-            claims.push(open("the nodes reach each other", &why, self.open_ports()));
+            checks.push(open("the nodes reach each other", &why, self.open_ports()));
         }
 
         // Report each pattern that never matches, with similar lines that help to correct it.
@@ -109,7 +111,7 @@ impl RunState {
                 continue;
             }
             let name = format!("the pattern `{}`", pattern.statement.key());
-            if claims.iter().any(|known| known.name == name) {
+            if checks.iter().any(|known| known.name == name) {
                 continue;
             }
 
@@ -117,21 +119,21 @@ impl RunState {
                 Statement::Refuses => "no log line matched it; remove it if no node ever votes no",
                 _ => "no log line matched it",
             };
-            claims.push(open(&name, why, self.evidence.statements.similar(pattern)));
+            checks.push(open(&name, why, self.evidence.statements.similar(pattern)));
         }
 
         if let Some(work) = self.missing_work(&self.run.facts) {
-            claims.push(open_in(
+            checks.push(open_in(
                 seed,
                 "work gets done",
                 &format!("the log lines showed no {work}"),
             ));
         }
-        claims
+        checks
     }
 
-    /// Lists an open claim for each `after` of `typing` that has matched at no node, so that its line was never typed.
-    fn unanswered_prompts(&self) -> Vec<Claim> {
+    /// Lists an open check for each `after` of `typing` that has matched at no node, so that its line was never typed.
+    fn unanswered_prompts(&self) -> Vec<Check> {
         let mut is_typed = VecMap::new();
         for (role, past) in self.settings.roles.nodes.iter().zip(&self.nodes) {
             for (index, typed) in role.typed.iter().enumerate() {
@@ -144,17 +146,17 @@ impl RunState {
         is_typed.retain(|_, is_typed: &mut bool| !*is_typed);
 
         let why = "no output matched its `after`, so its line was never typed";
-        let claim = |after| {
+        let check = |after| {
             open(&format!("`typing` after {}", quoted(after)), why, self.evidence.statements.list())
         };
-        is_typed.keys().map(|after| claim(after)).collect()
+        is_typed.keys().map(|after| check(after)).collect()
     }
 
-    /// Lists an open claim for each thing in this run that is a bug in some programs, and right in others.
-    fn questions(&self, outcome: &Outcome) -> Vec<Claim> {
+    /// Lists an open check for each thing in this run that is a bug in some programs, and right in others.
+    fn questions(&self, outcome: &Outcome) -> Vec<Check> {
         let facts = &self.run.facts;
         let is_promised = |name| outcome.finding(name).is_some_and(|finding| finding.promised);
-        let mut claims = Vec::new();
+        let mut checks = Vec::new();
 
         // Ask about a promise of progress that is neither met nor clearly violated. A saga may wait for a node that is
         // down.
@@ -162,11 +164,11 @@ impl RunState {
             let is_excused = *property == "sagas-end" && !self.run.is_whole;
             match standing {
                 _ if !is_promised(property) || is_excused => {}
-                Standing::Unclear(why) => claims.push(open(property, why, Vec::new())),
-                Standing::Suspicious(why) => claims.push(open_in(outcome.seed, STALL, why)),
+                Standing::Unclear(why) => checks.push(open(property, why, Vec::new())),
+                Standing::Suspicious(why) => checks.push(open_in(outcome.seed, STALL, why)),
                 Standing::Unasked => {
                     let why = "the requests ended before the faults did; keep sending them until the run ends";
-                    claims.push(open("work after the faults", why, Vec::new()));
+                    checks.push(open("work after the faults", why, Vec::new()));
                 }
                 Standing::Met | Standing::Late(_) | Standing::Untested(_) => {}
             }
@@ -178,25 +180,25 @@ impl RunState {
             let why = "two log lines differ only after the word that {value} captures, so different values may look \
                        equal. Capture more with (?P<value>.*), or add the text that follows the value to the \
                        pattern";
-            let mut claim = open_in(outcome.seed, "whole values agree", why);
-            claim.seen = lines.to_vec();
-            claims.push(claim);
+            let mut check = open_in(outcome.seed, "whole values agree", why);
+            check.seen = lines.to_vec();
+            checks.push(check);
         }
 
-        claims.extend(self.find_absent_participant(outcome.seed));
-        claims
+        checks.extend(self.find_absent_participant(outcome.seed));
+        checks
     }
 
-    /// Returns an open claim if a transaction has ended without a line from one of its participants.
-    fn find_absent_participant(&self, seed: u64) -> Option<Claim> {
-        let Facts { transactions, terms, lives, .. } = &self.run.facts;
+    /// Returns an open check if a transaction has ended without a line from one of its participants.
+    fn find_absent_participant(&self, seed: u64) -> Option<Check> {
+        let Facts { transactions, terms, incarnations, .. } = &self.run.facts;
         let nodes = terms.usual_participants();
         let unknown =
             if self.run.is_whole { transactions.unknown_commit(nodes, terms) } else { None };
         let has_patterns = self.has_any_pattern(&[Statement::Votes, Statement::Does]);
         let absence =
-            transactions.absence(nodes, terms, lives).or(unknown).filter(|_| has_patterns);
-        let mut why = absence.or(transactions.doubtful_vote(nodes, lives))?;
+            transactions.absence(nodes, terms, incarnations).or(unknown).filter(|_| has_patterns);
+        let mut why = absence.or(transactions.doubtful_vote(nodes, incarnations))?;
         if terms.participants.is_empty() {
             why += ". List the nodes that each transaction needs in `participants`";
         }
@@ -310,7 +312,7 @@ impl RunState {
             .collect()
     }
 
-    fn single_machine(&self) -> Option<Claim> {
+    fn single_machine(&self) -> Option<Check> {
         let is_algorithm = self.settings.has_terminals
             || self.patterns().next().is_some() && self.settings.roles.clients.is_empty();
         let mut servers =
@@ -333,7 +335,7 @@ impl RunState {
             .then(|| open("faults between the nodes", &why, self.open_ports()))
     }
 
-    fn weak_election(&self) -> Option<Claim> {
+    fn weak_election(&self) -> Option<Check> {
         let has_epochs = self.patterns().any(|pattern| pattern.captures("epoch"));
         let why = match &self.evidence.statements.unknown_leader {
             Some(name) => format!(
@@ -353,8 +355,8 @@ impl RunState {
         Some(open("one leader remains", &why, Vec::new()))
     }
 
-    /// Returns an open claim if the lines of this run could not have shown that the nodes disagree.
-    fn weak_agreement(&self) -> Option<Claim> {
+    /// Returns an open check if the lines of this run could not have shown that the nodes disagree.
+    fn weak_agreement(&self) -> Option<Check> {
         let facts = &self.run.facts;
         let baseline = &facts.terms.baseline;
         let slots = &self.evidence.statements.slots;
@@ -392,7 +394,7 @@ impl RunState {
         Some(open("the nodes agree", why, Vec::new()))
     }
 
-    fn weak_votes(&self) -> Option<Claim> {
+    fn weak_votes(&self) -> Option<Check> {
         let terms = &self.run.facts.terms;
         let can_fail = self.has_pattern(Statement::Refuses)
             || !terms.participants.is_empty()
@@ -403,7 +405,7 @@ impl RunState {
             .then(|| open("each vote counts", why, Vec::new()))
     }
 
-    fn untested_faults(&self) -> Option<Claim> {
+    fn untested_faults(&self) -> Option<Check> {
         let stated = &self.evidence.statements;
         let facts = &self.run.facts;
         let is_untested = match facts.last_result {

@@ -1,4 +1,6 @@
-//! What real servers take from the shipped model of their algorithm.
+//! What real servers take from the built-in model of their algorithm.
+//!
+//! The promises, the faults and the quorum come from there. A promise without a finding is reported as not observable.
 
 use super::RunState;
 use crate::server::spec::options::Options;
@@ -20,26 +22,27 @@ pub(crate) struct Model {
 
 impl Model {
     pub(crate) fn new(algorithm: Algorithm, job: &Job<'_>) -> Result<Model, String> {
-        let Some(entry) = job.options.get::<Options>().model.0 else {
+        let Some(protocol) = job.options.get::<Options>().model.0 else {
             return Err(format!(
                 "this build of splitbrain has no built-in protocol `{}`; remove `algorithm`",
                 algorithm.name()
             ));
         };
-        let options = &entry.format().default_options();
+        let options = &protocol.format().default_options();
 
         let mut tolerated = vec![0; job.settings.nodes as usize + 1];
-        for nodes in (1..=job.settings.nodes).filter(|nodes| entry.info().sizes.contains(nodes)) {
+        for nodes in (1..=job.settings.nodes).filter(|nodes| protocol.info().sizes.contains(nodes))
+        {
             let settings = Settings { nodes, clients: 0, ..Settings::default() };
             let question = Job::new(options, settings, job.seed);
             let smaller: Vec<_> =
                 (1..nodes).map(|live| Vec::from_iter((0..live).map(NodeId))).collect();
-            let answers = entry.quorums(&question, &smaller).unwrap_or_default();
+            let answers = protocol.quorums(&question, &smaller).unwrap_or_default();
             tolerated[nodes as usize] = answers.iter().filter(|is_quorum| **is_quorum).count();
         }
 
         let promises =
-            entry.contract(options).promises().iter().map(|promise| promise.property).collect();
+            protocol.contract(options).promises().iter().map(|promise| promise.property).collect();
         Ok(Model { algorithm, promises, tolerated })
     }
 }

@@ -7,7 +7,7 @@ use sim_core::NodeId;
 use sim_core::sorted::VecMap;
 
 /// A program with random ids has a new name after each restart.
-const MOST_NAMES: usize = 200;
+const MAX_NAMES: usize = 200;
 
 #[derive(Default)]
 pub(crate) struct Names {
@@ -25,14 +25,14 @@ pub(crate) struct Names {
 }
 
 impl Names {
-    pub(crate) fn see(&mut self, node: NodeId, name: &str) {
+    pub(crate) fn observe(&mut self, node: NodeId, name: &str) {
         let is_new = self.known.iter().all(|known| known.0 != node || known.1 != name);
-        if is_new && self.known.len() < MOST_NAMES {
+        if is_new && self.known.len() < MAX_NAMES {
             self.known.push((node, name.to_owned()));
         }
     }
 
-    pub(crate) fn see_leader(&mut self, node: NodeId) {
+    pub(crate) fn on_leader(&mut self, node: NodeId) {
         include(&mut self.leaders, node);
         include(&mut self.leading, node);
         self.followed.remove(&node);
@@ -41,15 +41,15 @@ impl Names {
         }
     }
 
-    fn see_follower(&mut self, follower: NodeId, leader: Option<NodeId>) {
+    fn on_follower(&mut self, follower: NodeId, leader: Option<NodeId>) {
         self.followed.insert(follower, leader);
-        self.see_stop(follower);
+        self.on_stop(follower);
         if let Some(leader) = leader.filter(|leader| self.leading.contains(leader)) {
             include(&mut self.confirmed, leader);
         }
     }
 
-    pub(crate) fn see_stop(&mut self, node: NodeId) {
+    pub(crate) fn on_stop(&mut self, node: NodeId) {
         self.leading.retain(|other| *other != node);
     }
 
@@ -100,9 +100,9 @@ impl RunState {
         // If `leads` captures the names, a node that has led has stated its own.
         let may_be_other = is_guess && !self.captures(Statement::Leads, "leader");
         let names = &mut self.evidence.names;
-        names.see_follower(follower, leader);
+        names.on_follower(follower, leader);
         if let Some(leader) = leader {
-            names.see(leader, name);
+            names.observe(leader, name);
             if may_be_other {
                 names.guessed.insert(leader, name.to_owned());
             }

@@ -9,8 +9,7 @@ use super::guesses::Guess;
 use super::model::list_nodes;
 use crate::workload::facts::Baseline;
 use checkers::properties::{HIGHEST_LEADS, NO_LOWER_LEADER};
-use sim_core::outcome::Finding;
-use sim_core::outcome::Outcome;
+use sim_core::outcome::{Finding, Outcome};
 use sim_core::{CompactSort, NodeId};
 
 /// A number for each member, such as the first argument of its command. No two members have the same.

@@ -5,7 +5,7 @@ use sim_core::NodeId;
 use sim_core::sorted::VecSet;
 
 /// The most ports that were sought.
-const MOST: usize = 1_000;
+const MAX: usize = 1_000;
 
 #[derive(Default)]
 pub(crate) struct Ports {
@@ -23,7 +23,7 @@ pub(crate) struct Ports {
 }
 
 impl Ports {
-    pub(crate) fn see(&mut self, node: NodeId, turn: &Turn) {
+    pub(crate) fn observe(&mut self, node: NodeId, turn: &Turn) {
         if let Some(ports) = &turn.held_ports {
             self.free(node);
             self.changes += 1;
@@ -35,7 +35,7 @@ impl Ports {
             }
         }
         for port in &turn.sought_ports {
-            if self.sought.len() < MOST && !self.sought.contains(&(node, *port)) {
+            if self.sought.len() < MAX && !self.sought.contains(&(node, *port)) {
                 self.sought.push((node, *port));
             }
         }

@@ -5,7 +5,7 @@
 
 use super::RunState;
 use super::guesses::Guess;
-use crate::server::runtime::rehearsal::Question;
+use crate::server::runtime::fault_free_run::Question;
 use crate::server::spec::options::Options;
 use crate::server::spec::patterns::Statement;
 use crate::workload::facts::Facts;
@@ -13,7 +13,7 @@ use sim_core::outcome::{Finding, Outcome, Verdict};
 
 /// Adds to `proved-patterns` all that other seeds have proved for this outcome.
 pub(crate) fn add_proofs(written: &mut Options, outcome: &Outcome) {
-    for (question, _) in outcome.program.rehearsals.iter().filter(|(_, answer)| *answer) {
+    for (question, _) in outcome.program.fault_free_runs.iter().filter(|(_, answer)| *answer) {
         for key in Question::patterns_in(question) {
             if !written.proved_patterns.iter().any(|known| known == key) {
                 written.proved_patterns.push(key.to_owned());
@@ -43,7 +43,7 @@ impl RunState {
 
     /// Whether these patterns are known to match in other seeds.
     fn are_proved(&self, keys: Vec<&'static str>) -> bool {
-        keys.is_empty() || self.rehearsal.knows(&Question::Match(keys)) == Some(true)
+        keys.is_empty() || self.fault_free_run.knows(&Question::Match(keys)) == Some(true)
     }
 
     /// Whether the nodes are known to elect a leader in other seeds, although they have not logged one so far.
@@ -97,8 +97,8 @@ impl RunState {
 
         for keys in wanted.into_iter().filter(|keys| !keys.is_empty()) {
             let question = Question::Match(keys);
-            if self.settings.has_other_seeds || self.rehearsal.knows(&question).is_some() {
-                self.rehearsal.ask(question);
+            if self.settings.has_other_seeds || self.fault_free_run.knows(&question).is_some() {
+                self.fault_free_run.ask(question);
             }
         }
     }

@@ -5,7 +5,7 @@
 use super::RunState;
 use super::model::{Model, list_nodes};
 use super::order::{Order, numbers_in};
-use crate::server::runtime::rehearsal::{Break, Question};
+use crate::server::runtime::fault_free_run::{Break, Question};
 use crate::server::spec::patterns::{Pattern, Statement};
 use crate::server::spec::steps::Stage;
 use crate::server::spec::terminals::When;
@@ -85,7 +85,7 @@ impl RunState {
         let needs_baseline = self.settings.needs_baseline || has_results || has_algorithm;
         if needs_baseline && !self.set_up.has_terms {
             let question = Question::baseline(deadlines.healed);
-            let baseline = self.rehearsal.baseline(question).unwrap_or_default();
+            let baseline = self.fault_free_run.baseline(question).unwrap_or_default();
             self.set_terms(baseline, facts);
             self.set_up.has_terms = true;
         }
@@ -94,21 +94,21 @@ impl RunState {
         if facts.progress.endurance == Endurance::Wanted {
             let question = Question::goes_on(deadlines.half_time);
             let progress = &mut facts.progress;
-            progress.fault_free = self.rehearsal.baseline(question).unwrap_or_default();
+            progress.fault_free = self.fault_free_run.baseline(question).unwrap_or_default();
             progress.endurance =
                 if progress.fault_free.goes_on { Endurance::GoesOn } else { Endurance::Stops };
         }
 
         if self.look_for_answer(run) {
-            self.rehearsal.end.get_or_insert(Break::Answers(true));
+            self.fault_free_run.end.get_or_insert(Break::Answers(true));
         }
     }
 
     /// Returns whether this run is a rehearsal that has its answer, and so can end.
     fn look_for_answer(&mut self, run: &Run) -> bool {
         let facts = &run.facts;
-        let now = facts.lives.now;
-        match self.rehearsal.subject {
+        let now = facts.incarnations.now;
+        match self.fault_free_run.subject {
             Some(Question::GoesOn(after)) => {
                 facts.decisions.last_progress.max(facts.transactions.last_commit) > after
             }
@@ -138,13 +138,13 @@ impl RunState {
     pub(crate) fn finish_set_up(&mut self, outcome: &Outcome) {
         let end = Time::ZERO + outcome.duration;
         let have_nodes_met = self.isolation(&self.run).is_none();
-        if let Some(Break::Asks(_)) = self.rehearsal.end {
+        if let Some(Break::Asks(_)) = self.fault_free_run.end {
             return;
         }
 
-        if let Some(Question::Baseline(_) | Question::GoesOn(_)) = self.rehearsal.subject {
+        if let Some(Question::Baseline(_) | Question::GoesOn(_)) = self.fault_free_run.subject {
             let baseline = Baseline { have_nodes_met, ..self.take_baseline(end) };
-            self.rehearsal.end = Some(Break::Shows(baseline.into()));
+            self.fault_free_run.end = Some(Break::Shows(baseline.into()));
             return;
         }
 
@@ -152,11 +152,11 @@ impl RunState {
         let healed = self.settings.deadlines.healed;
         let has_passed = end >= healed && outcome.verdict() < Verdict::Unknown;
         if !have_nodes_met && !self.set_up.has_terms && self.has_faults && has_passed {
-            let baseline = self.rehearsal.baseline(Question::baseline(healed));
+            let baseline = self.fault_free_run.baseline(Question::baseline(healed));
             self.run.facts.terms.baseline = baseline.unwrap_or_default();
         }
 
-        if self.rehearsal.subject.is_none() {
+        if self.fault_free_run.subject.is_none() {
             self.ask_for_proofs(outcome);
         }
     }
@@ -167,7 +167,7 @@ impl RunState {
         let matched = self.evidence.statements.matched.iter();
         baseline.matched = matched.map(|statement| statement.key().into()).collect();
         baseline.has_repeated_outcomes &= self.evidence.statements.has_repeated_start;
-        baseline.goes_on = matches!(self.rehearsal.end, Some(Break::Answers(true)));
+        baseline.goes_on = matches!(self.fault_free_run.end, Some(Break::Answers(true)));
         baseline.names = self.reliable_names();
         baseline.has_foreign_names = self.evidence.names.contradict_arguments();
 
@@ -220,7 +220,7 @@ impl RunState {
         terms.outsiders = self.find_outsiders(&baseline);
 
         // A run without faults finds out what the order depends on, so it has none itself.
-        if terms.model_promises(HIGHEST_LEADS) && self.rehearsal.subject.is_none() {
+        if terms.model_promises(HIGHEST_LEADS) && self.fault_free_run.subject.is_none() {
             let members = if electors.len() > 1 { &electors } else { &terms.roles[0].nodes };
             self.set_up.order = self.find_order(members, &baseline);
             terms.ranking = self.set_up.order.as_ref().map(Order::nodes).unwrap_or_default();

@@ -2,8 +2,8 @@
 
 use super::model::Model;
 use crate::server::runtime::deadlines::Deadlines;
+use crate::server::runtime::fault_free_run;
 use crate::server::runtime::kernel_choices::Machines;
-use crate::server::runtime::rehearsal;
 use crate::server::runtime::requests::End;
 use crate::server::spec::installed::{self, Installed};
 use crate::server::spec::networks::Networks;
@@ -120,7 +120,7 @@ impl Settings {
             if options.faults_at_start { None } else { job.foreign.first_random_fault };
         let is_untested_compose = options.compose.is_some() && options.test.is_none();
         let mut http_requests = written.put.iter().chain(&written.get);
-        let faults = job.plan.strikes.iter().map(|planned| (planned.id, planned.fault.clone()));
+        let faults = job.plan.faults.iter().map(|planned| (planned.id, planned.fault.clone()));
 
         Ok(Settings {
             // These say what is checked, and how clients and logs are read.
@@ -136,12 +136,12 @@ impl Settings {
             ids: options.ids.clone(),
             order: patterns::order(options, nodes)?,
             proved_patterns: options.proved_patterns.clone(),
-            has_other_seeds: !rehearsal::other_jobs(job).is_empty(),
+            has_other_seeds: !fault_free_run::other_jobs(job).is_empty(),
             needs_port: http_requests.any(|request| request.contains("{port}")),
 
             // These describe the machines and their programs.
             cpu_limit: options.cpu_limit.unwrap_or(native::CPU_LIMIT) * cpu_factor,
-            awaited: awaited_lines(&job.plan.strikes, &roles)?,
+            awaited: awaited_lines(&job.plan.faults, &roles)?,
             installed,
             roles,
             date: options.epoch()?,

@@ -14,12 +14,12 @@ const QUOTED: usize = 120;
 
 #[derive(Default)]
 pub(crate) struct Signs {
-    lives: VecMap<NodeId, Life>,
+    incarnations: VecMap<NodeId, Incarnation>,
 }
 
 /// What a service has written since its last start. A restart cures most failures.
 #[derive(Default)]
-struct Life {
+struct Incarnation {
     stacks: StackReader,
     /// Its last line, unless that belongs to a stack trace.
     last_line: String,
@@ -43,15 +43,15 @@ fn gist(line: &str) -> String {
 }
 
 impl Signs {
-    pub(crate) fn see_start(&mut self, node: NodeId) {
-        self.lives.remove(&node);
+    pub(crate) fn on_start(&mut self, node: NodeId) {
+        self.incarnations.remove(&node);
     }
 
-    pub(crate) fn see_line(&mut self, node: NodeId, line: &str) {
-        let life = self.lives.entry(node).or_default();
-        life.last_line.clear();
-        if !life.stacks.read(line) {
-            life.last_line += line;
+    pub(crate) fn on_line(&mut self, node: NodeId, line: &str) {
+        let incarnation = self.incarnations.entry(node).or_default();
+        incarnation.last_line.clear();
+        if !incarnation.stacks.read(line) {
+            incarnation.last_line += line;
         }
     }
 
@@ -68,7 +68,7 @@ impl Signs {
         };
 
         // The sign of a service is its last stack trace, or else its last line if that is an error.
-        for (node, Life { stacks, last_line }) in &self.lives {
+        for (node, Incarnation { stacks, last_line }) in &self.incarnations {
             let service = settings.service_of(*node);
             let line = logs::message(last_line);
             let frames = &stacks.last.frames;

@@ -7,11 +7,11 @@ use sim_core::{CompactSort, NodeId, Time};
 use std::cmp::Reverse;
 
 /// The most kinds of line that are kept, that are listed, and that are shown beside a pattern.
-const MOST_KINDS: usize = 500;
+const MAX_KINDS: usize = 500;
 const LISTED: usize = 30;
 const SIMILAR: usize = 3;
 /// A larger number is a time or a hash, and no position in a log.
-const MOST_SLOTS: u32 = 1_000_000;
+const MAX_SLOTS: u32 = 1_000_000;
 
 #[derive(Default)]
 pub(crate) struct Statements {
@@ -47,8 +47,8 @@ pub(crate) struct Slots {
 }
 
 impl Slots {
-    pub(crate) fn see(&mut self, slot: &str, value: &str) {
-        if slot.parse::<u32>().is_ok_and(|number| number < MOST_SLOTS) {
+    pub(crate) fn observe(&mut self, slot: &str, value: &str) {
+        if slot.parse::<u32>().is_ok_and(|number| number < MAX_SLOTS) {
             self.has_number = true;
         } else {
             self.are_names = true;
@@ -64,7 +64,7 @@ struct Kind {
 }
 
 impl Statements {
-    pub(crate) fn see_line(&mut self, node: NodeId, line: &str) {
+    pub(crate) fn on_line(&mut self, node: NodeId, line: &str) {
         let words = line.split(|letter: char| !letter.is_alphanumeric());
         let shape = String::from_iter(
             words.filter(|word| word.len() > 1 && word.chars().all(char::is_alphabetic)).take(8),
@@ -72,7 +72,7 @@ impl Statements {
         let number = self.kinds.len();
         if let Some(kind) = self.kinds.get_mut(&shape) {
             kind.count += 1;
-        } else if number < MOST_KINDS && !line.starts_with("  ") {
+        } else if number < MAX_KINDS && !line.starts_with("  ") {
             self.kinds.insert(
                 shape,
                 Kind { number, first: format!("{node} | {}", printable(line, 160)), count: 1 },

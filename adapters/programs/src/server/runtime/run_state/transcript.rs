@@ -1,4 +1,4 @@
-//! Records what the programs send and what is typed into them, for the story of a violation.
+//! Records what the programs send and what is typed into them, for the counterexample of a violation.
 
 use super::RunState;
 use crate::json::{printable, quoted};
@@ -83,7 +83,7 @@ fn key_and_bytes(packet: &Packet) -> Option<(Key, Option<&Bytes>)> {
 
 impl Transcript {
     /// Records a packet that `ends[0]` sends to `ends[1]`.
-    pub(crate) fn see_sent(&mut self, ends: [NodeId; 2], packet: &Packet, at: Time) {
+    pub(crate) fn on_sent(&mut self, ends: [NodeId; 2], packet: &Packet, at: Time) {
         let Some((key, bytes)) = key_and_bytes(packet) else { return };
         let key = (ends, key);
         let mut index = self.sent.len();
@@ -120,7 +120,7 @@ impl Transcript {
     }
 
     /// Records that a packet from `ends[0]` has reached `ends[1]`. A `connect` has succeeded only with its answer.
-    pub(crate) fn see_arrived(&mut self, [from, to]: [NodeId; 2], packet: &Packet, at: Time) {
+    pub(crate) fn on_arrived(&mut self, [from, to]: [NodeId; 2], packet: &Packet, at: Time) {
         let (key, fate) = match (packet, key_and_bytes(packet)) {
             (_, Some((key, Some(_)))) => (([from, to], key), Fate::Arrived(at)),
             (Packet::Tcp(segment), _) if segment.is_reply => {
@@ -142,12 +142,12 @@ impl Transcript {
     }
 
     /// The sockets of a machine that starts again can have the numbers of its earlier ones.
-    pub(crate) fn see_boot(&mut self, node: NodeId) {
+    pub(crate) fn on_boot(&mut self, node: NodeId) {
         self.indices.retain(|([from, _], key), _| *from != node || matches!(key, Key::Datagram(_)));
     }
 
     /// Describes the operations that are blamed, with the keys and values that the client of `put` and `get` sends.
-    pub(crate) fn see_blame(&mut self, blamed: &[RequestId], all: &[Operation<Requests>]) {
+    pub(crate) fn on_blame(&mut self, blamed: &[RequestId], all: &[Operation<Requests>]) {
         let mut subject = Subject::default();
         for operation in all {
             let (Op::Get { key } | Op::Write { key, .. }) = operation.op else { continue };

@@ -11,7 +11,7 @@ use crate::server::spec::roles::Roles;
 use crate::workload::{NODES_RECOVER, facts};
 use harness::RunOutput;
 use sim_core::fault::FaultKind;
-use sim_core::judge::{Claim, Excuse, Source};
+use sim_core::judge::{Check, Excuse, Source};
 use sim_core::outcome::{Finding, NoEffect, Outcome, Verdict};
 use sim_core::reason::Reason;
 use sim_core::trace::Trace;
@@ -22,7 +22,7 @@ const IN_DOUBT: &str = "transactions in doubt";
 const LONG_DOUBT: Span = Span::millis(500);
 
 /// The lines about the threads of all services together.
-const MOST_THREADS: usize = 18;
+const MAX_THREADS: usize = 18;
 /// Node.js and nginx ask for these at each start, and work without them.
 const OPTIONAL: [&str; 2] = ["io_uring_setup", "SIGIO"];
 
@@ -80,7 +80,7 @@ impl RunState {
         self.note_weak_readiness(outcome);
         self.report_requests(outcome);
         std::mem::take(&mut self.crash_points).report(outcome);
-        outcome.program.rehearsals = std::mem::take(&mut self.rehearsal.used);
+        outcome.program.fault_free_runs = std::mem::take(&mut self.fault_free_run.used);
         self.report_faults_without_effect(outcome);
         self.drop_wait_after_finish(outcome);
         std::mem::take(&mut self.evidence.rules).report(outcome, trace.as_mut());
@@ -99,7 +99,7 @@ impl RunState {
         self.doubt_early_faults(outcome);
         self.doubt_recovery(outcome);
         self.doubt_exits(outcome);
-        self.add_open_claims(outcome);
+        self.add_untested(outcome);
         self.doubt_departures(outcome);
         listing::publish(&self.evidence.statements);
         match self.complaint(outcome) {
@@ -115,8 +115,8 @@ impl RunState {
 
     /// Lists the faults of disks and connections that no call and no message has met.
     fn report_faults_without_effect(&self, outcome: &mut Outcome) {
-        let of_disks = self.evidence.unfelt.iter().map(|(id, kind, _)| (*id, *kind));
-        for (id, kind) in of_disks.chain(self.connections.unfelt.iter().copied()) {
+        let of_disks = self.evidence.no_effect.iter().map(|(id, kind, _)| (*id, *kind));
+        for (id, kind) in of_disks.chain(self.connections.no_effect.iter().copied()) {
             let why = match kind {
                 FaultKind::IoError => "no such file was synced with new bytes",
                 FaultKind::FullDisk => "no system call needed more disk space",
@@ -295,7 +295,7 @@ impl RunState {
                      all faults had healed. Replay that seed; if the action is only slow, raise `settle`",
                     outcome.seed
                 );
-                outcome.untested.push(Claim::open(Source::Runs, "changes of members end", &why));
+                outcome.untested.push(Check::open(Source::Runs, "changes of members end", &why));
             }
 
             for finding in
@@ -333,7 +333,7 @@ impl RunState {
         finding.reason = why.as_str().into();
         finding.verdict = Verdict::NotJudged;
         if failing.is_some() || servers().all(|(_, (_, past))| past.has_ended()) {
-            outcome.untested.push(Claim::open(Source::Runs, NODES_RECOVER.name, &why));
+            outcome.untested.push(Check::open(Source::Runs, NODES_RECOVER.name, &why));
         }
     }
 
@@ -408,7 +408,7 @@ impl RunState {
                     .is_some_and(|(_, threads)| !threads.contains_key(&node)))
     }
 
-    pub(crate) fn see_threads(&mut self, node: NodeId, Threads { lines: threads, waits }: Threads) {
+    pub(crate) fn on_threads(&mut self, node: NodeId, Threads { lines: threads, waits }: Threads) {
         if self.evidence.has_overdue_facts
             && let Some(transcript) = &mut self.evidence.transcript
         {
@@ -432,7 +432,7 @@ impl RunState {
         };
         // Few services get many lines each.
         all.values()
-            .flat_map(|lines| lines.iter().take((MOST_THREADS / all.len()).max(3)))
+            .flat_map(|lines| lines.iter().take((MAX_THREADS / all.len()).max(3)))
             .cloned()
             .collect()
     }

@@ -14,7 +14,7 @@ use sim_core::outcome::{Rule, RuleKind};
 use sim_core::sorted::VecMap;
 
 /// The most actions that run on a node at once. Further ones wait.
-const MOST_ACTIONS: usize = 4;
+const MAX_ACTIONS: usize = 4;
 
 #[derive(Default)]
 pub(crate) struct Actions {
@@ -30,7 +30,7 @@ fn property(action: &str) -> String {
 
 impl Supervisor {
     pub(super) fn start_actions(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
-        while self.actions.running.len() < MOST_ACTIONS
+        while self.actions.running.len() < MAX_ACTIONS
             && let Some(name) = ctx.shared.operator.next_action(self.id)
         {
             let past = self.past_mut(ctx.shared);

@@ -3,10 +3,10 @@
 use super::health::LOOP;
 use super::{START, Supervisor};
 use crate::server::runtime::computer::{container_of, describe, highlight};
+use crate::server::runtime::fault_free_run::Question;
 use crate::server::runtime::first_exits;
 use crate::server::runtime::life_cycle::{Action, Disk, Event, Exit, RETRY, State, Status};
 use crate::server::runtime::process::{Ctx, Step, Stop};
-use crate::server::runtime::rehearsal::Question;
 use crate::server::runtime::run_state::Complaint;
 use crate::server::spec::policy::{Kind, Then};
 use native::{End, Turn};
@@ -27,7 +27,7 @@ impl Supervisor {
         // A server reads its files while it starts.
         let finds_damage =
             std::mem::take(&mut past.is_disturbed) || past.damage.is_some() && !past.is_ready();
-        if turn.found_disk_full && ctx.shared.see_disk_error(self.id) {
+        if turn.found_disk_full && ctx.shared.on_disk_error(self.id) {
             let what = turn.disk_trouble.as_deref().unwrap_or("meets the fault of its disk");
             highlight("errors of disks", format!("{} {what}", self.id), ctx);
         }
@@ -62,7 +62,8 @@ impl Supervisor {
             && past.is_member()
             && past.state() != State::Stopping;
         let ends_by_itself = may_be_job
-            && (!ctx.shared.has_faults || ctx.shared.rehearsal.ask(Question::Completes(self.id)));
+            && (!ctx.shared.has_faults
+                || ctx.shared.fault_free_run.ask(Question::Completes(self.id)));
 
         // Accept the exit of a terminal anyway: a buggy election may end only in some runs, and not in the rehearsal.
         // Remember it only for a node with a port, because a client may give up when it loses its connection.
@@ -74,9 +75,9 @@ impl Supervisor {
         // Docker waits for up to a minute, which could take all of the recovery time from a correct service. So the
         // pauses end when the faults heal, and then grow anew.
         let (restarts, mut last_pause) = self.restarts;
-        let life = ctx.now().since(self.service.start);
+        let incarnation = ctx.now().since(self.service.start);
         let recovery = ctx.true_now().since(ctx.shared.settings.deadlines.healed);
-        if recovery > Span::ZERO && recovery < last_pause + life {
+        if recovery > Span::ZERO && recovery < last_pause + incarnation {
             last_pause = Span::ZERO;
         }
         Exit {
@@ -87,7 +88,7 @@ impl Supervisor {
             ends_by_itself: ends_by_itself || is_unexpected,
             restarts,
             last_pause,
-            life,
+            incarnation,
         }
     }
 
@@ -156,7 +157,7 @@ impl Supervisor {
 
         self.service.start = ctx.now() + pause;
         self.excused_until = None;
-        self.see_exit(exit.life, status, ctx);
+        self.on_exit(exit.incarnation, status, ctx);
         self.lose_role(ctx);
         Ok(())
     }
@@ -198,9 +199,9 @@ impl Supervisor {
     fn exhausted(&self, end: &End, ctx: &mut Ctx<'_>) -> Stop {
         ctx.shared.evidence.fatal_damage = self.past(ctx.shared).damage;
         let id = self.id;
-        let most = self.restarts.0;
+        let max = self.restarts.0;
         let what = format!(
-            "{id} stays down, because `restart` is `on-failure:{most}`. It {}",
+            "{id} stays down, because `restart` is `on-failure:{max}`. It {}",
             describe(end)
         );
         match ctx.shared.has_faults || self.past(ctx.shared).was_ready {
@@ -222,9 +223,9 @@ impl Supervisor {
 
     fn complete(&mut self, ctx: &mut Ctx<'_>) {
         self.step_down(ctx);
-        ctx.run.facts.leaders.see_finish(self.id);
+        ctx.run.facts.leaders.on_finish(self.id);
         self.past_mut(ctx.shared).was_ready = true;
-        ctx.shared.rehearsal.answer(&Question::Completes(self.id), true);
+        ctx.shared.fault_free_run.answer(&Question::Completes(self.id), true);
         if !self.role.policy.is_job() && !self.role.policy.is_terminal {
             let note = "exited with code 0 without any fault, so it was treated as a one-off job that has finished";
             ctx.run.notes.add(note, [self.id.to_string()]);

@@ -5,10 +5,10 @@ use super::{START, Supervisor};
 use crate::json::quoted;
 use crate::server::runtime::computer::Computer;
 use crate::server::runtime::deadlines::Deadlines;
+use crate::server::runtime::fault_free_run::Question;
 use crate::server::runtime::first_exits;
 use crate::server::runtime::life_cycle::{Event, State, Status};
 use crate::server::runtime::process::{Ctx, Step, Stop};
-use crate::server::runtime::rehearsal::Question;
 use crate::server::runtime::run_state::{RunState, Suspect};
 use crate::server::runtime::shared_start::Phase;
 use crate::server::spec::containers::HealthCheck;
@@ -43,7 +43,7 @@ pub(crate) struct Health {
     seen: Time,
     /// How often its server has failed since the faults without a long life in between, and its last lifetime.
     failures: u32,
-    life: Span,
+    incarnation: Span,
     /// The number of these failures together with those during the faults.
     pub streak: u32,
 }
@@ -72,7 +72,7 @@ impl Supervisor {
         }
 
         // Forget the crash loop of a server that has outlived its last life by far.
-        let stable = self.service.start + self.health.life * 2 + START;
+        let stable = self.service.start + self.health.incarnation * 2 + START;
         if now >= stable {
             self.health.failures = 0;
             self.health.streak = 0;
@@ -163,7 +163,7 @@ impl Supervisor {
         if ctx.now() < due {
             return Some(due);
         }
-        if !(policy.has_ports && ctx.shared.rehearsal.ask(Question::OpensPort(self.id))) {
+        if !(policy.has_ports && ctx.shared.fault_free_run.ask(Question::OpensPort(self.id))) {
             ctx.shared.apply(self.id, Event::Sign(Readiness::Port));
         }
         None
@@ -179,7 +179,7 @@ impl Supervisor {
     }
 
     /// Before its server starts again by itself.
-    pub(super) fn see_exit(&mut self, life: Span, status: Status, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_exit(&mut self, incarnation: Span, status: Status, ctx: &mut Ctx<'_>) {
         let Deadlines { healed, half_time, .. } = ctx.shared.settings.deadlines;
         let now = ctx.true_now();
 
@@ -192,7 +192,7 @@ impl Supervisor {
 
         self.past_mut(ctx.shared).keeps_failing =
             now > half_time && has_failed && !self.role.policy.is_job();
-        self.health.life = life;
+        self.health.incarnation = incarnation;
         self.has_recovered &= now > half_time;
     }
 

@@ -32,7 +32,7 @@ fn leads_with(role: &Role, name: &str) -> bool {
 }
 
 /// A node takes part in the elections of its shard, even if it never wins one. A terminal may only be a client.
-pub(super) fn see_start(role: &Role, ctx: &mut Ctx<'_>) {
+pub(super) fn on_start(role: &Role, ctx: &mut Ctx<'_>) {
     let node = ctx.id();
     let past = &ctx.shared.nodes[node.index()];
     if !past.has_ended() || !role.policy.is_terminal {
@@ -85,7 +85,7 @@ impl Supervisor {
     pub(super) fn read_facts(&mut self, line: &str, ctx: &mut Ctx<'_>) {
         let role = self.role.clone();
         if role.policy.is_terminal || !role.patterns.is_empty() {
-            ctx.shared.evidence.statements.see_line(self.id, line);
+            ctx.shared.evidence.statements.on_line(self.id, line);
         }
         match self.copies.read(line, &role) {
             Line::Original => {}
@@ -99,13 +99,13 @@ impl Supervisor {
             let Some(found) = pattern.regex.captures(line) else { continue };
             let captured = &|name: &str| Some(find_group(pattern, &found, name)?.as_str());
             has_matched = true;
-            self.see_match(pattern.statement, line, ctx);
+            self.on_match(pattern.statement, line, ctx);
 
             let shard = captured("shard").unwrap_or(&role.shard);
             match pattern.statement {
                 Statement::Leads => {
                     has_led = true;
-                    ctx.shared.evidence.names.see_leader(self.id);
+                    ctx.shared.evidence.names.on_leader(self.id);
                     if !pattern.captures("epoch") && names_epoch(line) {
                         ctx.run.notes.add(UNCAPTURED_EPOCH, None);
                     }
@@ -118,9 +118,9 @@ impl Supervisor {
 
                 Statement::Decides | Statement::Applies => {
                     let Some(decided) = read_decision(line, pattern, &found, ctx) else { continue };
-                    self.see_decision(pattern.statement, shard, decided, captured, ctx);
+                    self.on_decision(pattern.statement, shard, decided, captured, ctx);
                 }
-                other => self.see_transaction(other, captured, ctx),
+                other => self.on_transaction(other, captured, ctx),
             }
         }
 
@@ -132,11 +132,11 @@ impl Supervisor {
     }
 
     /// Records that the pattern of this statement has matched, which proves the set-up.
-    fn see_match(&self, statement: Statement, line: &str, ctx: &mut Ctx<'_>) {
-        ctx.run.facts.lives.see_fact(self.id);
-        ctx.run.facts.subjects.see_line(line);
+    fn on_match(&self, statement: Statement, line: &str, ctx: &mut Ctx<'_>) {
+        ctx.run.facts.incarnations.on_fact(self.id);
+        ctx.run.facts.subjects.on_line(line);
         if [Statement::Leads, Statement::Follows].contains(&statement) {
-            ctx.run.facts.see_topic(self.id, Topic::Leaders);
+            ctx.run.facts.on_topic(self.id, Topic::Leaders);
         }
 
         let stated = &mut ctx.shared.evidence.statements;
@@ -147,7 +147,7 @@ impl Supervisor {
     }
 
     /// Reports the value of a line that has matched `decides` or `applies` to the checks.
-    fn see_decision(
+    fn on_decision(
         &self,
         statement: Statement,
         shard: &str,
@@ -159,7 +159,7 @@ impl Supervisor {
             ctx.run.facts.applies(self.id, decided);
         } else {
             let slot = captured("slot").unwrap_or("1");
-            ctx.shared.evidence.statements.slots.see(slot, decided.value);
+            ctx.shared.evidence.statements.slots.observe(slot, decided.value);
             ctx.run.facts.decides(self.id, shard, slot, decided);
         }
     }
@@ -167,7 +167,7 @@ impl Supervisor {
     fn leads(&mut self, shard: &str, captured: Captured<'_>, ctx: &mut Ctx<'_>) {
         if let Some(name) = captured("leader") {
             self.past_mut(ctx.shared).name = Some(name.to_owned());
-            ctx.shared.evidence.names.see(self.id, name);
+            ctx.shared.evidence.names.observe(self.id, name);
             ctx.run.facts.leaders.identify(name, self.id);
             ctx.shared.evidence.statements.unknown_leader.take_if(|unknown| unknown == name);
         }

@@ -35,7 +35,7 @@ pub(crate) struct Logged {
 
 impl Supervisor {
     /// Reports a line about a transaction or a saga to the checks.
-    pub(super) fn see_transaction(
+    pub(super) fn on_transaction(
         &mut self,
         statement: Statement,
         captured: Captured<'_>,
@@ -69,13 +69,13 @@ impl Supervisor {
 
         // A statement may yield a fact for the trace, and may violate a promise.
         let facts = &mut ctx.run.facts;
-        facts.see_topic(self.id, Topic::Transaction(name.into()));
+        facts.on_topic(self.id, Topic::Transaction(name.into()));
         let is_saga = facts.terms.algorithm == Some(Algorithm::Saga);
         let mut fact = None;
         let mut violation = None;
         match statement {
             Statement::Begins if is_saga => {
-                facts.sagas.begins(self.id, name, facts.lives.now);
+                facts.sagas.begins(self.id, name, facts.incarnations.now);
             }
             Statement::Does => facts.does(self.id, name, captured("step")),
             Statement::Undoes => facts.undoes(self.id, name, captured("step")),
@@ -88,7 +88,7 @@ impl Supervisor {
                 fact = facts.concludes(self.id, name, commits, &[]);
                 if commits && !is_saga {
                     violation =
-                        facts.transactions.check_own_votes(name, &facts.terms, &facts.lives);
+                        facts.transactions.check_own_votes(name, &facts.terms, &facts.incarnations);
                 }
             }
             _ => {}
@@ -102,7 +102,7 @@ impl Supervisor {
 
     /// Doubts the transactions of a line without a name, unless only the one called `name` can be meant.
     fn doubt_line(&mut self, statement: Statement, name: &String, ctx: &mut Ctx<'_>) {
-        let input = ctx.run.facts.lives.last_input(self.id);
+        let input = ctx.run.facts.incarnations.last_input(self.id);
         let follows_name = self
             .logged
             .named_at
@@ -136,7 +136,7 @@ impl Supervisor {
         let starts: &[_] =
             if ctx.shared.has_any_pattern(&STARTS) { &STARTS } else { &Statement::OUTCOMES };
         if starts.contains(&statement) {
-            let input = ctx.run.facts.lives.last_input(self.id);
+            let input = ctx.run.facts.incarnations.last_input(self.id);
             let statements = &mut ctx.shared.evidence.statements;
             let earlier = statements.starts.insert((self.id, step.into()), input);
             statements.has_repeated_start |= earlier.is_some_and(|earlier| earlier < input);

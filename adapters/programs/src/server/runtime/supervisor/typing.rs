@@ -83,8 +83,8 @@ impl Supervisor {
             self.past_mut(ctx.shared).typed.insert(index, now);
             ctx.run.facts.decisions.proposals.add(&self.role.typed[index].line, &line);
             match self.role.typed[index].when {
-                When::AtEachStart => ctx.run.facts.lives.see_input(self.id),
-                _ => ctx.run.facts.see_work(self.id),
+                When::AtEachStart => ctx.run.facts.incarnations.on_input(self.id),
+                _ => ctx.run.facts.on_work(self.id),
             }
             computer.machine.feed(format!("{line}\n").as_bytes());
             if let Some(transcript) = &mut ctx.shared.evidence.transcript {

@@ -4,9 +4,9 @@ use super::transitions::{self, Ending, Tolerance};
 use super::{CALM, Running, Tester, pipes};
 use crate::STARTED;
 use crate::server::runtime::computer::{Computer, describe, highlight};
+use crate::server::runtime::fault_free_run::{ATTEMPTS, Question};
 use crate::server::runtime::life_cycle::Status;
 use crate::server::runtime::process::{Ctx, Step};
-use crate::server::runtime::rehearsal::{ATTEMPTS, Question};
 use crate::server::spec::steps::Stage;
 use native::End;
 use sim_core::Span;
@@ -148,7 +148,7 @@ impl Tester {
             if !is_drawn {
                 self.longest = self.longest.max(length);
             }
-            ctx.shared.rehearsal.answer(&self.question(*command), false);
+            ctx.shared.fault_free_run.answer(&self.question(*command), false);
             *ctx.shared.evidence.coverage.drivers_passed.get_or_insert(0) +=
                 u64::from(is_drawn && ctx.shared.has_faults);
         }
@@ -183,8 +183,8 @@ impl Tester {
             return Ok(());
         }
 
-        ctx.shared.rehearsal.answer(&self.question(command), true);
-        if !ctx.shared.rehearsal.ask(self.question(command)) {
+        ctx.shared.fault_free_run.answer(&self.question(command), true);
+        if !ctx.shared.fault_free_run.ask(self.question(command)) {
             return Ok(());
         }
 

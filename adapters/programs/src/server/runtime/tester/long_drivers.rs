@@ -11,7 +11,7 @@ impl Tester {
     pub(super) fn time_drivers(&self, turn: &Turn, ctx: &mut Ctx<'_>) {
         for (job, running) in self.running.iter().filter(|_| self.stage == Some(Stage::Drivers)) {
             let has_ended = turn.exits.iter().any(|exit| exit.0 == *job);
-            ctx.shared.rehearsal.see_driver(ctx.world.true_now() - running.start, has_ended);
+            ctx.shared.fault_free_run.on_driver(ctx.world.true_now() - running.start, has_ended);
         }
     }
 
@@ -57,7 +57,7 @@ impl Tester {
         if was_short || !is_of_template {
             return false;
         }
-        ctx.shared.rehearsal.ask(Question::Outlasts(text.clone(), share))
+        ctx.shared.fault_free_run.ask(Question::Outlasts(text.clone(), share))
     }
 
     /// Kills each job of a driver, and does not run it again.

@@ -16,12 +16,12 @@ pub(crate) struct Finished {
 
 impl Finished {
     /// A running elector has stopped or restarted.
-    pub(super) fn see_change(&mut self) {
+    pub(super) fn on_change(&mut self) {
         self.are_outdated |= !self.nodes.is_empty();
     }
 
     /// A node states a role. If it leaves a leader that has finished, a new election has begun.
-    pub(super) fn see_role(&mut self, node: NodeId, old: Option<Belief>, new: Belief) {
+    pub(super) fn on_role(&mut self, node: NodeId, old: Option<Belief>, new: Belief) {
         self.nodes.retain(|other| *other != node);
         if let Some(Belief::Follows(leader)) = old {
             self.are_outdated |= old != Some(new) && self.nodes.contains(&leader);
@@ -30,7 +30,7 @@ impl Finished {
 }
 
 impl Leaders {
-    pub(crate) fn see_finish(&mut self, node: NodeId) {
+    pub(crate) fn on_finish(&mut self, node: NodeId) {
         if self.is_elector(node) {
             include(&mut self.finished.nodes, node);
         }

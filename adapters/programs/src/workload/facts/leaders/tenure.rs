@@ -68,7 +68,7 @@ impl Tenure {
         }
     }
 
-    fn see_change(&mut self, now: Time, terms: &Terms) {
+    fn on_change(&mut self, now: Time, terms: &Terms) {
         self.disturbed = now;
         if now > terms.healed {
             let third =
@@ -91,7 +91,7 @@ impl Tenure {
 
 impl Leaders {
     /// Reads the roles of the last step.
-    pub(crate) fn see_roles(&mut self, now: Time, terms: &Terms) -> Option<Violation> {
+    pub(crate) fn on_roles(&mut self, now: Time, terms: &Terms) -> Option<Violation> {
         let mut violation = None;
         for (node, belief, is_new_epoch) in std::mem::take(&mut self.tenure.unseen) {
             let leader = match belief {
@@ -101,7 +101,7 @@ impl Leaders {
             };
             // A ring may confirm its leader in each round, but a new term of a log means that the last one failed.
             let is_new_term = is_new_epoch && terms.algorithm.is_some_and(Algorithm::has_log);
-            self.see_leader(node, leader, is_new_term, now, terms);
+            self.on_leader(node, leader, is_new_term, now, terms);
             violation = violation.or_else(|| self.check_follower(node, leader, now, terms));
             violation = violation.or_else(|| self.check_rivals(terms));
         }
@@ -139,7 +139,7 @@ impl Leaders {
         Some(ONE_LEADER.violation(why))
     }
 
-    fn see_leader(
+    fn on_leader(
         &mut self,
         node: NodeId,
         leader: NodeId,
@@ -151,14 +151,14 @@ impl Leaders {
         let is_late = now > terms.healed;
         if node == leader && (tenure.last_leader.replace(node) != Some(node) || is_new_term) {
             tenure.takeovers += u32::from(is_late);
-            tenure.see_change(now, terms);
+            tenure.on_change(now, terms);
         }
 
         let mut elector = tenure.of(node);
         if elector.leader.replace(leader) != Some(leader) {
             elector.named_at = now;
             elector.changes += u32::from(is_late);
-            tenure.see_change(now, terms);
+            tenure.on_change(now, terms);
 
             let higher =
                 above(node, terms).iter().rfind(|other| tenure.of(**other).is_established(now));

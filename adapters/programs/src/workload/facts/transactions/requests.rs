@@ -22,7 +22,7 @@ fn words(bytes: &[u8]) -> impl Iterator<Item = u64> {
 }
 
 impl Requests {
-    pub(crate) fn see_message(&mut self, to: NodeId, bytes: &[u8], now: Time) {
+    pub(crate) fn on_message(&mut self, to: NodeId, bytes: &[u8], now: Time) {
         if !self.opaque.contains(&to) {
             for word in words(bytes) {
                 self.words.entry((to, word)).or_insert(now);

@@ -4,7 +4,7 @@ use super::{EVERY_YES, Transactions};
 use crate::json::quoted;
 use crate::workload::facts::promises::LATE_LINE;
 use crate::workload::facts::terms::{Baseline, include};
-use crate::workload::facts::{Algorithm, Lives, Terms};
+use crate::workload::facts::{Algorithm, Incarnations, Terms};
 use sim_core::{NodeId, Time, Violation};
 
 impl Transactions {
@@ -41,8 +41,13 @@ impl Transactions {
     }
 
     /// Describes a vote of one of these nodes that may have come too late. A fault of a node can delay its lines.
-    pub(crate) fn doubtful_vote(&self, nodes: &[NodeId], lives: &Lives) -> Option<String> {
-        let delayed = self.late_lines.iter().filter(|(node, _)| !lives.disturbed.contains(node));
+    pub(crate) fn doubtful_vote(
+        &self,
+        nodes: &[NodeId],
+        incarnations: &Incarnations,
+    ) -> Option<String> {
+        let delayed =
+            self.late_lines.iter().filter(|(node, _)| !incarnations.disturbed.contains(node));
         let vote = self.late_votes.iter().chain(delayed).find(|(node, _)| nodes.contains(node))?;
         self.describe_late(*vote, "logged its part in it")
     }
@@ -59,7 +64,7 @@ impl Transactions {
         &mut self,
         name: &str,
         terms: &Terms,
-        lives: &Lives,
+        incarnations: &Incarnations,
     ) -> Option<Violation> {
         let number = self.number(name);
         let transaction = &self.all[number as usize - 1];
@@ -83,8 +88,8 @@ impl Transactions {
             // Each stop of a node excuses one missing line.
             let missing_lines = self.unvoted.iter().filter(|(other, _)| *other == node).count();
             let is_another_excused =
-                suspects.iter().any(|other| *other != node && lives.stops(*other) > 0);
-            if missing_lines > lives.stops(node) && !is_another_excused {
+                suspects.iter().any(|other| *other != node && incarnations.stops(*other) > 0);
+            if missing_lines > incarnations.stops(node) && !is_another_excused {
                 let why =
                     format!("{node} committed transaction {}, but had not voted yes", quoted(name));
                 return Some(EVERY_YES.violation(why));
@@ -94,8 +99,13 @@ impl Transactions {
     }
 
     /// A commit from the time of the faults in which one of these nodes has not taken part.
-    pub(crate) fn absence(&self, nodes: &[NodeId], terms: &Terms, lives: &Lives) -> Option<String> {
-        Some(self.find_absence(nodes, terms, lives)?.1)
+    pub(crate) fn absence(
+        &self,
+        nodes: &[NodeId],
+        terms: &Terms,
+        incarnations: &Incarnations,
+    ) -> Option<String> {
+        Some(self.find_absence(nodes, terms, incarnations)?.1)
     }
 
     /// Returns the name of such a commit, and its description.
@@ -103,7 +113,7 @@ impl Transactions {
         &self,
         nodes: &[NodeId],
         terms: &Terms,
-        lives: &Lives,
+        incarnations: &Incarnations,
     ) -> Option<(&str, String)> {
         let omission = match terms.algorithm {
             Some(Algorithm::Saga) => "did no step of it",
@@ -117,7 +127,7 @@ impl Transactions {
                     continue;
                 }
                 lines += 1;
-                if lines > lives.stops(node) {
+                if lines > incarnations.stops(node) {
                     let name = self.numbers.name(number);
                     let shown = quoted(name);
                     let why =

@@ -26,7 +26,7 @@ pub(crate) fn check<S: Service>(before: &Duties, turn: &Turn<'_, S>) -> Due {
             if is_awaited || new.view > before.view {
                 let is_taken =
                     replica.began.as_ref() == Some(new) || replica.proposed.as_ref() == Some(new);
-                must("accept a correct NEW-VIEW", is_taken || turn.nodes.is_liar(from.0))?;
+                must("accept a correct NEW-VIEW", is_taken || turn.nodes.is_byzantine(from.0))?;
             }
         }
         _ => {}
@@ -111,7 +111,7 @@ fn view_change<S: Service>(
     }
 
     // It keeps the newest message of an honest sender, unless that is about an old view.
-    if change.view >= before.view && !turn.nodes.is_liar(from.0) {
+    if change.view >= before.view && !turn.nodes.is_byzantine(from.0) {
         let stored = replica.changes.get(&from);
         must(
             "keep the VIEW-CHANGE",

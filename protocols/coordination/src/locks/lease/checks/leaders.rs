@@ -43,7 +43,7 @@ impl Leaders {
 
     /// Follows a claim of a leader or of the storage. Returns the violation if the storage refused a write without a
     /// reason.
-    fn see_claim(&mut self, node: NodeId, fact: &Fact) -> Option<Violation> {
+    fn on_claim(&mut self, node: NodeId, fact: &Fact) -> Option<Violation> {
         match *fact {
             Fact::Enters { token, .. } => {
                 let granted = self.grants.get(&(node, token)).copied();
@@ -104,7 +104,7 @@ impl Invariant<Node> for Leaders {
                     _ = self.sent.insert(step.node, step.at)
                 }
                 Effect::Claim(Claim { ref fact, .. }) => {
-                    wrong = wrong.or(self.see_claim(step.node, fact));
+                    wrong = wrong.or(self.on_claim(step.node, fact));
                     if wrong.is_none() {
                         wrong = self.new_violation(step.node);
                     }

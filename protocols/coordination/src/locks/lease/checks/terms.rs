@@ -22,7 +22,7 @@ struct Term {
 
 impl Term {
     /// Follows the cause of a step, which decides the candidate's grant. Returns the message that it must send.
-    fn see_cause(&mut self, step: &Step<'_, Node>, now: Time, config: &Config) -> Option<Message> {
+    fn on_cause(&mut self, step: &Step<'_, Node>, now: Time, config: &Config) -> Option<Message> {
         let mut owed = None;
         match step.cause {
             Cause::Boot => *self = Term { asks_by: now + config.retry, ..Term::default() },
@@ -61,7 +61,7 @@ impl Term {
         now: Time,
         config: &Config,
     ) -> Result<(), &'static str> {
-        let owed = self.see_cause(step, now, config);
+        let owed = self.on_cause(step, now, config);
 
         // Note what the candidate does.
         let mut sent = None;

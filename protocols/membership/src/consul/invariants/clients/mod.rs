@@ -193,7 +193,7 @@ impl Clients {
         // All other clients are applications. Note their new calls, and what they must do after a start.
         let Record { open, duties, application, recipe, progress, .. } = record;
         open.extend(act.calls().map(|call| (call.id, call)));
-        progress.see(act);
+        progress.observe(act);
         if starts {
             application.read_rules(act);
         }
@@ -233,14 +233,14 @@ impl ClientCheck<Catalog> for Clients {
         self.records.iter_mut().for_each(|record| record.duties.expect(Duty::Greet, Time::ZERO));
     }
 
-    fn see(&mut self, act: &ClientAct<'_, Catalog>) {
+    fn observe(&mut self, act: &ClientAct<'_, Catalog>) {
         if let Err(violation) = self.judge(act).and(self.sweep(act.at)) {
             self.found.get_or_insert(TimedViolation { violation, at: act.at, step: act.number });
         }
     }
 
     fn fault(&mut self, step: &FaultStep<'_>) {
-        self.outages.see(step);
+        self.outages.observe(step);
         for client in
             step.hit.iter().filter(|node| node.is_client() && step.phase == FaultPhase::Starts)
         {

@@ -32,7 +32,7 @@ pub(crate) struct Progress {
 
 impl Progress {
     /// Counts the call that ends in this step, and follows whether the worker's session has the lock.
-    pub(crate) fn see(&mut self, act: &Act<'_>) {
+    pub(crate) fn observe(&mut self, act: &Act<'_>) {
         let Some((open @ Open { call, at, .. }, reply)) = act.ended else { return };
         let is_after_faults = at >= act.settings.persists_from;
         let is_denied = reply == Some(&Reply::Denied);

@@ -36,7 +36,7 @@ impl Recipe {
 
         let before = self.held;
         if let Some((open, reply)) = act.ended.filter(|(open, _)| Some(open.id) == self.newest) {
-            self.see_reply(act, open, reply, duties);
+            self.on_reply(act, open, reply, duties);
         }
 
         // The worker must start to use the lock exactly when it gets a valid grant.
@@ -88,7 +88,7 @@ impl Recipe {
     }
 
     /// Derives from a reply which call must follow, and when.
-    fn see_reply(&mut self, act: &Act<'_>, open: Open, reply: Option<&Reply>, duties: &mut Duties) {
+    fn on_reply(&mut self, act: &Act<'_>, open: Open, reply: Option<&Reply>, duties: &mut Duties) {
         let now = act.step.at;
         let valid_until = open.at + act.config.holder_timeout;
         let at_once = Span::ZERO;

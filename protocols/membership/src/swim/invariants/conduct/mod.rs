@@ -114,7 +114,7 @@ pub struct Conduct {
 }
 
 impl Conduct {
-    pub(crate) fn see(&mut self, machine: Machine, act: &Act<'_>) -> Result<(), Violation> {
+    pub(crate) fn observe(&mut self, machine: Machine, act: &Act<'_>) -> Result<(), Violation> {
         if self.has_failed {
             return Ok(());
         }
@@ -186,7 +186,7 @@ impl Invariant<Swim> for Conduct {
                 return Ok(());
             }
         }
-        self.see(step.machine, &act)
+        self.observe(step.machine, &act)
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

@@ -3,7 +3,7 @@
 use super::{Act, Event};
 use crate::checking::when;
 use crate::properties::TIMELY_VERDICTS;
-use crate::swim::invariants::{ROUNDING, least_suspicion, rank};
+use crate::swim::invariants::{ROUNDING, min_suspicion, rank};
 use crate::swim::mechanisms::Confirmations;
 use crate::swim::message::{Belief, Body, Status, Timer, Update};
 use sim_core::{NodeId, Span, Time, VecMap, Violation};
@@ -17,7 +17,7 @@ pub(crate) struct Verdicts {
 }
 
 /// The number of accusers that count, with the first one.
-fn most_accusers(act: &Act<'_>, members: usize) -> usize {
+fn max_accusers(act: &Act<'_>, members: usize) -> usize {
     let wanted = (act.config.suspicion as usize).max(2) - 1;
     match act.mechanisms.confirmations {
         Confirmations::Three => 4,
@@ -28,11 +28,11 @@ fn most_accusers(act: &Act<'_>, members: usize) -> usize {
 
 /// With Lifeguard, a suspicion falls from 6 times the minimum to the minimum, if the group has enough accusers.
 fn duration(act: &Act<'_>, members: usize, accusers: usize) -> Span {
-    let most = most_accusers(act, members);
-    let varies = act.config.lifeguard && most > 1 && members > most;
-    let share = if varies { libm::log2(accusers as f64) / libm::log2(most as f64) } else { 1.0 };
+    let max = max_accusers(act, members);
+    let varies = act.config.lifeguard && max > 1 && members > max;
+    let share = if varies { libm::log2(accusers as f64) / libm::log2(max as f64) } else { 1.0 };
     let factor = 6.0 - 5.0 * share;
-    Span((least_suspicion(act.config, members).0 as f64 * factor) as u64)
+    Span((min_suspicion(act.config, members).0 as f64 * factor) as u64)
 }
 
 impl Verdicts {
@@ -49,7 +49,7 @@ impl Verdicts {
         if rank(belief) <= rank(known) {
             let (_, members, accusers) = self.suspects.get_mut(&member)?;
             let confirms = belief == known
-                && accusers.len() < most_accusers(act, *members)
+                && accusers.len() < max_accusers(act, *members)
                 && !accusers.contains(&source);
             if !confirms || !act.config.lifeguard {
                 return None;
