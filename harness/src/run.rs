@@ -59,7 +59,7 @@ pub use again::repeat;
 pub use build::{Build, BuildRequest, build};
 pub use causes::median_round_trip;
 pub(crate) use fatal_crashes::fatal_crashes;
-pub use panics::{does_panic, place_of_panic, text_of_panic};
+pub use panics::{does_panic, location_of_panic, text_of_panic};
 pub(crate) use quorums::quorums;
 
 use crate::{Job, Monitor, ProtocolInfo, RunOutput, TraceDetail};

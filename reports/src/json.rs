@@ -134,10 +134,7 @@ fn whole(summary: &Summary) -> Run {
         latencies: summary.latencies.clone(),
         measures: measured(summary),
         fired: map_of(
-            summary
-                .fault_counts
-                .iter()
-                .map(|fault_counts| (fault_counts.kind.name().to_owned(), fault_counts.times)),
+            summary.fault_counts.iter().map(|fault| (fault.kind.name().to_owned(), fault.times)),
         ),
         idle: summary.idle.clone(),
         no_effect: summary.no_effect.clone(),

@@ -333,7 +333,7 @@ fn without_success(summary: &Summary) -> String {
 
 /// The operations that a program did not answer although no fault can explain it.
 fn unanswered(summary: &Summary) -> String {
-    let has_faults = summary.fault_counts.iter().any(|fault_counts| fault_counts.times > 0);
+    let has_faults = summary.fault_counts.iter().any(|fault| fault.times > 0);
     match summary.measure("unanswered").filter(|measure| measure.total > 0 && !has_faults) {
         Some(measure) => format!("{} got no response", counted(measure.total, "operation")),
         None => String::new(),
@@ -628,7 +628,7 @@ fn requests(summary: &Summary) -> String {
 
 /// That no fault had an effect, or that a named one never occurred: the run then shows little.
 fn faults(summary: &Summary) -> String {
-    let has_struck = summary.fault_counts.iter().any(|fault_counts| fault_counts.times > 0);
+    let has_struck = summary.fault_counts.iter().any(|fault| fault.times > 0);
     // A run that fails may end before a fault.
     let missing = summary.missing_faults.iter().filter(|_| summary.seeds.broken == 0);
     let missing: Vec<String> = missing.map(ToString::to_string).collect();

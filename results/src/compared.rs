@@ -140,17 +140,18 @@ impl Contender {
         Vec::from_iter(words).join(" ")
     }
 
-    /// Totals say nothing if the durations differ, and no measure does if only one of the two has had a fault.
+    /// Whether the two can be compared on this measure.
     pub fn compares_with(&self, other: &Contender, measure: &str) -> bool {
+        // If a fault has hit only one of them, they have not done the same work.
         if self.has_escaped_a_fault_of(other) || other.has_escaped_a_fault_of(self) {
             return false;
         }
-        self.summary.duration == other.summary.duration
-            || !self.summary.within_duration.contains_key(measure)
-            || self
-                .summary
-                .measure(measure)
-                .is_some_and(|measured| measured.unit == Unit::Ratio.name())
+
+        // A total grows with the length of a run, so it needs equal durations.
+        let unit = self.summary.measure(measure).map(|measured| &measured.unit);
+        let is_ratio = unit.is_some_and(|unit| *unit == Unit::Ratio.name());
+        let is_total = self.summary.within_duration.contains_key(measure) && !is_ratio;
+        !is_total || self.summary.duration == other.summary.duration
     }
 
     /// Whether a written fault had no effect in any of its runs, but had one on another protocol of its scenario.

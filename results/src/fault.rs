@@ -16,6 +16,7 @@
 //! stream of its own, named by its id. If you remove one fault, the others therefore stay the same.
 
 mod arguments;
+mod declare;
 mod disturbance;
 mod kind;
 mod table;

@@ -19,7 +19,7 @@ use crate::fault::{FaultKind, FaultPhase};
 pub use {
     self::causes::{Arrow, Sequence},
     self::label::{Label, Tone},
-    self::narration::{Action, DeedKind, Narration, Topic, Variable},
+    self::narration::{Action, ActionKind, Narration, Topic, Variable},
     self::stores::{DiskState, LogEntry},
     details::Recorded,
 };

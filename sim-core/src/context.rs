@@ -304,13 +304,13 @@ pub struct Context<P: Process> {
 }
 
 /// Says what a node does, for the captions of counterexamples: `narrate!(ctx, Refusal, "ignores {from}, because …")`.
-/// The second argument is a [`DeedKind`](crate::trace::DeedKind). The words are formatted only if the run is traced,
-/// and they never change the run.
+/// The second argument is a [`ActionKind`](crate::trace::ActionKind). The words are formatted only if the run is
+/// traced, and they never change the run.
 #[macro_export]
 macro_rules! narrate {
     ($ctx:expr, $kind:ident, $($words:tt)+) => {
         if $ctx.is_narrating() {
-            let action = $crate::trace::Action::new($crate::trace::DeedKind::$kind, format_args!($($words)+));
+            let action = $crate::trace::Action::new($crate::trace::ActionKind::$kind, format_args!($($words)+));
             $ctx.add_action(action);
         }
     };

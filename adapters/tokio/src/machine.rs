@@ -3,7 +3,7 @@
 use crate::kernel::{self, Kernel, Output};
 use crate::runtime::Runtime;
 use crate::{blocking, run};
-use harness::run::{place_of_panic, text_of_panic};
+use harness::run::{location_of_panic, text_of_panic};
 use shims::{Escape, Virtual};
 use sim_core::{NodeId, Rng, Span, Time};
 use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind};
@@ -172,5 +172,5 @@ fn describe(panic: &PanicHookInfo<'_>) -> String {
         return "installs a `tracing` subscriber. Leave this out: the simulation has its own"
             .into();
     }
-    format!("panicked{}: {text}", place_of_panic(panic.location()))
+    format!("panicked{}: {text}", location_of_panic(panic.location()))
 }

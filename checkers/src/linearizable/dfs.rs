@@ -39,7 +39,7 @@ pub(crate) struct Dfs<'t> {
     /// The number of required operations on the current path.
     ordered: u64,
     /// The most required operations that were on any path.
-    pub most_ordered: u64,
+    pub max_ordered: u64,
     /// The position of the first return that no path has passed.
     pub front: u64,
     /// Whether to keep the longest path when the search turns back from it. This takes time.
@@ -92,7 +92,7 @@ impl<'t> Dfs<'t> {
             deepest: Vec::new(),
             shared: 0,
             ordered: 0,
-            most_ordered: 0,
+            max_ordered: 0,
             front: 0,
             remember: false,
             spent: 0,
@@ -269,7 +269,7 @@ impl<'t> Dfs<'t> {
     /// Takes the call and the return of an operation out of the list.
     fn lift(&mut self, number: usize) {
         self.ordered += 1;
-        self.most_ordered = self.most_ordered.max(self.ordered);
+        self.max_ordered = self.max_ordered.max(self.ordered);
         let (call, ret) = self.nodes[number];
         for node in [call as usize, ret as usize] {
             let prev = self.prev[node];

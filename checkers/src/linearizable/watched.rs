@@ -118,27 +118,27 @@ impl<'a, S: Model> Key<'a, S> {
         loop {
             // Give the depth-first search a turn. The turns start short and grow.
             let turn = dfs.spent.clamp(64, TURN);
-            let before = dfs.most_ordered;
+            let before = dfs.max_ordered;
             let mut found = dfs.run(&mut space, dfs.spent + turn);
 
             // Give the sweep a turn only if the depth-first search is slow, because it would otherwise repeat its work.
             // If not, clear the cache of the depth-first search after each `WINDOW` of operations.
-            let is_slow = (dfs.most_ordered - before) * 16 < turn;
+            let is_slow = (dfs.max_ordered - before) * 16 < turn;
             if found.is_none() && is_slow {
                 found = sweep.run(&mut space, sweep.spent + turn);
-            } else if before / WINDOW < dfs.most_ordered / WINDOW {
+            } else if before / WINDOW < dfs.max_ordered / WINDOW {
                 dfs.forget();
             }
             self.front = Some(dfs.front.max(sweep.front()));
 
             // If the search stalls on a long key, check whether the operations just before the front (the first return
             // that no search has passed) already prove a violation.
-            stalled = if dfs.most_ordered == before { stalled + 1 } else { 0 };
+            stalled = if dfs.max_ordered == before { stalled + 1 } else { 0 };
             if stalled == patience && self.is_long() && self.broken_window(initial).is_some() {
                 found = Some(false);
             }
 
-            self.ordered = self.ordered.max(dfs.most_ordered);
+            self.ordered = self.ordered.max(dfs.max_ordered);
             self.verdict = found.map_or(Verdict::Unknown, verdict);
             let is_spent = dfs.spent + sweep.spent >= budget;
             if found.is_some() || is_spent || is_cancelled(self.ordered) {

@@ -160,8 +160,9 @@ impl ProtocolInfo {
         info
     }
 
-    /// Lists the properties in the order of reports. Several checks may share a name.
+    /// Fills `safety`, `properties` and `endings`, in the order of reports. Several checks may share a name.
     fn list_properties<P: Protocol>(&mut self) {
+        // The invariants of the nodes and of the service, which are checked at every step.
         add_new(&mut self.safety, &P::Safety::properties());
         for promise in P::Service::promises() {
             add_new(&mut self.safety, &[promise.property]);
@@ -169,10 +170,14 @@ impl ProtocolInfo {
 
         let all = &mut self.properties;
         all.extend(&self.safety);
+
+        // The check of the history: one for the service, or several between which the workload chooses.
         all.extend(P::Service::judged().property());
         if let Judged::ByLoad(names) = P::Service::JUDGED {
             all.extend(names);
         }
+
+        // The recovery after the faults, and the rules for single steps (`conduct`).
         all.extend(GENERAL);
         if matches!(P::Service::judged(), Judged::Transactions(_)) {
             all.push(ALL_END);
@@ -181,13 +186,16 @@ impl ProtocolInfo {
             self.liveness.iter().chain(&self.conduct).filter(|name| !GENERAL.contains(name)),
         );
         all.extend(P::ABILITIES.can_change_members().then_some(CHANGE_OVER));
+
+        // What is checked after the run.
         all.extend(self.is_foreign.then_some(DETERMINISTIC));
         for property in final_properties::<P::Service>() {
             add_new(all, &[property.name]);
         }
 
-        let general = ["live-again", "catch-up", "leader-again", ALL_END, CHANGE_OVER];
-        self.endings = [&general, &self.liveness[..], P::Service::ENDINGS].concat();
+        // The properties which say that something ends.
+        let common = ["live-again", "catch-up", "leader-again", ALL_END, CHANGE_OVER];
+        self.endings = [&common, &self.liveness[..], P::Service::ENDINGS].concat();
     }
 
     pub(super) fn add_liveness(&mut self, properties: &[Property]) {

@@ -27,7 +27,7 @@ pub(super) struct Findings<'a> {
 #[derive(Clone, Copy)]
 struct Exceeded {
     /// There were more Byzantine nodes than the protocol tolerates.
-    byzantine_nodes: bool,
+    too_many_byzantine: bool,
     /// The clocks drifted more than the property allows.
     drift: bool,
     /// The network was slower than the protocol assumes.
@@ -115,7 +115,7 @@ impl<'a> Findings<'a> {
 
         // Find the faults that occurred and that the promise does not cover. No fault excuses a panic, unless there
         // are too many Byzantine nodes, whose messages may cause one.
-        let is_always_promised = property == "no-panic" && !exceeded.byzantine_nodes;
+        let is_always_promised = property == "no-panic" && !exceeded.too_many_byzantine;
         let is_covered = |kind: FaultKind| {
             // Count `timeout` as covered, because only protocols that tolerate this fault take it.
             if is_always_promised || kind == FaultKind::Timeout {
@@ -124,15 +124,15 @@ impl<'a> Findings<'a> {
             let is_named = promise.is_some_and(|promise| promise.under.contains(&kind));
             let drifts_too_far = exceeded.drift && kind == FaultKind::ClockDrift;
             let has_too_many_byzantine_nodes =
-                exceeded.byzantine_nodes && rules.info.is_byzantine(kind);
+                exceeded.too_many_byzantine && rules.info.is_byzantine(kind);
             is_named && !drifts_too_far && !has_too_many_byzantine_nodes
         };
-        let fault_counts = self.sim.environment().fault_counts().by(by);
-        let uncovered = fault_counts.filter(|kind| !is_covered(*kind)).collect();
+        let occurred_kinds = self.sim.environment().fault_counts().by(by);
+        let uncovered = occurred_kinds.filter(|kind| !is_covered(*kind)).collect();
         let beyond = self.faults_beyond(property, uncovered, exceeded, by);
 
         // Record the excuses. Too many Byzantine nodes can also hide a violation, because the checks ignore them.
-        if is_suspect || exceeded.byzantine_nodes {
+        if is_suspect || exceeded.too_many_byzantine {
             self.excuse_by_faults(property, &beyond, exceeded);
         }
 
@@ -146,7 +146,7 @@ impl<'a> Findings<'a> {
             let excuse = match kind {
                 FaultKind::ClockDrift if exceeded.drift => Excuse::TooMuchDrift,
                 FaultKind::Delay if exceeded.delay => Excuse::SlowNetwork,
-                _ if exceeded.byzantine_nodes && self.rules.info.is_byzantine(*kind) => {
+                _ if exceeded.too_many_byzantine && self.rules.info.is_byzantine(*kind) => {
                     Excuse::TooManyByzantine
                 }
                 _ => Excuse::UncoveredFault,
@@ -158,7 +158,7 @@ impl<'a> Findings<'a> {
     /// The limits of a property's promise that the run has exceeded until `by`.
     fn exceeded(&self, property: &str, promise: Option<&Promise>, by: Time) -> Exceeded {
         let env = self.sim.environment();
-        let byzantine_nodes =
+        let too_many_byzantine =
             env.became_byzantine(by).count() > self.rules.byzantine_nodes as usize;
 
         let bound = self.sim.contract().drift_bound(property).map(u64::from);
@@ -178,7 +178,7 @@ impl<'a> Findings<'a> {
             }
         };
 
-        Exceeded { byzantine_nodes, drift, delay }
+        Exceeded { too_many_byzantine, drift, delay }
     }
 
     /// Returns the kinds of faults that can excuse a violation: the `uncovered` ones that had an effect, and those that
@@ -199,7 +199,7 @@ impl<'a> Findings<'a> {
 
         // Add the faults that made too many nodes Byzantine. They count even before a node sends a wrong message,
         // because the checks ignore the node from then on.
-        if exceeded.byzantine_nodes {
+        if exceeded.too_many_byzantine {
             for kind in env.became_byzantine(by) {
                 if !beyond.contains(&kind) {
                     beyond.push(kind);

@@ -24,7 +24,7 @@ pub(super) fn catch(code: &mut dyn FnMut()) -> Option<Panic> {
     HOOK.call_once(|| {
         let earlier = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |panic| match IS_WATCHED.get() {
-            true => PLACE.set(Some(place_of_panic(panic.location()))),
+            true => PLACE.set(Some(location_of_panic(panic.location()))),
             false => earlier(panic),
         }));
     });
@@ -63,7 +63,7 @@ pub fn text_of_panic(payload: &(dyn Any + Send)) -> String {
 }
 
 /// ` at FILE:LINE`. The path starts at the folder of its crate, because the rest differs between computers.
-pub fn place_of_panic(location: Option<&Location<'_>>) -> String {
+pub fn location_of_panic(location: Option<&Location<'_>>) -> String {
     let Some(location) = location else { return String::new() };
     let path = location.file().replace('\\', "/");
     let is_absolute = path.starts_with('/') || path.contains(':');

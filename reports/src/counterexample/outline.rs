@@ -75,10 +75,11 @@ impl<'a> Outline<'a> {
         // The steps are chosen by now, so the planted bug has no influence on them.
         let difference = difference(&acts, &steps);
 
-        let is_own =
+        // Mark the last step only if it causes the violation itself, as a missed deadline does not.
+        let has_violating_step =
             is_own_step(violation, &trace.steps[end]) || is_ordered && violation.step.is_some();
-        let violation = steps.iter().position(|step| is_own && step.row.step == end);
-        Some(Outline { acts, columns, steps, arrows, violation, difference })
+        let marked = steps.iter().position(|step| has_violating_step && step.row.step == end);
+        Some(Outline { acts, columns, steps, arrows, violation: marked, difference })
     }
 
     /// The role of a column: the name of its job, or else the highest role that it has in the counterexample. Empty for

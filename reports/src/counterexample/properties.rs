@@ -17,24 +17,22 @@ pub fn lead<'a>(outcome: &'a Outcome, trace: &Trace) -> Option<&'a Finding> {
     let failed = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
     failed.min_by_key(|finding| {
         let is_named = trace.details.lead.as_ref() == Some(&finding.property);
+        let index_in_expected =
+            trace.details.breaks.iter().position(|name| *name == finding.property);
+        let is_expected = index_in_expected.is_some();
 
-        // A lesson starts with the first violation that it expects.
-        let expected = trace.details.breaks.iter().position(|name| *name == finding.property);
-        (
-            !is_named,
-            !finding.promised,
-            expected.is_none(),
-            when(finding),
-            expected,
-            &finding.property,
-        )
+        // Prefer the one that the trace names, then a promise, then one that the scenario expects, then the earliest.
+        let rank = (!is_named, !finding.promised, !is_expected, when(finding));
+
+        // Break a tie by the order of the scenario's expectations, and then by name.
+        (rank, index_in_expected, &finding.property)
     })
 }
 
 /// Names the violation in the trace with which the outputs start, so that they agree with the verdict of the `summary`.
 ///
 /// An internal invariant usually fails first, and so it is the one that a search saves and shrinks. But a reader wants
-/// to know the harm, so a well-known promise that fails in the same run takes its index.
+/// to know the harm, so a well-known promise that fails in the same run takes its place.
 pub fn choose_lead(outcome: &Outcome, trace: &mut Trace, summary: &Summary) {
     let Some(first) = lead(outcome, trace) else { return };
     let details = &mut trace.details;

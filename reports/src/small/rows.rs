@@ -7,7 +7,9 @@ use crate::steps::sentences::Explainer;
 use crate::words::{counted, cut, join};
 use results::fault::{FaultPhase, Role};
 use results::outcome::{Outcome, Verdict};
-use results::trace::{Arrow, DeedKind, LogEntry, Topic, Trace, TraceCause, TraceEffect, TraceStep};
+use results::trace::{
+    ActionKind, Arrow, LogEntry, Topic, Trace, TraceCause, TraceEffect, TraceStep,
+};
 use results::{CompactSort, Fact, NodeId, Span, Time};
 
 /// A diagram has at most this many rows.
@@ -281,7 +283,8 @@ fn join_clauses(clauses: &[String]) -> String {
     }
 }
 
-fn message(trace: &Trace, arrow: &Arrow, late: Span) -> String {
+/// The label of a message. It says if a Byzantine node has tampered with it, or if it took longer than `max_delay`.
+fn message(trace: &Trace, arrow: &Arrow, max_delay: Span) -> String {
     let text = match arrow.from.is_client() || arrow.to.is_client() {
         true => plain(&arrow.text).into_owned(),
         false => match trace.details.narration.phrase(Topic::Message, &arrow.text) {
@@ -290,10 +293,12 @@ fn message(trace: &Trace, arrow: &Arrow, late: Span) -> String {
             None => debug_text::message(arrow.kind, &arrow.text),
         },
     };
+
+    let is_tampered = arrow.is_false;
     let remark = match arrow.received {
-        None if arrow.is_false => " (withheld)".to_owned(),
-        Some(_) if arrow.is_false => " (forged)".to_owned(),
-        Some(index) if travel(trace, arrow) > Some(late) => {
+        None if is_tampered => " (withheld)".to_owned(),
+        Some(_) if is_tampered => " (forged)".to_owned(),
+        Some(index) if travel(trace, arrow) > Some(max_delay) => {
             format!(" (arrives at {})", trace.steps[index].at.short())
         }
         _ => String::new(),
@@ -350,7 +355,7 @@ fn of_node(
     let actions = trace.details.narration.actions_of(index);
     says.extend(
         actions
-            .filter(|action| action.kind != DeedKind::Routine)
+            .filter(|action| action.kind != ActionKind::Routine)
             .map(|action| action.words.clone()),
     );
 

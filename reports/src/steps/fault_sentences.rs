@@ -10,6 +10,9 @@ use results::{CompactSort, NodeId, stored_text};
 /// A highlight of this kind has the id of a fault, and then says at or after which point it occurred.
 const CRASH_POINTS: &str = "crash points";
 
+/// The id of a fault that no line of the scenario has caused.
+const UNNUMBERED: &str = "0";
+
 /// The highlights that are events of their own.
 pub(crate) fn other_highlights(trace: &Trace) -> impl Iterator<Item = &Highlight> {
     trace.highlights.iter().filter(|event| event.kind != CRASH_POINTS)
@@ -25,27 +28,27 @@ pub(crate) fn occurs(trace: &Trace, index: usize) -> String {
     let points = trace.highlights.iter().filter(|event| event.kind == CRASH_POINTS);
     let point =
         points.filter_map(|event| event.text.split_once(' ')).find(|(fault, _)| fault == id);
-    let at = point.map_or(String::new(), |(_, when)| format!("{when}, "));
+    let prefix = point.map_or(String::new(), |(_, when)| format!("{when}, "));
 
     // A partition is described by its sides.
     if let Some(sides) = trace.details.sides.get(&index) {
-        return at + &separates(sides, *kind == FaultKind::OneWayCut);
+        return prefix + &separates(sides, *kind == FaultKind::OneWayCut);
     }
 
     // A fault without a number changes a single message of an exact order, so nothing starts.
-    if id == "0" && !hit.is_empty() && !kind.takes_down() && *kind != FaultKind::Timeout {
-        return at + text;
+    if id == UNNUMBERED && !hit.is_empty() && !kind.takes_down() && *kind != FaultKind::Timeout {
+        return prefix + text;
     }
 
     // Only the plan of the run knows which program is frozen, and whether a disk keeps its writes.
     if let Some(program) = trace.details.frozen_programs.get(id) {
-        return format!("{at}`{program}` on {} gets SIGSTOP", nodes(hit));
+        return format!("{prefix}`{program}` on {} gets SIGSTOP", nodes(hit));
     }
     let mut pattern = kind.sentences().starts.to_owned();
     if trace.details.kills.contains(id) {
         pattern += " ({its|their} unsynced writes survive)";
     }
-    at + &fill(&pattern, hit, text).unwrap_or_else(|| text.clone())
+    prefix + &fill(&pattern, hit, text).unwrap_or_else(|| text.clone())
 }
 
 /// What happens when a fault ends. `text` is the description in the trace, such as `healed: pause n1`.

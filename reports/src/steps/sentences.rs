@@ -12,7 +12,7 @@ use crate::steps::{fault_sentences, json_body};
 use crate::words::{cut, join};
 use results::fact::Number;
 use results::fault::{FaultPhase, Role};
-use results::trace::{DeedKind, Trace, TraceCause, TraceEffect, TraceStep, Wording};
+use results::trace::{ActionKind, Trace, TraceCause, TraceEffect, TraceStep, Wording};
 use results::{CompactSort, Fact, NodeId, ReadPath};
 
 /// The maximum length of a quoted message.
@@ -60,7 +60,7 @@ impl<'a> Explainer<'a> {
         let actions = self.trace.details.narration.actions_of(row.origin);
         says.extend(
             actions
-                .filter(|action| action.kind != DeedKind::Routine)
+                .filter(|action| action.kind != ActionKind::Routine)
                 .map(|action| action.words.clone()),
         );
         says.extend(writes(step, row.indices.len() > 1));

@@ -132,17 +132,11 @@ impl Report<'_> {
     /// Returns "Faults injected: crash, cut." A verbose report adds how often each kind occurred.
     fn describe_faults(&self) -> String {
         let mut kinds = Vec::new();
-        for fault_counts in
-            self.summary.fault_counts.iter().filter(|fault_counts| fault_counts.times > 0)
-        {
+        for fault in self.summary.fault_counts.iter().filter(|fault| fault.times > 0) {
             if self.details.verbose {
-                kinds.push(format!(
-                    "{} ({})",
-                    fault_counts.kind,
-                    counted(fault_counts.times, "time")
-                ));
+                kinds.push(format!("{} ({})", fault.kind, counted(fault.times, "time")));
             } else {
-                kinds.push(fault_counts.kind.to_string());
+                kinds.push(fault.kind.to_string());
             }
         }
 

@@ -5,6 +5,7 @@ use super::arguments::{
     action, between, drift, jump, kept, later, lying, manner, messages, named, on_links, one,
     overtime, patience, pattern, program, rejected, several, share, spoiled, time, times, version,
 };
+use super::declare::kinds;
 use super::kind::{AppliesTo, Declaration, Disturbs, Random, Relation};
 use super::{About, Argument, DiskLoss, Fault, Lie, Links, Messages, Sides};
 use crate::time::{Chance, Span, SpanRange};
@@ -14,90 +15,6 @@ use serde::{Deserialize, Serialize};
 const ANY: Messages = Messages { links: Links::All, kinds: Vec::new() };
 const EVERY: About = About { to: Vec::new(), kinds: Vec::new(), rate: Chance::ALWAYS };
 const NONE: SpanRange = SpanRange::exactly(Span::ZERO);
-
-/// Declares the enum [`FaultKind`]. After the [`Declaration`] of a kind follow the faults that belong to it, and their
-/// arguments.
-macro_rules! kinds {
-    ($($kind:ident { $($field:ident: $value:expr,)+ } $fault:pat => $arguments:expr;)+) => {
-        /// The kinds of fault, with the names that promises, scenarios and reports use. What a crash leaves on disk
-        /// decides its kind. A one-way partition has its own kind.
-        #[derive(
-            Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
-        )]
-        #[serde(rename_all = "kebab-case")]
-        #[allow(missing_docs)] // `Fault` and `Lie` document them
-        pub enum FaultKind { $($kind,)+ }
-
-        impl FaultKind {
-            /// All kinds, in the order of their numbers.
-            pub const ALL: [FaultKind; [$(FaultKind::$kind),+].len()] = [$(FaultKind::$kind),+];
-
-            pub(super) const fn declared(self) -> &'static Declaration {
-                match self {
-                    $(FaultKind::$kind => const { &Declaration { $($field: $value,)+ } },)+
-                }
-            }
-        }
-
-        impl Fault {
-            /// The kind of this fault.
-            #[allow(unused_variables)] // the patterns also name the arguments
-            pub fn kind(&self) -> FaultKind {
-                match self {
-                    $($fault => FaultKind::$kind,)+
-                    Fault::Hold { .. } => FaultKind::Delay,
-                    Fault::Damage { .. } => FaultKind::BitRot,
-                }
-            }
-
-            /// The arguments. The first one is the most important: scenario files may write its value alone if all
-            /// others are optional. Random faults draw the values in this order, so another order changes existing
-            /// runs.
-            pub fn arguments(&mut self) -> Vec<Argument<'_>> {
-                match self {
-                    $($fault => Vec::from($arguments),)+
-                    Fault::Hold { links } => vec![on_links(links)],
-                    Fault::Damage { nodes, files, how } => vec![one(nodes), pattern(files), manner(how)],
-                }
-            }
-        }
-    };
-}
-
-/// No kind of its own: each list of tolerated faults that users have written would lack it.
-pub(super) static HOLD: Declaration = Declaration {
-    name: "hold",
-    about: "messages, including those in flight, wait until the fault heals and then arrive in order; it counts as \
-            a `delay`",
-    text: "hold the messages {links}",
-    starts: "the network starts to {text}",
-    ends: "the network stops delaying these messages",
-    applies_to: AppliesTo::All,
-    relation: Relation::CountsAs(FaultKind::Delay),
-    disturbs: Disturbs::Messages,
-    lasts: true,
-    takes_down: false,
-    random: Random::Never,
-    example: "hold = \"n1 > n2\"",
-    default: Fault::Hold { links: Links::All },
-};
-
-/// A form of bit rot.
-pub(super) static DAMAGE: Declaration = Declaration {
-    name: "damage",
-    about: "the stored bytes of one file of an unmodified program change; it counts as `bit-rot`",
-    text: "damage a file{files} on {nodes}{how}",
-    starts: "{text}",
-    ends: "no longer {text}",
-    applies_to: AppliesTo::Programs,
-    relation: Relation::CountsAs(FaultKind::BitRot),
-    disturbs: Disturbs::SyncedData,
-    lasts: false,
-    takes_down: false,
-    random: Random::Never,
-    example: "damage = { nodes = \"n1\", files = \"*.log\", how = \"truncate\" }",
-    default: Fault::Damage { nodes: Vec::new(), files: None, how: None },
-};
 
 kinds! {
     Crash {

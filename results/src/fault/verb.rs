@@ -1,8 +1,42 @@
 //! The words with which scenario files start a fault.
 
-use super::kind::Declaration;
-use super::table::{DAMAGE, HOLD};
-use super::{Fault, FaultKind};
+use super::kind::{AppliesTo, Declaration, Disturbs, Random, Relation};
+use super::{Fault, FaultKind, Links};
+
+/// No kind of its own: each list of tolerated faults that users have written would lack it.
+static HOLD: Declaration = Declaration {
+    name: "hold",
+    about: "messages, including those in flight, wait until the fault heals and then arrive in order; it counts as \
+            a `delay`",
+    text: "hold the messages {links}",
+    starts: "the network starts to {text}",
+    ends: "the network stops delaying these messages",
+    applies_to: AppliesTo::All,
+    relation: Relation::CountsAs(FaultKind::Delay),
+    disturbs: Disturbs::Messages,
+    lasts: true,
+    takes_down: false,
+    random: Random::Never,
+    example: "hold = \"n1 > n2\"",
+    default: Fault::Hold { links: Links::All },
+};
+
+/// A form of bit rot.
+static DAMAGE: Declaration = Declaration {
+    name: "damage",
+    about: "the stored bytes of one file of an unmodified program change; it counts as `bit-rot`",
+    text: "damage a file{files} on {nodes}{how}",
+    starts: "{text}",
+    ends: "no longer {text}",
+    applies_to: AppliesTo::Programs,
+    relation: Relation::CountsAs(FaultKind::BitRot),
+    disturbs: Disturbs::SyncedData,
+    lasts: false,
+    takes_down: false,
+    random: Random::Never,
+    example: "damage = { nodes = \"n1\", files = \"*.log\", how = \"truncate\" }",
+    default: Fault::Damage { nodes: Vec::new(), files: None, how: None },
+};
 
 /// A word for a fault: the name of a kind, or `hold` or `damage`, which belong to `delay` and `bit-rot`.
 #[derive(Clone, Copy)]

@@ -24,7 +24,7 @@ pub struct Narration {
 #[non_exhaustive]
 pub struct Action {
     /// Which reports show it.
-    pub kind: DeedKind,
+    pub kind: ActionKind,
     /// A clause in the present tense, without its subject.
     pub words: String,
     /// How many facts the node had claimed in the same step before, so that a caption has both in their true order.
@@ -34,7 +34,7 @@ pub struct Action {
 /// How much an action explains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum DeedKind {
+pub enum ActionKind {
     /// The normal reaction to an event. Only the caption of a step that is shown anyway has it.
     Routine,
     /// A decision, with the evidence on which it rests. The diagram of a small run shows it too.
@@ -124,7 +124,7 @@ impl Narration {
 impl Action {
     /// An action with these words.
     #[inline(never)]
-    pub fn new(kind: DeedKind, words: Arguments<'_>) -> Action {
+    pub fn new(kind: ActionKind, words: Arguments<'_>) -> Action {
         Action { kind, words: words.to_string(), facts_before: 0 }
     }
 }

@@ -13,8 +13,10 @@ use sim_core::{NodeId, Span, SpanRange};
 
 /// If the cluster has its quorum and its leader, it also lasts this long: under a fault, and without one.
 const SHORTEST: [Span; 2] = [Span::millis(100), Span::secs(1)];
-/// Up to the first size, all sets of crashes are tried. Up to the second, those of the first or the last nodes.
-const SIZES: [u32; 2] = [9, 128];
+/// In a cluster up to this size, all sets of crashed nodes are tried.
+const MAX_EXHAUSTIVE_NODES: u32 = 9;
+/// Up to this size, only crashes of the first or the last nodes are tried.
+const MAX_NODES: u32 = 128;
 
 /// Returns the longest waits of a run with their causes, without the ordinary gaps between two answers.
 pub(super) fn outages(
@@ -123,6 +125,7 @@ pub(super) fn declared(
     times: &[(String, String)],
 ) -> Declared {
     let protocol = runner.protocol();
+    let contract = protocol.contract(runner.options());
     let mut declared = Declared::default();
     declared.fault_model = super::fault_model::of(runner);
     declared.escaped = escaped_faults(runner, summary);
@@ -130,54 +133,58 @@ pub(super) fn declared(
     // The clients of a lock take turns, so their requests do not pile up.
     let clients = u64::from(summary.max_clients());
     declared.fills_pipeline = Service::of(summary) != Service::Lock
-        && protocol
-            .contract(runner.options())
-            .pipeline
-            .is_some_and(|limits| limits.per_message <= clients);
-    if let Some(&nodes) = summary
-        .nodes
-        .first()
-        .filter(|_| !protocol.info().is_foreign && runner.scenario.swarm.draw(0).is_empty())
+        && contract.pipeline.as_ref().is_some_and(|limits| limits.per_message <= clients);
+
+    // Only a model whose options are the same in all seeds can say how many nodes may fail.
+    let has_fixed_options = runner.scenario.swarm.draw(0).is_empty();
+    if let Some(&nodes) = summary.nodes.first()
+        && has_fixed_options
+        && !protocol.info().is_foreign
     {
-        declared.crashes = crashes(runner, nodes);
-        declared.byzantine_nodes = Some(protocol.contract(runner.options()).max_byzantine(nodes));
+        declared.crashes = tolerated_crashes(runner, nodes);
+        declared.byzantine_nodes = Some(contract.max_byzantine(nodes));
     }
 
-    let mut timeouts = Vec::from_iter(
-        protocol
-            .contract(runner.options())
-            .timeouts
-            .into_iter()
-            .map(|(key, time)| (key.to_owned(), time)),
-    );
-    declared.timeout = timeouts.first().map(|timeout| timeout.1);
-    if crate::summarize::slow_network::advice(runner, summary).is_some() {
-        // The notes of the summary already name the timeout.
-        timeouts.clear();
+    declared.timeout = contract.timeouts.first().map(|(_, time)| *time);
+    declared.round_trip = runner.scenario.network.longest_delay() * 2;
+    declared.short_timeouts = timeouts(runner, summary, times);
+    declared.short_timeouts.retain(|(_, time)| *time < declared.round_trip);
+    declared
+}
+
+/// The timeouts that no note of the summary names yet, each with its key.
+fn timeouts(
+    runner: &Runner<'_>,
+    summary: &Summary,
+    times: &[(String, String)],
+) -> Vec<(String, Span)> {
+    let protocol = runner.protocol();
+    let mut timeouts = Vec::new();
+    if crate::summarize::slow_network::advice(runner, summary).is_none() {
+        for (key, time) in protocol.contract(runner.options()).timeouts {
+            timeouts.push((key.to_owned(), time));
+        }
     }
+
+    // A user's protocol need not declare its timeouts, so find them by their names.
     for (key, text) in times {
         if key == "clients.timeout" || key.ends_with("timeout") && !protocol.info().is_built_in {
             timeouts.extend(text.parse().map(|range: SpanRange| (key.clone(), range.from)));
         }
     }
-
-    declared.round_trip = runner.scenario.network.longest_delay() * 2;
-    timeouts.retain(|timeout| timeout.1 < declared.round_trip);
-    declared.short_timeouts = timeouts;
-    declared
+    timeouts
 }
 
 /// The numbers of the written faults that had no effect in any run.
 fn escaped_faults(runner: &Runner<'_>, summary: &Summary) -> Vec<u32> {
     let mut escaped = Vec::new();
     for line in &runner.scenario.faults {
-        let misses = || summary.no_effect.iter().filter(|idle| idle.fault == Some(line.id));
-        let has_always_missed = misses().map(|idle| idle.seeds).sum::<u64>() >= summary.seeds.run;
+        let misses = || summary.no_effect.iter().filter(|miss| miss.fault == Some(line.id));
+        let has_always_missed = misses().map(|miss| miss.seeds).sum::<u64>() >= summary.seeds.run;
 
         // A fault that repeats can miss in each run and still hit, so no fault of its kind may have occurred.
-        let has_kind = misses().any(|idle| {
-            summary.fault_counts.iter().any(|fault_counts| fault_counts.kind == idle.kind)
-        });
+        let has_kind =
+            misses().any(|miss| summary.fault_counts.iter().any(|fault| fault.kind == miss.kind));
         if has_always_missed && (line.repeat.is_none() || !has_kind) {
             escaped.push(line.id);
         }
@@ -185,13 +192,14 @@ fn escaped_faults(runner: &Runner<'_>, summary: &Summary) -> Vec<u32> {
     escaped
 }
 
-/// One less than the fewest crashes that leave no quorum.
-fn crashes(runner: &Runner<'_>, nodes: u32) -> Option<u32> {
+/// One less than the fewest crashes that leave no quorum. None if the protocol promises nothing under crashes, has
+/// no quorums, or has too many nodes to try.
+fn tolerated_crashes(runner: &Runner<'_>, nodes: u32) -> Option<u32> {
     let group = |has: &dyn Fn(u32) -> bool| {
         Vec::from_iter((0..nodes).filter(|node| has(*node)).map(NodeId))
     };
     let promises = runner.protocol().contract(runner.options()).promises();
-    if nodes > SIZES[1]
+    if nodes > MAX_NODES
         || !promises.iter().any(|promise| {
             promise.property != "no-panic" && promise.under.contains(&FaultKind::Crash)
         })
@@ -199,7 +207,7 @@ fn crashes(runner: &Runner<'_>, nodes: u32) -> Option<u32> {
         return None;
     }
 
-    let groups: Vec<Vec<NodeId>> = match nodes <= SIZES[0] {
+    let groups: Vec<Vec<NodeId>> = match nodes <= MAX_EXHAUSTIVE_NODES {
         true => (1..1u32 << nodes).map(|set| group(&|node| set >> node & 1 == 1)).collect(),
         false => (0..nodes)
             .flat_map(|end| [group(&|node| node <= end), group(&|node| node >= end)])

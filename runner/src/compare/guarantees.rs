@@ -194,12 +194,9 @@ fn add_results(
     let covers = |kind: FaultKind| {
         promises.iter().any(|promise| promise.property == property && promise.under.contains(&kind))
     };
-    let mut forms = contender
-        .summary
-        .fault_counts
-        .iter()
-        .filter(|fault_counts| fault_counts.kind.verb() == fault.kind);
-    result.is_promised = covers(fault.kind) && forms.all(|fault_counts| covers(fault_counts.kind));
+    let mut forms =
+        contender.summary.fault_counts.iter().filter(|form| form.kind.verb() == fault.kind);
+    result.is_promised = covers(fault.kind) && forms.all(|form| covers(form.kind));
 
     for (outcome, replay) in runs {
         add_run(result, property, outcome, replay);
@@ -339,10 +336,9 @@ fn add_own_runs(
         let counts = summary.properties.iter().find(|counts| counts.property == property);
         let has_always_held = counts.map_or(0, |counts| counts.held) == summary.seeds.run;
         if has_always_held
-            && let Some(fault_counts) =
-                summary.fault_counts.iter().find(|fault_counts| fault_counts.kind == kind)
+            && let Some(fault) = summary.fault_counts.iter().find(|fault| fault.kind == kind)
         {
-            result.runs = fault_counts.seeds;
+            result.runs = fault.seeds;
         }
     }
 
@@ -358,7 +354,7 @@ fn failures_under<'a>(
     property: &str,
     summary: &'a Summary,
 ) -> Vec<&'a SeedViolation> {
-    let is_only_kind = summary.fault_counts.iter().all(|fault_counts| fault_counts.kind == kind);
+    let is_only_kind = summary.fault_counts.iter().all(|fault| fault.kind == kind);
     let is_due_to_kind = |uncovered_faults: &[FaultKind]| {
         !uncovered_faults.is_empty()
             && uncovered_faults.iter().all(|lifting| lifting.verb() == kind)

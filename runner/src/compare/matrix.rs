@@ -128,11 +128,9 @@ fn why_not_applicable(scenario: &Scenario, summary: &Summary) -> Option<String> 
 fn has_had_effect(kind: FaultKind, summary: &Summary) -> bool {
     // These count as injected when they start, even if their nodes then never use a disk.
     if matches!(kind, FaultKind::FullDisk | FaultKind::LyingSync | FaultKind::SlowDisk) {
-        let injected = summary.fault_counts.iter().find(|fault_counts| fault_counts.kind == kind);
+        let injected = summary.fault_counts.iter().find(|fault| fault.kind == kind);
         let in_vain = summary.no_effect.iter().filter(|fault| fault.kind == kind);
-        return injected.is_some_and(|fault_counts| {
-            fault_counts.times > in_vain.map(|fault| fault.times).sum()
-        });
+        return injected.is_some_and(|fault| fault.times > in_vain.map(|fault| fault.times).sum());
     }
     !summary.missing_faults.contains(&kind)
 }

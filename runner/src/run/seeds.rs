@@ -31,15 +31,15 @@ impl Monitor for WithProgress<'_> {
 impl Runner<'_> {
     /// Runs every seed of a range on all cores and makes a summary.
     ///
-    /// `seen` is called after each run, from any thread and in any order. If `stop` is set, runs that have not ended
-    /// are left out.
+    /// `on_outcome` is called after each run, from any thread and in any order. If `stop` is set, runs that have not
+    /// ended are left out.
     pub fn run_all(
         &self,
         seeds: Range<u64>,
         stop: &AtomicBool,
-        seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
+        on_outcome: &(impl Fn(&Case<'_>, &Outcome) + Sync),
     ) -> Summary {
-        self.run_seeds(seeds, stop, seen)
+        self.run_seeds(seeds, stop, on_outcome)
     }
 
     /// Like [`run_all`](Self::run_all), with any monitor.

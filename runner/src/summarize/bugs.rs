@@ -28,11 +28,12 @@ impl Bugs {
         self.0.is_empty()
     }
 
-    /// Adds the violations of one run that count.
+    /// Adds the violations of one run that count. One of them names the bug, and the others are its consequences.
     pub(crate) fn add_run(&mut self, violations: &[SeedViolation]) {
-        let is_other = |violation: &SeedViolation| violation.property != DETERMINISTIC;
-        let first =
-            violations.iter().min_by(|a, b| is_other(a).cmp(&is_other(b)).then(in_order(a, b)));
+        // A run that does not repeat proves nothing else. Otherwise the earliest violation is the likeliest cause.
+        let divergences = violations.iter().filter(|violation| violation.property == DETERMINISTIC);
+        let divergence = divergences.min_by(|a, b| in_order(a, b));
+        let first = divergence.or_else(|| violations.iter().min_by(|a, b| in_order(a, b)));
         let Some(first) = first else { return };
 
         let mut bug = Bug::new(BugId::of(&first.property, &first.fingerprint), &first.why);

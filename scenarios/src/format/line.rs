@@ -99,7 +99,7 @@ pub(super) struct Unresolved<'t> {
 
 /// The limits and names that a fault is checked against.
 pub(super) struct Bounds<'a> {
-    /// How long faults may occur, and the index of `duration`.
+    /// How long faults may occur, and the position of `duration`.
     pub(super) duration: Option<(Span, Range<usize>)>,
     /// The protocols of the scenario.
     pub(super) protocols: &'a [&'a dyn DynProtocol],

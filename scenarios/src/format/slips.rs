@@ -40,7 +40,7 @@ pub(super) fn report(text: &str, errors: &[Error], found: &mut Diagnostics) {
     }
 }
 
-/// The line around an index, without its end.
+/// The line around an offset, without its end.
 fn line_at(text: &str, index: usize) -> Range<usize> {
     let mut index = index.min(text.len());
     while !text.is_char_boundary(index) {

@@ -53,25 +53,28 @@ const ATTEMPTS: [Attempt; FIRST_SEEDS as usize] = [
 /// All kinds of fault that it uses.
 const KINDS: [FaultKind; 5] = [Reset, Kill, Cut, Freeze, Crash];
 
-/// The place of a seed among those of its sort.
+/// The group to which a seed belongs, and its index in that group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum SeedGroup {
     Usual(u64),
     Late(u64),
 }
 
-/// A usual index is even if its seed is, so it keeps its rules of the disk.
-pub(super) fn index(seed: u64) -> Place {
+/// Says whether a seed has this pattern. Blocks of usual seeds alternate with a few that have it: `FIRST_SEEDS` after
+/// the first block, and `LATER_SEEDS` after each other one.
+///
+/// A usual index is even if its seed is, because that decides the rules of its disk.
+pub(super) fn classify(seed: u64) -> SeedGroup {
     if seed < BLOCK {
-        return Place::Usual(seed);
+        return SeedGroup::Usual(seed);
     } else if seed < BLOCK + FIRST_SEEDS {
-        return Place::Late(seed - BLOCK);
+        return SeedGroup::Late(seed - BLOCK);
     }
     let later = seed - BLOCK - FIRST_SEEDS;
     let cycle = BLOCK + LATER_SEEDS;
     match (later / cycle, later % cycle) {
-        (round, index) if index < BLOCK => Place::Usual(BLOCK * (1 + round) + index),
-        (round, index) => Place::Late(FIRST_SEEDS + LATER_SEEDS * round + index - BLOCK),
+        (round, index) if index < BLOCK => SeedGroup::Usual(BLOCK * (1 + round) + index),
+        (round, index) => SeedGroup::Late(FIRST_SEEDS + LATER_SEEDS * round + index - BLOCK),
     }
 }
 
@@ -184,12 +187,12 @@ mod tests {
         let mut usual = 0;
         let mut late = 0;
         for seed in 0..500 {
-            match index(seed) {
-                Place::Usual(index) => {
+            match classify(seed) {
+                SeedGroup::Usual(index) => {
                     assert_eq!((index, index % 2), (usual, seed % 2));
                     usual += 1;
                 }
-                Place::Late(index) => {
+                SeedGroup::Late(index) => {
                     assert_eq!(index, late);
                     late += 1;
                 }

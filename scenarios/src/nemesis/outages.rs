@@ -17,20 +17,22 @@ pub(super) const KINDS: [FaultKind; 4] = [Cut, Kill, OneWayCut, Freeze];
 const CYCLE: u64 = 8;
 const PER_CYCLE: u64 = 2;
 
-/// The place of a seed among those of its sort.
+/// The group to which a seed belongs, and its index in that group.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum SeedGroup {
     Outage(u64),
     Other(u64),
 }
 
+/// Says whether a seed has an outage: `PER_CYCLE` seeds of each cycle do.
+///
 /// The other seeds keep their order. Their indices are even if they are, so they also keep their rules of the disk.
-pub(super) fn index(seed: u64) -> Place {
+pub(super) fn classify(seed: u64) -> SeedGroup {
     let earlier = seed / CYCLE * PER_CYCLE;
     match seed % CYCLE {
-        0 => Place::Other(seed - earlier),
-        nth @ 1..=PER_CYCLE => Place::Outage(earlier + nth - 1),
-        _ => Place::Other(seed - earlier - PER_CYCLE),
+        0 => SeedGroup::Other(seed - earlier),
+        nth @ 1..=PER_CYCLE => SeedGroup::Outage(earlier + nth - 1),
+        _ => SeedGroup::Other(seed - earlier - PER_CYCLE),
     }
 }
 
@@ -117,14 +119,16 @@ mod tests {
     fn each_place_has_one_seed() {
         let (mut outages, mut others) = (0, 0);
         for seed in 0..100 {
-            match index(seed) {
-                Place::Outage(turn) => assert_eq!(turn, std::mem::replace(&mut outages, turn + 1)),
-                Place::Other(index) => {
+            match classify(seed) {
+                SeedGroup::Outage(turn) => {
+                    assert_eq!(turn, std::mem::replace(&mut outages, turn + 1))
+                }
+                SeedGroup::Other(index) => {
                     assert_eq!(index, std::mem::replace(&mut others, index + 1));
                     assert_eq!(index % 2, seed % 2);
                 }
             }
         }
-        assert_eq!((index(1), outages), (Place::Outage(0), 26));
+        assert_eq!((classify(1), outages), (SeedGroup::Outage(0), 26));
     }
 }

@@ -2,7 +2,7 @@
 
 use super::crash_points::CrashPoints;
 use super::draft::{Draft, Setup, fault_of};
-use super::late::{self, Place};
+use super::late::{self, SeedGroup};
 use super::outages;
 use super::table::{
     ADDITIONS, ANY, Added, Dealt, FIRST_START, LATE_WORK, MAIN, OUTAGES, Pattern, Seeds,
@@ -34,10 +34,10 @@ impl<'a> Profile<'a> {
     pub(crate) fn of(setup: &'a Setup<'a>, seed_of_run: u64) -> Profile<'a> {
         // The other patterns count only the seeds that the outages leave over.
         let mut additions = Vec::new();
-        let seed = match outages::index(seed_of_run) {
+        let seed = match outages::classify(seed_of_run) {
             _ if !(OUTAGES.applies)(setup) => seed_of_run,
-            outages::Place::Other(index) => index,
-            outages::Place::Outage(turn) => {
+            outages::SeedGroup::Other(index) => index,
+            outages::SeedGroup::Outage(turn) => {
                 return Profile { setup, seed: seed_of_run, main: &OUTAGES, turn, additions };
             }
         };
@@ -95,9 +95,9 @@ fn needs_a_long_wait(setup: &Setup<'_>, main: &Pattern<Dealt>, seed: u64) -> boo
 fn main_pattern(setup: &Setup<'_>, mut seed: u64) -> (&'static Pattern<Dealt>, u64) {
     if setup.has_servers() {
         if seed >= BLOCK && (LATE_WORK.applies)(setup) {
-            match late::index(seed) {
-                Place::Late(turn) => return (&LATE_WORK, turn),
-                Place::Usual(index) => seed = index,
+            match late::classify(seed) {
+                SeedGroup::Late(turn) => return (&LATE_WORK, turn),
+                SeedGroup::Usual(index) => seed = index,
             }
         }
 

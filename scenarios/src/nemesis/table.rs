@@ -294,7 +294,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "long-absence",
         share: Added { seeds: OneIn(16), to: MIXED, stream: 22 },
-        about: "One node is cut off for max of the run, and then has much to catch up on. Not for \
+        about: "One node is cut off for most of the run, and then has much to catch up on. Not for \
                 unmodified programs.",
         applies: |setup| swarm_with(setup, 2, &[Cut]) && !setup.has_servers(),
         generate: |draft, rng| draft.long_absence(rng),
@@ -387,7 +387,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "short-holds",
         share: Added { seeds: OneIn(2), to: MIXED, stream: 41 },
-        about: "If at min three of four operations are reads, the messages to one node are held \
+        about: "If at least three of four operations are reads, the messages to one node are held \
                 back, and then arrive in order.",
         applies: |setup| {
             setup.nemesis.swarm
@@ -431,7 +431,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "at-facts",
         share: Added { seeds: OfTen(facts::SEEDS), to: ANY, stream: 43 },
-        about: "A server fails just as it logs an event, such as a vote, at max until the end of \
+        about: "A server fails just as it logs an event, such as a vote, at most until the end of \
                 `duration`. The leader fails too, sometimes forever. This replaces the earlier \
                 faults.",
         applies: |setup| {
@@ -506,7 +506,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "actions",
         share: Added { seeds: AllButOneIn(3), to: ANY, stream: 54 },
-        about: "Up to four of the servers' actions run, and a fault follows half of them. At max \
+        about: "Up to four of the servers' actions run, and a fault follows half of them. At most \
                 one action removes its node.",
         applies: |setup| setup.has_servers() && !setup.random_actions().is_empty(),
         generate: |draft, rng| draft.run_actions(rng),

@@ -192,5 +192,8 @@ fn beyond_the_promises_every_kind_occurs() {
             }
         }
     }
-    assert_eq!(kinds.len(), FaultKind::BASIC.len() - 1, "all but restart: {kinds:?}");
+
+    // No seed draws a plain restart, and this protocol declares no false messages to forge.
+    let missing = Vec::from_iter(FaultKind::BASIC.into_iter().filter(|kind| !kinds.contains(kind)));
+    assert_eq!(missing, [FaultKind::Restart, FaultKind::Forge]);
 }

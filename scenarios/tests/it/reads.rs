@@ -12,7 +12,7 @@ claim    = "minority-leader"
 protocol = "raft"
 nodes    = 5
 duration = "20s"
-recovery_time   = "10s"
+settle   = "10s"
 seeds    = 100
 
 [raft]

@@ -212,7 +212,7 @@ impl<P: Process> World<P> {
                 Effect::Reply { .. } | Effect::Claim(_) => true,
             };
 
-            // Behind a barrier, the effect moves to the held ones. `Effect::Sync` only fills its index until the list
+            // Behind a barrier, the effect moves to the held ones. `Effect::Sync` only fills its place until the list
             // is truncated.
             if may_wait && !extras.barriers.is_empty() {
                 extras.held.push(std::mem::replace(&mut effects[index], Effect::Sync));

@@ -335,7 +335,7 @@ const HEAD: &str = r#"# A scenario: what runs, which faults occur, and what is e
 #:schema ./scenario.schema.json
 
 title    = "TITLE"
-protocol = NAME # observe `splitbrain list protocols`
+protocol = NAME # see `splitbrain list protocols`
 nodes    = SIZE # or { tolerate = 1 }, or { any = [3, 5, 7] }
 duration = "20s"                    # virtual time with faults; then all of them heal
 seeds    = 100                      # 100 runs, each with different random choices

@@ -495,9 +495,8 @@ pub(super) fn never_occurred(
     let end =
         if scenario.swarm.draws.is_empty() { seeds.start.saturating_add(1) } else { seeds.end };
     let mut kinds = strict::possible_faults(runner, seeds.start..end);
-    let fault_counts =
-        |kind| summary.fault_counts.iter().any(|fault_counts| fault_counts.kind == kind);
-    kinds.retain(|kind| !scenario.has_occurred(*kind, &fault_counts));
+    let has_kind = |kind| summary.fault_counts.iter().any(|fault| fault.kind == kind);
+    kinds.retain(|kind| !scenario.has_occurred(*kind, &has_kind));
 
     kinds
 }

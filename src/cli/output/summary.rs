@@ -16,7 +16,7 @@ use sim_core::bug::Status;
 use sim_core::outcome::Verdict;
 use sim_core::summary::{SeedViolation, Summary};
 
-/// The most further causes that get a file. Each needs an execution.
+/// The maximum number of further causes that get a file. Each needs an execution.
 const MAX_CAUSES: usize = 8;
 /// After an interruption, only a run with at most this many steps still gets its counterexample.
 const QUICK_COUNTEREXAMPLE: u64 = 50_000;

@@ -77,10 +77,10 @@ impl Kernel {
                 let old_value = self.memory().int(other)? as i32;
                 let (new_value, meets_condition) = operate(last, old_value)?;
                 self.memory().write(other, &new_value.to_le_bytes())?;
-                let most_on_other =
+                let max_on_other =
                     if meets_condition { (fourth as i32).max(1) as usize } else { 0 };
                 let woken = self.wake(address, is_private, ALL_BITS, max);
-                Ok(woken + self.wake(other, is_private, ALL_BITS, most_on_other))
+                Ok(woken + self.wake(other, is_private, ALL_BITS, max_on_other))
             }
 
             // The timeout of the older command is always a time of the wall clock.

@@ -21,8 +21,8 @@ const LINUX: &str = "
 ## Passed to Linux
 
 These calls change only the memory or the registers of the caller. The log of calls does not show
-them. It also omits max anonymous `mmap`, `MADV_DONTNEED`, an `rt_sigaction` that only reads, and
-max reads of the clock.
+them. It also omits most anonymous `mmap`, `MADV_DONTNEED`, an `rt_sigaction` that only reads, and
+most reads of the clock.
 ";
 
 const END: &str = "

@@ -35,7 +35,7 @@ const SEGMENT: &str = "No huge pages. `SHM_EXEC` and `SHM_REMAP` have no effect.
 const SWAP: &str = "Swapping is not simulated.";
 const OPTIONAL: &str = "Programs test for the feature, and run without it.";
 const SLEEP: &str = "A relative sleep takes 1 ms longer, or up to 5 ms for repeated sleeps of at \
-    max 0.1 ms. No clocks of CPU time.";
+    most 0.1 ms. No clocks of CPU time.";
 const CPU_TIMER: &str = "Only system calls and reads of the clock count as CPU time.";
 const WAIT: &str = "Does not report a child's use of resources.";
 const SESSION: &str = "A session is treated as a process group. Any change of group is allowed.";

@@ -158,7 +158,7 @@ pub(crate) fn order(history: &mut History) {
         operation.call = position;
     }
 
-    // A fault takes the index of the next call.
+    // A fault takes the place of the next call.
     for fault in &mut history.faults {
         let next = all.partition_point(|operation| operation.times[0] < fault.time);
         fault.index = all.get(next).map_or(position, |operation| operation.call);

@@ -225,12 +225,12 @@ impl Search {
             let visit = seen.len();
 
             // Give up if the budget is spent, or if the caller says so.
-            let most_ordered = self.visits[self.best].ordered;
+            let max_ordered = self.visits[self.best].ordered;
             if *budget == 0 {
                 return Verdict::Unknown;
             }
             let is_check_due = (visit - 1) % check_every == 0;
-            if is_check_due && (task.is_cancelled)(most_ordered as u64) {
+            if is_check_due && (task.is_cancelled)(max_ordered as u64) {
                 return Verdict::Unknown;
             }
             *budget -= 1;
@@ -238,7 +238,7 @@ impl Search {
             // Record the visit. The one with the most required operations explains a failure.
             let ordered = self.visits[*parent].ordered + usize::from(item.is_required);
             self.visits.push(Visit { parent: *parent, executed, ordered });
-            if ordered > most_ordered {
+            if ordered > max_ordered {
                 self.best = visit;
             }
             path.push((self.moves(&next, step), next, visit));

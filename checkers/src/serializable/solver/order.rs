@@ -156,7 +156,7 @@ impl Order {
     pub(crate) fn add(&mut self, from: u32, to: u32, label: u32) -> Result<Vec<u32>, Path> {
         self.prepare();
 
-        // If the edge leads backwards, the nodes that lead to `from` and those that follow `to` share out their indices
+        // If the edge leads backwards, the nodes that lead to `from` and those that follow `to` share out their places
         // again.
         let mut moved = Vec::new();
         if self.index(from) >= self.index(to) {

@@ -5,7 +5,7 @@ use super::{Past, Weight};
 use crate::steps::phrases::is_narrated;
 use crate::steps::variables;
 use results::NodeId;
-use results::trace::{DeedKind, TraceCause, TraceEffect};
+use results::trace::{ActionKind, TraceCause, TraceEffect};
 
 /// How many of the variables that a restart changes are followed back, and through how many steps.
 const MAX_LOST: usize = 2;
@@ -104,7 +104,7 @@ impl Past<'_> {
         }
     }
 
-    /// Weighs the last different refusals that could influence the violation.
+    /// Weighs the latest refusals in the causal past of the violation, one for each wording.
     pub(super) fn weigh_refusals(&mut self, is_about_requests: bool) {
         // Much is refused between the requests of a long run, and little of it concerns them.
         let trace = self.trace;
@@ -112,11 +112,11 @@ impl Past<'_> {
             return;
         }
 
-        let mut known = Vec::new();
+        let mut wordings = Vec::new();
         for (index, action) in trace.details.narration.actions.iter().rev() {
             let Some(node) = self.step(*index).node else { continue };
             let is_past = *index <= self.end && self.knows(*index);
-            if action.kind != DeedKind::Refusal || !is_past || known.contains(&&action.words) {
+            if action.kind != ActionKind::Refusal || !is_past || wordings.contains(&&action.words) {
                 continue;
             }
 
@@ -130,8 +130,8 @@ impl Past<'_> {
                 continue;
             }
 
-            known.push(&action.words);
-            if known.len() == MAX_REFUSALS {
+            wordings.push(&action.words);
+            if wordings.len() == MAX_REFUSALS {
                 return;
             }
         }

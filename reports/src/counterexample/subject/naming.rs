@@ -81,7 +81,7 @@ fn find_names(items: &[Item], subject: &Subject) -> Vec<(bool, bool)> {
         );
         let mut has_any = !found.is_empty();
 
-        // An index with few names may also hold the numbers of nodes, so it does not prove another subject.
+        // A position with few names may also hold the numbers of nodes, so it does not prove another subject.
         if let Some(Places { indices, names: count }) =
             indices.get(&(item.node, &item.kind, &*item.shape))
         {

@@ -28,7 +28,7 @@ impl Phases {
             Vec::from_iter(indices.iter().copied().filter(|at| all[*at].verb == Verb::Read));
         let mut finals = Self::final_reads(history, indices, &reads, quiet);
 
-        // Drop the failed reads only now, so that earlier reads do not take the index of failed final ones.
+        // Drop the failed reads only now, so that earlier reads do not take the place of failed final ones.
         finals.retain(|at| all[*at].is_ok());
         reads.retain(|at| all[*at].is_ok());
         Phases { reads, quiet, finals }

@@ -42,7 +42,7 @@ pub(crate) fn expand(history: &History) -> (History, Vec<usize>) {
     (history.with_operations(operations), origins)
 }
 
-/// Numbers all calls and ends again, so that the parts of a drain no longer share their indices.
+/// Numbers all calls and ends again, so that the parts of a drain no longer share their places.
 fn renumber(operations: &mut [Operation]) {
     let events = operations
         .iter()
