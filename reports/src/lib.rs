@@ -10,7 +10,7 @@
 //! | [`verdict`] | the verdict in words, for all formats |
 //! | [`typical`] | what happened in a typical run |
 //! | `small` | a small run, whole: its sequence diagram, its answers and its costs |
-//! | [`story`] | how a failure happened: words, and a space-time diagram in characters |
+//! | [`counterexample`] | how a failure happened: words, and a space-time diagram in characters |
 //! | [`compared`] | several protocols or variants with the same seeds, and their differences |
 //! | [`matrix`] | which protocol tolerates which faults |
 //! | [`measures`] | the measures of each run, as tables for other programs |

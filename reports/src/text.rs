@@ -26,8 +26,8 @@ use results::summary::{Expectation, Summary, WarningSummary};
 /// What a report shows beside the summary.
 #[derive(Clone, Copy)]
 pub struct Details<'a> {
-    /// How the violations happened, as [`counterexample::tale`](crate::counterexample::tale) describes them. A report
-    /// with a counterexample leaves out the measures unless it is `verbose`.
+    /// How the violations happened, as [`without_replay`](crate::counterexample::without_replay) describes them. A
+    /// report with a counterexample leaves out the measures unless it is `verbose`.
     pub counterexamples: &'a [String],
     /// What happened in a typical run, as [`typical::text`](crate::typical::text) describes it; empty for nothing.
     pub typical: &'a str,

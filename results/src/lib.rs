@@ -18,7 +18,7 @@
 //!
 //! | module | contents |
 //! |---|---|
-//! | [`outcome`] [`reached`] | the result of one run, and the coarse states that it reached |
+//! | [`outcome`] [`state_coverage`] | the result of one run, and the coarse states that it reached |
 //! | [`summary`] [`bug`] | the result of one scenario over many seeds, and its failed runs grouped into bugs |
 //! | [`compared`] [`matrix`] | several protocols with the same seeds, and which of them tolerate which faults |
 //! | [`measure`] [`measured`] | the catalogue of measures, and the measures of single runs |

@@ -16,7 +16,7 @@ use sim_core::{FaultStep, NodeId, Time, VecMap};
 ///
 /// impl Heartbeats {
 ///     fn fault(&mut self, step: &FaultStep<'_>) {
-///         self.outages.see(step);
+///         self.outages.observe(step);
 ///     }
 ///     fn must_send(&self, node: NodeId) -> bool {
 ///         !self.outages.is_stopped(node)

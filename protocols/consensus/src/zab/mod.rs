@@ -25,7 +25,7 @@
 //! | histories, zxids; `committedLog` | `log` |
 //! | snapshots ("ZooKeeper", section 4.3) | `snapshot` |
 //! | local reads and `sync` ("ZooKeeper", section 4.4) | `reads` |
-//! | the pings of clients; `SessionTracker` | `sessions`, [`added`] |
+//! | the pings of clients; `SessionTracker` | `sessions`, [`zookeeper`] |
 //! | "Zab", section III: integrity, total order, primary order | [`invariants`], `promises` |
 //! | known implementation mistakes | [`bugs`], `misread` |
 

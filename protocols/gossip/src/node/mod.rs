@@ -6,7 +6,7 @@
 //! | this file | rounds, the journal, clients, and direct mail |
 //! | `anti_entropy` | comparing digests |
 //! | `rumours` | rumour mongering |
-//! | `replica`, `rules`, `added`, `message` | the data, the options and the messages |
+//! | `replica`, `rules`, `message` | the data, the options and the messages |
 
 mod anti_entropy;
 mod message;
