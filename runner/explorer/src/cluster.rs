@@ -313,7 +313,7 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
                 *node = tables.later(*node, clock)?;
             }
             if reduces {
-                *node = tables.shrunk(*node, unused)?;
+                *node = tables.reduced(*node, unused)?;
             }
         }
         Ok(())

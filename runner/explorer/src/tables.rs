@@ -91,7 +91,7 @@ pub(crate) struct Move {
 pub(crate) enum Missing {
     Moves(u32, Event),
     Seen(u32, u32),
-    ShrunkFile(u32, Unused),
+    Reduced(u32, Unused),
     Later(u32, Time),
 }
 
@@ -108,7 +108,7 @@ pub(crate) struct Tables {
     pub moves: Vec<Move>,
     moves_of: FxHashMap<(u32, Event), Range<u32>>,
     seen_after: FxHashMap<(u32, u32), u32>,
-    shrunk: FxHashMap<(u32, Unused), u32>,
+    reduced: FxHashMap<(u32, Unused), u32>,
     later: FxHashMap<(u32, Time), u32>,
 }
 
@@ -122,7 +122,7 @@ impl Tables {
             moves: Vec::new(),
             moves_of: FxHashMap::default(),
             seen_after: FxHashMap::default(),
-            shrunk: FxHashMap::default(),
+            reduced: FxHashMap::default(),
             later: FxHashMap::default(),
             model,
             scope,
@@ -142,8 +142,8 @@ impl Tables {
         }
     }
 
-    pub(crate) fn shrunk(&self, node: u32, unused: Unused) -> Result<u32, Missing> {
-        self.shrunk.get(&(node, unused)).copied().ok_or(Missing::ShrunkFile(node, unused))
+    pub(crate) fn reduced(&self, node: u32, unused: Unused) -> Result<u32, Missing> {
+        self.reduced.get(&(node, unused)).copied().ok_or(Missing::Reduced(node, unused))
     }
 
     /// A node whose clock shows this time.
@@ -152,7 +152,7 @@ impl Tables {
     }
 
     pub(crate) fn reduce(&mut self, number: u32, unused @ [timers, disk]: Unused) -> u32 {
-        *self.shrunk.entry((number, unused)).or_insert_with(|| {
+        *self.reduced.entry((number, unused)).or_insert_with(|| {
             let mut node = self.nodes[number].clone();
             // A dead end can be a timer that was not set.
             node.timers.take_if(|_| timers && !self.scope.continues);
@@ -174,7 +174,7 @@ impl Tables {
                 self.notes[notes].iter().for_each(|note| seen.add(*note, self.model.matching));
                 self.seen_after.insert((before, notes), self.seen.of(seen));
             }
-            Missing::ShrunkFile(number, unused) => _ = self.reduce(number, unused),
+            Missing::Reduced(number, unused) => _ = self.reduce(number, unused),
             Missing::Later(number, clock) => {
                 let node = Node { clock, ..self.nodes[number].clone() };
                 self.later.insert((number, clock), self.nodes.of(node));

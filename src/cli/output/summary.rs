@@ -286,16 +286,14 @@ fn counterexamples(
         }
         let Some(find) = store.find_of(violation) else { continue };
 
-        // After an interruption, write only a first counterexample that is quick, because a counterexample needs the
-        // whole run again.
+        // A counterexample needs the whole run again. So after an interruption, write only the first, if that is quick.
         let is_first_and_quick =
             counterexamples.is_empty() && find.failure.steps <= QUICK_COUNTEREXAMPLE;
         if app.is_stopped() && !is_first_and_quick {
             break;
         }
 
-        // Write the counterexample to its file. Record the full trace only if this counterexample is printed, and not a
-        // reduced one.
+        // Write it to its file. Record the full trace only if it is printed, and no shrunk run is shown instead.
         let is_verbose = app.style.verbose;
         let is_leading = lead.map_or(counterexamples.is_empty(), |lead| lead == violation);
         let is_shown = is_leading || is_verbose;

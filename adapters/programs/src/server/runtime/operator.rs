@@ -47,16 +47,16 @@ pub(crate) struct Upgrade {
 
 impl Operator {
     pub(crate) fn observe(&mut self, step: &FaultStep<'_>, fault: &Fault) {
-        let faults = step.phase == FaultPhase::Starts;
+        let is_start = step.phase == FaultPhase::Starts;
         // A crash ends what was done to the old processes.
         let lasts = |id, node| {
-            id != step.id && !(faults && step.kind.is_crash() && step.hit.contains(&node))
+            id != step.id && !(is_start && step.kind.is_crash() && step.hit.contains(&node))
         };
         self.stops.retain(|(id, node, _)| lasts(*id, *node));
         self.freezes.retain(|(id, node, _)| lasts(*id, *node));
         let hit = step.hit.iter().copied();
         match fault {
-            _ if !faults => {}
+            _ if !is_start => {}
             Fault::Stop { grace, .. } => self.stops.extend(hit.map(|node| (step.id, node, *grace))),
             Fault::Freeze { process, .. } => {
                 self.freezes.extend(hit.map(|node| (step.id, node, process.clone())))
