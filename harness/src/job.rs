@@ -6,7 +6,7 @@ use sim_core::drive::order::Order;
 use sim_core::drive::replay::Recording;
 use sim_core::fault::{Disturbance, Plan};
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::trace::Trace;
+use sim_core::trace::{Period, Trace};
 use sim_core::{ClientSettings, ScriptedOperation, Settings, Span};
 use std::sync::Arc;
 
@@ -105,6 +105,8 @@ impl RunLimits {
 pub struct Extras {
     /// How much of a trace to record.
     pub trace: TraceDetail,
+    /// The part of the run that has this detail. The rest of the trace is an outline.
+    pub period: Period,
     /// Which digests to keep.
     pub digest: DigestDetail,
     /// Whether to record the coarse states that the run reaches.
@@ -115,6 +117,8 @@ pub struct Extras {
     pub breakpoint: Option<u64>,
     /// Which results further executions must confirm.
     pub confirm: Confirm,
+    /// Whether to repeat a small run with a trace, which gives the costs of its operations.
+    pub costs: bool,
 }
 
 impl Extras {
@@ -159,12 +163,12 @@ impl TraceDetail {
         if has_states { TraceDetail::States } else { TraceDetail::Steps }
     }
 
-    pub(crate) fn empty_trace(self) -> Option<Trace> {
+    pub(crate) fn empty_trace(self, period: Period) -> Option<Trace> {
         match self {
             TraceDetail::Off => None,
             TraceDetail::Outline => Some(Trace::outline()),
-            TraceDetail::Steps => Some(Trace::default()),
-            TraceDetail::States => Some(Trace::showing()),
+            TraceDetail::Steps => Some(Trace::default().during(period)),
+            TraceDetail::States => Some(Trace::showing().during(period)),
         }
     }
 }
@@ -190,7 +194,7 @@ pub enum Confirm {
     /// Those of foreign code, as its adapter asks.
     #[default]
     ForeignCode,
-    /// Also those of a user's own protocol. A small run is repeated too, to find the costs of its operations.
+    /// Also those of a user's own protocol.
     All,
 }
 

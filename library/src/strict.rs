@@ -24,7 +24,7 @@ pub fn require(summary: &mut Summary, runner: &Runner<'_>) {
 
 /// The kinds of fault that can occur in a search. Drawn settings can exclude a kind, so this asks several seeds.
 pub fn possible_faults(runner: &Runner<'_>, seeds: Range<u64>) -> Vec<FaultKind> {
-    let drawn = seeds.take(32).flat_map(|seed| runner.allowed(&runner.sample_case(seed)));
+    let drawn = seeds.take(32).flat_map(|seed| runner.allowed_in(seed));
     let mut kinds: Vec<FaultKind> = drawn.collect();
     kinds.sort_unstable();
     kinds.dedup();

@@ -20,6 +20,7 @@ use scenarios::format::{self, Scenario};
 use serde::{Deserialize, Serialize};
 use sim_core::judge::{Source, State};
 use sim_core::outcome::Outcome;
+use sim_core::trace::Period;
 use sim_core::{Span, Time};
 
 /// Maximum number of steps of a run. A longer run ends with the result "undecided".
@@ -28,6 +29,8 @@ const STEPS: u64 = 1_000_000;
 const LONGEST: Span = Span::secs(600);
 const NODES: u32 = 5_000;
 const CLIENTS: u32 = 100;
+/// Maximum number of steps in an answer. The page asks again when the user moves beyond them.
+const SHOWN_STEPS: usize = 50_000;
 
 /// What the page asks for: the run of a scenario, with changes.
 #[derive(Debug, Default, Deserialize)]
@@ -47,6 +50,8 @@ struct Asked {
     without: Vec<String>,
     /// What the user did.
     acts: Vec<Act>,
+    /// Show the steps from this time on, in nanoseconds.
+    from: u64,
     /// Stop at this time, in nanoseconds. The page asks for the near future first.
     until: Option<u64>,
 }
@@ -110,11 +115,17 @@ pub fn answer(
     // The text is read again, so that the saved file gives this run whatever it contains.
     let scenario = read(catalogue, &text)?;
 
-    // Run one seed with a full trace, until the time that the page asks for.
+    // Record only the steps that the page shows. The captions of a lesson can wait for any step.
+    let period = match lesson {
+        Some(_) => Period::ALL,
+        None => Period { from: Time(asked.from), max_steps: SHOWN_STEPS, ..Period::ALL },
+    };
+
+    // Run one seed, until the time that the page asks for.
     let runner = runner(catalogue, &scenario, &[])?;
     let case = runner.case(scenario.own_seeds().start);
     check_size(&case)?;
-    let mut job = case.job(Extras::traced(TraceDetail::States));
+    let mut job = case.job(Extras { period, ..Extras::traced(TraceDetail::States) });
     job.limits.steps = STEPS;
     let until = asked.until.map_or(Time::NEVER, Time);
     let mut ran = runner.protocol().run(&job, &|now| now >= until || monitor.is_cancelled(now));

@@ -14,6 +14,7 @@ mod svg;
 use results::outcome::Outcome;
 use results::summary::SeedViolation;
 use results::trace::Trace;
+use std::io::{self, Write};
 
 /// A format for a run.
 pub struct Form {
@@ -22,7 +23,7 @@ pub struct Form {
     /// What it contains, and which tools read it.
     pub about: &'static str,
     /// Writes a run.
-    pub write: fn(&Shown<'_>) -> String,
+    pub write: fn(&Shown<'_>, &mut dyn Write) -> io::Result<()>,
 }
 
 /// A run to write. The trace contains the operations of the clients.
@@ -42,17 +43,17 @@ pub const FORMS: [Form; 8] = [
     Form {
         name: "story",
         about: "the counterexample of the first violation, as text with a diagram",
-        write: counterexample,
+        write: |shown, out| out.write_all(counterexample(shown).as_bytes()),
     },
     Form {
         name: "jepsen-edn",
         about: "the operations of the clients, one EDN map per line, for Jepsen, Knossos, Elle",
-        write: jepsen::edn,
+        write: |shown, out| out.write_all(jepsen::edn(shown).as_bytes()),
     },
     Form {
         name: "jepsen-json",
         about: "the operations of the clients as one JSON array",
-        write: jepsen::json,
+        write: |shown, out| out.write_all(jepsen::json(shown).as_bytes()),
     },
     Form {
         name: "shiviz",
@@ -67,17 +68,17 @@ pub const FORMS: [Form; 8] = [
     Form {
         name: "mermaid",
         about: "a small run, or the important steps, as a Mermaid sequence diagram, for Markdown",
-        write: mermaid::write,
+        write: |shown, out| out.write_all(mermaid::write(shown).as_bytes()),
     },
     Form {
         name: "svg",
         about: "a small run, or the important steps, as a sequence diagram in an SVG picture",
-        write: svg::write,
+        write: |shown, out| out.write_all(svg::write(shown).as_bytes()),
     },
     Form {
         name: "graphviz",
         about: "which important steps could influence which others, as a graph for Graphviz (DOT)",
-        write: graphviz::write,
+        write: |shown, out| out.write_all(graphviz::write(shown).as_bytes()),
     },
 ];
 

@@ -133,7 +133,7 @@ pub fn in_context(
     let outcome = &with_failed_checks(outcome, judgement);
     let violation = lead(outcome, trace).map(|finding| SeedViolation::of(outcome, finding));
     let violation = violation.as_ref();
-    let around = violation.map_or(0, |violation| place_of(violation, trace));
+    let around = violation.map_or(0, |violation| index_of(violation, trace));
 
     let senders = Senders::of(trace, trace.steps.len());
     let lanes = Lanes::new(outcome.nodes, about.clients, trace);
@@ -235,8 +235,8 @@ pub(crate) fn filled(template: &str, place: &str, json: &[u8]) -> String {
     template.replacen(place, &BASE64_STANDARD.encode(packed), 1)
 }
 
-/// The place of the step with a violation, or 0 if it has no time.
-fn place_of(violation: &SeedViolation, trace: &Trace) -> usize {
+/// The index of the step with a violation, or 0 if it has no time.
+fn index_of(violation: &SeedViolation, trace: &Trace) -> usize {
     match (violation.step, violation.at) {
         (Some(number), _) => trace.steps.partition_point(|step| step.number < number),
         (None, Some(at)) => trace.steps.partition_point(|step| step.at < at),
@@ -244,12 +244,14 @@ fn place_of(violation: &SeedViolation, trace: &Trace) -> usize {
     }
 }
 
-/// The part of a trace that is shown, as places of steps.
+/// The part of a trace that is shown, as indices of steps.
 struct Part {
     /// Steps in the page.
     steps: Range<usize>,
     /// Steps with their texts.
     words: Range<usize>,
+    /// Steps whose operations are in the page.
+    operations: Range<usize>,
 }
 
 impl Part {
@@ -262,7 +264,11 @@ impl Part {
         };
         let steps = some(steps);
         let words = some(words);
-        Part { words: words.start.max(steps.start)..words.end.min(steps.end), steps }
+        Part {
+            words: words.start.max(steps.start)..words.end.min(steps.end),
+            operations: steps.clone(),
+            steps,
+        }
     }
 }
 

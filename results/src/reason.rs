@@ -93,10 +93,14 @@ fn quote(f: &mut fmt::Formatter<'_>, gap: &str, line: &str) -> fmt::Result {
 impl fmt::Display for Output {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(if self.0.is_empty() { NO_OUTPUT } else { OUTPUT })?;
-        let mut next = 1;
-        for (number, line) in &self.0 {
-            quote(f, if *number == next { "" } else { "… " }, line)?;
-            next = number + 1;
+
+        // An ellipsis marks each place where lines were left out.
+        let Output(lines) = self;
+        let mut previous_number = 0;
+        for (number, line) in lines {
+            let has_gap = *number != previous_number + 1;
+            quote(f, if has_gap { "… " } else { "" }, line)?;
+            previous_number = *number;
         }
         Ok(())
     }

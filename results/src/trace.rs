@@ -4,6 +4,7 @@ mod causes;
 mod details;
 mod label;
 mod narration;
+mod period;
 #[doc(hidden)]
 pub mod programs;
 mod shown;
@@ -12,6 +13,7 @@ mod stores;
 mod wording;
 
 pub use self::causes::Purpose;
+pub use self::period::Period;
 pub use self::status::{Row, Status, StatusChange};
 pub use self::wording::Wording;
 use crate::fault::{FaultKind, FaultPhase};
@@ -30,6 +32,7 @@ use crate::id::{NodeId, RequestId};
 use crate::time::Time;
 use serde::Serialize;
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// A run, step by step.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -66,9 +69,18 @@ pub struct Trace {
     /// The index of the latest status of each node and client.
     #[serde(skip)]
     latest: BTreeMap<NodeId, usize>,
-    /// In an outline: how many messages of each kind have their text.
+    /// The steps that have their details.
     #[serde(skip)]
-    quoted: Option<Vec<u8>>,
+    period: Period,
+    /// The indices of these steps, once the first of them is recorded.
+    #[serde(skip)]
+    detailed: Option<Range<usize>>,
+    /// Whether the step that is being recorded lies outside the period.
+    #[serde(skip)]
+    is_outside: bool,
+    /// For each kind: how many messages outside the period have their text.
+    #[serde(skip)]
+    quoted: Vec<u8>,
 }
 
 /// An event that the timeline of a run should show.
@@ -237,18 +249,75 @@ impl Trace {
     /// A trace of who did what and when, which is much quicker to record. It omits timers and writes. Only faults and
     /// the first messages of each kind have a text.
     pub fn outline() -> Trace {
-        Trace { quoted: Some(Vec::new()), ..Trace::default() }
+        Trace::default().during(Period::NONE)
     }
 
     /// Whether this is an [outline](Trace::outline).
     pub fn is_outline(&self) -> bool {
-        self.quoted.is_some()
+        self.period == Period::NONE
+    }
+
+    /// Limits the details to a period. Before and after it, the trace is an [outline](Trace::outline).
+    #[must_use]
+    pub fn during(self, period: Period) -> Trace {
+        Trace { period, ..self }
+    }
+
+    /// Whether each step has its details.
+    pub fn is_whole(&self) -> bool {
+        self.detailed().len() == self.steps.len() && !self.is_outline()
+    }
+
+    /// The indices of the steps that have their details.
+    pub fn detailed(&self) -> Range<usize> {
+        if self.period == Period::ALL {
+            return 0..self.steps.len();
+        }
+        self.detailed.clone().unwrap_or(self.steps.len()..self.steps.len())
+    }
+
+    /// Announces the next step, which decides whether it gets its details.
+    #[doc(hidden)]
+    #[inline]
+    pub fn begin_step(&mut self, at: Time, number: u64) {
+        let index = self.steps.len();
+        let count = self.detailed.as_ref().map_or(0, Range::len);
+        self.is_outside = !self.period.has(at, number) || count >= self.period.max_steps;
+        if !self.is_outside {
+            self.detailed.get_or_insert(index..index).end = index + 1;
+        }
+    }
+
+    /// Whether the current step gets its texts, timers and writes.
+    #[doc(hidden)]
+    #[inline]
+    pub fn wants_texts(&self) -> bool {
+        !self.is_outside
+    }
+
+    /// Whether the current step also gets the state of its node.
+    #[doc(hidden)]
+    #[inline]
+    pub fn wants_states(&self) -> bool {
+        !self.is_outside && self.shown.is_some()
+    }
+
+    /// Whether the trace wants states, but lacks those that the nodes had when its period began.
+    #[doc(hidden)]
+    #[inline]
+    pub fn lacks_earlier_states(&self) -> bool {
+        !self.is_outside
+            && self.detailed().start > 0
+            && self.shown.as_ref().is_some_and(Shown::is_empty)
     }
 
     /// Counts a message of this kind that is sent. Returns whether the trace keeps its text.
     pub fn count_message(&mut self, kind: usize) -> bool {
         const QUOTED: u8 = 16;
-        let Some(quoted) = &mut self.quoted else { return true };
+        if self.wants_texts() {
+            return true;
+        }
+        let quoted = &mut self.quoted;
         if quoted.len() <= kind {
             quoted.resize(kind + 1, 0);
         }
@@ -269,6 +338,9 @@ impl Trace {
         revision: Option<u64>,
         text: impl FnOnce() -> String,
     ) -> Option<String> {
+        if self.is_outside {
+            return None;
+        }
         self.shown.as_mut()?.another(machine, revision, text)
     }
 

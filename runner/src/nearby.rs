@@ -40,6 +40,8 @@ pub struct Search<'a> {
     bugs: &'a [String],
     property: String,
     usual: u16,
+    /// Whether a changed scenario can run as it is. The values of `[swarm]` are read from the text of a file.
+    can_skip_text: bool,
     /// Whether a run counts only for its earliest violation.
     pub is_by_earliest: bool,
     /// Ends the search early.
@@ -119,6 +121,7 @@ impl<'a> Search<'a> {
             bugs,
             property,
             usual,
+            can_skip_text: runner.external().is_none() && scenario.swarm.draws.is_empty(),
             is_by_earliest: false,
             monitor: &(),
             seen: &|_, _| (),
@@ -180,14 +183,24 @@ impl<'a> Search<'a> {
 
     /// Runs one nearby scenario. Returns none if the search was stopped.
     fn run_scenario(&self, near: &Scenario) -> Option<Run> {
-        // Run the scenario from its text, because a failure file stores that text.
+        // Writing and reading a scenario takes longer than a run of Rust code, and a pass needs no text.
+        if self.can_skip_text && matches!(self.run_with_text(near, "")?, Run::Passes) {
+            return Some(Run::Passes);
+        }
+
+        // Any other result must come from the text, because a failure file stores that text.
         let text = format::write(near, &self.catalogue, &[]).unwrap_or_default();
-        let Ok(scenario) = format::read(text.as_bytes(), "", &self.catalogue) else {
-            return Some(Run::NotJudged);
-        };
+        match format::read(text.as_bytes(), "", &self.catalogue) {
+            Ok(scenario) => self.run_with_text(&scenario, &text),
+            Err(_) => Some(Run::NotJudged),
+        }
+    }
+
+    /// Runs a scenario. A failure gets `text` as the text of that scenario.
+    fn run_with_text(&self, scenario: &Scenario, text: &str) -> Option<Run> {
         let name = self.name.rsplit_once(".toml@").map_or(self.name, |(file, _)| file);
         let Ok(runner) =
-            Runner::new(self.catalogue, name, &scenario, &scenario.subjects[0], self.bugs)
+            Runner::new(self.catalogue, name, scenario, &scenario.subjects[0], self.bugs)
         else {
             return Some(Run::NotJudged);
         };
@@ -201,9 +214,9 @@ impl<'a> Search<'a> {
         let original = broken.iter().find(|finding| finding.property == self.property);
         let original = original.filter(|_| !self.is_by_earliest);
         if let Some(finding) = original.or(crate::judge::earliest(&broken)) {
-            return Some(Run::Fails(Failure::of(&runner, &case, &text, &outcome, finding).into()));
+            return Some(Run::Fails(Failure::of(&runner, &case, text, &outcome, finding).into()));
         }
-        if let Some(missed) = Self::missed_crash_points(&scenario, &outcome) {
+        if let Some(missed) = Self::missed_crash_points(scenario, &outcome) {
             return Some(missed);
         }
 

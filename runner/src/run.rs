@@ -54,6 +54,8 @@ pub struct Runner<'a> {
     own_protocol: own_protocol::Known,
     /// Whether a report needs the measures of a benchmark.
     is_benchmark: AtomicBool,
+    /// Whether a report needs the costs of a small run.
+    shows_costs: AtomicBool,
     is_compared: AtomicBool,
 }
 
@@ -186,6 +188,7 @@ impl<'a> Runner<'a> {
             other_seeds: Default::default(),
             own_protocol: Default::default(),
             is_benchmark: false.into(),
+            shows_costs: true.into(),
             is_compared: false.into(),
         })
     }
@@ -307,6 +310,13 @@ impl<'a> Runner<'a> {
         }
     }
 
+    /// The case of a seed, without its faults.
+    fn case_with_nodes(&self, seed: u64) -> Case<'a> {
+        let mut case = self.case_without_plan(seed, self.scenario.swarm.draw(seed));
+        case.nodes = plan::nodes(&case.scenario.nodes, self.protocol, &case.options, seed);
+        case
+    }
+
     /// The case with these values for the keys of `[swarm]`. It has no nodes and no faults yet.
     fn case_without_plan(&self, seed: u64, choices: Choices) -> Case<'a> {
         let (scenario, choices) = self.apply_choices(choices);
@@ -385,6 +395,16 @@ impl<'a> Runner<'a> {
 
 #[doc(hidden)]
 impl<'a> Runner<'a> {
+    /// From now on, small runs have their costs only if an expectation needs them.
+    pub fn leave_out_costs(&self) {
+        self.shows_costs.store(false, Ordering::Relaxed);
+    }
+
+    /// The kinds of fault that are possible in a seed. Its faults are not drawn for this.
+    pub fn allowed_in(&self, seed: u64) -> Vec<FaultKind> {
+        self.allowed(&self.case_with_nodes(seed))
+    }
+
     /// Some measures are computed only on request. From now on, each run has this one.
     pub fn measure(&self, name: &str) {
         self.is_benchmark.fetch_or(benchmark::has_measure(name), Ordering::Relaxed);
@@ -404,8 +424,7 @@ impl<'a> Runner<'a> {
 
     /// Like [`case`](Self::case), but without the changes to the faults for which a program must run first.
     pub fn sample_case(&self, seed: u64) -> Case<'a> {
-        let mut case = self.case_without_plan(seed, self.scenario.swarm.draw(seed));
-        case.nodes = plan::nodes(&case.scenario.nodes, self.protocol, &case.options, seed);
+        let mut case = self.case_with_nodes(seed);
         let cluster = self.cluster(&case);
         case.plan = plan::with_patterns(&case.scenario, cluster, &case.options, seed, None).0;
         self.with_warm_up(case)

@@ -5,6 +5,7 @@ use crate::failures::file;
 use crate::storage;
 use scenarios::format::text_of;
 use std::io::{self, Read as _};
+use std::io::{BufWriter, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
@@ -48,10 +49,18 @@ pub(crate) fn is_json(path: &Path) -> bool {
 ///
 /// If the directory or the file cannot be written; the message names it.
 pub(crate) fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
-    if is_standard(path) {
-        return terminal::print(text).map_err(|e| format!("cannot write to standard output: {e}"));
+    stream_whole(path, &|out| out.write_all(text))
+}
+
+/// Like [`write_whole`], for content that is written piece by piece.
+pub(crate) fn stream_whole(path: &Path, content: file::Content<'_>) -> Result<(), String> {
+    if !is_standard(path) {
+        return file::stream_whole(path, content);
     }
-    file::write_whole(path, text)
+
+    let mut out = BufWriter::with_capacity(1 << 16, terminal::Output);
+    let written = content(&mut out).and_then(|()| out.flush());
+    written.map_err(|e| format!("cannot write to standard output: {e}"))
 }
 
 /// Reads a file of at most `max` bytes; `-` is standard input.

@@ -32,7 +32,7 @@
 //! |---|---|---|
 //! | only the history | [`check`] | |
 //! | an initial state | [`check_from`] | [`judge_from`] |
-//! | the order that the system claims | [`check_told`] | [`judge_told`] |
+//! | the order that the system claims | [`check_told_cancellable`] | [`judge_told`] |
 //! | this order, and a callback that can cancel the search | [`check_told_cancellable`] | |
 //!
 //! Read the files in this order:
@@ -132,15 +132,8 @@ pub fn check<S: Model>(history: &[Operation<S>], budget: u64) -> Judgement {
 /// Like [`check`], for a system that exposes the order in which it executed the operations that change its state. The
 /// order is checked, not trusted. If it explains all replies, no search is needed. The service itself is checked
 /// against its [specification](Model::specification).
-pub fn check_told<S: Model>(
-    history: &[Operation<S>],
-    order: &[RequestId],
-    budget: u64,
-) -> Judgement {
-    check_told_cancellable(history, order, budget, &|| false)
-}
-
-/// Like [`check_told`], but searches end undecided as soon as `is_cancelled` returns true.
+///
+/// Searches end undecided as soon as `is_cancelled` returns true.
 pub fn check_told_cancellable<S: Model>(
     history: &[Operation<S>],
     order: &[RequestId],
@@ -155,7 +148,7 @@ pub fn check_told_cancellable<S: Model>(
     judgement
 }
 
-/// Like [`check_told`], but without an explanation, which is faster.
+/// Like [`check_told_cancellable`], but without an explanation, which is faster.
 pub fn judge_told<S: Model>(
     history: &[Operation<S>],
     order: &[RequestId],

@@ -55,7 +55,7 @@ impl General {
     fn new(job: &Job<'_>, in_order: bool, transactions: bool) -> Box<General> {
         let heal = job.plan.heal;
         let extras = job.extras;
-        let trace = extras.trace.empty_trace();
+        let trace = extras.trace.empty_trace(extras.period);
         let recording =
             (extras.digest == DigestDetail::EachStep).then(|| Recording::with(extras.breakpoint));
         let is_recorded = trace.is_some() || recording.is_some() || extras.coverage;

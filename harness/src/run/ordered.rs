@@ -53,7 +53,7 @@ fn code<P: Protocol>(options: &Options, nodes: u32, requests: &[String]) -> Code
     Code { handlers: handlers::<P>(config, nodes, requests), matching, refusal }
 }
 
-/// The job without all that the order replaces.
+/// The job for an exact order of events: without faults, costs and written requests, because the order has those.
 pub(crate) fn plain<'a>(job: &Job<'a>, order: &Order) -> Job<'a> {
     let nodes = job.settings.nodes;
     let clients = order.requests.len() as u32;
@@ -61,12 +61,16 @@ pub(crate) fn plain<'a>(job: &Job<'a>, order: &Order) -> Job<'a> {
     let mut settings = Settings { nodes, clients, costs, ..Settings::default() };
     let mut seed = job.seed;
     let mut plan = Plan::default();
+
+    // After its last event, an order can continue as a normal run. That has a quick network, and a seed of its own.
     if let Some(turn) = order.continuation() {
         let is_ordered = turn.event == Happening::Continue { ordered: true };
         settings.network.delay =
             Delay::Uniform(if is_ordered { SpanRange::exactly(QUICK.to) } else { QUICK });
-        (seed, plan.heal) = (turn.draws, order.end(nodes));
+        seed = turn.draws;
+        plan.heal = order.end(nodes);
     }
+
     let mut job = Job { seed, settings, plan, ..job.clone() };
     job.clients.iter_mut().for_each(|clients| clients.written = None);
     job

@@ -9,12 +9,15 @@ use runner::run::{Case, Extras, Runner, TraceDetail};
 use sim_core::Span;
 use sim_core::outcome::Outcome;
 use sim_core::summary::SeedViolation;
-use sim_core::trace::Trace;
+use sim_core::trace::{Period, Trace};
 
 /// Up to this many steps, each counterexample gets states. Their cost can grow with the square of the steps.
 const CHEAP_STEPS: u64 = 10_000;
 /// A run goes on for this time after its violation, to show what becomes of the last messages.
 const AFTERMATH: Span = Span::millis(300);
+
+/// For the states at one step, this many steps before it are recorded in detail.
+const LEAD_IN: u64 = 500;
 
 /// Whether the steps of a run may need gigabytes. They are then recorded only if the user asks for them.
 pub fn is_huge(case: &Case<'_>) -> bool {
@@ -94,7 +97,14 @@ pub fn at_step(
     step: u64,
     layout: Layout,
 ) -> Result<(Outcome, String), String> {
-    let extras = Extras { trace: TraceDetail::States, breakpoint: Some(step), ..Extras::single() };
+    // The trace gets the states of all nodes at the first step of a node in its period, so start a little earlier.
+    let period = Period {
+        first_step: step.saturating_sub(LEAD_IN),
+        max_steps: 2 * LEAD_IN as usize,
+        ..Period::ALL
+    };
+    let extras =
+        Extras { trace: TraceDetail::States, period, breakpoint: Some(step), ..Extras::single() };
     let ran = runner.protocol().run(&case.job(extras), &());
     let outcome = ran.outcome;
     let trace = ran.trace.unwrap_or_default();

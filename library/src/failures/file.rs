@@ -2,7 +2,7 @@
 
 pub use super::command::{Shell, quoted, replay_command};
 use std::fs;
-use std::io::{self, Write as _};
+use std::io::{self, BufWriter, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -12,11 +12,26 @@ use std::sync::atomic::{AtomicU64, Ordering};
 ///
 /// If the directory or the file cannot be written; the message names it.
 pub fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
-    if crate::storage::write_in_memory(path, text) {
+    stream_whole(path, &|out| out.write_all(text))
+}
+
+/// Writes the content of a file piece by piece.
+pub type Content<'a> = &'a dyn Fn(&mut dyn Write) -> io::Result<()>;
+
+/// Like [`write_whole`], for content that is too large to hold in memory.
+///
+/// # Errors
+///
+/// As for [`write_whole`].
+pub fn stream_whole(path: &Path, content: Content<'_>) -> Result<(), String> {
+    let failed = |e: io::Error| format!("cannot write {}: {e}", path.display());
+    if crate::storage::is_in_memory() {
+        let mut bytes = Vec::new();
+        content(&mut bytes).map_err(failed)?;
+        crate::storage::write_in_memory(path, &bytes);
         return Ok(());
     }
 
-    let failed = |e: io::Error| format!("cannot write {}: {e}", path.display());
     match fs::metadata(path) {
         Ok(known) if known.is_dir() => {
             return Err(format!("cannot write {}: it is a directory", path.display()));
@@ -24,14 +39,14 @@ pub fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
         // A pipe or a device, such as /dev/null, cannot be replaced by a file.
         Ok(known) if !known.is_file() => {
             let file = fs::File::options().write(true).open(path);
-            return file.and_then(|mut file| file.write_all(text)).map_err(failed);
+            return file.and_then(|file| write_buffered(&file, content)).map_err(failed);
         }
         _ => {}
     }
 
     // A symbolic link stays, and the file that it points to is replaced.
     let target = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
-    replace(&target, text).map_err(failed)
+    replace(&target, content).map_err(failed)
 }
 
 /// Checks that files can be written to a folder, which need not exist yet. It leaves nothing behind.
@@ -58,10 +73,16 @@ pub fn check_folder(folder: &Path) -> Result<(), String> {
         .map_err(|e| format!("no file can be created in {}: {e}", existing.display()))
 }
 
+fn write_buffered(file: &fs::File, content: Content<'_>) -> io::Result<()> {
+    let mut out = BufWriter::with_capacity(1 << 16, file);
+    content(&mut out)?;
+    out.flush()
+}
+
 /// Writes to a temporary file in the same directory, which then gets the name.
 ///
 /// `tempfile` has dependencies to which the commands add features. A user's crate would then be compiled twice.
-fn replace(path: &Path, text: &[u8]) -> io::Result<()> {
+fn replace(path: &Path, content: Content<'_>) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     if let Some(folder) = folder {
         fs::create_dir_all(folder)?;
@@ -73,7 +94,7 @@ fn replace(path: &Path, text: &[u8]) -> io::Result<()> {
     let temporary = path.with_file_name(format!(".splitbrain-{id}.new"));
 
     let written = fs::File::create(&temporary)
-        .and_then(|mut file| file.write_all(text).and_then(|()| file.sync_all()))
+        .and_then(|file| write_buffered(&file, content).and_then(|()| file.sync_all()))
         .and_then(|()| fs::rename(&temporary, path));
     if written.is_err() {
         // The first error is the one to report.

@@ -134,7 +134,7 @@ impl<'a> Captions<'a> {
         text
     }
 
-    /// The violation, when a sync releases the effects of earlier rows.
+    /// The caption for the end of an fsync. It has a row if the effects that it releases cause the violation.
     fn end_of_sync(&self, node: NodeId, row: &Row) -> String {
         let mut written = Vec::new();
         for act in self.acts.senders.origins(row.step) {

@@ -122,15 +122,15 @@ pub fn further_text(
 
     let mut lines = Vec::new();
     for finding in further(outcome, trace, counts) {
-        let mut index = match finding.at {
+        let mut when = match finding.at {
             _ if Some(finding) == first => " first".to_owned(),
             Some(at) => format!(" at {}", at.short()),
             None => String::new(),
         };
         if !finding.promised {
-            index += " (not promised)";
+            when += " (not promised)";
         }
-        lines.push(line(&finding.property, &index, &finding.why()));
+        lines.push(line(&finding.property, &when, &finding.why()));
     }
     list("Also in this run", &lines, layout)
 }

@@ -5,31 +5,29 @@ use results::json::trace::{Header, Line, Lost, Step};
 use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceStep};
 use results::{Fact, NodeId};
 use serde_json::{Map, Value};
+use std::io::{self, Write};
 
-/// The trace with one object in each line. The first line is a header.
-pub fn lines(trace: &Trace) -> String {
-    let mut out = line(&Line::Header(Header {
+/// Writes the trace with one object in each line. The first line is a header.
+///
+/// # Errors
+///
+/// If `out` fails.
+pub fn write(trace: &Trace, out: &mut dyn Write) -> io::Result<()> {
+    let mut write = |record: Line| writeln!(out, "{}", line(&record));
+    write(Line::Header(Header {
         schema: "splitbrain.trace/1".into(),
         steps: trace.steps.len() as u64,
         lost: trace.lost.len() as u64,
-    }));
-    out.push('\n');
+    }))?;
+
     let mut lost = trace.lost.iter().peekable();
     for step in &trace.steps {
         while let Some(lost) = lost.next_if(|lost| lost.at < step.at) {
-            push(&mut out, Line::Lost(gone(lost)));
+            write(Line::Lost(gone(lost)))?;
         }
-        push(&mut out, Line::Step(taken(step)));
+        write(Line::Step(taken(step)))?;
     }
-    for lost in lost {
-        push(&mut out, Line::Lost(gone(lost)));
-    }
-    out
-}
-
-fn push(out: &mut String, record: Line) {
-    out.push_str(&line(&record));
-    out.push('\n');
+    lost.try_for_each(|lost| write(Line::Lost(gone(lost))))
 }
 
 fn gone(lost: &TraceLost) -> Lost {

@@ -7,7 +7,7 @@ use crate::steps::senders::Senders;
 use results::NodeId;
 use results::sorted::VecMap;
 use results::trace::{TraceCause, TraceEffect, TraceStep};
-use std::fmt::Write;
+use std::io::{self, Write};
 
 /// The regular expression for the log. It is the first line.
 const READS: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
@@ -16,21 +16,21 @@ const READS: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
 type Clock = VecMap<NodeId, u64>;
 
 /// Writes each step with the vector clock of its node.
-pub(super) fn write(shown: &Shown<'_>) -> String {
+pub(super) fn write(shown: &Shown<'_>, out: &mut dyn Write) -> io::Result<()> {
     let trace = shown.trace;
     let senders = Senders::of(trace, trace.steps.len());
     let mut clocks: VecMap<NodeId, Clock> = VecMap::new();
     // The clock of each step that sent something, for the receivers.
     let mut at_send: VecMap<usize, Clock> = VecMap::new();
 
-    let mut out = format!("{READS}\n\n");
+    write!(out, "{READS}\n\n")?;
     for (index, step) in trace.steps.iter().enumerate() {
         // A fault is an event of each node that it hits.
         if let TraceCause::Fault { hit, .. } = &step.cause {
             for node in hit {
                 let clock = clocks.entry(*node).or_default();
                 tick(clock, *node);
-                event(&mut out, *node, clock, step);
+                event(out, *node, clock, step)?;
             }
         }
 
@@ -45,23 +45,23 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
         }
 
         tick(clock, node);
-        event(&mut out, node, clock, step);
+        event(out, node, clock, step)?;
         if has_receivers(step) {
             at_send.insert(index, clock.clone());
         }
     }
-    out
+    Ok(())
 }
 
 fn tick(clock: &mut Clock, node: NodeId) {
     *clock.entry(node).or_default() += 1;
 }
 
-fn event(out: &mut String, node: NodeId, clock: &Clock, step: &TraceStep) {
+fn event(out: &mut dyn Write, node: NodeId, clock: &Clock, step: &TraceStep) -> io::Result<()> {
     let clock: Vec<String> = clock.iter().map(|(of, n)| format!("\"{of}\":{n}")).collect();
     let says = format!("{} {}", step.at.short(), steps::describe(step, &[]).replace('\n', "  "));
     let says: String = says.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
-    let _ = writeln!(out, "{node} {{{}}}\n{says}", clock.join(","));
+    writeln!(out, "{node} {{{}}}\n{says}", clock.join(","))
 }
 
 /// Whether a step sends something.

@@ -295,7 +295,7 @@ impl Columns {
         for lost in &trace.lost {
             columns.lose(trace, lanes, shown, lost);
         }
-        columns.operations(trace, lanes, shown);
+        columns.operations(trace, lanes, &part.operations);
         columns
     }
 
@@ -408,7 +408,7 @@ impl Columns {
         self.lost.why.push(lost.why);
     }
 
-    /// Adds the operations of clients during the steps that are shown.
+    /// Adds the operations of clients during these steps.
     fn operations(&mut self, trace: &Trace, lanes: &Lanes, shown: &Range<usize>) {
         let all = &trace.operations;
         let Range { start: from, end: until } = Self::operations_during(trace, shown);

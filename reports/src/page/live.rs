@@ -3,7 +3,7 @@
 //! The page starts with a scenario. It asks for the run of this scenario, and after each change for the run of the
 //! changed one. The crate `live` answers.
 
-use super::columns::Lanes;
+use super::columns::{Lanes, rounded};
 use super::statuses::Statuses;
 use super::{About, Part, Run, filled};
 use crate::steps::senders::Senders;
@@ -15,6 +15,7 @@ use results::sorted::VecMap;
 use results::trace::{Tone, Trace, TraceCause};
 use serde::Serialize;
 use serde_json::Value;
+use std::ops::Range;
 
 /// The page without a scenario.
 const TEMPLATE: &str = include_str!("../../web/play.html");
@@ -58,6 +59,7 @@ impl<L: Serialize> Start<'_, L> {
 struct Answer<'a> {
     /// What the page shows in addition to the run.
     beside: Value,
+    shown: Shown,
     /// The protocol's word for an epoch, such as `term`.
     epoch: &'static str,
     sentences: Vec<Sentence>,
@@ -71,7 +73,23 @@ struct Answer<'a> {
     run: Run<'a>,
 }
 
-/// Returns a run with all its steps as JSON, and with what the page shows `beside` it.
+/// The time of which an answer has the steps, in nanoseconds.
+#[derive(Serialize)]
+struct Shown {
+    from: u64,
+    /// None if it has all later steps.
+    until: Option<u64>,
+}
+
+impl Shown {
+    fn of(trace: &Trace) -> Shown {
+        let Range { start, end } = trace.detailed();
+        let before = start.checked_sub(1).map(|index| trace.steps[index].at.0 + 1);
+        Shown { from: before.unwrap_or(0), until: trace.steps.get(end).map(|next| next.at.0) }
+    }
+}
+
+/// Returns a run as JSON, with the steps that have their details, and with what the page shows `beside` it.
 pub fn run(
     about: &About<'_>,
     outcome: &Outcome,
@@ -83,13 +101,15 @@ pub fn run(
 
 /// Writes the answer. This function has no type parameter, so that the code which writes a run is compiled once.
 fn answer(about: &About<'_>, outcome: &Outcome, trace: &Trace, beside: Value) -> Vec<u8> {
-    let all = trace.steps.len();
+    let shown = trace.detailed();
     let senders = Senders::of(trace, trace.steps.len());
-    let part = Part { steps: 0..all, words: 0..all };
+    let part =
+        Part { steps: shown.clone(), words: shown.clone(), operations: 0..trace.steps.len() };
     let run = Run::of(about, (outcome, &outcome.judgement()), &senders, &part);
 
     let answer = Answer {
         beside,
+        shown: Shown::of(trace),
         epoch: trace.details.wording.epoch.unwrap_or("epoch"),
         sentences: typical::sentences(trace, outcome, true),
         timers: timers(trace).iter().map(Timer::packed).collect(),
@@ -106,13 +126,15 @@ fn answer(about: &About<'_>, outcome: &Outcome, trace: &Trace, beside: Value) ->
     serde_json::to_vec(&answer).unwrap_or_default()
 }
 
-/// The place of a step, and the label that its node has from then on.
+/// The index of a step among those that are shown, and the label that its node has from then on.
 type Labelled<'a> = (usize, &'a str, Tone);
 
 fn labels(trace: &Trace) -> Vec<Vec<Labelled<'_>>> {
+    let first = trace.detailed().start;
     let mut all = Vec::new();
     for changes in &trace.details.labels {
-        let own = changes.iter().map(|(index, label)| (*index, label.words.as_str(), label.tone));
+        let own =
+            changes.iter().map(|(index, label)| (index - first, label.words.as_str(), label.tone));
         all.push(own.collect());
     }
     all
@@ -126,36 +148,37 @@ type Entry<'a> = (u64, &'a str, bool);
 struct Logs<'a> {
     /// What the labels of the entries are, such as `term`.
     about: &'static str,
-    /// Each with its node, and the place of its step.
+    /// Each with its node, and the index of its step among those that are shown.
     changes: Vec<(usize, usize, Vec<Entry<'a>>)>,
 }
 
 impl<'a> Logs<'a> {
     fn of(trace: &'a Trace) -> Self {
+        let first = trace.detailed().start;
         let mut changes = Vec::new();
         for (node, own) in &trace.details.logs {
             for (index, log) in own {
                 let entries =
                     log.iter().map(|entry| (entry.index, entry.label.as_str(), entry.is_committed));
-                changes.push((node.index(), *index, entries.collect()));
+                changes.push((node.index(), index - first, entries.collect()));
             }
         }
         Logs { about: trace.details.log_label, changes }
     }
 }
 
-/// A client takes or leaves a lock: the place of the step, the lane, whether it takes it, the lock and the token.
-pub(super) type Hold = (usize, usize, bool, String, String);
+/// A client takes or leaves a lock: the time, the lane, whether it takes it, the lock and the token.
+pub(super) type Hold = (u64, usize, bool, String, String);
 
 fn holds(trace: &Trace, lanes: &Lanes) -> Vec<Hold> {
     let mut all = Vec::new();
-    for (index, step) in trace.steps.iter().enumerate() {
+    for step in &trace.steps {
         for fact in crate::counterexample::causal_past::facts(step) {
             if let (Fact::Enters { lock, token } | Fact::Leaves { lock, token }, Some(node)) =
                 (fact, step.node)
             {
                 all.push((
-                    index,
+                    rounded(step.at),
                     lanes.of(node),
                     matches!(fact, Fact::Enters { .. }),
                     lock.to_string(),
@@ -189,7 +212,8 @@ fn timers(trace: &Trace) -> Vec<Timer> {
     let mut found: Vec<Timer> = Vec::new();
     // For each lane and name, the index in `found` of the timer that is still set.
     let mut pending = VecMap::<(usize, &str), usize>::new();
-    for (index, step) in trace.steps.iter().enumerate() {
+    for index in trace.detailed() {
+        let step = &trace.steps[index];
         let Some(node) = step.node.filter(|node| !node.is_client()) else { continue };
         let lane = node.index();
         let at = step.at.0;

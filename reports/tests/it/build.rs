@@ -356,3 +356,10 @@ pub fn flaky_voter() -> Summary {
     }
     summary
 }
+
+/// The text of `--trace`.
+pub fn trace_lines(trace: &Trace) -> String {
+    let mut bytes = Vec::new();
+    reports::trace::write(trace, &mut bytes).expect("a list takes all bytes");
+    String::from_utf8(bytes).expect("UTF-8")
+}

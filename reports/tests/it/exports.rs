@@ -15,7 +15,9 @@ const EVIL: &str = "</script>\"'\\ \u{202e}]]>--> %% ; # <b>&amp; \u{0}\u{7}\n\t
 
 fn written(name: &str, title: &str, trace: &Trace, violation: &SeedViolation) -> String {
     let shown = Shown { title, outcome: &Outcome::default(), trace, violation };
-    (form(name).expect("a form").write)(&shown)
+    let mut bytes = Vec::new();
+    (form(name).expect("a form").write)(&shown, &mut bytes).expect("a list takes all bytes");
+    String::from_utf8(bytes).expect("UTF-8")
 }
 
 /// A run in which everything is hostile that a scenario or a protocol may say.

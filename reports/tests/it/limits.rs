@@ -4,7 +4,7 @@ use crate::build::{
     TraceBuilder, claim, flaky_voter, forgotten_vote, minority_leader, ms, send, stale_read,
 };
 use reports::mutants::{MutantRow, table};
-use reports::{Colour, Layout, columns, counterexample, json, steps, text, trace, typical};
+use reports::{Colour, Layout, columns, counterexample, json, steps, text, typical};
 use results::fault::{FaultKind, FaultPhase};
 use results::outcome::Outcome;
 use results::summary::{PropertyCounts, SeedViolation, Summary};
@@ -33,7 +33,7 @@ fn nothing_makes_empty_data_panic() {
     }
     narrow(&counterexample::counterexample(&violation, "", &trace, Colour::Never), 100);
     narrow(&steps::steps(&trace, Time::ZERO, Time::NEVER, Colour::Never), 100);
-    assert_eq!(trace::lines(&trace).lines().count(), 1);
+    assert_eq!(crate::build::trace_lines(&trace).lines().count(), 1);
     assert!(json::run(&summary).starts_with("{\"schema\":\"splitbrain.run/1\""));
 }
 

@@ -3,7 +3,6 @@
 use crate::build::{flaky_voter, forgotten_vote, minority_leader};
 use reports::json::{self, SCHEMAS};
 use reports::mutants::MutantRow;
-use reports::trace;
 use results::json::trace::Line;
 use results::json::{Between, Run};
 use results::outcome::Outcome;
@@ -55,7 +54,7 @@ fn programs_can_read_the_output() {
     reads::<Run>(&json::run(&summary));
     reads::<Between>(&json::between("s", &["raft".into()], &summary.expectations));
     reads::<results::json::outcome::Outcome>(&json::outcome(&Outcome::default()));
-    trace::lines(&forgotten_vote().0).lines().for_each(reads::<Line>);
+    crate::build::trace_lines(&forgotten_vote().0).lines().for_each(reads::<Line>);
 }
 
 #[test]
@@ -83,7 +82,7 @@ fn the_other_forms_have_what_their_schemas_say() {
 #[test]
 fn a_trace_is_a_header_and_lines_in_order() {
     let (told, _) = forgotten_vote();
-    let text = trace::lines(&told);
+    let text = crate::build::trace_lines(&told);
     let lines: Vec<Value> = text.lines().map(read).collect();
     assert_eq!(lines[0]["schema"], "splitbrain.trace/1");
     assert_eq!(lines[0]["steps"], told.steps.len());

@@ -9,6 +9,10 @@
 pub(super) struct Shown(Vec<(Option<u64>, String)>);
 
 impl Shown {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     /// The abridged state of a machine after a step; none if it has not changed.
     pub(crate) fn another(
         &mut self,

@@ -114,6 +114,8 @@ impl Portion {
         let shards = self.shards.max(1);
         match division {
             Division::Ranges => Box::new(self.ranges().map(|range| range.step_by(1))),
+
+            // A seed belongs to this shard if `seed % shards == shard`. Skip to the first such seed of each block.
             Division::Seeds => Box::new(self.blocks(RANGE * shards).map(move |block| {
                 let skipped = (shard + shards - block.start % shards) % shards;
                 (block.start.saturating_add(skipped)..block.end).step_by(shards as usize)

@@ -76,7 +76,8 @@ impl Runner<'_> {
         monitor: &dyn Monitor,
     ) -> Option<bool> {
         let other_case = Case { options, ..case.clone() };
-        let other = self.run_case(&other_case, Extras::confirmed(), monitor).if_complete()?.outcome;
+        let extras = Extras { costs: outcome.details.small.is_some(), ..Extras::confirmed() };
+        let other = self.run_case(&other_case, extras, monitor).if_complete()?.outcome;
 
         // Compare the outcomes first, because that needs no further run. The other run may have more findings, because
         // some properties are not checked while a bug is planted.

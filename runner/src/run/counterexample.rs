@@ -18,8 +18,11 @@ pub(super) fn add_details(
     outcome: &Outcome,
     trace: &mut Trace,
 ) {
-    trace.details.needs_repeated_write =
-        super::assumptions::needs_repeated_write(runner, case, outcome, trace);
+    // This can need another run, and an outline has no counterexample that would show its result.
+    if !trace.is_outline() {
+        trace.details.needs_repeated_write =
+            super::assumptions::needs_repeated_write(runner, case, outcome, trace);
+    }
 
     let details = &mut trace.details;
     details.is_shrunk = runner.regression().is_some()
@@ -62,6 +65,11 @@ impl Runner<'_> {
         let mut trace = ran.trace?;
         add_details(self, case, &ran.outcome, &mut trace);
         Some((ran.outcome, trace))
+    }
+
+    /// Whether the report of this run has the costs of each operation, and a diagram of all steps.
+    pub fn is_small(&self, case: &Case<'_>, outcome: &Outcome) -> bool {
+        crate::small::is_small(self, case, outcome)
     }
 
     /// The built-in protocol that a program claims to implement, if the scenario names one.

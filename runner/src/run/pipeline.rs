@@ -8,6 +8,7 @@ use harness::{Confirm, Extras, Latch, Monitor, RunMode, RunOutput, TraceDetail};
 use scenarios::format::{Expect, Scenario};
 use sim_core::Time;
 use sim_core::outcome::{Outcome, Verdict};
+use sim_core::trace::Period;
 use std::cell::Cell;
 use std::sync::atomic::Ordering;
 
@@ -40,9 +41,12 @@ impl Runner<'_> {
 
         self.complete(case, &mut output, latch);
 
-        // Repeat a small run with a trace, to find the costs of its operations. Other runs do not pay for this.
-        if may_repeat() && output.trace.is_none() && small::is_small(self, case, &output.outcome) {
-            let traced = Extras { trace: TraceDetail::Steps, ..extras };
+        // Repeat a small run with a trace, to find the costs of its operations. That takes several times as long as
+        // the run, so do it only if they are shown or expected.
+        let wants_costs = extras.costs || may_repeat() && small::expects_costs(case);
+        let lacks_costs = wants_costs && output.outcome.details.small.is_none();
+        if lacks_costs && !latch.was_cancelled() && small::is_small(self, case, &output.outcome) {
+            let traced = Extras { trace: TraceDetail::Steps, period: Period::ALL, ..extras };
             let again = self.protocol.run(&case.job(traced), latch);
             if !latch.was_cancelled() {
                 small::add(case, &mut output.outcome, &mut again.trace.unwrap_or_default());
@@ -71,7 +75,7 @@ impl Runner<'_> {
         if let Some(trace) = trace {
             trace.details.breaks.clone_from(&case.scenario.expect.breaks);
             counterexample::add_details(self, case, outcome, trace);
-            if small::is_small(self, case, outcome) {
+            if trace.is_whole() && small::is_small(self, case, outcome) {
                 small::add(case, outcome, trace);
             }
         }

@@ -95,7 +95,9 @@ impl Runner<'_> {
     ) -> SummaryBuilder {
         let add_seed = |mut builder: SummaryBuilder, seed| {
             let case = self.case(seed);
-            let outcome = self.run_case(&case, Extras::confirmed(), monitor).outcome;
+            let costs = self.shows_costs.load(Ordering::Relaxed);
+            let extras = Extras { costs, ..Extras::confirmed() };
+            let outcome = self.run_case(&case, extras, monitor).outcome;
             if self.is_result(&outcome) {
                 on_outcome(&case, &outcome);
                 let bugs_without_effect = self.bugs_without_effect(&case, &outcome, monitor);

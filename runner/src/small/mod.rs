@@ -26,6 +26,9 @@ use sim_core::outcome::{Outcome, Samples};
 use sim_core::small::{MAX_STEPS, SmallRun};
 use sim_core::trace::Trace;
 
+const REQUEST_COSTS: [&str; 3] = ["request-messages", "request-syncs", "request-delays"];
+const ELECTION_COSTS: [&str; 3] = ["election-messages", "election-syncs", "election-delays"];
+
 const MAX_OPERATIONS: usize = 50;
 const MAX_NODES: u32 = 40;
 /// The limits of a run without written operations.
@@ -51,7 +54,7 @@ pub(crate) fn is_small(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) 
     }
 
     is_about_elections(runner, case, outcome)
-        && (is_short(case, outcome) || needs_election_costs(case))
+        && (is_short(case, outcome) || expects_any(case, &ELECTION_COSTS))
 }
 
 /// Whether a run has elections and few faults, and either its clients do nothing else or it sets an election up.
@@ -72,13 +75,17 @@ fn is_short(case: &Case<'_>, outcome: &Outcome) -> bool {
     outcome.steps <= max_steps && outcome.counts.get("elections") <= Some(&MAX_ELECTIONS)
 }
 
-/// Whether an expectation needs the costs of elections.
-fn needs_election_costs(case: &Case<'_>) -> bool {
+/// Whether an expectation needs the costs of requests or elections.
+pub(crate) fn expects_costs(case: &Case<'_>) -> bool {
+    expects_any(case, &REQUEST_COSTS) || expects_any(case, &ELECTION_COSTS)
+}
+
+fn expects_any(case: &Case<'_>, measures: &[&str]) -> bool {
     let expect = &case.scenario.expect;
     let limited = expect.each.iter().chain(&expect.all).map(|limit| &limit.measure);
     limited
         .chain(expect.between.iter().map(|comparison| &comparison.measure))
-        .any(|name| ["election-messages", "election-syncs", "election-delays"].contains(&&**name))
+        .any(|name| measures.contains(&name.as_str()))
 }
 
 fn written<'a>(case: &'a Case<'_>) -> &'a [ScriptedOperation] {

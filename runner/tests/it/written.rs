@@ -6,7 +6,7 @@ use runner::run::{Case, Extras, Runner};
 use scenarios::format::{Scenario, read, schema, write};
 use scenarios::library::{BuiltIn, LIBRARY};
 use sim_core::Chance;
-use sim_core::outcome::Outcome;
+use sim_core::outcome::{Finding, Outcome};
 use sim_core::settings::NetworkSettings;
 use support::Peer;
 
@@ -142,11 +142,13 @@ fn plays_back(mut told: Scenario, ran: &RunOutput, name: &str) {
     };
     // A run waits for its last written operation, but not for a random one.
     if again.duration > first.duration && open(again) < open(first) {
-        assert_eq!(
-            (&again.findings, &again.faults.counts),
-            (&first.findings, &first.faults.counts),
-            "{name}"
-        );
+        // The longer run has more evidence for the same verdicts.
+        let verdicts = |outcome: &Outcome| {
+            let findings = outcome.findings.iter().cloned();
+            Vec::from_iter(findings.map(|finding| Finding { evidence: None, ..finding }))
+        };
+        assert_eq!(verdicts(again), verdicts(first), "{name}");
+        assert_eq!(again.faults.counts, first.faults.counts, "{name}");
 
         // The waits that never ended are the last samples.
         let samples = &first.samples["latency"].0;

@@ -103,7 +103,11 @@ fn whole(text: &str, catalogue: &Catalogue, found: &mut Diagnostics) -> Option<S
 }
 
 /// The table of a file; nothing if the file is not TOML.
-fn parse<'t>(text: &'t str, catalogue: &Catalogue, found: &mut Diagnostics) -> Option<DeTable<'t>> {
+pub(super) fn parse<'t>(
+    text: &'t str,
+    catalogue: &Catalogue,
+    found: &mut Diagnostics,
+) -> Option<DeTable<'t>> {
     let (table, errors) = DeTable::parse_recoverable(text);
     slips::report(text, &errors, found);
     let mut table = errors.is_empty().then(|| table.into_inner())?;

@@ -38,6 +38,7 @@ pub mod known_failures;
 mod like;
 mod line;
 #[doc(hidden)]
+mod listing;
 pub mod matrix;
 mod migration;
 mod node_names;
@@ -70,6 +71,7 @@ pub use expect::{Expect, MetricBound, Statistic};
 pub use explore::Explore;
 pub use fault::{FaultLine, Leap, LineLasts, Repeat, Wait, What};
 pub use keys::Keys;
+pub use listing::{Listing, listing};
 #[doc(hidden)]
 pub use migration::is_title_of_shrink;
 pub use problem::{Mark, Problem, Problems};

@@ -116,6 +116,19 @@ impl<'t> Variants<'t> {
         self.all.iter().map(|over| over.variant.clone()).collect()
     }
 
+    /// For each variant, its own value of `protocol` or `protocols`.
+    pub(super) fn protocols(&self) -> Vec<Option<&DeValue<'t>>> {
+        let mut all = Vec::new();
+        for over in &self.all {
+            let own = over
+                .values
+                .iter()
+                .rfind(|key| key.path == ["protocol"] || key.path == ["protocols"]);
+            all.push(own.map(|key| key.value.get_ref()));
+        }
+        all
+    }
+
     /// Applies the changes of one variant to the file.
     pub(super) fn overlay(
         mut self,

@@ -3,7 +3,7 @@
 
 use rayon::prelude::*;
 use runner::run::{Extras, Runner};
-use scenarios::format::{Scenario, read};
+use scenarios::format::{Scenario, listing, read};
 use scenarios::library::{BuiltIn, LIBRARY, named, topic};
 use sim_core::Span;
 use sim_core::outcome::Verdict;
@@ -237,4 +237,23 @@ fn a_client_that_waits_in_vain_after_the_healing_is_not_served() {
     let outcome = runner.expect("no bugs").run(0, Extras::default()).outcome;
     let served = outcome.finding("live-again").expect("it is checked");
     assert_eq!(served.verdict, Verdict::Broken);
+}
+
+#[test]
+fn a_listing_agrees_with_the_whole_scenario() {
+    for built_in in LIBRARY {
+        let scenario = read(built_in.text.as_bytes(), built_in.name, &protocols::all()).expect("valid");
+        let listing = listing(built_in.text, &protocols::all()).expect(built_in.name);
+
+        let mut protocols = Vec::new();
+        for (_, subject) in scenario.members() {
+            if !protocols.contains(&subject.protocol.as_str()) {
+                protocols.push(subject.protocol.as_str());
+            }
+        }
+        let variants = scenario.variants.iter().filter_map(|one| Some(one.variant.clone()?.name));
+        assert_eq!(listing.protocols, protocols, "{}", built_in.name);
+        assert_eq!(listing.variants, Vec::from_iter(variants), "{}", built_in.name);
+        assert_eq!((&listing.title, &listing.claim), (&scenario.title, &scenario.claim));
+    }
 }

@@ -18,7 +18,7 @@ pub(super) fn add_step<P: Process>(
 ) {
     let (Some(phrases), Some(process)) = (&P::REPORTING.phrases, process) else { return };
     let index = trace.steps.len();
-    let is_showing = trace.is_showing();
+    let wants_states = trace.wants_states();
     let narration = &mut trace.details.narration;
 
     // At the end of a sync, no code of the node has run, so the actions are those of an earlier step.
@@ -32,7 +32,7 @@ pub(super) fn add_step<P: Process>(
     }
 
     // Only counterexamples need the rest, and their traces have states.
-    if !is_showing {
+    if !wants_states {
         return;
     }
     if step.machine == step.node.0 {
@@ -74,7 +74,7 @@ pub(super) fn add_step<P: Process>(
 /// Records the words for the requests that a client starts in a step, and for their results.
 #[inline(never)]
 pub(super) fn add_operations<S: Service>(trace: &mut Trace, effects: &[ClientEffect<S>]) {
-    if !trace.is_showing() {
+    if !trace.wants_states() {
         return;
     }
 

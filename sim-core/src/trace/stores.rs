@@ -21,7 +21,7 @@ pub(super) fn add_disk<P: Process>(
     synced: Option<Time>,
 ) {
     // Clients have no disk, and a twin's disk is not that of its node.
-    if !trace.is_showing() || machine as usize >= nodes.len() {
+    if !trace.wants_states() || machine as usize >= nodes.len() {
         return;
     }
     let Some(state) = begin_disk(trace, NodeId(machine), synced) else { return };

@@ -3,11 +3,11 @@
 use crate::cli::app::{App, Exit};
 use crate::cli::args::{Kind, List};
 use crate::cli::output::{invocation, terminal};
-use crate::cli::select::scenario_files;
 use crate::failures::counterexample::about_unpromised;
 use clap::ValueEnum as _;
 use protocols::DynProtocol;
 use reports::export;
+use scenarios::format;
 use scenarios::library::{LIBRARY, TOPICS, topic};
 use serde_json::{Value, json};
 use sim_core::fault::Verb;
@@ -222,26 +222,20 @@ fn about_role(name: &str) -> &'static str {
 fn scenarios(app: &App, args: &List) -> Vec<Value> {
     let mut rows = Vec::new();
     for built_in in LIBRARY {
-        let text = built_in.text.as_bytes();
-        // A program with other protocols cannot run every built-in scenario.
-        let Ok(source) = scenario_files::read(app.catalogue, built_in.name, text) else { continue };
-        let scenario = source.scenario;
-
-        let mut protocols: Vec<&str> = Vec::new();
-        for (_, subject) in scenario.members() {
-            if !protocols.contains(&subject.protocol.as_str()) {
-                protocols.push(&subject.protocol);
-            }
+        // Skip the files that cannot have the protocol, without parsing them.
+        let wanted = args.protocol.as_deref();
+        if wanted.is_some_and(|name| !built_in.text.contains(name)) {
+            continue;
         }
-        let variants = scenario.variants.iter().filter_map(|scenario| scenario.variant.as_ref());
-        let variants: Vec<&str> = variants.map(|variant| variant.name.as_str()).collect();
 
-        if args.protocol.as_ref().is_some_and(|name| !protocols.contains(&name.as_str())) {
+        // A program with other protocols cannot run every built-in scenario.
+        let Some(listing) = format::listing(built_in.text, &app.catalogue) else { continue };
+        if wanted.is_some_and(|name| !listing.protocols.contains(&name)) {
             continue;
         }
         rows.push(json!({
-            "name": built_in.name, "summary": scenario.title, "title": scenario.title,
-            "protocols": protocols, "variants": variants, "claim": scenario.claim,
+            "name": built_in.name, "summary": listing.title, "title": listing.title,
+            "protocols": listing.protocols, "variants": listing.variants, "claim": listing.claim,
             "topic": topic(built_in.name).map(|topic| topic.question),
             "path": format!("scenarios/library/{}.toml", built_in.name)
         }));

@@ -72,8 +72,9 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
     let (scenario, lesson) = start(app, args)?;
     user_programs::seal();
 
-    // Run the scenario once, so that an error appears here and not in the page.
-    let request = serde_json::json!({ "scenario": scenario, "lesson": lesson }).to_string();
+    // Start the scenario once, so that an error appears here and not in the page.
+    let request =
+        serde_json::json!({ "scenario": scenario, "lesson": lesson, "until": 0 }).to_string();
     let program = invocation::typed();
     live::answer(app.catalogue, program, request.as_bytes(), &())?;
 

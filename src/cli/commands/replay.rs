@@ -11,7 +11,7 @@ use crate::cli::failures::{last, regressions};
 use crate::cli::output::replayed::Replayed;
 use crate::cli::output::single_run::{self, One, Origin};
 use crate::cli::output::{invocation, page_events, warnings};
-use crate::cli::runs::user_programs;
+use crate::cli::runs::{replay_trace, user_programs};
 use crate::cli::select::variants::{self, Member};
 use crate::cli::select::{protocol_names, scenario_files};
 use crate::failures::counterexample::at_step;
@@ -24,9 +24,12 @@ use runner::run::{Case, Runner};
 use sim_core::judge::{Check, Judgement, Source, State, judge};
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
-use sim_core::trace::Trace;
+use sim_core::trace::{Period, Trace};
 use sim_core::{Span, Time};
 use std::path::{Path, PathBuf};
+
+/// `--until STEP` also lists the later steps of the same moment. This many of them have their details.
+const SAME_TIME: usize = 2_000;
 
 /// Replays each failure, or a seed of each scenario.
 pub(crate) fn run(app: &App, args: &Replay) -> Exit {
@@ -178,7 +181,7 @@ fn show(
             let expected_failure = if recorded.is_some() { failure } else { None };
             inspection.survey(runner, executed, views.extras(), expected_failure)
         }
-        None => runner.run_case(executed, views.extras(), &()),
+        None => replay_trace::run(app, args, runner, executed, listed_steps(args)?, failure),
     };
     let mut trace = trace.unwrap_or_default();
     let is_repeatable = runner.check_determinism(case, &mut outcome);
@@ -387,6 +390,16 @@ fn show_step(
     let judgement = &judgement(runner, &runner.sum_up_one(case, &outcome), file);
     app.say(&if app.is_json() { json::judged(&outcome, judgement) } else { nodes });
     Ok(judgement.verdict.into())
+}
+
+/// The steps that must have their details, so that `--show` or `--until` can list them.
+fn listed_steps(args: &Replay) -> Result<Option<Period>, String> {
+    // The time of a step is known only after the run.
+    let last_step = args.until.as_ref().and_then(|until| until.parse::<usize>().ok());
+    if let Some(last_step) = last_step.filter(|_| args.show.is_none()) {
+        return Ok(Some(Period { max_steps: last_step.saturating_add(SAME_TIME), ..Period::ALL }));
+    }
+    Ok(window(args, &Trace::default())?.map(|(from, until)| Period::between(from, until)))
 }
 
 /// The period of which every step is listed.

@@ -189,6 +189,13 @@ impl Batch<'_> {
         for name in &args.show.measures {
             runner.measure(name);
         }
+        if app.style.quiet
+            && !app.is_json()
+            && args.views.is_empty()
+            && args.measures.is_none()
+        {
+            runner.leave_out_costs();
+        }
         let store = FailureStore::new(&runner, &source.text, &args.failures.folder)
             .replayed_by(invocation::stored())
             .stopped_by(&app.stop);

@@ -105,6 +105,7 @@ impl Regressions<'_> {
             let scenario = &self.with_known_failures(scenario, &subject.protocol);
             let bugs = protocol_names::bugs_of(app.catalogue, subject, self.bugs);
             let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
+            runner.leave_out_costs();
             let seeds = scenario.own_seeds();
             let steps = AtomicU64::new(0);
             let note_steps = |outcome: &Outcome| steps.store(outcome.steps, Relaxed);

@@ -2,7 +2,7 @@
 
 use crate::cli::app::App;
 use crate::cli::args::{Compare, Export, Views};
-use crate::cli::files::write_whole;
+use crate::cli::files::{stream_whole, write_whole};
 use crate::cli::output::overwrite_guard::is_stream;
 use crate::cli::output::{invocation, origin, page_events, terminal};
 use crate::cli::runs::user_programs;
@@ -111,9 +111,9 @@ impl Views {
         trace: &Trace,
         name: &dyn Fn(&Path) -> PathBuf,
     ) -> Result<(), String> {
-        self.trace
-            .iter()
-            .try_for_each(|path| write_whole(&name(path), reports::trace::lines(trace).as_bytes()))
+        self.trace.iter().try_for_each(|path| {
+            stream_whole(&name(path), &|out| reports::trace::write(trace, out))
+        })
     }
 
     /// Writes the files for a run. `name` turns a path of the command line into the path for this run.
@@ -147,15 +147,16 @@ impl Views {
         let violation = violation.unwrap_or_default();
         let shown = Shown { title: &title, outcome, trace, violation: &violation };
         for Export { form, path } in &self.export {
-            let bytes = if let Some(form) = export::form(form) {
-                (form.write)(&shown).into_bytes()
-            } else {
-                // Run the seed again to capture its packets, because a trace has only the first bytes of each.
-                let run_again = || drop(runner.protocol().run(&case.job(Extras::default()), &()));
-                user_programs::capture_packets(&run_again)
-                    .map_err(|why| format!("cannot export the packets: {why}"))?
-            };
-            write_whole(&name(path), &bytes)?;
+            if let Some(form) = export::form(form) {
+                stream_whole(&name(path), &|out| (form.write)(&shown, out))?;
+                continue;
+            }
+
+            // Run the seed again to capture its packets, because a trace has only the first bytes of each.
+            let run_again = || drop(runner.protocol().run(&case.job(Extras::default()), &()));
+            let packets = user_programs::capture_packets(&run_again)
+                .map_err(|why| format!("cannot export the packets: {why}"))?;
+            write_whole(&name(path), &packets)?;
         }
         Ok(())
     }

@@ -40,6 +40,19 @@ pub(crate) fn redraws() -> bool {
     std::io::stderr().is_terminal() && std::env::var_os("TERM").is_none_or(|term| term != "dumb")
 }
 
+/// Standard output, as [`print`] writes to it.
+pub(crate) struct Output;
+
+impl io::Write for Output {
+    fn write(&mut self, text: &[u8]) -> io::Result<usize> {
+        print(text).map(|()| text.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
 /// Prints to standard output. If the reader has closed the pipe, as `head` does, that is no error.
 pub(crate) fn print(text: &[u8]) -> io::Result<()> {
     if let Some(page) = host::page() {

@@ -26,7 +26,9 @@ pub fn refuted(made: &Value, trace: &Trace) -> Refuted {
         "saga" => sagas,
         _ => return Refuted::new(),
     };
-    let lines = reports::trace::lines(trace);
+    let mut bytes = Vec::new();
+    reports::trace::write(trace, &mut bytes).expect("a list takes all bytes");
+    let lines = String::from_utf8(bytes).expect("UTF-8");
     let steps = lines.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     oracle(made, &Vec::from_iter(steps.filter(|line| line.get("step").is_some())))
 }

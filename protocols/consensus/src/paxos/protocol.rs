@@ -17,7 +17,7 @@ impl Protocol for Paxos {
         promises::describe::<Self>(options.pace(), options.back_off == BackOff::Random)
             .duties::<super::duties::Duties>()
             .durable("its promises and votes", |a, b| a.node.has_acceptors_of(&b.node))
-            .shown_as(|paxos| paxos.node.show_acceptors().join("; "))
+            .shown_as(|paxos| paxos.node.show_acceptors(usize::MAX).join("; "))
             .durable("its decisions", |a, b| {
                 a.node.learner.decisions() == b.node.learner.decisions()
             })

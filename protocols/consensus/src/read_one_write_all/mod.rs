@@ -149,6 +149,12 @@ impl<S: Service> Process for ReadOneWriteAll<S> {
     fn size(message: &Message<S>) -> u32 {
         message.size()
     }
+
+    fn state_summary(&self) -> String {
+        let role = if self.coordinates() { "coordinator" } else { "copy" };
+        let (last, committed, reads) = (self.last(), self.committed, self.reads.len());
+        format!("{role}, log up to {last}, committed up to {committed}, waiting reads: {reads}")
+    }
 }
 
 /// The coordinator's part.

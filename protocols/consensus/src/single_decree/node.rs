@@ -11,6 +11,9 @@ use sim_core::{Context, Fact, NodeId, Process, VecMap};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
+/// The summary of a state has this many of the latest decisions.
+const SHOWN_KEYS: usize = 5;
+
 /// A proposer, an acceptor and a learner. `R` is the type of the rounds in which acceptors vote.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub(crate) struct Node<R> {
@@ -164,20 +167,30 @@ impl<R: Copy + Ord + Default + Debug> Node<R> {
             });
         }
 
-        parts.extend(self.show_acceptors());
-        parts.push(match self.learner.decisions() {
-            none if none.is_empty() => "decided nothing".to_owned(),
-            all => format!("decided {all:?}"),
+        // A trace takes this text after each step, so it must not grow with the run.
+        let earlier = self.acceptors.len().saturating_sub(SHOWN_KEYS);
+        if earlier > 0 {
+            parts.push(format!("{earlier} more"));
+        }
+        parts.extend(self.show_acceptors(SHOWN_KEYS));
+
+        let decisions = self.learner.decisions();
+        let latest = VecMap::from_iter(decisions.iter().rev().take(SHOWN_KEYS));
+        parts.push(match decisions.len() - latest.len() {
+            _ if decisions.is_empty() => "decided nothing".to_owned(),
+            0 => format!("decided {latest:?}"),
+            earlier => format!("decided {earlier} more, {latest:?}"),
         });
         parts.join("; ")
     }
 
-    /// The promise and the vote for each decision.
-    pub(crate) fn show_acceptors(&self) -> Vec<String> {
+    /// The promise and the vote for each of the latest `count` decisions.
+    pub(crate) fn show_acceptors(&self, count: usize) -> Vec<String> {
         let mut parts = Vec::new();
-        for (key, Acceptor { promised, vote }) in &self.acceptors {
+        for (key, Acceptor { promised, vote }) in self.acceptors.iter().rev().take(count) {
             parts.push(format!("{key}: promised {promised:?}, {}", show_vote(*vote)));
         }
+        parts.reverse();
         parts
     }
 }

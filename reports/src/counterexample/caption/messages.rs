@@ -69,25 +69,32 @@ impl Captions<'_> {
         })
     }
 
-    /// Whether the caption must say what the message of a row contains. It need not if the sender's row has just said
-    /// that in the protocol's words, and the violation does not happen here.
+    /// Whether the caption must say what the message of a row contains. It need not if the sender's row has said that.
     fn needs_content(&self, node: NodeId, index: usize) -> bool {
+        let trace = self.acts.trace;
         let Some(arrow) = arrows::incoming(self.acts, self.rows, index) else { return true };
         let Level::At(sender) = arrow.start else { return true };
-
-        let is_last = self.rows[index].step == self.acts.end;
-        let trace = self.acts.trace;
         let sender = &self.rows[sender];
+
+        // The row of the violation must be clear alone, and a reader cannot follow an arrow that others overtake.
+        let is_violation = self.rows[index].step == self.acts.end;
+        if is_violation || arrow.is_overtaken || !is_narrated(trace, node) {
+            return true;
+        }
+
+        // The sender's row gives the content in the protocol's words, or because it has nothing else to say. A row
+        // with only a part of its step may lack it.
         let has_words = trace.details.narration.actions_of(sender.origin).count() > 0;
         let says_content =
             sender.part == Part::Whole && (has_words || self.actions(sender).is_empty());
-        let mut others =
-            arrows::sent_by(self.acts, sender).into_iter().filter(|other| other.to == node);
-        let is_alone = others.all(|other| {
-            other.text == arrow.message.text || content(trace, other.kind, other.text).is_empty()
+
+        // If it has sent different messages to this node, the reader cannot tell which one arrives here.
+        let has_other_message = arrows::sent_by(self.acts, sender).into_iter().any(|other| {
+            other.to == node
+                && other.text != arrow.message.text
+                && !content(trace, other.kind, other.text).is_empty()
         });
-        let is_explained = says_content && is_alone && is_narrated(trace, node);
-        is_last || !is_explained || arrow.is_overtaken
+        !says_content || has_other_message
     }
 
     /// Whether a row before the one with this index has said what a request asks for.

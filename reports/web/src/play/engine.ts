@@ -22,7 +22,7 @@ export interface Choice {
 }
 
 /** A run, as the parts of the page show it. */
-export interface Scene extends Beside, Pick<Answer, "labels" | "logs" | "lying"> {
+export interface Scene extends Beside, Pick<Answer, "shown" | "labels" | "logs" | "lying"> {
   run: Run;
   sentences: Sentence[];
   timers: Timer[];
@@ -50,9 +50,9 @@ export function useEngine(other: typeof ask): void {
   engine = other;
 }
 
-/** Returns the run of a choice. With `until`, it stops at this time. */
-export async function compute(choice: Choice, signal?: AbortSignal, until: number | null = null): Promise<Scene> {
-  const request = JSON.stringify({ ...choice, until });
+/** Returns the run of a choice, with its steps `from` a time on. With `until`, it stops at this time. */
+export async function compute(choice: Choice, signal?: AbortSignal, until: number | null = null, from = 0): Promise<Scene> {
+  const request = JSON.stringify({ ...choice, from: Math.floor(from), until: until === null ? null : Math.ceil(until) });
   const { isRun, text } = await engine(request, signal);
   if (!isRun) throw new Refused(text);
   const { beside, timers, statuses, run: page, ...others } = JSON.parse(text) as Answer;

@@ -31,6 +31,8 @@ export interface LessonAbout {
 /** The answer to a choice: its run. */
 export interface Answer {
   beside: Beside;
+  /** The time of which it has the steps, in nanoseconds. `until` is null if it has all later ones. */
+  shown: { from: number; until: number | null };
   /** The protocol's word for an epoch, such as `term`. */
   epoch: string;
   /** What happened, in sentences, in the order of time. */

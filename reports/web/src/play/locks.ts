@@ -19,11 +19,11 @@ export interface Hold {
 }
 
 /** All holds of each lock. A crash ends a hold, too. */
-export function holdsOf({ page, steps, lives }: Run): Map<string, Hold[]> {
+export function holdsOf({ page, lives }: Run): Map<string, Hold[]> {
   const locks = new Map<string, Hold[]>();
   const open = new Map<string, Hold>();
-  for (const [place, lane, takes, lock, token] of page.holds ?? []) {
-    const hold: Hold = { lock, lane, token, from: steps.at[place]!, until: Infinity };
+  for (const [from, lane, takes, lock, token] of page.holds ?? []) {
+    const hold: Hold = { lock, lane, token, from, until: Infinity };
     const earlier = open.get(`${lane} ${lock}`);
     if (earlier !== undefined) earlier.until = Math.min(earlier.until, hold.from);
     if (!takes) continue;

@@ -1,6 +1,7 @@
 // What the user watches and does: a scenario with changes, its run, and a moment of this run.
 //
-// Each change asks for the whole run again. It is equal up to the change, so the moment stays the same.
+// Each change asks for the run again. It is equal up to the change, so the moment stays the same. Of a long run, the page
+// has only the steps around that moment, and asks for others when it moves.
 
 import { shown } from "../page/words";
 import type { Act, Deed } from "./acts";
@@ -9,6 +10,7 @@ import { roundedUp } from "./moment";
 import { brokenPromises } from "./promises";
 import { firstSpeed, glideLength, SPEEDS } from "./speed";
 import { passed, type Stop, stopsOf } from "./stops";
+import { isWhole, needsOtherSteps, startFor } from "./window";
 
 /** Longest step of the animation, in milliseconds. A hidden page does not run ahead. */
 const LONGEST_FRAME = 60;
@@ -53,6 +55,12 @@ export class Session {
   private before: Choice[] = [];
   private after: Choice[] = [];
   private asked: AbortController | null = null;
+  /** Whether the last run had too many steps for one answer. */
+  private isLong: boolean;
+  /** The requests that have no answer yet. */
+  private pending = 0;
+  /** For which start each scene was asked. The same request would give nothing new. */
+  private readonly starts = new WeakMap<Scene, number>();
   /** What was asked for last. A quick second click adds to it. */
   private wanted: Choice;
   private readonly listeners: Listener[] = [];
@@ -64,6 +72,7 @@ export class Session {
     public scene: Scene,
   ) {
     this.wanted = choice;
+    this.isLong = !isWhole(scene);
     this.speed = firstSpeed(scene);
     this.stops = stopsOf(choice, scene);
     this.lastId = Math.max(0, ...choice.acts.map((act) => act.id));
@@ -77,6 +86,28 @@ export class Session {
   private notify(hasNewRun = false): void {
     if (hasNewRun) this.stops = stopsOf(this.choice, this.scene);
     for (const listener of this.listeners) listener(hasNewRun);
+    void this.loadSteps(this);
+    if (this.other !== null) void this.loadSteps(this.other);
+  }
+
+  /** Asks for the steps around the current moment, if this run or the one beside it lacks them. */
+  private async loadSteps(side: { choice: Choice; scene: Scene }): Promise<void> {
+    const { choice, scene } = side;
+    if (this.pending > 0 || scene.isPart || !needsOtherSteps(scene, this.time)) return;
+    const from = startFor(scene, this.time);
+    if (from === this.starts.get(scene)) return;
+
+    this.pending++;
+    try {
+      const next = await compute(choice, this.signal, null, from);
+      this.starts.set(next, from);
+      if (side.scene === scene) side.scene = next;
+    } catch (error) {
+      this.starts.set(scene, from);
+      this.fail(error);
+    }
+    this.pending--;
+    if (!this.signal.aborted) this.notify(true);
   }
 
   /** Ends the session, because the page shows another one. */
@@ -161,7 +192,7 @@ export class Session {
     const surprises = texts.length === this.stops.length ? [] : [scene.run.violation?.at, ...refusals].map((at) => at && roundedUp(at));
     const stops = [brokenPromises(scene.run)[0]?.at, ...surprises, ...texts];
     const ahead = stops.filter((at): at is number => typeof at === "number" && time < at && at <= until);
-    this.time = Math.min(...ahead, until, scene.end);
+    this.time = Math.max(time, Math.min(...ahead, until, scene.shown.until ?? scene.end, scene.end));
     if (ahead.length > 0 || this.time >= scene.end) this.isPlaying = false;
     this.notify();
   }
@@ -228,7 +259,7 @@ export class Session {
   async compare(title: string, changes: Partial<Choice>): Promise<void> {
     const choice = { ...this.choice, ...changes };
     try {
-      this.other = { title, choice, scene: await compute(choice, this.signal) };
+      this.other = { title, choice, scene: await compute(choice, this.signal, null, this.start(this.time)) };
     } catch (error) {
       this.fail(error);
     }
@@ -256,18 +287,21 @@ export class Session {
     const asked = (this.asked = new AbortController());
     this.wanted = choice;
     const known = [this.choice, this.scene] as const;
+    const from = this.start(time);
+    this.pending++;
     try {
       const near = time + NEAR;
       if (near < this.scene.end) {
-        const part = await compute(choice, asked.signal, near);
+        const part = await compute(choice, asked.signal, near, startFor(known[1], time));
         if (asked.signal.aborted) return false;
         remember();
         this.show(choice, { ...part, end: this.scene.end }, time);
       }
-      const scene = await compute(choice, asked.signal);
+      const scene = await compute(choice, asked.signal, null, from);
       if (asked.signal.aborted) return false;
       if (this.choice !== choice) remember();
       this.runs++;
+      this.isLong = !isWhole(scene);
       this.show(choice, scene, time);
       return true;
     } catch (error) {
@@ -277,7 +311,15 @@ export class Session {
       this.fail(error);
       this.notify(true);
       return false;
+    } finally {
+      this.pending--;
+      if (!asked.signal.aborted) this.notify();
     }
+  }
+
+  /** From when to ask for the steps of a changed run. A short one is shown whole. */
+  private start(time: number): number {
+    return this.isLong ? startFor(this.scene, time) : 0;
   }
 
   private show(choice: Choice, scene: Scene, time: number): void {

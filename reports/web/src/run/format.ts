@@ -33,7 +33,7 @@ export interface Page {
   lives: Lives;
   disks: Disks;
   /** Where clients take and leave locks. Only the live page has them. */
-  holds?: [place: number, lane: number, takes: boolean, lock: string, token: string][];
+  holds?: [at: number, lane: number, takes: boolean, lock: string, token: string][];
   /** Left out if no node shows keys in its state. */
   replicas?: Replicas;
   operations: Operations;

@@ -1,0 +1,81 @@
+//! Runs the case of a replay, and records only the details that its report shows.
+
+use crate::cli::app::App;
+use crate::cli::args::Replay;
+use protocols::RunOutput;
+use reports::counterexample;
+use runner::failure::Failure;
+use runner::run::{Case, Extras, Runner, TraceDetail};
+use sim_core::outcome::{Outcome, Verdict};
+use sim_core::trace::{Period, Trace};
+use sim_core::{Span, Time};
+
+/// A counterexample also shows what becomes of the messages that are on their way.
+const AFTERMATH: Span = Span::secs(1);
+
+/// `listed` has the steps that `--show` or `--until` list. `failure` is the one that the run should repeat.
+pub(crate) fn run(
+    app: &App,
+    args: &Replay,
+    runner: &Runner<'_>,
+    case: &Case<'_>,
+    listed: Option<Period>,
+    failure: Option<&Failure>,
+) -> RunOutput {
+    let in_detail = |period| {
+        runner.run_case(case, Extras { period, ..Extras::traced(TraceDetail::States) }, &())
+    };
+
+    // Files have the whole run. Foreign code is too slow to run twice, and an exact order is short.
+    if !args.views.is_empty() || runner.protocol().info().is_foreign || case.mode.order().is_some()
+    {
+        return in_detail(Period::ALL);
+    }
+    if app.is_json() && args.junit.path.is_none() && listed.is_none() {
+        return runner.run_case(case, Extras { costs: true, ..Extras::default() }, &());
+    }
+
+    // An outline is enough for the timeline of a run that passes.
+    let mut first = match listed {
+        Some(period) => in_detail(period),
+        None => runner.run_case(case, Extras::traced(TraceDetail::Outline), &()),
+    };
+    if runner.is_small(case, &first.outcome) {
+        return in_detail(Period::ALL);
+    }
+
+    // A counterexample can need any step before its violation.
+    let trace = first.trace.get_or_insert_default();
+    let Some(end) = end_of_counterexamples(app, runner, case, &first.outcome, trace, failure)
+    else {
+        return first;
+    };
+    drop(first);
+    in_detail(Period::between(Time::ZERO, listed.map_or(end, |listed| listed.until.max(end))))
+}
+
+/// The time up to which the counterexamples of a run need details. None if nothing has failed.
+fn end_of_counterexamples(
+    app: &App,
+    runner: &Runner<'_>,
+    case: &Case<'_>,
+    outcome: &Outcome,
+    trace: &mut Trace,
+    failure: Option<&Failure>,
+) -> Option<Time> {
+    let has_violation = outcome.findings.iter().any(|finding| finding.verdict == Verdict::Broken);
+    if outcome.has_known_failure() || has_violation && app.style.verbose {
+        return Some(Time::NEVER);
+    }
+    if !has_violation {
+        return None;
+    }
+
+    // Only the leading violation has a counterexample. One without a step is about the run as a whole.
+    if let Some(failure) = failure {
+        trace.details.lead = Some(failure.verdict.property.clone());
+    }
+    counterexample::choose_lead(outcome, trace, &runner.sum_up_one(case, outcome));
+    let lead = counterexample::lead(outcome, trace)?;
+    Some(lead.at.filter(|_| lead.step.is_some()).map_or(Time::NEVER, |at| at + AFTERMATH))
+}
