@@ -153,7 +153,9 @@ pub enum TraceDetail {
     Outline,
     /// Each step with its effects.
     Steps,
-    /// Also the states of the nodes, and the operations of the clients.
+    /// Also the operations of the clients.
+    Operations,
+    /// Also the states of the nodes.
     States,
 }
 
@@ -167,7 +169,7 @@ impl TraceDetail {
         match self {
             TraceDetail::Off => None,
             TraceDetail::Outline => Some(Trace::outline()),
-            TraceDetail::Steps => Some(Trace::default().during(period)),
+            TraceDetail::Steps | TraceDetail::Operations => Some(Trace::default().during(period)),
             TraceDetail::States => Some(Trace::showing().during(period)),
         }
     }

@@ -22,6 +22,8 @@ pub struct Form {
     pub name: &'static str,
     /// What it contains, and which tools read it.
     pub about: &'static str,
+    /// Whether it shows the states of the nodes, which take long to record.
+    pub has_states: bool,
     /// Writes a run.
     pub write: fn(&Shown<'_>, &mut dyn Write) -> io::Result<()>,
 }
@@ -43,41 +45,49 @@ pub const FORMS: [Form; 8] = [
     Form {
         name: "story",
         about: "the counterexample of the first violation, as text with a diagram",
+        has_states: true,
         write: |shown, out| out.write_all(counterexample(shown).as_bytes()),
     },
     Form {
         name: "jepsen-edn",
         about: "the operations of the clients, one EDN map per line, for Jepsen, Knossos, Elle",
+        has_states: false,
         write: |shown, out| out.write_all(jepsen::edn(shown).as_bytes()),
     },
     Form {
         name: "jepsen-json",
         about: "the operations of the clients as one JSON array",
+        has_states: false,
         write: |shown, out| out.write_all(jepsen::json(shown).as_bytes()),
     },
     Form {
         name: "shiviz",
         about: "every step with its vector clock, for ShiViz; the first line is the regex that parses it",
+        has_states: false,
         write: shiviz::write,
     },
     Form {
         name: "perfetto",
         about: "every step and message as a Chrome trace, for Perfetto and chrome://tracing",
+        has_states: false,
         write: perfetto::write,
     },
     Form {
         name: "mermaid",
         about: "a small run, or the important steps, as a Mermaid sequence diagram, for Markdown",
+        has_states: true,
         write: |shown, out| out.write_all(mermaid::write(shown).as_bytes()),
     },
     Form {
         name: "svg",
         about: "a small run, or the important steps, as a sequence diagram in an SVG picture",
+        has_states: true,
         write: |shown, out| out.write_all(svg::write(shown).as_bytes()),
     },
     Form {
         name: "graphviz",
         about: "which important steps could influence which others, as a graph for Graphviz (DOT)",
+        has_states: true,
         write: |shown, out| out.write_all(graphviz::write(shown).as_bytes()),
     },
 ];

@@ -56,6 +56,8 @@ const BARE: usize = 700_000;
 const WITH_LOGS: usize = 10;
 /// Maximum number of steps in a page.
 const MAX: usize = 200_000;
+/// The size of a long run is estimated from this many steps.
+const SAMPLE: usize = 10_000;
 /// Compression level, at most 10. Higher levels take seconds longer and save little.
 const EFFORT: u8 = 6;
 
@@ -193,13 +195,20 @@ fn pack_to_fit(trace: &Trace, pack: &dyn Fn(usize, usize) -> Vec<u8>) -> Vec<u8>
         (count as u128 * part as u128 / whole as u128) as usize
     };
 
-    // Try all steps with all their texts first.
+    // Try all steps with all their texts first, unless a sample shows that they are far too large.
     let mut steps = trace.steps.len().min(MAX);
     let mut words = steps;
-    let whole = pack(steps, words);
-    let all = size(&whole);
-    if all <= largest {
-        return whole;
+    let mut all = 0;
+    if steps > 4 * SAMPLE {
+        let empty = size(&pack(0, 0));
+        all = empty + scale(size(&pack(SAMPLE, SAMPLE)).saturating_sub(empty), steps, SAMPLE);
+    }
+    if all <= largest * 5 / 4 {
+        let whole = pack(steps, words);
+        all = size(&whole);
+        if all <= largest {
+            return whole;
+        }
     }
 
     // Estimate how many steps fit without any texts ("bare"). All steps need about the same space.

@@ -133,7 +133,7 @@ pub(super) fn add_history(
     job: &Job<'_>,
     blame: Option<TraceBlame>,
 ) {
-    if job.extras.trace == TraceDetail::States || blame.is_some() && !trace.is_outline() {
+    if job.extras.trace >= TraceDetail::Operations || blame.is_some() && !trace.is_outline() {
         trace.operations = sim.show_history();
         trace.blame = blame;
     }

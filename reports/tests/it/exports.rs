@@ -234,6 +234,33 @@ fn a_trace_for_perfetto_has_whole_events_and_flows() {
 }
 
 #[test]
+fn the_slices_of_one_thread_never_overlap_in_perfetto() {
+    // Two steps of a node are 400 ns apart, and a client starts an operation before its last one has ended.
+    let (mut trace, violation) = evil();
+    let close = Time(trace.steps[4].at.0 + 400);
+    trace.steps.insert(5, results::trace::TraceStep { at: close, ..trace.steps[4].clone() });
+    let id = RequestId { client: C1, number: 2 };
+    let later =
+        TraceOperation { id, invoked: ms(3), returned: Some(ms(9)), ..trace.operations[0].clone() };
+    trace.operations.push(later);
+
+    let read: Value = serde_json::from_str(&written("perfetto", "t", &trace, &violation)).unwrap();
+    let events = read["traceEvents"].as_array().expect("events");
+    let nanos = |micros: &Value| (micros.as_f64().unwrap() * 1_000.0).round() as u64;
+    let mut ends = BTreeMap::new();
+    for slice in events.iter().filter(|event| event["ph"] == "X") {
+        let end = ends.entry((slice["pid"].as_u64(), slice["tid"].as_u64())).or_insert(0);
+        assert!(*end <= nanos(&slice["ts"]), "{slice}");
+        *end = nanos(&slice["ts"]) + nanos(&slice["dur"]);
+    }
+
+    let operations = events.iter().filter(|event| event["cat"] == "operation");
+    let times = Vec::from_iter(operations.map(|event| (event["ph"].as_str(), nanos(&event["ts"]))));
+    let expected = [("b", 1), ("e", 5), ("b", 3), ("e", 9)].map(|(ph, at)| (Some(ph), ms(at).0));
+    assert_eq!(times, expected);
+}
+
+#[test]
 fn forms_have_names_of_their_own_and_one_line_each() {
     let names: Vec<&str> = FORMS.iter().map(|form| form.name).collect();
     let mut apart = names.clone();

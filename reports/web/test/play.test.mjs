@@ -438,6 +438,37 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await isClean(page);
   });
 
+  test("a long run has the states of any moment, and a click changes it there", async () => {
+    const text = 'title = "Long"\nprotocol = "raft"\nnodes = 5\nduration = "150s"\nclients = { count = 3, think = "50ms..150ms" }\n';
+    writeFileSync(join(folder, "long.toml"), text);
+    const page = await browser.visit(await play("long.toml"));
+    const hasSteps = () => page.waitForFunction(() => window.splitbrain.hasSteps());
+    await goTo(page, 2e9);
+    const early = await seen(page);
+
+    // The first answer lacks the late steps.
+    assert.equal(await page.evaluate(() => (window.splitbrain.goTo(140e9), window.splitbrain.hasSteps())), false);
+    await hasSteps();
+    const late = await seen(page);
+    assert.notEqual(late, early);
+    assert.equal(late.match(/term \d/g).length, 5);
+
+    const [[leader], was] = [await leaders(page), await runs(page)];
+    await page.keyboard.press(String(Number(leader) + 1));
+    await page.keyboard.press("c");
+    await changed(page, was);
+    await goTo(page, 143e9);
+    await hasSteps();
+    const [next] = await leaders(page);
+    assert.ok(next !== undefined && next !== leader);
+
+    // The past is still the same.
+    await goTo(page, 2e9);
+    await hasSteps();
+    assert.equal(await seen(page), early);
+    assert.deepEqual(page.faults, []);
+  });
+
   test("two clicks crash the leader, and the others elect a new one", async () => {
     const page = await open();
     await goTo(page, 1e9);

@@ -1,7 +1,7 @@
 //! The work of a run grows in proportion to its duration and its clients. Steps and allocated bytes count as work,
 //! because they do not depend on the machine. `scripts/growth` measures time, which also shows scans that copy nothing.
 
-use runner::run::{Extras, Runner};
+use runner::run::{Extras, Runner, TraceDetail};
 use scenarios::format;
 
 /// One set has all likes, and each reply contains it.
@@ -9,6 +9,16 @@ const EVER_LARGER: [&str; 2] = ["likes", "shop"];
 
 /// The steps of one run, and the bytes that it allocates for each.
 fn work(protocol: &str, load: Option<&str>, seconds: u32, clients: u32) -> (u64, u64) {
+    work_with(Extras::default(), protocol, load, seconds, clients)
+}
+
+fn work_with(
+    extras: Extras,
+    protocol: &str,
+    load: Option<&str>,
+    seconds: u32,
+    clients: u32,
+) -> (u64, u64) {
     // The clients of a bank move to new lists only every 64 s.
     let pace = if protocol == "two-phase-commit" { 16 } else { 1 };
     let nodes = if protocol == "db-locks" { 1 } else { 5 };
@@ -26,8 +36,7 @@ fn work(protocol: &str, load: Option<&str>, seconds: u32, clients: u32) -> (u64,
     let scenario = format::read(text.as_bytes(), protocol, &catalogue).expect(&text);
     let runner = Runner::new(catalogue, protocol, &scenario, &scenario.subjects[0], &[]).unwrap();
     let mut steps = 0;
-    let used =
-        allocation_counter::measure(|| steps = runner.run(0, Extras::default()).outcome.steps);
+    let used = allocation_counter::measure(|| steps = runner.run(0, extras).outcome.steps);
     (steps, used.bytes_total / steps)
 }
 
@@ -49,6 +58,16 @@ fn sized_a_step_costs_the_same_in_a_longer_run() {
         faster.extend(all.filter_map(|load| grows_faster(protocol.name(), load)));
     }
     assert!(faster.is_empty(), "{faster:#?}");
+}
+
+#[test]
+fn a_traced_step_costs_the_same_in_a_longer_run() {
+    let traced = Extras::traced(TraceDetail::States);
+    for protocol in ["paxos", "fast-paxos", "read-one-write-all"] {
+        let load = protocols::all().get(protocol).unwrap().info().loads.first().copied();
+        let [short, long] = [1, 10].map(|seconds| work_with(traced, protocol, load, seconds, 2));
+        assert!(long.1 < short.1 * 3 / 2, "{protocol}: {short:?}, then {long:?}");
+    }
 }
 
 #[test]

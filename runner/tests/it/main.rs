@@ -3,6 +3,7 @@
 mod conduct;
 mod fingerprints;
 mod growth;
+mod periods;
 mod promises;
 mod restarts;
 mod senders;

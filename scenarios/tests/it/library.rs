@@ -242,7 +242,8 @@ fn a_client_that_waits_in_vain_after_the_healing_is_not_served() {
 #[test]
 fn a_listing_agrees_with_the_whole_scenario() {
     for built_in in LIBRARY {
-        let scenario = read(built_in.text.as_bytes(), built_in.name, &protocols::all()).expect("valid");
+        let scenario =
+            read(built_in.text.as_bytes(), built_in.name, &protocols::all()).expect("valid");
         let listing = listing(built_in.text, &protocols::all()).expect(built_in.name);
 
         let mut protocols = Vec::new();

@@ -181,7 +181,7 @@ fn show(
             let expected_failure = if recorded.is_some() { failure } else { None };
             inspection.survey(runner, executed, views.extras(), expected_failure)
         }
-        None => replay_trace::run(app, args, runner, executed, listed_steps(args)?, failure),
+        None => replay_trace::run(app, args, runner, executed, listed_steps(app, args)?, failure),
     };
     let mut trace = trace.unwrap_or_default();
     let is_repeatable = runner.check_determinism(case, &mut outcome);
@@ -393,13 +393,16 @@ fn show_step(
 }
 
 /// The steps that must have their details, so that `--show` or `--until` can list them.
-fn listed_steps(args: &Replay) -> Result<Option<Period>, String> {
+fn listed_steps(app: &App, args: &Replay) -> Result<Option<Period>, String> {
     // The time of a step is known only after the run.
     let last_step = args.until.as_ref().and_then(|until| until.parse::<usize>().ok());
     if let Some(last_step) = last_step.filter(|_| args.show.is_none()) {
         return Ok(Some(Period { max_steps: last_step.saturating_add(SAME_TIME), ..Period::ALL }));
     }
-    Ok(window(args, &Trace::default())?.map(|(from, until)| Period::between(from, until)))
+
+    // `--verbose` lists each change of a state, which shows only against the earlier states.
+    let Some((from, until)) = window(args, &Trace::default())? else { return Ok(None) };
+    Ok(Some(Period::between(if app.style.verbose { Time::ZERO } else { from }, until)))
 }
 
 /// The period of which every step is listed.

@@ -189,11 +189,7 @@ impl Batch<'_> {
         for name in &args.show.measures {
             runner.measure(name);
         }
-        if app.style.quiet
-            && !app.is_json()
-            && args.views.is_empty()
-            && args.measures.is_none()
-        {
+        if app.style.quiet && !app.is_json() && args.views.is_empty() && args.measures.is_none() {
             runner.leave_out_costs();
         }
         let store = FailureStore::new(&runner, &source.text, &args.failures.folder)

@@ -99,9 +99,14 @@ impl Views {
             return Ok(());
         }
 
-        // The states of the nodes take much room, so a trace alone does not ask for them.
-        let show = self.report.path.is_some() || !self.export.is_empty();
-        let extras = Extras::traced(TraceDetail::states_if(show));
+        // The states of the nodes take much time and room, so record them only for a file that shows them.
+        let mut forms = self.export.iter().filter_map(|export| export::form(&export.form));
+        let detail = if self.report.path.is_some() || forms.any(|form| form.has_states) {
+            TraceDetail::States
+        } else {
+            TraceDetail::Operations
+        };
+        let extras = Extras::traced(detail);
         record(runner, case, extras, origin, reproduce, |run| self.write(app, run, origin, name))
     }
 

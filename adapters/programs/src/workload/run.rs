@@ -162,7 +162,7 @@ fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
         recovery: Recovery::new(scope(job, workload, cluster), workload, accounts, last_try),
         bank: Bank::new(balance),
         reads_mostly,
-        recorded: (job.extras.trace == harness::TraceDetail::States).then(BTreeMap::new),
+        recorded: (job.extras.trace >= harness::TraceDetail::Operations).then(BTreeMap::new),
         seed: job.seed,
         workload,
         topology,

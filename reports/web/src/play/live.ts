@@ -63,6 +63,10 @@ export function forTests(session: () => Session): Record<string, unknown> {
     stops: () => session().stops.map((stop) => stop.at),
     scenario: () => session().scene.scenario,
     runs: () => session().runs,
+    hasSteps: () => {
+      const { scene, time } = session();
+      return scene.shown.from <= time && time < (scene.shown.until ?? Infinity);
+    },
     digest: () => session().scene.run.page.head.digest,
     goTo: (time: number) => {
       session().play(false);
