@@ -102,6 +102,7 @@ mod play;
 mod playground;
 mod products;
 mod released;
+mod replays;
 mod retries;
 mod sandbox;
 mod sequence_diagrams;

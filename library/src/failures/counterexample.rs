@@ -111,6 +111,7 @@ pub fn at_step(
     let Some(index) = trace.steps.iter().position(|traced| traced.number == step) else {
         return Err(format!("this run has the steps 1 to {}; choose one of them", outcome.steps));
     };
+    assert!(trace.detailed().contains(&index), "each number of a step has one step in a trace");
     let text = reports::steps::states_before(&trace, index, case.nodes, layout);
     Ok((outcome, text))
 }

@@ -142,7 +142,8 @@ fn table_of(summary: &Summary, shown: &[Shown<'_>], layout: Layout) -> String {
     }
 
     let per_operation = per_operation(summary);
-    if !per_operation.is_empty() && summary.chosen.is_empty() && summary.small.is_none() {
+    let is_scripted = summary.small.is_some() || summary.listed.is_some();
+    if !per_operation.is_empty() && summary.chosen.is_empty() && !is_scripted {
         let text = format!("Cost of each successful operation: {per_operation}.");
         lines.extend(wrap(&text, layout.width - 2).iter().map(|line| format!("  {line}")));
     }

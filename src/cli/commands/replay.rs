@@ -20,7 +20,7 @@ use protocols::RunOutput;
 use reports::known::{Kind, Known};
 use reports::{Colour, counterexample, json, junit, steps};
 use runner::failure::Failure;
-use runner::run::{Case, Runner};
+use runner::run::{Case, Extras, Runner};
 use sim_core::judge::{Check, Judgement, Source, State, judge};
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
@@ -384,8 +384,13 @@ fn show_step(
         app.warn("this run differs from the recorded one; run `replay` without --step to see why");
     }
 
+    // The verdict is that of any replay. The costs of a small run, which it can depend on, need another execution.
     let mut output = RunOutput { outcome, ..RunOutput::default() };
-    runner.complete(case, &mut output, &());
+    if runner.is_small(case, &output.outcome) {
+        output = runner.run_case(case, Extras { costs: true, ..Extras::default() }, &());
+    } else {
+        runner.complete(case, &mut output, &());
+    }
     let outcome = output.outcome;
     let judgement = &judgement(runner, &runner.sum_up_one(case, &outcome), file);
     app.say(&if app.is_json() { json::judged(&outcome, judgement) } else { nodes });

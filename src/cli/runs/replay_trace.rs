@@ -6,7 +6,7 @@ use protocols::RunOutput;
 use reports::counterexample;
 use runner::failure::Failure;
 use runner::run::{Case, Extras, Runner, TraceDetail};
-use sim_core::outcome::{Outcome, Verdict};
+use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::trace::{Period, Trace};
 use sim_core::{Span, Time};
 
@@ -36,10 +36,13 @@ pub(crate) fn run(
     }
 
     // An outline is enough for the timeline of a run that passes.
-    let mut first = match listed {
-        Some(period) => in_detail(period),
-        None => runner.run_case(case, Extras::traced(TraceDetail::Outline), &()),
+    let extras = match listed {
+        Some(period) => {
+            Extras { period, ..Extras::traced(TraceDetail::states_if(app.style.verbose)) }
+        }
+        None => Extras::traced(TraceDetail::Outline),
     };
+    let mut first = runner.run_case(case, extras, &());
     if runner.is_small(case, &first.outcome) {
         return in_detail(Period::ALL);
     }
@@ -63,19 +66,22 @@ fn end_of_counterexamples(
     trace: &mut Trace,
     failure: Option<&Failure>,
 ) -> Option<Time> {
-    let has_violation = outcome.findings.iter().any(|finding| finding.verdict == Verdict::Broken);
-    if outcome.has_known_failure() || has_violation && app.style.verbose {
-        return Some(Time::NEVER);
-    }
-    if !has_violation {
-        return None;
+    // A violation without a step is about the run as a whole.
+    let end_of = |finding: &Finding| match (finding.step, finding.at) {
+        (Some(_), Some(at)) if !app.style.verbose => at + AFTERMATH,
+        _ => Time::NEVER,
+    };
+
+    // Only the first known failure, or the leading violation, has a counterexample.
+    let known = outcome.known_failures().map(|(_, finding)| finding);
+    let first_known = known.min_by_key(|finding| finding.at.unwrap_or(Time::NEVER));
+    if outcome.findings.iter().all(|finding| finding.verdict != Verdict::Broken) {
+        return first_known.map(end_of);
     }
 
-    // Only the leading violation has a counterexample. One without a step is about the run as a whole.
     if let Some(failure) = failure {
         trace.details.lead = Some(failure.verdict.property.clone());
     }
     counterexample::choose_lead(outcome, trace, &runner.sum_up_one(case, outcome));
-    let lead = counterexample::lead(outcome, trace)?;
-    Some(lead.at.filter(|_| lead.step.is_some()).map_or(Time::NEVER, |at| at + AFTERMATH))
+    first_known.into_iter().chain(counterexample::lead(outcome, trace)).map(end_of).max()
 }

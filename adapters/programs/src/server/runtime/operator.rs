@@ -67,7 +67,34 @@ impl Operator {
                 let grace = *grace;
                 self.upgrades.push(Upgrade { nodes: hit.collect(), to, grace, starts: None });
             }
-            _ => {}
+
+            // The world, or another part of the machine, carries these out.
+            Fault::Crash { .. }
+            | Fault::Restart { .. }
+            | Fault::Pause { .. }
+            | Fault::SlowNode { .. }
+            | Fault::Cut { .. }
+            | Fault::Loss { .. }
+            | Fault::Delay { .. }
+            | Fault::Duplicate { .. }
+            | Fault::Reorder { .. }
+            | Fault::Corrupt { .. }
+            | Fault::SlowDisk { .. }
+            | Fault::FullDisk { .. }
+            | Fault::LyingSync { .. }
+            | Fault::BitRot { .. }
+            | Fault::ClockJump { .. }
+            | Fault::ClockDrift { .. }
+            | Fault::Lie { .. }
+            | Fault::BigMac { .. }
+            | Fault::Twins { .. }
+            | Fault::Hold { .. }
+            | Fault::Kill { .. }
+            | Fault::IoError { .. }
+            | Fault::Damage { .. }
+            | Fault::Timeout { .. }
+            | Fault::Reset { .. }
+            | Fault::HoldConnection { .. } => {}
         }
     }
 
