@@ -43,6 +43,7 @@ FEATURES = {
 class Cost:
     seconds: float
     megabytes: float
+    has_failed: bool = False
 
 
 @dataclass(frozen=True)
@@ -67,7 +68,8 @@ class Bench:
                 if os.waitstatus_to_exitcode(status) not in (0, 1):
                     errors.seek(0)
                     sys.exit(f"`{arguments}` gave no verdict:\n{errors.read().decode()}")
-            costs.append(Cost(usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024))
+            seconds = usage.ru_utime + usage.ru_stime
+            costs.append(Cost(seconds, usage.ru_maxrss / 1024, has_failed=status != 0))
 
             # A saved failure would run again before the next command.
             for saved in ("failures", "regressions"):
@@ -129,6 +131,8 @@ def commands(bench: Bench, table: Table) -> None:
 
             if bug is not None:
                 plain = bench.measure(f"run s.toml -q --bug {bug}")
+                if not plain.has_failed:
+                    sys.exit(f"the scenario no longer shows {bug}")
                 cost = bench.measure(f"replay s.toml --seed 0 --bug {bug}")
                 table.add(f"{protocol}: replay of a failure", cost, plain)
 

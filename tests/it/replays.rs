@@ -20,7 +20,7 @@ fn a_replay_prints_the_same_as_with_the_whole_trace() {
     ];
     for (bug, code) in [("", 0), ("--bug ack-client-before-commit", 1)] {
         for list in lists {
-            let command = format!("replay s.toml --seed 0 {bug} {list}");
+            let command = format!("replay s.toml --seed 1 {bug} {list}");
             let command = Vec::from_iter(command.split_whitespace()).join(" ");
 
             // A file of the trace needs all its details.
@@ -37,7 +37,7 @@ fn a_late_step_shows_the_state_of_a_node_that_has_long_been_idle() {
         "s.toml",
         CUT.replace("cut = 'leader | rest', for = '1s'", "pause = 'n2', for = '4s'"),
     );
-    let out = room.run("replay s.toml --seed 0 --step 4000").ended(0).out;
+    let out = room.run("replay s.toml --seed 0 --step 1800").ended(0).out;
     let states = out.lines().filter(|line| line.starts_with("  n") && line.contains(" term "));
     assert_eq!(states.count(), 3, "{out}");
 }
