@@ -184,13 +184,16 @@ def rust(bench: Bench, table: Table) -> None:
 
     def build(command: str) -> str:
         arguments = ["cargo", *command.split(), "--quiet", "--message-format", "json"]
+        arguments += ["--target-dir", str(ROOT / "target/overhead")]
         lines = subprocess.check_output(arguments, cwd=bench.folder, text=True).splitlines()
         return str(
             next(filter(None, (json.loads(line).get("executable") for line in reversed(lines))))
         )
 
     test, command = build("test --no-run"), build("build")
-    bench.write('title = "Overhead"\nprotocol = "abd"\nnodes = [3, 4, 5]\nnemesis.swarm = true\n')
+    bench.write(
+        'title = "Overhead"\nprotocol = "abd"\nnodes = { any = [3, 4, 5] }\nduration = "12s"\nclients.count = 3\nnemesis.swarm = true\n'
+    )
     for scale in SCALES:
         seeds = str(100 * scale)
         plain = bench.measure(f"run s.toml -q --seeds {seeds}", command)
