@@ -100,7 +100,7 @@ impl Views {
         }
 
         // The states of the nodes take much time and room, so record them only for a file that shows them.
-        let mut forms = self.export.iter().filter_map(|export| export::form(&export.form));
+        let mut forms = self.export.iter().filter_map(|export| export::form(export.form));
         let detail = if self.report.path.is_some() || forms.any(|form| form.has_states) {
             TraceDetail::States
         } else {
