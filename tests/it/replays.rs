@@ -64,3 +64,13 @@ fn scripted_requests_have_no_average_cost() {
     let out = room.run("fuzz s.toml --seeds 2").ended(0).out;
     assert!(out.contains("HOLDS") && !out.contains("Cost of each successful operation"), "{out}");
 }
+
+#[test]
+fn a_list_has_the_texts_of_a_moment_with_thousands_of_steps() {
+    let room = Room::new();
+    room.write("s.toml", "title = 'T'\nprotocol = 'epidemic'\nnodes = 2100\nduration = '1ms'\n");
+    let command = "replay s.toml --seed 0 --until 1";
+    let whole = room.run(&format!("{command} --trace whole.jsonl")).out;
+    assert!(whole.contains("n2100"), "the first moment has the start of each node");
+    assert!(room.run(command).out == whole);
+}

@@ -28,7 +28,7 @@ use sim_core::trace::{Period, Trace};
 use sim_core::{Span, Time};
 use std::path::{Path, PathBuf};
 
-/// `--until STEP` also lists the later steps of the same moment. This many of them have their details.
+/// `--until STEP` also lists the later steps of the same moment. One execution is enough for this many.
 const SAME_TIME: usize = 2_000;
 
 /// Replays each failure, or a seed of each scenario.
@@ -387,7 +387,8 @@ fn show_step(
     // The verdict is that of any replay. The costs of a small run, which it can depend on, need another execution.
     let mut output = RunOutput { outcome, ..RunOutput::default() };
     if runner.is_small(case, &output.outcome) {
-        output = runner.run_case(case, Extras { costs: true, ..Extras::default() }, &());
+        let again = runner.run_case(case, Extras { costs: true, ..Extras::default() }, &());
+        output = replay_trace::better_of(output, again);
     } else {
         runner.complete(case, &mut output, &());
     }

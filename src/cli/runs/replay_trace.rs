@@ -43,8 +43,8 @@ pub(crate) fn run(
         None => Extras::traced(TraceDetail::Outline),
     };
     let mut first = runner.run_case(case, extras, &());
-    if runner.is_small(case, &first.outcome) {
-        return in_detail(Period::ALL);
+    if runner.is_small(case, &first.outcome) || cuts_list_short(args, &first) {
+        return better_of(first, in_detail(Period::ALL));
     }
 
     // A counterexample can need any step before its violation.
@@ -53,8 +53,24 @@ pub(crate) fn run(
     else {
         return first;
     };
-    drop(first);
-    in_detail(Period::between(Time::ZERO, listed.map_or(end, |listed| listed.until.max(end))))
+    let end = listed.map_or(end, |listed| listed.until.max(end));
+    better_of(first, in_detail(Period::between(Time::ZERO, end)))
+}
+
+/// The second execution of a case, which has more details. But a user's code may not be deterministic, and then a
+/// violation of the first one must not get lost.
+pub(crate) fn better_of(first: RunOutput, second: RunOutput) -> RunOutput {
+    let is_same_run = first.outcome.digest == second.outcome.digest;
+    if !is_same_run && first.outcome.verdict() > second.outcome.verdict() { first } else { second }
+}
+
+/// Whether the details end before the last step that `--until STEP` lists, which is the last one of that moment.
+fn cuts_list_short(args: &Replay, output: &RunOutput) -> bool {
+    let last_step = args.until.as_ref().and_then(|until| until.parse::<u64>().ok());
+    let (Some(last_step), Some(trace)) = (last_step, &output.trace) else { return false };
+    let Some(first_without) = trace.steps.get(trace.detailed().end) else { return false };
+    let listed = trace.steps.iter().take_while(|step| step.number <= last_step);
+    listed.last().is_some_and(|last| last.at == first_without.at)
 }
 
 /// The time up to which the counterexamples of a run need details. None if nothing has failed.
