@@ -113,6 +113,9 @@ pub struct Extras {
     pub coverage: bool,
     /// Whether to record what happens to single messages, and which operations clients call.
     pub random_events: bool,
+    /// Whether to record the moments at which faults can aim. Unmodified programs then stop at their crash points, which
+    /// is the one exception: it changes their run.
+    pub moments: bool,
     /// The step before which a debugger can stop. It needs [`DigestDetail::EachStep`].
     pub breakpoint: Option<u64>,
     /// Which results further executions must confirm.

@@ -213,6 +213,7 @@ fn judge(
     // Add the verdicts on safety, which the observers have checked at every step.
     let mut findings = Findings::new(job, rules, sim);
     findings.safety();
+    findings.rules_of_nodes();
     findings.panic(execution.panic);
     if execution.ended.at_limit && flood::is_flooded(sim, job, rules) {
         findings.flood();

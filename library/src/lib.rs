@@ -95,6 +95,7 @@
 #[cfg(feature = "recorded")]
 #[doc(inline)]
 pub use ::recorded::{self, Recorder, check};
+pub use sim_core::marks::{always, point, rarely, sometimes};
 pub use testing::{Explore, Fuzz, explore, fuzz};
 
 pub use protocols;

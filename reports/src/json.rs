@@ -140,6 +140,7 @@ fn whole(summary: &Summary) -> Run {
         no_effect: summary.no_effect.clone(),
         digest: hex(summary.digest),
         hunt: summary.hunt.clone(),
+        aimed: summary.aimed,
     }
 }
 

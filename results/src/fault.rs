@@ -262,6 +262,16 @@ pub enum Fault {
         /// How long it still waits after that.
         longer: Option<SpanRange>,
     },
+    /// `rarely` returns true in the code of these nodes.
+    #[non_exhaustive]
+    RareChoice {
+        /// The nodes.
+        nodes: Targets,
+        /// The name of the choice. None: all choices.
+        name: Option<String>,
+        /// The share of the calls that return true.
+        rate: Chance,
+    },
 }
 
 /// What a Byzantine node does to its messages. Each behaviour is a kind of fault of its own, so that promises, random

@@ -144,6 +144,10 @@ pub struct Run {
     /// What the search covered, if this is the summary of a search.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hunt: Option<Hunt>,
+    /// How far the aimed faults have got. Left out if no run has aimed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub aimed: Option<crate::moments::Aimed>,
     /// The latency by site. Left out unless the network has sites.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[doc(hidden)]

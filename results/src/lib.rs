@@ -49,6 +49,8 @@ pub mod logs;
 pub mod matrix;
 pub mod measure;
 pub mod measured;
+#[doc(hidden)]
+pub mod moments;
 mod notes;
 #[doc(hidden)]
 pub mod outage;

@@ -159,6 +159,12 @@ pub struct FaultLog {
     /// What the faults of real servers have hit.
     #[doc(hidden)]
     pub hits: Vec<crate::cause::Hit>,
+    /// The moments of the run, if it has recorded them.
+    #[doc(hidden)]
+    pub seen: crate::moments::Seen,
+    /// The pairs of a moment and a fault, if the run has aimed.
+    #[doc(hidden)]
+    pub pairs: crate::moments::Pairs,
 }
 
 /// What lies behind the counts and the samples of a run.
@@ -202,6 +208,8 @@ pub struct ProgramRun {
     pub is_real_time: bool,
     /// When real servers had started, so that random faults could occur.
     pub started_at: Option<Time>,
+    /// The file names of the programs or scripts of each server that has several.
+    pub programs: Vec<(crate::NodeId, String)>,
     /// The questions that rehearsals of real servers have answered for this run.
     pub fault_free_runs: Vec<(String, bool)>,
     /// Whether a test cannot pass even without faults, so that other seeds would show nothing new.

@@ -146,6 +146,10 @@ pub struct Summary {
     pub digest: u64,
     /// The coverage of a search for failures, if this is the summary of one.
     pub hunt: Option<Hunt>,
+    /// How far the aimed faults have got. None if no run has aimed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub aimed: Option<crate::moments::Aimed>,
     /// Whether a program ran in real time. A seed then repeats only the faults.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_real_time: bool,

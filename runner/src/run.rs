@@ -29,6 +29,7 @@ use scenarios::nemesis::{self, ClusterInfo};
 use scenarios::plan;
 use sim_core::fault::{FaultKind, Plan};
 use std::borrow::Cow;
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// One protocol in one scenario.
@@ -47,9 +48,8 @@ pub struct Runner<'a> {
     pub(crate) catalogue: Catalogue,
     external: Option<External>,
     bugs_without_effect: bugs::WithoutEffect,
-    message_types: std::sync::OnceLock<Vec<String>>,
-    /// How long real servers need to start.
-    start_time: std::sync::OnceLock<sim_core::Span>,
+    moments: OnceLock<nemesis::Moments>,
+    start: OnceLock<start::Start>,
     other_seeds: other_seeds::Cache,
     own_protocol: own_protocol::Known,
     /// Whether a report needs the measures of a benchmark.
@@ -183,8 +183,8 @@ impl<'a> Runner<'a> {
             catalogue,
             external,
             bugs_without_effect,
-            message_types: Default::default(),
-            start_time: Default::default(),
+            moments: Default::default(),
+            start: Default::default(),
             other_seeds: Default::default(),
             own_protocol: Default::default(),
             is_benchmark: false.into(),
@@ -266,23 +266,29 @@ impl<'a> Runner<'a> {
 
     /// Draws the inputs of a seed.
     ///
-    /// The faults are drawn for the options without the planted bugs, because a bug must not change which faults occur.
-    /// Settings that would hide the bugs are changed before. So the same faults occur in a run without the bugs but
-    /// with these settings.
+    /// The faults are drawn for the options without the planted bugs, so that a bug does not change what is promised.
+    /// Settings that would hide the bugs are changed before. Only aimed faults depend on a bug, through the moments
+    /// that it causes.
     pub fn case(&self, seed: u64) -> Case<'a> {
         self.monitored_case(seed, &())
     }
 
-    /// The monitor can cancel the run that measures the start of servers.
+    /// The monitor can cancel the probes, and the run that measures the start of servers.
     fn monitored_case(&self, seed: u64, monitor: &dyn Monitor) -> Case<'a> {
-        let mut case = self.sample_case(seed);
-        self.aim(&mut case);
+        let mut case = self.drawn_case(seed, Some(monitor));
         self.replace_leader(&mut case);
         self.avoid_fatal_crashes(&mut case);
         let start = self.start_of(&case, monitor);
         self.move_behind_start(&mut case, start);
         self.add_other_seeds(&mut case, start);
         case
+    }
+
+    /// The case of a seed with its faults. Without a monitor, nothing runs for this, so no fault aims.
+    fn drawn_case(&self, seed: u64, monitor: Option<&dyn Monitor>) -> Case<'a> {
+        let case = self.case_with_nodes(seed);
+        let plan::Drawn { plan, aims, .. } = self.draw(&case, monitor);
+        self.with_warm_up(Case { plan, aims, ..case })
     }
 
     /// The case of an input, for which nothing is drawn.
@@ -341,6 +347,7 @@ impl<'a> Runner<'a> {
             load: subject.load.clone(),
             nodes: 0,
             plan: Plan::default(),
+            aims: Default::default(),
             mode: RunMode::Full,
             foreign: ForeignInputs { first_random_fault, ..ForeignInputs::default() },
             scenario,
@@ -422,11 +429,8 @@ impl<'a> Runner<'a> {
         is_own.then(|| self.protocol.info().type_name.to_owned())
     }
 
-    /// Like [`case`](Self::case), but without the changes to the faults for which a program must run first.
+    /// Like [`case`](Self::case), but without the changes to the faults for which the system must run first.
     pub fn sample_case(&self, seed: u64) -> Case<'a> {
-        let mut case = self.case_with_nodes(seed);
-        let cluster = self.cluster(&case);
-        case.plan = plan::with_patterns(&case.scenario, cluster, &case.options, seed, None).0;
-        self.with_warm_up(case)
+        self.drawn_case(seed, None)
     }
 }

@@ -28,6 +28,7 @@ use sim_core::fault::FaultKind;
 use sim_core::judge::{self, Check, Excuse};
 use sim_core::latency::SiteLatency;
 use sim_core::measure::{Measure, with_own};
+use sim_core::moments::Pairs;
 use sim_core::outcome::{Evidence, Finding, Notes, Outcome, Rule, Samples, Verdict};
 use sim_core::requests::Route;
 use sim_core::summary::{
@@ -101,6 +102,8 @@ pub struct SummaryBuilder {
     /// Why faults had no effect, and how often.
     #[serde(default)]
     no_effect: Reasons,
+    #[serde(default, skip_serializing_if = "Pairs::is_empty")]
+    pairs: Pairs,
     /// Why properties were not judged, with the first seed in which this happened.
     #[serde(default)]
     reasons: BTreeMap<String, (u64, String)>,
@@ -561,6 +564,7 @@ impl SummaryBuilder {
             bugs_without_effect: self.bugs_without_effect.iter().cloned().collect(),
             warnings: self.sum_up_warnings(runner),
             notes: self.notes.clone(),
+            aimed: self.pairs.count(),
 
             // These are filled in below, or by the caller.
             untested: Vec::new(),

@@ -7,7 +7,9 @@
 //! | [`plan`] | the faults of one seed, with all their times |
 //! | [`nemesis`] | random faults |
 //! | [`library`] | the scenarios that ship with splitbrain |
+//! | [`default_swarm`] | the search for a protocol without such a scenario |
 
+pub mod default_swarm;
 pub mod edit;
 pub mod format;
 pub mod library;

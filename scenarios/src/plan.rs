@@ -4,7 +4,7 @@
 //! Removing one fault or one repetition therefore changes no other, so a failure can be shrunk fault by fault.
 
 use crate::format::{Count, FaultLine, LineLasts, Scenario, Wait};
-use crate::nemesis::{self, ClusterInfo, Profile, Setup};
+use crate::nemesis::{self, Aims, ClusterInfo, Draft, Probe, Profile, Setup};
 use crate::services::Hosts;
 use harness::{DynProtocol, Options};
 use sim_core::fault::{FaultId, Lasts, Moment, Plan, PlannedFault};
@@ -39,18 +39,27 @@ pub fn draw(
         seed,
         None,
     )
-    .0
+    .plan
 }
 
-/// Returns the faults of one seed, with the name and the description of each pattern that its nemesis has drawn.
-/// `message_types` runs a program to learn the types of its messages.
+/// The faults of one seed, and how its nemesis has drawn them.
+pub struct Drawn {
+    /// The faults.
+    pub plan: Plan,
+    /// The name and the description of each pattern.
+    pub patterns: Vec<(&'static str, &'static str)>,
+    /// The faults that aim at a moment.
+    pub aims: Aims,
+}
+
+/// Draws the faults of one seed. Without a probe, none of them aims.
 pub fn with_patterns(
     scenario: &Scenario,
     cluster: ClusterInfo<'_>,
     with_bugs: &Options,
     seed: u64,
-    message_types: Option<&dyn Fn() -> Vec<String>>,
-) -> (Plan, Vec<(&'static str, &'static str)>) {
+    probe: Option<&dyn Probe>,
+) -> Drawn {
     // The written faults come first, with nodes in place of the names of services.
     let stream = key(seed, Stream::Plan);
     let mut heal = Time(scenario.duration.0);
@@ -60,18 +69,20 @@ pub fn with_patterns(
     hosts.resolve(&mut faults);
 
     let mut patterns = Vec::new();
+    let mut aims = Aims::default();
     if let Some(settings) = &scenario.nemesis
         && !is_first_look(scenario, &cluster, seed)
     {
         // Draw the random faults. After a warm-up, they and the healing come that much later.
         let settings = &nemesis::long::nemesis(settings, scenario, &cluster, seed);
         let mut setup = Setup::new(settings, cluster, Some(scenario));
-        setup.message_types = message_types;
+        setup.probe = probe;
         let profile = Profile::of(&setup, seed);
         patterns = profile.patterns();
 
         let warm_up = profile.warm_up().unwrap_or_default();
-        let mut random = profile.faults(first_random(scenario));
+        let mut random;
+        (random, aims) = profile.faults(first_random(scenario));
         for planned in &mut random {
             planned.at = planned.at + warm_up;
         }
@@ -85,7 +96,20 @@ pub fn with_patterns(
         nemesis::no_disk::apply(&mut random, scenario, &cluster, seed);
         faults.append(&mut random);
     }
-    (Plan { faults, messages: scenario.messages.clone(), heal }, patterns)
+    Drawn { plan: Plan { faults, messages: scenario.messages.clone(), heal }, patterns, aims }
+}
+
+/// The faults of the run from which a search learns its [`Moments`](nemesis::Moments).
+pub fn of_probe(scenario: &Scenario, cluster: ClusterInfo<'_>, with_bugs: &Options) -> Plan {
+    let mut faults = Vec::new();
+    if let Some(settings) = &scenario.nemesis {
+        faults =
+            Draft::probe(&Setup::new(settings, cluster, Some(scenario)), first_random(scenario));
+        let hosts = Hosts::of(scenario, cluster.words, with_bugs, cluster.nodes);
+        nemesis::spare::apply(&mut faults, &hosts.spared(scenario), &cluster, 0);
+        nemesis::no_disk::apply(&mut faults, scenario, &cluster, 0);
+    }
+    Plan { faults, messages: Vec::new(), heal: Time(scenario.duration.0) }
 }
 
 /// Lets the nodes that would stay down for ever restart when all faults heal.

@@ -17,6 +17,7 @@ use crate::drive::stable::add;
 use crate::fact::{Claim, Fact};
 use crate::files::FileSystem;
 use crate::foreign::{Foreign, ForeignEffect, is_foreign};
+use crate::marks;
 use crate::process::{NodeId, Op, Process, Reply};
 use crate::random::Rng;
 use crate::seal::{Seal, Spoiled};
@@ -430,6 +431,26 @@ impl<P: Process> Context<P> {
     /// history contains it from now on. Call this before the operation can take effect anywhere.
     pub fn propose(&mut self, id: RequestId, op: Op<P>) {
         self.effects.push(Effect::Propose { id, op });
+    }
+
+    /// States a rule that must be true each time; see [`marks::always`].
+    #[track_caller]
+    pub fn always(&self, is_true: bool, name: &'static str) {
+        marks::always(is_true, name);
+    }
+    /// States a condition that must be true in at least one run; see [`marks::sometimes`].
+    #[track_caller]
+    pub fn sometimes(&self, is_true: bool, name: &'static str) {
+        marks::sometimes(is_true, name);
+    }
+    /// Names this step as a moment at which faults can aim; see [`marks::point`].
+    pub fn point(&self, name: &'static str) {
+        marks::point(name);
+    }
+    /// Whether to take a path that is correct but unusual; see [`marks::rarely`].
+    #[inline]
+    pub fn rarely(&self, name: &'static str) -> bool {
+        marks::rarely(name)
     }
 
     /// Whether [`narrate`] records anything.

@@ -6,11 +6,13 @@ use crate::foreign::KindNames;
 pub use crate::holdup::Holdup;
 use crate::holdup::Longest;
 use crate::injection::{ByzantineNodes, Schedule};
+use crate::marks::Marks;
 use crate::network::Network;
 use crate::process::NodeId;
 use crate::random::{Rng, Stream, key};
 use crate::settings::Settings;
 use crate::time::{Span, Time};
+use crate::world::learn::Learner;
 
 /// The time, the network, the faults and the random numbers of a world.
 #[derive(Clone, Debug)]
@@ -22,6 +24,9 @@ pub struct Environment {
     pub(crate) faults: Schedule,
     pub(crate) fault_counts: FaultCounts,
     pub(crate) byzantine_nodes: ByzantineNodes,
+    pub(crate) marks: Marks,
+    /// Only a run that records its moments has one.
+    pub(crate) learner: Option<Box<Learner>>,
     pub(crate) drift: u64,
     pub(crate) now: Time,
     /// What a correct wall clock shows at the start.
@@ -130,6 +135,8 @@ impl Environment {
             earlier_drifts: Vec::new(),
             fault_counts: FaultCounts::default(),
             byzantine_nodes: ByzantineNodes::default(),
+            marks: Marks::default(),
+            learner: None,
             backlog: None,
             slowest_sync: Longest::default(),
             panicked: None,

@@ -19,6 +19,7 @@ pub use crate::network::delay::Delays;
 use crate::process::{NodeId, Process};
 use crate::service::Request;
 use crate::time::Time;
+use crate::trace::variant_name::VariantName;
 use serde::{Serialize, Serializer};
 use std::borrow::Cow;
 use std::cell::{RefCell, RefMut};
@@ -216,7 +217,31 @@ pub(crate) fn kind_of<P: Process>(message: &P::Message) -> usize {
     {
         return KindNames::of::<P>().number(&name).unwrap_or_default();
     }
+    if const { has_variant_kinds::<P>() }
+        && let Some(name) = VariantName::of(message)
+    {
+        return undeclared_number(name.as_str());
+    }
     P::kind(message)
+}
+
+/// Whether the kinds of message are the variants of their type, because the protocol declares none.
+pub(crate) const fn has_variant_kinds<P: Process>() -> bool {
+    !is_foreign::<P>() && matches!(P::KINDS, [only] if matches!(only.as_bytes(), b"message"))
+}
+
+/// The number of the kind `message` among variants, which stands for all of them.
+pub(crate) const ANY_KIND: usize = usize::MAX;
+
+/// Whether a message of this kind is of the kind that a fault names.
+#[inline(always)]
+pub(crate) fn is_kind(wanted: usize, kind: usize) -> bool {
+    wanted == kind || wanted == ANY_KIND
+}
+
+/// A kind that is not declared has its hash as its number, so that no table must grow during a run.
+fn undeclared_number(name: &str) -> usize {
+    (text_hash(name) as u32 | 1 << 31) as usize
 }
 
 /// The kinds of message of a protocol.
@@ -225,26 +250,33 @@ pub(crate) struct KindNames {
     declared: &'static [&'static str],
     /// For foreign code, any other name can be a kind, too.
     is_foreign: bool,
+    are_variants: bool,
 }
 
 impl KindNames {
     pub(crate) const fn of<P: Process>() -> KindNames {
-        KindNames { declared: P::KINDS, is_foreign: is_foreign::<P>() }
+        KindNames {
+            declared: P::KINDS,
+            is_foreign: is_foreign::<P>(),
+            are_variants: has_variant_kinds::<P>(),
+        }
     }
 
     #[cfg(test)]
     pub fn named(declared: &'static [&'static str]) -> KindNames {
-        KindNames { declared, is_foreign: false }
+        KindNames { declared, is_foreign: false, are_variants: false }
     }
 
     pub(crate) fn is_foreign(self) -> bool {
         self.is_foreign
     }
 
-    /// A kind that is not declared has its hash as its number, so that no table must grow during a run.
     pub(crate) fn number(self, name: &str) -> Option<usize> {
+        if self.are_variants {
+            return Some(if name == "message" { ANY_KIND } else { undeclared_number(name) });
+        }
         let declared = self.declared.iter().position(|kind| *kind == name);
-        declared.or_else(|| self.is_foreign.then(|| (text_hash(name) as u32 | 1 << 31) as usize))
+        declared.or_else(|| self.is_foreign.then(|| undeclared_number(name)))
     }
 }
 
@@ -306,6 +338,9 @@ impl<T> Serialize for Shared<T> {
 
 /// Why a fault has no effect that [`Foreign::is_too_early`] leaves out.
 pub const TOO_EARLY: &str = "the cluster had not served yet";
+
+/// The name of the one random fault that may hit the start of servers.
+pub const DURING_START: &str = "first-start";
 
 /// The event of [`Foreign::is_at_crash_point`]. A part of the name of a point can follow it.
 pub const CRASH_POINT: &str = "crash-point";

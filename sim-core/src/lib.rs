@@ -5,7 +5,7 @@
 //!
 //! | modules | contents |
 //! |---|---|
-//! | [`process`] [`context`] [`service`] [`seal`] [`fact`] [`policy`] | the interface between a protocol and the simulator |
+//! | [`process`] [`context`] [`service`] [`seal`] [`fact`] [`marks`] [`policy`] | the interface between a protocol and the simulator |
 //! | [`world`] [`environment`] [`nodes`] [`settings`] | the simulated system |
 //! | [`foreign`] [`files`] | what adapters need to run code that was not written for the simulator |
 //! | [`fault`] | the faults that can occur |
@@ -25,6 +25,7 @@ pub mod files;
 pub mod foreign;
 pub mod history;
 pub mod invariant;
+pub mod marks;
 pub mod measure;
 pub mod node_set;
 pub mod nodes;
@@ -38,8 +39,8 @@ pub mod service;
 pub mod settings;
 pub mod sorted;
 pub mod topology;
-pub use injection::never_acts;
-pub use results::{latency, outage, requests};
+pub use injection::{SENDS_UNSYNCED, STORES, never_acts};
+pub use results::{latency, moments, outage, requests};
 #[doc(hidden)]
 pub mod sites;
 pub mod trace;

@@ -201,6 +201,8 @@ pub struct Turn {
     pub point: Option<Point>,
     /// The names for which `stop_processes` has found no process.
     pub missing_processes: Vec<String>,
+    /// If processes have started a program or ended: the names of all programs that run now, each with its job.
+    pub programs: Option<Vec<(Job, String)>>,
     /// The jobs of `exits` that have died of SIGSEGV.
     pub segfaults: Vec<Job>,
     /// The processes that have crashed, each with its job and a line about its stack.

@@ -54,7 +54,7 @@ pub(crate) struct Cache {
 fn list_tolerated_faults(model: Option<&dyn DynProtocol>) -> Vec<FaultKind> {
     // Leave out the faults of synced data: no server can keep what its disk has lost after a sync.
     let counts = |kind: &FaultKind| {
-        *kind != FaultKind::Timeout && !kind.is_lie() && kind.disturbs() != Disturbs::SyncedData
+        !kind.is_own_behaviour() && !kind.is_lie() && kind.disturbs() != Disturbs::SyncedData
     };
     let mut kinds = Vec::from_iter(FaultKind::ALL.into_iter().filter(counts));
 

@@ -243,10 +243,26 @@ impl ProtocolInfo {
         needs_lies && self.lies.is_empty() && !self.is_foreign
     }
 
+    /// Whether a kind of message can have any name, because only a run shows the kinds.
+    #[doc(hidden)]
+    pub fn has_undeclared_kinds(&self) -> bool {
+        self.is_foreign || self.kinds == ["message"]
+    }
+
+    /// Whether its nodes are Rust code, which can state rules, points and rare choices.
+    #[doc(hidden)]
+    pub fn has_marks(&self) -> bool {
+        !self.adapter.runs_servers() && !self.adapter.has_unknown_messages()
+    }
+
     /// Why a kind of fault cannot be injected. None if it can.
     pub fn refuses(&self, kind: FaultKind) -> Option<&'static str> {
         if kind == FaultKind::Timeout && !self.has_election_timer {
             return Some("it declares no timer that starts an election");
+        }
+
+        if kind == FaultKind::RareChoice && !self.has_marks() {
+            return Some("only Rust code can call `rarely`");
         }
 
         let is_taken = kind == FaultKind::IoError && self.adapter.takes_io_errors();
@@ -278,6 +294,6 @@ fn events(kinds: &[&str]) -> Vec<String> {
     let facts = Fact::EVENTS.iter().map(|&event| event.to_owned());
     let sends = kinds.iter().map(|kind| ["sends ", kind].concat());
     let receives = kinds.iter().map(|kind| ["receives ", kind].concat());
-    let own = ["syncs", "boots"].map(str::to_owned);
+    let own = ["syncs", "boots", sim_core::STORES, sim_core::SENDS_UNSYNCED].map(str::to_owned);
     facts.chain(own).chain(sends).chain(receives).collect()
 }

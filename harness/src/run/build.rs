@@ -60,6 +60,9 @@ pub(super) fn with_simulation<P: Protocol>(
     if job.extras.random_events {
         world.write_out();
     }
+    if job.extras.moments {
+        world.learn_moments();
+    }
     if job.extras.trace >= TraceDetail::Steps {
         world.narrate();
     }

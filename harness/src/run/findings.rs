@@ -9,7 +9,8 @@ use checkers::model::{HistoryVerdict, TimedViolation};
 use sim_core::Time;
 use sim_core::fault::FaultKind;
 use sim_core::judge::{Check, Excuse};
-use sim_core::outcome::{Evidence, Finding, Verdict};
+use sim_core::marks::RuleState;
+use sim_core::outcome::{Evidence, Finding, Rule, Verdict};
 use sim_core::reason::Reason;
 
 /// The verdicts of a run.
@@ -117,8 +118,7 @@ impl<'a> Findings<'a> {
         // are too many Byzantine nodes, whose messages may cause one.
         let is_always_promised = property == "no-panic" && !exceeded.too_many_byzantine;
         let is_covered = |kind: FaultKind| {
-            // Count `timeout` as covered, because only protocols that tolerate this fault take it.
-            if is_always_promised || kind == FaultKind::Timeout {
+            if is_always_promised || kind.is_own_behaviour() {
                 return true;
             }
             let is_named = promise.is_some_and(|promise| promise.under.contains(&kind));
@@ -300,9 +300,39 @@ impl<'a> Findings<'a> {
         }
     }
 
-    /// Adds the verdict on `no-panic`.
+    /// Adds the rules that the code of the nodes states. Like `no-panic`, they are promised under all faults.
+    pub(crate) fn rules_of_nodes(&mut self) {
+        let env = self.sim.environment();
+        for (name, RuleState { kind, place, was_true, violation }) in env.rules() {
+            // A rule must not take the place of one of the protocol's properties.
+            let is_taken =
+                self.rules.info.properties.contains(&name) || name == super::DETERMINISTIC;
+            let property = if is_taken { format!("the rule '{name}'") } else { name.to_owned() };
+            let rule =
+                Rule::new(kind, super::panics::path_in_crate(place), Some(place.line().into()));
+
+            let finding = match violation {
+                Some((node, at, step)) => {
+                    let why =
+                        format!("{node} found a violation of this rule at `{}`", rule.place());
+                    Finding {
+                        at: Some(at),
+                        step: Some(step),
+                        ..Finding::new(property, Verdict::Broken, why)
+                    }
+                }
+                None if was_true => Finding::new(property, Verdict::Holds, ""),
+                None => Finding::new(property, Verdict::NotJudged, "it was never true"),
+            };
+            self.list.push(Finding { rule: Some(rule), ..finding });
+        }
+    }
+
+    /// Adds the verdict on `no-panic`. The panic of a false `always` counts only for its rule.
     pub(crate) fn panic(&mut self, panicked: Option<Panic>) {
-        let Some(panic) = panicked else {
+        let is_of_rule =
+            || self.sim.environment().rules().iter().any(|(_, it)| it.violation.is_some());
+        let Some(panic) = panicked.filter(|_| !is_of_rule()) else {
             return self.add("no-panic", Verdict::Holds, String::new(), None, None);
         };
         let why = panic.sentence(self.sim.environment());

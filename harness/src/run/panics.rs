@@ -62,11 +62,17 @@ pub fn text_of_panic(payload: &(dyn Any + Send)) -> String {
         .replace('\n', " ")
 }
 
-/// ` at FILE:LINE`. The path starts at the folder of its crate, because the rest differs between computers.
+/// ` at FILE:LINE`.
 pub fn location_of_panic(location: Option<&Location<'_>>) -> String {
-    let Some(location) = location else { return String::new() };
+    location.map_or(String::new(), |location| {
+        format!(" at {}:{}", path_in_crate(location), location.line())
+    })
+}
+
+/// The path of a source file from the folder of its crate, because the rest differs between computers.
+pub(super) fn path_in_crate(location: &Location<'_>) -> String {
     let path = location.file().replace('\\', "/");
     let is_absolute = path.starts_with('/') || path.contains(':');
     let folder = path.rfind("/src/").and_then(|src| path[..src].rfind('/')).filter(|_| is_absolute);
-    format!(" at {}:{}", folder.map_or(&*path, |slash| &path[slash + 1..]), location.line())
+    folder.map_or(&*path, |slash| &path[slash + 1..]).to_owned()
 }

@@ -28,9 +28,9 @@ use super::report::Reporter;
 use protocols::catalogue::Erased;
 use protocols::{Catalogue, DynProtocol, Options, Protocol};
 use runner::campaign::Search;
-use scenarios::format::{self, Count, LineLasts, Nemesis, Scenario, Subject, other_name};
+use scenarios::format::{self, Count, LineLasts, Nemesis, Scenario, other_name};
 use scenarios::nemesis::{ClusterInfo, default_duration};
-use scenarios::plan;
+use scenarios::{default_swarm, plan};
 use sim_core::foreign::is_foreign;
 use sim_core::settings::NetworkSettings;
 use sim_core::{Client, Process, Service, Span, SpanRange};
@@ -46,6 +46,10 @@ pub struct Fuzz<P: Protocol> {
     pub(super) scenario: Scenario,
     /// Whether the user has set the duration.
     has_duration: bool,
+    /// Whether the user has set the number of nodes.
+    has_nodes: bool,
+    /// Whether the values that the seeds draw are those of the default search.
+    has_default_swarm: bool,
     faults: Vec<String>,
     pub(super) bugs: Vec<String>,
     campaign: Campaign,
@@ -53,10 +57,13 @@ pub struct Fuzz<P: Protocol> {
     of: std::marker::PhantomData<fn() -> P>,
 }
 
-/// Prepares a search for failures of a protocol. By default, three nodes and three clients run for twelve seconds on
-/// 200 seeds, under random faults of all kinds that the protocol promises to tolerate. If the protocol may take more
-/// than ten seconds to recover, the runs are proportionally longer. If it tolerates a Byzantine node only in a larger
-/// cluster, it gets that many nodes.
+/// Prepares a search for failures of a protocol. By default, it runs the first 200 seeds of the swarm that the command
+/// `fuzz` searches for a protocol of your own: 3 to 7 nodes on various networks, for twelve seconds, under all kinds of
+/// fault that the protocol promises to tolerate. If the protocol may take more than ten seconds to recover, the runs
+/// are proportionally longer.
+///
+/// A test that chooses its own faults gets the same cluster in each seed: three nodes, or as many as one Byzantine node
+/// needs, with three clients on the default network.
 ///
 /// # Panics
 ///
@@ -77,8 +84,10 @@ where
 
     Fuzz {
         catalogue: only(protocol),
-        scenario: first_scenario(protocol),
+        scenario: first_scenario(only(protocol)),
         has_duration: false,
+        has_nodes: false,
+        has_default_swarm: true,
         faults: Vec::new(),
         bugs: Vec::new(),
         campaign: Campaign::default(),
@@ -94,6 +103,7 @@ where
     /// Sets the number of nodes, which is chosen at random from this range for each seed.
     pub fn nodes(mut self, nodes: RangeInclusive<u32>) -> Self {
         self.scenario.nodes = Count::Any(nodes.collect());
+        self.has_nodes = true;
         self
     }
     /// Sets the options of the protocol.
@@ -145,7 +155,8 @@ where
         let Some(protocol) = protocol else {
             panic!("the catalogue does not list {} as `{name}`", std::any::type_name::<P>());
         };
-        (self.catalogue, self.scenario) = (only(protocol), first_scenario(protocol));
+        (self.catalogue, self.scenario) = (only(protocol), first_scenario(only(protocol)));
+        (self.has_nodes, self.has_default_swarm) = (false, true);
         self
     }
     /// Replaces all settings and the seeds with those of a complete scenario file. Use it for the sections that have no
@@ -167,19 +178,21 @@ where
             Ok(_) => panic!("a search runs one scenario; remove [variants] and [sweep]"),
             Err(problems) => panic!("\n{problems}"),
         };
-        self.has_duration = true;
+        (self.has_duration, self.has_nodes, self.has_default_swarm) = (true, true, false);
         self.campaign.seeds = None;
         self.campaign.seeds_of_file = Some(self.scenario.own_seeds());
         self
     }
     /// Sets the number of clients, and their think time: the wait between a response and the next request.
     pub fn clients(mut self, count: u32, think: SpanRange) -> Self {
+        self.stop_drawing("clients");
         self.scenario.clients.count = count;
         self.scenario.clients.think = think;
         self
     }
     /// Sets the workload by its name, such as `register` for only reads and writes.
     pub fn load(mut self, name: &str) -> Self {
+        self.stop_drawing("clients");
         self.scenario.clients.load = Some(name.to_owned());
         self.scenario.subjects[0].load = None;
         self
@@ -192,6 +205,7 @@ where
     }
     /// Sets the network's behaviour, such as its delays and message loss.
     pub fn network(mut self, network: NetworkSettings) -> Self {
+        self.stop_drawing("network");
         self.scenario.network = network;
         self
     }
@@ -202,6 +216,7 @@ where
     }
     /// Sets the kinds of random faults, and how often they occur.
     pub fn nemesis(mut self, nemesis: Nemesis) -> Self {
+        self.fix_cluster();
         self.scenario.nemesis = Some(nemesis);
         self
     }
@@ -213,13 +228,30 @@ where
     /// fuzz::<Raft<Kv>>().faults(&["at = '1s', hold = 'n1 > n2', for = '2s'", "at = '2s', crash = 'n1'"]).check();
     /// ```
     pub fn faults(mut self, faults: &[&str]) -> Self {
+        self.fix_cluster();
         self.faults.extend(faults.iter().map(ToString::to_string));
         self
     }
     /// Turns the random faults off.
     pub fn without_nemesis(mut self) -> Self {
+        self.fix_cluster();
         self.scenario.nemesis = None;
         self
+    }
+    /// A drawn value would replace the one that the test sets.
+    fn stop_drawing(&mut self, key: &str) {
+        if self.has_default_swarm {
+            self.scenario.swarm.draws.retain(|draw| draw.key != key);
+        }
+    }
+    /// Gives all seeds the same cluster, because the faults that a test chooses are meant for one.
+    fn fix_cluster(&mut self) {
+        if std::mem::take(&mut self.has_default_swarm) {
+            self.scenario.swarm.draws.clear();
+        }
+        if !self.has_nodes {
+            self.scenario.nodes = Count::N(fewest_nodes(self.catalogue.0[0]));
+        }
     }
     /// Plants these bugs of the protocol.
     pub fn bugs(mut self, bugs: &[&str]) -> Self {
@@ -399,21 +431,25 @@ fn only(protocol: &'static dyn DynProtocol) -> Catalogue {
     Catalogue(Box::leak(Box::new([protocol])))
 }
 
-/// The scenario with which a search starts.
-fn first_scenario(entry: &dyn DynProtocol) -> Scenario {
-    let protocol = entry.name().to_owned();
-    let title = format!("{protocol} survives");
-    let subject = Subject { protocol, options: read_options(entry, ""), load: None };
+/// The scenario with which a search starts, for the only protocol of a catalogue.
+fn first_scenario(catalogue: Catalogue) -> Scenario {
+    let protocol = catalogue.0[0];
+    let text = default_swarm::text(protocol);
+    let read = format::read(text.as_bytes(), "the default search", &catalogue);
+    let mut scenario = read.unwrap_or_else(|problems| panic!("\n{problems}"));
 
-    // Three nodes may be too few for a Byzantine one.
-    let enough = entry.info().tolerating(1);
-    let nodes =
-        if entry.contract(&subject.options).max_byzantine(enough) > 0 { enough.max(3) } else { 3 };
-    let nodes = nodes.clamp(*entry.info().sizes.start(), *entry.info().sizes.end());
-    let mut scenario = Scenario::new(title, subject, nodes, Span::secs(12));
-    scenario.clients.count = if entry.info().loads.is_empty() { 0 } else { 3 };
-    scenario.nemesis = Some(Nemesis::default());
+    // The test may still change the options, on which the duration depends.
+    scenario.duration = Span::secs(12);
+    scenario.title = format!("{} survives", protocol.name());
     scenario
+}
+
+/// Three nodes, unless that is too few for a Byzantine one.
+fn fewest_nodes(protocol: &dyn DynProtocol) -> u32 {
+    let enough = protocol.info().tolerating(1);
+    let has_byzantine = protocol.contract(&read_options(protocol, "")).max_byzantine(enough) > 0;
+    let nodes = if has_byzantine { enough.max(3) } else { 3 };
+    nodes.clamp(*protocol.info().sizes.start(), *protocol.info().sizes.end())
 }
 
 #[track_caller]

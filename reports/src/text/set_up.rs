@@ -4,6 +4,7 @@ use super::{Report, in_runs, measure_tables};
 use crate::colour::{DIM, WARN};
 use crate::words::{self, count, counted, spelled};
 use anstyle::Style;
+use results::moments::Aimed;
 use results::summary::Hunt;
 
 impl Report<'_> {
@@ -57,6 +58,13 @@ impl Report<'_> {
             self.paragraph(&tested, Style::new());
         }
         self.paragraph(&self.describe_set_up(), DIM);
+        if let Some(Aimed { moments, pairs, tried }) = summary.aimed {
+            let moments = counted(moments.into(), "moment");
+            let text = format!(
+                "Aimed at {moments}, and tried {tried} of {pairs} pairs of a moment and a fault."
+            );
+            self.paragraph(&text, DIM);
+        }
         let nodes = summary.notes.set_up();
         if !nodes.is_empty() {
             self.paragraph(&nodes, DIM);

@@ -226,3 +226,13 @@ pub(super) fn manner(how: &mut Option<String>) -> Argument<'_> {
     let about = "`flip` changes a bit, `zero` clears a sector, and `truncate` shortens the file. Default: `\"flip\"`.";
     argument("how", about, ArgumentValue::Text(how, &["flip", "zero", "truncate"]))
 }
+
+pub(super) fn choice(name: &mut Option<String>) -> Argument<'_> {
+    let about = "The name that the code gives to `rarely`. Default: all choices.";
+    argument("name", about, ArgumentValue::Text(name, &[]))
+}
+
+pub(super) fn often(rate: &mut Chance) -> Argument<'_> {
+    let about = "The share of the calls that return true. Default: 1, all of them.";
+    argument("rate", about, ArgumentValue::Share(rate, 10..=60))
+}

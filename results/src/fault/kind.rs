@@ -20,10 +20,7 @@ pub(super) struct Declaration {
     pub applies_to: AppliesTo,
     pub relation: Relation,
     pub disturbs: Disturbs,
-    /// Whether it lasts until it heals. The others end as soon as they have occurred.
-    pub lasts: bool,
-    /// Whether it stops a node from working, or cuts it off. Random faults do this to a few nodes at once.
-    pub takes_down: bool,
+    pub duration: Duration,
     pub random: Random,
     /// How a scenario file writes it. Errors show this line.
     pub example: &'static str,
@@ -41,6 +38,18 @@ pub(super) enum AppliesTo {
     Connections,
     /// Only a protocol that declares the timer with which it starts an election.
     ElectionTimers,
+    /// Only nodes whose Rust code is linked with the simulator.
+    RustCode,
+}
+
+/// What happens between the start of a fault and its healing.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Duration {
+    /// It ends as soon as it has occurred.
+    Instant,
+    Lasting,
+    /// It lasts, and stops a node from working or cuts it off. Random faults do this to a few nodes at once.
+    Outage,
 }
 
 /// How a kind of fault relates to a more general one.
@@ -95,7 +104,7 @@ pub enum Random {
 }
 
 impl FaultKind {
-    /// The kinds that need no help from a protocol or a program: all but `timeout` and those
+    /// The kinds that need no help from a protocol or a program: all but `timeout`, `rare-choice` and those
     /// [for real servers](Self::is_for_servers).
     pub const BASIC: [FaultKind; 27] = {
         let mut basic = [FaultKind::Crash; _];
@@ -115,6 +124,12 @@ impl FaultKind {
     /// Whether this fault is for real servers. Models cannot take it.
     pub fn is_for_servers(self) -> bool {
         matches!(self.declared().applies_to, AppliesTo::Programs | AppliesTo::Connections)
+    }
+
+    /// Whether every promise covers this kind, because it only makes a node do what its own code may do anyway.
+    #[doc(hidden)]
+    pub fn is_own_behaviour(self) -> bool {
+        matches!(self.declared().applies_to, AppliesTo::ElectionTimers | AppliesTo::RustCode)
     }
 
     /// The kind in [`BASIC`](Self::BASIC) of which this one is a form, or else itself.
@@ -185,12 +200,12 @@ impl FaultKind {
 
     /// Whether this fault lasts until it heals. The others end as soon as they have occurred.
     pub fn lasts(self) -> bool {
-        self.declared().lasts
+        self.declared().duration != Duration::Instant
     }
 
     /// Whether this fault stops a node from working, or cuts it off.
     pub fn takes_down(self) -> bool {
-        self.declared().takes_down
+        self.declared().duration == Duration::Outage
     }
 
     /// How random faults use this kind.

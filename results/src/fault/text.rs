@@ -10,6 +10,10 @@ pub fn words(fault: &Fault, hit: &[Vec<NodeId>]) -> String {
     let mut fault = fault.clone();
     let template = super::Verb::of(&fault).0.text;
     let process = if let Fault::Freeze { process, .. } = &fault { process.clone() } else { None };
+    let choice = match &fault {
+        Fault::RareChoice { name: Some(name), .. } => Some(format!("the rare choice `{name}`")),
+        _ => None,
+    };
     let mut arguments = fault.arguments();
     let mut text = String::new();
     for (index, part) in template.split(['{', '}']).enumerate() {
@@ -17,6 +21,8 @@ pub fn words(fault: &Fault, hit: &[Vec<NodeId>]) -> String {
             text.push_str(part);
         } else if part == "disks" {
             text.push_str(if are_several(hit) { "disks" } else { "disk" });
+        } else if part == "choice" {
+            text.push_str(choice.as_deref().unwrap_or("each rare choice"));
         } else if let ("process", Some(name)) = (part, &process) {
             text.push_str(&format!("`{name}` on "));
         } else if let Some(found) = arguments.iter_mut().find(|argument| argument.key == part) {

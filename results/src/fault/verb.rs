@@ -1,6 +1,6 @@
 //! The words with which scenario files start a fault.
 
-use super::kind::{AppliesTo, Declaration, Disturbs, Random, Relation};
+use super::kind::{AppliesTo, Declaration, Disturbs, Duration, Random, Relation};
 use super::{Fault, FaultKind, Links};
 
 /// No kind of its own: each list of tolerated faults that users have written would lack it.
@@ -14,8 +14,7 @@ static HOLD: Declaration = Declaration {
     applies_to: AppliesTo::All,
     relation: Relation::CountsAs(FaultKind::Delay),
     disturbs: Disturbs::Messages,
-    lasts: true,
-    takes_down: false,
+    duration: Duration::Lasting,
     random: Random::Never,
     example: "hold = \"n1 > n2\"",
     default: Fault::Hold { links: Links::All },
@@ -31,8 +30,7 @@ static DAMAGE: Declaration = Declaration {
     applies_to: AppliesTo::Programs,
     relation: Relation::CountsAs(FaultKind::BitRot),
     disturbs: Disturbs::SyncedData,
-    lasts: false,
-    takes_down: false,
+    duration: Duration::Instant,
     random: Random::Never,
     example: "damage = { nodes = \"n1\", files = \"*.log\", how = \"truncate\" }",
     default: Fault::Damage { nodes: Vec::new(), files: None, how: None },

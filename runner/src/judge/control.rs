@@ -256,7 +256,7 @@ fn within_assumptions<'a>(case: &Case<'a>, excuses: &Excuses<'_>) -> Case<'a> {
     let promise = promises.iter().find(|promise| promise.property == property);
     let is_uncovered = |kind: FaultKind| match promise {
         Some(promise) if property != "no-panic" => {
-            kind != FaultKind::Timeout && !promise.under.contains(&kind)
+            !kind.is_own_behaviour() && !promise.under.contains(&kind)
         }
         _ => kind.loses_synced_data(),
     };

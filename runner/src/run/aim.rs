@@ -1,78 +1,92 @@
-//! The patterns of a seed. Some aim at the types of a program's messages, which a short run shows.
+//! Draws the faults of a seed. Those that aim need a probe: a run that shows the moments of the system.
 
-use super::{Case, Extras, Runner, TraceDetail};
-use scenarios::plan;
-use sim_core::fault::Plan;
-use sim_core::trace::TraceEffect;
-use sim_core::{Span, Time};
-use std::collections::BTreeSet;
+use super::{Case, Extras, Runner};
+use harness::{Confirm, Monitor, RunMode};
+use scenarios::nemesis::{Moments, Probe};
+use scenarios::plan::{self, Drawn};
+use sim_core::NodeId;
+use sim_core::outcome::Outcome;
 
-/// The run without faults lasts a quarter of the duration, but at least this long.
-const MIN: Span = Span::secs(3);
+/// The number of probes of a model whose seeds draw their settings. One setting may lack whole mechanisms.
+const PROBES_OF_SWARM: u64 = 2;
+
+/// Lets the nemesis run the system. The monitor can cancel these runs.
+struct Prober<'a> {
+    runner: &'a Runner<'a>,
+    monitor: &'a dyn Monitor,
+}
+
+impl Probe for Prober<'_> {
+    fn moments(&self) -> &Moments {
+        self.runner.moments.get_or_init(|| self.runner.learn_moments(self.monitor))
+    }
+
+    fn programs(&self) -> &[(NodeId, String)] {
+        &self.runner.start(self.monitor).programs
+    }
+}
 
 impl Runner<'_> {
     /// The name and the description of each pattern that a swarm has drawn. There are none if the faults of this case
     /// are not those of its seed.
     #[doc(hidden)]
     pub fn patterns(&self, case: &Case<'_>) -> Vec<(&'static str, &'static str)> {
-        let (plan, patterns) = self.aimed(case);
-        let mut own_case = Case { plan, ..case.clone() };
-        self.replace_leader(&mut own_case);
-        self.avoid_fatal_crashes(&mut own_case);
-        let plan = own_case.plan;
+        let is_of_case = |drawn: &Drawn| {
+            let mut own_case = Case { plan: drawn.plan.clone(), ..case.clone() };
+            self.replace_leader(&mut own_case);
+            self.avoid_fatal_crashes(&mut own_case);
 
-        // A slow start has changed the times.
-        let [drawn, own] = [&plan, &case.plan].map(|plan| {
-            plan.faults.iter().map(|planned| (&planned.fault, &planned.on, planned.lasts))
-        });
-        let has_choice = patterns.len() > 1
-            || case.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm);
-        if has_choice && drawn.eq(own) { patterns } else { Vec::new() }
+            // A slow start has changed the times.
+            let [drawn, own] = [&own_case.plan, &case.plan].map(|plan| {
+                plan.faults.iter().map(|planned| (&planned.fault, &planned.on, planned.lasts))
+            });
+            drawn.eq(own)
+        };
+
+        // A dry run of real servers has the faults without a probe, and must not start them.
+        let unaimed = self.waits_for_start().then(|| self.draw(case, None)).filter(is_of_case);
+        let drawn = unaimed.or_else(|| Some(self.draw(case, Some(&()))).filter(is_of_case));
+
+        let patterns = drawn.map(|drawn| drawn.patterns).unwrap_or_default();
+        let is_swarm = case.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm);
+        if is_swarm || patterns.len() > 1 { patterns } else { Vec::new() }
     }
 
-    /// Replaces the random faults of some seeds.
-    pub(super) fn aim(&self, case: &mut Case<'_>) {
-        if self.can_aim() {
-            case.plan = self.aimed(case).0;
+    /// Draws the faults of a case. With a monitor, the system may run for this, unless it runs in real time.
+    pub(super) fn draw(&self, case: &Case<'_>, monitor: Option<&dyn Monitor>) -> Drawn {
+        let prober = monitor
+            .filter(|_| !self.is_real_time())
+            .map(|monitor| Prober { runner: self, monitor });
+        let probe = prober.as_ref().map(|prober| prober as &dyn Probe);
+        plan::with_patterns(&case.scenario, self.cluster(case), &case.options, case.seed, probe)
+    }
+
+    /// Runs the probes. They have the planted bugs, as they would have real ones.
+    fn learn_moments(&self, monitor: &dyn Monitor) -> Moments {
+        let start =
+            if self.waits_for_start() { self.start(monitor).time } else { Default::default() };
+        let has_variety = !self.scenario.swarm.draws.is_empty() && self.external.is_none();
+
+        let mut moments = Moments::default();
+        for seed in 0..if has_variety { PROBES_OF_SWARM } else { 1 } {
+            let mut case = self.case_with_nodes(seed);
+            case.plan = plan::of_probe(&case.scenario, self.cluster(&case), &case.options);
+            case.mode = RunMode::Brief;
+            self.move_behind_start(&mut case, start);
+
+            let extras = Extras { moments: true, confirm: Confirm::Nothing, ..Extras::attempt() };
+            let outcome = self.protocol.run(&case.job(extras), monitor).outcome;
+            moments.learn(outcome.faults.seen, start, case.scenario.duration);
         }
+        moments
     }
+}
 
-    fn can_aim(&self) -> bool {
-        self.protocol.info().adapter.has_unknown_messages() && !self.is_real_time()
-    }
-
-    fn aimed(&self, case: &Case<'_>) -> (Plan, Vec<(&'static str, &'static str)>) {
-        let types: &dyn Fn() -> Vec<String> = &|| self.message_types().to_vec();
-        plan::with_patterns(
-            &case.scenario,
-            self.cluster(case),
-            &case.options,
-            case.seed,
-            self.can_aim().then_some(types),
-        )
-    }
-
-    /// The types of the messages that nodes send to each other in a short run without faults.
-    fn message_types(&self) -> &[String] {
-        self.message_types.get_or_init(|| {
-            let mut case = self.sample_case(0);
-            case.plan.faults.clear();
-            let end = Time::ZERO + MIN.max(Span(case.plan.heal.0 / 4));
-            let output =
-                self.protocol.run(&case.job(Extras::traced(TraceDetail::Steps)), &|now| now >= end);
-
-            let mut types = BTreeSet::new();
-            for step in output.trace.iter().flat_map(|trace| &trace.steps) {
-                for effect in &step.effects {
-                    if let TraceEffect::Send { to: Some(to), kind, .. } = effect
-                        && to.0 < case.nodes
-                        && Some(*to) != step.node
-                    {
-                        types.insert((*kind).to_owned());
-                    }
-                }
-            }
-            Vec::from_iter(types)
-        })
-    }
+/// Adds the pairs of a moment and a fault that a run has tried.
+pub(super) fn add_pairs(case: &Case<'_>, outcome: &mut Outcome) {
+    // A run that has ended early does not know which of its faults were still to come.
+    let is_whole = outcome.duration.0 >= case.plan.heal.0;
+    let mut aims = case.aims.clone();
+    aims.retain(&|id| is_whole && case.plan.faults.iter().any(|planned| planned.id == id));
+    outcome.faults.pairs = aims.tried(&outcome.faults.no_effect);
 }

@@ -2,6 +2,7 @@
 
 use harness::{Extras, ForeignInputs, Job, LoadOptions, Options, RunLimits, RunMode};
 use scenarios::format::{Choices, Clients, Scenario};
+use scenarios::nemesis::Aims;
 use sim_core::fault::Plan;
 use sim_core::{ClientSettings, ScriptedOperation, Settings, Time};
 use std::borrow::Cow;
@@ -26,6 +27,9 @@ pub struct Case<'a> {
     pub nodes: u32,
     /// The faults.
     pub plan: Plan,
+    /// Those of them that aim at a moment.
+    #[doc(hidden)]
+    pub aims: Aims,
     /// Where the run ends.
     pub mode: RunMode,
     /// What only unmodified programs need.

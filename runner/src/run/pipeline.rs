@@ -1,6 +1,6 @@
 //! The one way from a case to its outcome: simulate it, confirm it, decide what counts, and add notes and metrics.
 
-use super::{Case, Runner, assumptions, counterexample};
+use super::{Case, Runner, aim, assumptions, counterexample};
 use crate::judge::known_failures;
 use crate::summarize::counts;
 use crate::{benchmark, small};
@@ -69,6 +69,7 @@ impl Runner<'_> {
 
         let RunOutput { outcome, trace, .. } = output;
         self.add_faults_without_effect(case, outcome);
+        aim::add_pairs(case, outcome);
         assumptions::add_notes(self, case, outcome);
         self.add_benchmark(case, outcome);
 

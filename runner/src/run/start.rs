@@ -6,8 +6,17 @@ use harness::{Monitor, Options, RunMode};
 use scenarios::format::Expect;
 use scenarios::nemesis::late::MINUTE;
 use scenarios::plan::{self, first_random};
-use sim_core::{Span, Time};
+use sim_core::foreign::DURING_START;
+use sim_core::{NodeId, Span, Time};
 use std::sync::atomic::Ordering;
+
+/// What the start of real servers has shown.
+pub(super) struct Start {
+    /// How long it takes, rounded up to a tenth of a second. It is zero if they do not start.
+    pub time: Span,
+    /// The programs of each server that has several.
+    pub programs: Vec<(NodeId, String)>,
+}
 
 impl Runner<'_> {
     /// Gives each seed a start of its own if a result rests on metrics.
@@ -48,7 +57,7 @@ impl Runner<'_> {
         {
             return Span::ZERO;
         }
-        *self.start_time.get_or_init(|| self.measure_start(monitor))
+        self.start(monitor).time
     }
 
     /// Postpones the random faults of a case by the time of the start. Written faults keep their times.
@@ -66,9 +75,14 @@ impl Runner<'_> {
             None => (start, Span::ZERO),
         };
 
+        // The one fault that is meant for the start comes after the same share of it as it would of the duration.
         let first = first_random(&case.scenario);
+        let percent = (case.scenario.duration.0 / 100).max(1);
         for fault in case.plan.faults.iter_mut().filter(|planned| planned.id.fault >= first) {
-            fault.at = fault.at + shift;
+            fault.at = match fault.name.as_deref() {
+                Some(DURING_START) => Time(start.0 / 100 * (fault.at.0 / percent).min(100)),
+                _ => fault.at + shift,
+            };
         }
         case.plan.heal = case.plan.heal + shift + longer.min(MINUTE);
     }
@@ -85,11 +99,15 @@ impl Runner<'_> {
         case
     }
 
-    /// How long the servers need to start, rounded up to a tenth of a second. It is zero if they do not start.
-    fn measure_start(&self, monitor: &dyn Monitor) -> Span {
-        let mut case = self.sample_case(0);
-        case.mode = RunMode::UntilStarted;
-        let outcome = self.protocol.run(&case.job(Extras::default()), monitor).outcome;
-        Span(outcome.program.started_at.unwrap_or_default().0.next_multiple_of(Span::millis(100).0))
+    /// Starts the servers once, to see how they do. The monitor can cancel that.
+    pub(super) fn start(&self, monitor: &dyn Monitor) -> &Start {
+        self.start.get_or_init(|| {
+            let mut case = self.sample_case(0);
+            case.mode = RunMode::UntilStarted;
+            let run = self.protocol.run(&case.job(Extras::default()), monitor).outcome.program;
+            let time =
+                Span(run.started_at.unwrap_or_default().0.next_multiple_of(Span::millis(100).0));
+            Start { time, programs: run.programs }
+        })
     }
 }

@@ -41,6 +41,8 @@ impl SummaryBuilder {
             checks.push(check.advising("raise `seeds`"));
         }
 
+        checks.extend(self.missed_work(runner));
+
         remove_tested_by_others(&mut checks, runner, summary.first_seed);
         remove_used_by_variants(&mut checks, runner, summary);
         if self.counts.run < needs {
@@ -77,6 +79,27 @@ impl SummaryBuilder {
             }
         }
         checks
+    }
+
+    /// The check that some aimed fault has met the work of the system. A single run may miss it by chance.
+    fn missed_work(&self, runner: &Runner<'_>) -> Option<Check> {
+        const FEWEST_RUNS: u64 = 4;
+        if self.pairs.has_met_work || self.pairs.runs_with_work < FEWEST_RUNS {
+            return None;
+        }
+
+        let advice = match runner.waits_for_start() {
+            true => {
+                "if the work is over when the servers have started, set server.faults-at-start = true"
+            }
+            false => "raise `seeds`, or let the work go on while the faults occur",
+        };
+        let check = Check::open(
+            Source::Fault,
+            "faults during the work",
+            "no aimed fault met the work of the nodes",
+        );
+        Some(check.advising(advice))
     }
 
     /// The planted bugs that have changed no run, or that do harm only under a fault which never occurred.

@@ -17,6 +17,8 @@ impl SummaryBuilder {
             *fault_counts = (fault_counts.0 + times, fault_counts.1 + 1);
         }
 
+        self.pairs.merge(&outcome.faults.pairs);
+
         let Some(reached) = &outcome.coverage else { return };
         for state in &reached.states {
             let first = self.states.entry(*state).or_insert(outcome.seed);
@@ -41,6 +43,7 @@ impl SummaryBuilder {
         for (id, seeds) in &other.no_effect_ids {
             *self.no_effect_ids.entry(id.clone()).or_default() += seeds;
         }
+        self.pairs.merge(&other.pairs);
 
         for (&state, &theirs) in &other.states {
             let first = self.states.entry(state).or_insert(theirs);

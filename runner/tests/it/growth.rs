@@ -63,7 +63,7 @@ fn sized_a_step_costs_the_same_in_a_longer_run() {
 #[test]
 fn a_traced_step_costs_the_same_in_a_longer_run() {
     let traced = Extras::traced(TraceDetail::States);
-    for protocol in ["paxos", "fast-paxos", "read-one-write-all"] {
+    for protocol in ["paxos", "fast-paxos", "read-one-write-all", "two-phase-commit", "crdt"] {
         let load = protocols::all().get(protocol).unwrap().info().loads.first().copied();
         let [short, long] = [1, 10].map(|seconds| work_with(traced, protocol, load, seconds, 2));
         assert!(long.1 < short.1 * 3 / 2, "{protocol}: {short:?}, then {long:?}");

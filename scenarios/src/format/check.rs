@@ -295,7 +295,8 @@ pub(super) fn partitions(
 /// Whether faults can wait for this event.
 pub(super) fn has_event(protocol: &dyn DynProtocol, event: &str) -> bool {
     let names_a_kind = event.starts_with("sends ") || event.starts_with("receives ");
-    (names_a_kind && protocol.info().is_foreign)
+    (names_a_kind && protocol.info().has_undeclared_kinds())
+        || (event.starts_with("point ") && protocol.info().has_marks())
         || ((event.starts_with("logs ")
             || event.split(' ').next() == Some(sim_core::foreign::CRASH_POINT))
             && protocol.info().adapter.runs_servers())

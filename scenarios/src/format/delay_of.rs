@@ -27,11 +27,11 @@ pub(super) fn read(
         return found.say(wrong.help("put the kind after a dot, as in delay-of.vote = \"5ms\""));
     };
 
-    // Foreign code does not declare its kinds of message, so any name is accepted for it.
+    // Accept any name for a protocol that does not declare its kinds of message.
     let kinds = protocols.iter().flat_map(|protocol| protocol.info().kinds);
     let kinds: Vec<String> = kinds.map(ToString::to_string).collect();
-    let are_declared =
-        !protocols.is_empty() && !protocols.iter().any(|protocol| protocol.info().is_foreign);
+    let are_declared = !protocols.is_empty()
+        && !protocols.iter().any(|protocol| protocol.info().has_undeclared_kinds());
 
     for (kind, kind_delay) in table {
         if found.full() {

@@ -420,12 +420,14 @@ impl System {
         let mut measures = with_own(&own);
         measures.sort_by_key(|measure| own.iter().all(|declared| declared.measure != *measure));
 
-        // Accept unknown names that may be rules of real servers, which state their rules only while they run.
+        // Accept unknown names that may be rules of a user's code, which states its rules only while it runs.
+        let are_own = protocols.iter().all(|it| !it.info().is_built_in && it.info().has_marks());
         let are_servers = protocols.iter().all(|protocol| runs_servers(*protocol));
         let is_rule = |name: &str| {
             let is_sentence =
                 name.contains(|letter: char| !letter.is_ascii_lowercase() && letter != '-');
-            are_servers && (is_sentence || services.is_application() || !has_names)
+            are_own && is_sentence
+                || are_servers && (is_sentence || services.is_application() || !has_names)
         };
 
         // Collect all that the two sections may name, and read them.

@@ -225,7 +225,8 @@ impl NameScope<'_> {
         kinds: Vec<Spanned<String>>,
         found: &mut Diagnostics,
     ) -> Option<Vec<String>> {
-        let are_declared = !self.entries.iter().any(|protocol| protocol.info().is_foreign);
+        let are_declared =
+            !self.entries.iter().any(|protocol| protocol.info().has_undeclared_kinds());
         for kind in kinds.iter().filter(|_| are_declared) {
             known("message kind", kind, &self.kinds, found)?;
         }

@@ -1,6 +1,7 @@
 //! Each link of a program delivers its messages in bursts, at its own times. Rounds then overlap with their retries,
 //! and nodes see them in different orders, as most mistakes in consensus need.
 
+use super::draft::Draft;
 use super::{ClusterInfo, MAX, numbered};
 use sim_core::fault::{DiskLoss, Fault, FaultKind, Lasts, Links, PlannedFault, Sides, Target};
 use sim_core::random::Rng;
@@ -9,8 +10,24 @@ use sim_core::{NodeId, Span, Time};
 /// In a larger cluster, only the links among this many nodes have bursts.
 const MAX_NODES: u32 = 5;
 
+impl Draft<'_> {
+    /// Replaces the faults that would disturb the bursts. Kinds such as a slow disk keep their times.
+    pub(super) fn bursts(&mut self, rng: &mut Rng) {
+        use FaultKind::{Crash, Cut, Delay, OneWayCut, Pause};
+        let mut faults = draw(&self.allowed, &self.cluster, self.first, rng);
+        self.faults.retain(|planned| {
+            ![Cut, Crash, Delay, Pause, OneWayCut].contains(&planned.fault.kind())
+        });
+        for planned in &mut self.faults {
+            planned.id.fault += faults.len() as u32;
+        }
+        self.faults.append(&mut faults);
+        self.trim();
+    }
+}
+
 /// Draws the faults of a seed, numbered from `next`.
-pub(super) fn draw(
+fn draw(
     kinds: &[FaultKind],
     cluster: &ClusterInfo<'_>,
     next: u32,

@@ -2,8 +2,8 @@
 
 use super::crash_points::{self, CrashPoints};
 use super::draft::Setup;
-use super::{UNBOUNDED, moments, requests};
-use sim_core::fault::{FaultKind, Role, Target};
+use super::{UNBOUNDED, requests};
+use sim_core::fault::FaultKind;
 
 pub(super) fn swarm_with(setup: &Setup<'_>, nodes: u32, kinds: &[FaultKind]) -> bool {
     setup.nemesis.swarm && setup.cluster.nodes >= nodes && setup.allows(kinds)
@@ -54,16 +54,6 @@ pub(super) fn can_lose_node(setup: &Setup<'_>) -> bool {
     let is_allowed = setup.nemesis.forever != Some(false);
     let has_equal_nodes = services.labels.is_empty() && replicates || services.algorithm.is_some();
     is_allowed && has_equal_nodes && !services.needs_all_nodes && setup.has_default_times()
-}
-
-/// A built-in protocol names its kinds of message, so its nemeses already aim at the steps of an election.
-pub(super) fn is_own_with_leader(Setup { cluster, .. }: &Setup<'_>) -> bool {
-    let has_leader = cluster.roles().iter().any(|(_, role)| *role == Target::The(Role::Leader));
-    has_leader && !cluster.words.info().is_built_in && !cluster.words.info().is_foreign
-}
-
-pub(super) fn has_events(setup: &Setup<'_>) -> bool {
-    !moments(setup.nemesis, setup.cluster.words).is_empty()
 }
 
 pub(super) fn has_drift_bound(Setup { cluster, .. }: &Setup<'_>) -> bool {

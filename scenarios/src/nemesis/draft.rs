@@ -1,5 +1,6 @@
 //! What the patterns of a seed may use, and the faults that they have drawn so far.
 
+use super::aim::{Aims, Probe};
 use super::crash_points::CrashPoints;
 use super::{ClusterInfo, MAX, allowed, numbered};
 use crate::format::{Nemesis, Scenario};
@@ -20,8 +21,8 @@ pub(crate) struct Setup<'a> {
     pub(super) spared: &'a [NodeId],
     /// Whether it has several services.
     pub(super) is_application: bool,
-    /// Runs a program to learn them. None if that is not possible.
-    pub(crate) message_types: Option<&'a dyn Fn() -> Vec<String>>,
+    /// None if the system must not run, or if its runs cannot be repeated.
+    pub(crate) probe: Option<&'a dyn Probe>,
 }
 
 impl<'a> Setup<'a> {
@@ -47,7 +48,7 @@ impl<'a> Setup<'a> {
             is_application: cluster.nodes > 1
                 && cluster.services().is_application()
                 && cluster.services().facts.is_empty(),
-            message_types: None,
+            probe: None,
         }
     }
 
@@ -92,7 +93,7 @@ impl<'a> Setup<'a> {
     }
 }
 
-pub(super) struct Draft<'a> {
+pub(crate) struct Draft<'a> {
     pub(super) setup: &'a Setup<'a>,
     pub(super) seed: u64,
     /// The number of earlier seeds with the same main pattern.
@@ -101,6 +102,7 @@ pub(super) struct Draft<'a> {
     pub(super) first: u32,
     pub(super) next: u32,
     pub(super) faults: Vec<PlannedFault>,
+    pub(super) aims: Aims,
 }
 
 impl<'a> Deref for Draft<'a> {
@@ -111,7 +113,11 @@ impl<'a> Deref for Draft<'a> {
     }
 }
 
-impl Draft<'_> {
+impl<'a> Draft<'a> {
+    pub(super) fn new(setup: &'a Setup<'a>, seed: u64, turn: u64, first: u32) -> Draft<'a> {
+        Draft { setup, seed, turn, first, next: first, faults: Vec::new(), aims: Aims::default() }
+    }
+
     pub(super) fn add(&mut self, at: Time, on: Option<Moment>, fault: Fault, lasts: Lasts) {
         let lasts = if fault.kind().lasts() { lasts } else { Lasts::UntilHealed };
         self.faults.push(PlannedFault { on, ..numbered((at, fault, lasts), &mut self.next) });

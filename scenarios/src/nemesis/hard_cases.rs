@@ -3,8 +3,8 @@
 //! A model meets them by chance in thousands of seeds. Real programs get only a few dozen.
 
 use super::draft::{Draft, cut, fault_of, moment};
-use super::{between, percent};
-use sim_core::fault::FaultKind::{Crash, Duplicate, OneWayCut};
+use super::percent;
+use sim_core::fault::FaultKind::{Crash, Duplicate};
 use sim_core::fault::{Fault, Lasts, Links, Moment, Sides, Target};
 use sim_core::{Chance, NodeId, Rng, Span, SpanRange, Time};
 
@@ -45,23 +45,6 @@ impl Draft<'_> {
             let on = Some(moment(&decision));
             self.add(at, on.clone(), self.total_cut(), Lasts::For(self.part(22)));
             self.add(at, on, cut(vec![Target::Doer], false), Lasts::For(self.part(40)));
-        }
-    }
-
-    /// A node crashes as it sends, and only some of its messages leave.
-    pub(super) fn torn_broadcasts(&mut self, rng: &mut Rng) {
-        self.clear();
-        for start in (5..95).step_by(4) {
-            let at = self.time(start, start + 4, rng);
-            let on = Moment { nth: between(1, 8, rng), ..moment("sends data") };
-            let down = Lasts::For(rng.within(self.part(1), self.part(2)));
-            if self.allows(&[OneWayCut]) {
-                let before = Moment { before: true, ..on.clone() };
-                self.add(at, Some(before), cut(vec![self.node(rng)], true), down);
-            }
-
-            let after = Moment { after: rng.within(Span::ZERO, Span::micros(300)), ..on };
-            self.add(at, Some(after), fault_of(Crash, vec![Target::Doer]), down);
         }
     }
 

@@ -30,9 +30,14 @@ pub(crate) fn nemesis(
     nemesis
 }
 
-/// The duration that a scenario with a default duration needs for such faults: at most ten minutes.
+/// The duration that a scenario with a default duration needs for such faults.
 pub fn duration(scenario: &Scenario, cluster: &ClusterInfo<'_>) -> Span {
-    scaled(scenario.duration, recovery_time(scenario, cluster)).min(Span::secs(600))
+    stretched(scenario.duration, recovery_time(scenario, cluster))
+}
+
+/// A default duration for a protocol with this recovery time: at most ten minutes.
+pub(crate) fn stretched(duration: Span, recovery: Span) -> Span {
+    scaled(duration, recovery).min(Span::secs(600))
 }
 
 fn scaled(time: Span, recovery: Span) -> Span {

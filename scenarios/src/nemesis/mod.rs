@@ -13,12 +13,13 @@
 //! | `profile` `draft` | the patterns of one seed; what their generators work on |
 //! | this file, `style` `arguments` `sides` `liars` | the nemeses, whose faults are independent of each other |
 //! | `patterns` `holds` `partitions` | the generators for all protocols |
-//! | `aimed` `bursts` | those for programs that exchange JSON |
+//! | `aim` | the faults that wait for a moment of the system |
+//! | `bursts` | the generator for programs that exchange JSON |
 //! | `servers` `outages` `crash_points` `requests` `late` `facts` `hard_cases` `actions` | those for real servers |
 //! | `long` `spare` `no_disk` | the times for slow protocols; the nodes without faults; those without restarts |
 
 mod actions;
-mod aimed;
+mod aim;
 mod arguments;
 mod bursts;
 mod byzantine_nodes;
@@ -42,13 +43,14 @@ pub mod spare;
 mod style;
 mod table;
 
+pub use self::aim::{Aims, Moments, Probe};
 use self::byzantine_nodes::ByzantineNodes;
-use self::draft::Draft;
-pub(crate) use self::draft::Setup;
+pub(crate) use self::draft::{Draft, Setup};
 pub use self::long::duration as default_duration;
 pub(crate) use self::profile::Profile;
 use self::style::NemesisStyle;
 pub use self::style::aim_at_doer;
+pub use self::table::AIMED_SERVERS;
 use crate::format::{FaultKinds, Nemesis, Scenario, limits};
 pub use crash_points::CrashPoints;
 use harness::{DynProtocol, Options, Services};
@@ -185,7 +187,7 @@ pub fn draw(
     seed: u64,
     first: u32,
 ) -> Vec<PlannedFault> {
-    Profile::of(&Setup::new(nemesis, *cluster, None), seed).faults(first)
+    Profile::of(&Setup::new(nemesis, *cluster, None), seed).faults(first).0
 }
 
 // The numbers of a nemesis's random generators. Those of its single faults count from 1.

@@ -1,8 +1,8 @@
 //! Combinations of faults that independent draws rarely produce. The [table](super::table) describes each of them.
 
-use super::draft::{Draft, cut, moment};
-use super::{ClusterInfo, between, moments};
-use sim_core::fault::{DiskLoss, Fault, FaultKind, Lasts, Links, Moment, Role, Sides, Target};
+use super::draft::{Draft, cut};
+use super::{ClusterInfo, between};
+use sim_core::fault::{DiskLoss, Fault, FaultKind, Lasts, Links, Role, Sides, Target};
 use sim_core::random::Rng;
 use sim_core::{NodeId, Span, SpanRange, Time};
 
@@ -45,36 +45,6 @@ impl Draft<'_> {
         }
     }
 
-    pub(super) fn chains(&mut self, rng: &mut Rng) {
-        let ClusterInfo { words, duration, .. } = self.cluster;
-        let events = moments(self.nemesis, words);
-        let event = events[rng.index(events.len())].clone();
-        let every = [300, 700, 1_500][rng.index(3)];
-        let mut at = Time::ZERO;
-        loop {
-            at = at + rng.within(Span::millis(every / 2), Span::millis(every * 2));
-            if at.0 >= duration.0 {
-                return;
-            }
-
-            let after = [Span::ZERO, rng.within(Span::micros(10), Span::millis(5))][rng.index(2)];
-            let nth = 1 + rng.below(3) as u32;
-            let on = Moment { nth, after, ..moment(&event) };
-            let crash = |node| Fault::Crash { nodes: vec![node], disk: DiskLoss::Synced };
-            let lasts = Lasts::For(rng.within(Span::millis(5), Span::millis(150)));
-            self.add(at, Some(on), crash(Target::Doer), lasts);
-
-            let after = rng.within(Span::ZERO, Span::millis(100));
-            let on = Moment { after, ..moment("boots") };
-            let fault = match self.allowed.contains(&FaultKind::Cut) && rng.below(2) == 0 {
-                true => cut(vec![self.leader()], false),
-                false => crash(self.leader()),
-            };
-            let lasts = Lasts::For(rng.within(Span::millis(300), Span::millis(1_500)));
-            self.add(at, Some(on), fault, lasts);
-        }
-    }
-
     pub(super) fn outcasts(&mut self, rng: &mut Rng) {
         let duration = self.cluster.duration;
         let outcast = self.node(rng);
@@ -88,39 +58,6 @@ impl Draft<'_> {
             let fault = cut(vec![outcast.clone()], rng.below(2) == 0);
             self.add(at, None, fault, Lasts::For(lasts));
             at = at + lasts;
-        }
-    }
-
-    /// A change of leader has most of its mistakes in its first moments, which faults at random times rarely meet.
-    pub(super) fn short_reigns(&mut self, rng: &mut Rng) {
-        self.clear();
-        let longest_reign = Span::millis([20, 100, 100, 250][rng.index(4)]);
-        let mut at = Time::ZERO;
-        while at.0 < self.cluster.duration.0 {
-            // Cut the leader off, so that there is an election.
-            at = at + rng.within(Span::millis(100), Span::millis(400));
-            let absence = self.nemesis.lasts.draw(rng).max(Span::millis(400));
-            self.add(at, None, cut(vec![self.leader()], false), Lasts::For(absence));
-
-            // One follower, or each of them, misses the first messages of the winner.
-            if rng.below(4) > 0 {
-                let before = Moment { before: true, ..moment("leads") };
-                let receivers = [Target::A(Role::Follower), Target::Rest][rng.index(2)].clone();
-                let groups = vec![vec![Target::Doer], vec![receivers]];
-                let deaf = Fault::Cut { sides: Sides { groups, one_way: true } };
-                self.add(
-                    at,
-                    Some(before),
-                    deaf,
-                    Lasts::For(rng.within(Span::millis(1), Span(longest_reign.0 / 2))),
-                );
-            }
-
-            // The winner is cut off before all nodes have caught up with it.
-            let soon = Moment { after: rng.within(Span::ZERO, longest_reign), ..moment("leads") };
-            let lasts = Lasts::For(self.nemesis.lasts.draw(rng));
-            self.add(at, Some(soon), cut(vec![Target::Doer], false), lasts);
-            at = at + absence;
         }
     }
 
@@ -148,25 +85,6 @@ impl Draft<'_> {
                 Fault::Crash { nodes: vec![node.clone()], disk: DiskLoss::Synced },
                 Lasts::For(down),
             );
-        }
-    }
-
-    pub(super) fn torn_steps(&mut self, rng: &mut Rng) {
-        let events = moments(self.nemesis, self.cluster.words);
-        let event = events[rng.index(events.len())].as_str();
-        let mut at = Time::ZERO;
-        while at.0 < self.cluster.duration.0 {
-            at = at + rng.within(Span::millis(100), Span::millis(1_000));
-            for event in [event, "boots"].into_iter().take(1 + rng.index(2)) {
-                let on = moment(event);
-                let crash = Fault::Crash { nodes: vec![Target::Doer], disk: DiskLoss::Torn };
-                self.add(
-                    at,
-                    Some(on),
-                    crash,
-                    Lasts::For(rng.within(Span::millis(1), Span::millis(50))),
-                );
-            }
         }
     }
 

@@ -1,5 +1,6 @@
 //! The patterns of one seed.
 
+use super::aim::Aims;
 use super::crash_points::CrashPoints;
 use super::draft::{Draft, Setup, fault_of};
 use super::late::{self, SeedGroup};
@@ -67,10 +68,10 @@ impl<'a> Profile<'a> {
         (self.main.name == LATE_WORK.name).then(|| self.setup.warm_up())
     }
 
-    /// They are numbered from `first`.
-    pub(crate) fn faults(self, first: u32) -> Vec<PlannedFault> {
+    /// They are numbered from `first`. Some may aim.
+    pub(crate) fn faults(self, first: u32) -> (Vec<PlannedFault>, Aims) {
         let Profile { setup, seed, main, turn, additions } = self;
-        let mut draft = Draft { setup, seed, turn, first, next: first, faults: Vec::new() };
+        let mut draft = Draft::new(setup, seed, turn, first);
         let rng = &mut Rng::named(key(seed, Stream::Nemesis), text_hash(main.name));
         (main.generate)(&mut draft, rng);
         for (pattern, mut rng) in additions {
@@ -79,8 +80,9 @@ impl<'a> Profile<'a> {
         draft.trim();
         if setup.nemesis.swarm && setup.crash_points != Some(CrashPoints::All) {
             draft.ensure_a_fault(rng);
+            draft.freeze_single_programs(rng);
         }
-        draft.faults
+        (draft.faults, draft.aims)
     }
 }
 

@@ -4,7 +4,7 @@ use super::draft::{Draft, Setup, fault_of, moment};
 use super::{ClusterInfo, MAX, allowed, between};
 use sim_core::fault::FaultKind::{self, Crash, Cut, Freeze, FullDisk, IoError, Kill, OneWayCut};
 use sim_core::fault::{Fault, Lasts, Links, Moment, Sides, Target};
-use sim_core::foreign::CRASH_POINT;
+use sim_core::foreign::{CRASH_POINT, DURING_START};
 use sim_core::{Chance, NodeId, Rng, Span, SpanRange, Time};
 
 pub(super) const TROUBLES: [FaultKind; 3] = [IoError, FullDisk, Freeze];
@@ -105,6 +105,29 @@ impl Draft<'_> {
         let nodes = if self.nemesis.at_once > 1 { Target::All } else { Target::Random };
         let lasts = Lasts::For(rng.within(Span::millis(5), Span::millis(500)));
         self.add(self.time(8, 15, rng), None, fault_of(Crash, vec![nodes]), lasts);
+    }
+
+    /// The fault has a share of the duration as its time, and the runner turns that into the same share of the start.
+    pub(super) fn interrupted_start(&mut self, rng: &mut Rng) {
+        let lasts = Lasts::For(rng.within(Span::millis(5), Span::millis(100)));
+        self.add(self.time(15, 95, rng), None, fault_of(Kill, vec![self.node(rng)]), lasts);
+        self.faults.last_mut().expect("it was just added").name = Some(DURING_START.to_owned());
+    }
+
+    /// Lets half of the freezes hit only one program of a server that has several. The others must notice that.
+    pub(super) fn freeze_single_programs(&mut self, rng: &mut Rng) {
+        let Some(probe) = self.setup.probe else { return };
+        for planned in &mut self.faults {
+            let Fault::Freeze { nodes, process, .. } = &mut planned.fault else { continue };
+            let is_hit =
+                |node: NodeId| *nodes == [Target::Random] || *nodes == [Target::Node(node)];
+            let programs =
+                Vec::from_iter(probe.programs().iter().filter(|(node, _)| is_hit(*node)));
+            if !programs.is_empty() && rng.below(2) == 0 {
+                let (node, name) = programs[rng.index(programs.len())];
+                (*nodes, *process) = (vec![Target::Node(*node)], Some(name.clone()));
+            }
+        }
     }
 
     pub(super) fn unsteady_network(&mut self, rng: &mut Rng) {

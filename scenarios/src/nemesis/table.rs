@@ -6,12 +6,12 @@
 
 use super::conditions::{
     can_lose_most_nodes, can_lose_node, can_try, exchanges_json, has_algorithm, has_crashes,
-    has_drift_bound, has_events, has_points, is_free, is_own_with_leader, needs_points, swarm_with,
+    has_drift_bound, has_points, is_free, needs_points, swarm_with,
 };
 use super::crash_points::CrashPoints;
 use super::draft::{Draft, Setup};
 use super::servers::TROUBLES;
-use super::{NAMED, aimed, bursts, facts, outages, requests};
+use super::{NAMED, aim, facts, outages, requests};
 use Seeds::{AllButOneIn, OfAllTen, OfTen, OneIn};
 use harness::Services;
 use sim_core::Rng;
@@ -52,6 +52,8 @@ pub(super) enum Seeds {
 const MIXED: &[&str] = &["mixed", "mixed-crash-points"];
 const WITH_RESTARTS: &[&str] = &["mixed", "mixed-crash-points", "senders-end", "peers-fail"];
 pub(super) const ANY: &[&str] = &[];
+/// The name of a pattern whose faults are known only after the servers have run.
+pub const AIMED_SERVERS: &str = "aimed-at-servers";
 pub(super) const FIRST_START: &str = "first-start";
 
 /// If the pattern of a seed does not apply, the seed gets the first one that does.
@@ -241,13 +243,6 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         generate: |draft, rng| draft.clocks_at_the_bound(rng),
     },
     Pattern {
-        name: "chains-of-crashes",
-        share: Added { seeds: OneIn(4), to: MIXED, stream: 16 },
-        about: "A node crashes right after an event, such as a snapshot. When it restarts, the leader fails.",
-        applies: |setup| swarm_with(setup, 3, &[Crash]) && has_events(setup),
-        generate: |draft, rng| draft.chains(rng),
-    },
-    Pattern {
         name: "outcast",
         share: Added { seeds: OneIn(4), to: MIXED, stream: 17 },
         about: "One node is cut off for longer than an election timeout, returns, and is cut off again.",
@@ -282,30 +277,12 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         generate: |draft, rng| draft.earlier_incarnations(rng),
     },
     Pattern {
-        name: "torn-steps",
-        share: Added { seeds: OneIn(8), to: MIXED, stream: 21 },
-        about: "A node crashes between the writes of one step, and sometimes again while it \
-                recovers. Not for unmodified programs.",
-        applies: |setup| {
-            swarm_with(setup, 2, &[TornCrash]) && !setup.has_servers() && has_events(setup)
-        },
-        generate: |draft, rng| draft.torn_steps(rng),
-    },
-    Pattern {
         name: "long-absence",
         share: Added { seeds: OneIn(16), to: MIXED, stream: 22 },
         about: "One node is cut off for most of the run, and then has much to catch up on. Not for \
                 unmodified programs.",
         applies: |setup| swarm_with(setup, 2, &[Cut]) && !setup.has_servers(),
         generate: |draft, rng| draft.long_absence(rng),
-    },
-    Pattern {
-        name: "short-reigns",
-        share: Added { seeds: OneIn(4), to: MIXED, stream: 55 },
-        about: "For your own `Process` with a leader: each new leader is cut off soon after its \
-                election, and followers miss its first messages. This replaces the earlier faults.",
-        applies: |setup| swarm_with(setup, 3, &[Cut, OneWayCut]) && is_own_with_leader(setup),
-        generate: |draft, rng| draft.short_reigns(rng),
     },
     Pattern {
         name: "lost-clients",
@@ -406,27 +383,34 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         generate: |draft, rng| draft.short_holds(rng),
     },
     Pattern {
-        name: "at-messages",
-        share: Added { seeds: OfTen(aimed::SEEDS), to: MIXED, stream: 40 },
-        about: "The faults of a Maelstrom node are triggered by a type of message, instead of at a \
-                time.",
-        applies: |setup| !setup.aimed_kinds().is_empty() && !setup.types().is_empty(),
-        generate: |draft, rng| draft.at_messages(rng),
+        name: "aimed",
+        share: Added { seeds: OfTen(aim::SEEDS), to: MIXED, stream: 40 },
+        about: "Faults wait for moments that a first run has shown, such as the sending of one kind of message. \
+                This replaces most earlier faults.",
+        applies: |setup| !setup.has_servers() && setup.wants_aim() && setup.has_pairs(),
+        generate: |draft, rng| draft.aim(aim::SEEDS, rng),
     },
     Pattern {
         name: "bursts",
         share: Added { seeds: OfTen(&[1, 3, 4]), to: MIXED, stream: 42 },
         about: "Each link of a Maelstrom node delivers its messages in bursts. This replaces the \
                 earlier timed faults.",
-        applies: |setup| setup.aimed_kinds().contains(&Delay),
-        generate: |draft, rng| {
-            draft.replace_timed(bursts::draw(
-                &draft.aimed_kinds(),
-                &draft.cluster,
-                draft.first,
-                rng,
-            ))
+        applies: |setup| {
+            let can_repeat = setup.probe.is_some();
+            exchanges_json(setup)
+                && can_repeat
+                && setup.wants_aim()
+                && setup.cluster.nodes > 1
+                && setup.allows(&[Delay])
         },
+        generate: |draft, rng| draft.bursts(rng),
+    },
+    Pattern {
+        name: "rare-choices",
+        share: Added { seeds: OfTen(&[4, 6, 9]), to: MIXED, stream: 57 },
+        about: "`rarely` returns true for some of the names that the Rust code of the nodes gives to it.",
+        applies: |setup| setup.has_rare_choices(),
+        generate: |draft, rng| draft.rare_choices(rng),
     },
     Pattern {
         name: "at-facts",
@@ -460,14 +444,6 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         generate: |draft, rng| draft.lone_decisions(rng),
     },
     Pattern {
-        name: "torn-broadcasts",
-        share: Added { seeds: OfTen(&[4]), to: ANY, stream: 48 },
-        about: "If the servers name their algorithm, they crash while they send, so only some of \
-                their messages leave. This replaces the earlier faults.",
-        applies: |setup| has_algorithm(setup, &[Crash]) && !setup.cluster.services().has_no_disk,
-        generate: |draft, rng| draft.torn_broadcasts(rng),
-    },
-    Pattern {
         name: "stale-messages",
         share: Added { seeds: OfTen(&[7, 9]), to: ANY, stream: 49 },
         about: "If the servers name their algorithm, many messages are lost, duplicated, or \
@@ -492,6 +468,31 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
                 replaces the earlier faults.",
         applies: |setup| has_algorithm(setup, &[Crash]) && can_lose_most_nodes(setup),
         generate: |draft, rng| draft.returning_leader(rng),
+    },
+    Pattern {
+        name: AIMED_SERVERS,
+        share: Added { seeds: OfTen(aim::SEEDS_OF_SERVERS), to: ANY, stream: 48 },
+        about: "If servers log events or name their algorithm, faults wait for moments that a first run has shown. \
+                This replaces the earlier faults.",
+        applies: |setup| {
+            let services = setup.cluster.services();
+            let has_events = services.algorithm.is_some() || !services.facts.is_empty();
+            is_free(setup) && has_points(setup) && has_events
+        },
+        generate: |draft, rng| draft.aim(aim::SEEDS_OF_SERVERS, rng),
+    },
+    Pattern {
+        name: "interrupted-start",
+        share: Added { seeds: OfAllTen(&[7]), to: ANY, stream: 58 },
+        about: "A server without tests is killed during its first start, and must complete that start afterwards.",
+        applies: |setup| {
+            let services = setup.cluster.services();
+            is_free(setup)
+                && setup.allows(&[Kill])
+                && !services.has_safe_start
+                && !services.has_tests
+        },
+        generate: |draft, rng| draft.interrupted_start(rng),
     },
     Pattern {
         name: FIRST_START,

@@ -1,6 +1,6 @@
 //! How a fault starts and heals.
 
-use super::no_effect::{NO_EFFECT, TOO_LATE, changes_nothing};
+use super::no_effect::{TOO_LATE, changes_nothing};
 use super::schedule::Active;
 use super::targets::{Miss, kinds_named};
 use super::{Cluster, Hardware, Hit};
@@ -9,6 +9,7 @@ use crate::environment::Environment;
 use crate::fault::{
     DiskLoss, Disturbs, Fault, FaultId, FaultKind, Lasts, Links, Messages, PlannedFault, words,
 };
+use crate::marks::ActiveChoice;
 use crate::network::{LinkFault, LinkSet, Traffic};
 use crate::observe::{FaultPhase, FaultStep, Lost, LostTo, Partition};
 use crate::process::NodeId;
@@ -209,6 +210,14 @@ impl dyn Cluster + '_ {
             Fault::Restart { .. } => {}
             Fault::Timeout { .. } => self.time_out(targets),
             Fault::Pause { .. } => nodes.for_each(|node| self.pause(node)),
+            Fault::RareChoice { name, rate, .. } => self.env().marks.choices.push(ActiveChoice {
+                number,
+                nodes: targets.to_vec(),
+                name: name.clone(),
+                rate: *rate,
+                rng: rng.clone(),
+                was_taken: false,
+            }),
 
             // Faults of machines and their disks.
             Fault::SlowNode { .. } | Fault::SlowDisk { .. } => self.slow_down(fault, targets),
@@ -266,8 +275,8 @@ impl dyn Cluster + '_ {
         let PlannedFault { id, fault, .. } = env.faults.get(active.index).clone();
 
         // Report a fault that has affected no message.
-        if env.has_no_effect(number) {
-            env.faults.had_no_effect(active.index, NO_EFFECT);
+        if let Some(why) = env.why_no_effect(number) {
+            env.faults.had_no_effect(active.index, why);
         }
 
         // Find the targets that have not crashed or restarted since. For the others, a crash or a pause has ended.
@@ -365,7 +374,8 @@ impl dyn Cluster + '_ {
             | Fault::Timeout { .. }
             | Fault::ClockJump { .. } => {}
 
-            // The targets behave correctly again.
+            // The targets behave as usual again.
+            Fault::RareChoice { .. } => self.env().marks.choices.retain(|it| it.number != number),
             Fault::Lie { .. } | Fault::Twins { .. } => self.end_lies(number),
             Fault::BigMac { .. } => {
                 targets.iter().for_each(|client| self.spoil(*client, Spoiled::default()))

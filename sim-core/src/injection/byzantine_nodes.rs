@@ -4,6 +4,7 @@ use super::Cluster;
 use super::targets::kinds_named;
 use crate::environment::Environment;
 use crate::fault::{About, FaultKind, Lie};
+use crate::foreign::is_kind;
 use crate::observe::Machine;
 use crate::process::NodeId;
 use crate::random::{Rng, Stream, key};
@@ -31,7 +32,7 @@ pub(crate) struct Behaviour {
 impl Behaviour {
     /// Whether it concerns this kind of message.
     pub(crate) fn concerns(&self, kind: usize) -> bool {
-        self.kinds.is_empty() || self.kinds.contains(&kind)
+        self.kinds.is_empty() || self.kinds.iter().any(|wanted| is_kind(*wanted, kind))
     }
 
     /// Lets a node that dawdles delay a message. Returns whether it did.

@@ -26,6 +26,7 @@ mod timeouts;
 pub(crate) use byzantine_nodes::{Behaviour, ByzantineNodes};
 pub use no_effect::never_acts;
 pub(crate) use schedule::{Pattern, Schedule};
+pub use schedule::{SENDS_UNSYNCED, STORES};
 
 use crate::clock::Clock;
 use crate::disk::{DiskFaults, System};

@@ -9,7 +9,6 @@ use crate::time::{Chance, Span};
 
 pub(super) const NO_EVENT: &str = "its event did not happen";
 pub(super) const TOO_LATE: &str = "all faults had healed before it could start";
-pub(super) const NO_EFFECT: &str = "it affected no message";
 
 impl Environment {
     /// The faults that had no effect, with their kinds and the reasons. This includes faults that are still active
@@ -18,10 +17,9 @@ impl Environment {
         let faults = &self.faults;
         let over = faults.no_effect.iter().zip(&faults.reasons);
         let over = over.map(|(id, (kind, why))| (*id, *kind, *why));
-        let no_effect = faults.active.iter().filter(|active| self.has_no_effect(active.number));
-        let no_effect = no_effect.map(|active| {
+        let no_effect = faults.active.iter().filter_map(|active| {
             let planned = faults.get(active.index);
-            (planned.id, planned.fault.kind(), NO_EFFECT)
+            Some((planned.id, planned.fault.kind(), self.why_no_effect(active.number)?))
         });
         let all = over.chain(no_effect);
         all.map(|(id, kind, why)| NoEffect { id, kind, why: why.to_owned() }).collect()
@@ -32,9 +30,14 @@ impl Environment {
         self.faults.no_effect.contains(&id)
     }
 
-    /// Whether a fault that concerns single messages has not affected any.
-    pub(super) fn has_no_effect(&self, number: u64) -> bool {
-        self.network.has_no_effect(number) || self.byzantine_nodes.has_no_effect(number)
+    /// Why an active fault that concerns single messages or choices has not affected any. None if it has.
+    pub(super) fn why_no_effect(&self, number: u64) -> Option<&'static str> {
+        if self.marks.has_no_effect(number) {
+            return Some("no node took this choice");
+        }
+        let has_none =
+            self.network.has_no_effect(number) || self.byzantine_nodes.has_no_effect(number);
+        has_none.then_some("it affected no message")
     }
 }
 

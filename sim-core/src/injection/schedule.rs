@@ -6,10 +6,13 @@
 
 use super::no_effect::{NO_EVENT, absent};
 use crate::context::Effect;
+use crate::drive::replay::text_hash;
 use crate::fact::Fact;
 use crate::fault::{FaultId, FaultKind, Moment, Plan, PlannedFault, Target};
 use crate::files::Change;
-use crate::foreign::{CRASH_POINT, ForeignEffect, KindNames, hooks, is_foreign, kind_of};
+use crate::foreign::{
+    ANY_KIND, CRASH_POINT, ForeignEffect, KindNames, hooks, is_foreign, is_kind, kind_of,
+};
 use crate::nodes::Roster;
 use crate::observe::{Cause, Machine};
 use crate::process::{NodeId, Process};
@@ -19,14 +22,23 @@ use crate::sites::Sites;
 use crate::time::{Span, Time};
 use crate::{CompactSort, VecMap};
 
+/// The event that a node writes to its disk.
+pub const STORES: &str = "stores";
+/// The event that a node sends a message or a response while its disk has unsynced writes.
+pub const SENDS_UNSYNCED: &str = "sends-unsynced";
+
 /// The kind of event that a fault waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pattern {
     Fact(usize),
     Sends(usize),
     Receives(usize),
+    SendsUnsynced,
+    Stores,
     Syncs,
     Boots,
+    /// A point in the code of a node, by the hash of its name.
+    Point(u64),
     /// A log line that the fault with this index waits for.
     Logs(u32),
     /// A crash point that the fault with this index waits for.
@@ -41,27 +53,36 @@ impl Pattern {
         match event.split_once(' ') {
             Some(("sends", name)) => kind(name).map(Pattern::Sends),
             Some(("receives", name)) => kind(name).map(Pattern::Receives),
+            Some(("point", name)) => Some(Pattern::Point(text_hash(name))),
             Some(("logs", _)) => Some(Pattern::Logs(index)),
             _ if event.starts_with(CRASH_POINT) => Some(Pattern::CrashPoint(index)),
+            _ if event == SENDS_UNSYNCED => Some(Pattern::SendsUnsynced),
+            _ if event == STORES => Some(Pattern::Stores),
             _ if event == "syncs" => Some(Pattern::Syncs),
             _ if event == "boots" => Some(Pattern::Boots),
             _ => Fact::EVENTS.iter().position(|name| *name == event).map(Pattern::Fact),
         }
     }
 
-    /// Its bit in a filter. Several patterns can have the same one.
+    /// Its bit in a filter. Several patterns can have the same one, and any kind of message has the bits of all kinds.
     #[inline]
-    fn bit(self) -> u64 {
+    pub(crate) fn bit(self) -> u64 {
+        const KINDS: u64 = (1 << 20) - 1;
         1 << match self {
+            Pattern::Sends(ANY_KIND) => return KINDS,
+            Pattern::Receives(ANY_KIND) => return KINDS << 20,
             Pattern::Sends(kind) => kind % 20,
             Pattern::Receives(kind) => 20 + kind % 20,
-            Pattern::Fact(event) => 40 + event % 22,
+            Pattern::Fact(event) => 40 + event % 19,
+            Pattern::SendsUnsynced => 59,
+            Pattern::Stores => 60,
+            Pattern::Point(_) => 61,
             Pattern::Syncs | Pattern::Logs(_) | Pattern::CrashPoint(_) => 62,
             Pattern::Boots | Pattern::Unknown => 63,
         }
     }
 
-    /// Counts how often the event occurs in a step.
+    /// Counts how often the event occurs in a step. Only the world knows its points and its unsynced writes.
     pub(crate) fn count<P: Process>(self, cause: &Cause<'_, P>, effects: &[Effect<P>]) -> u32 {
         // Only the adapter of foreign code knows whether the step has reached a crash point.
         if const { is_foreign::<P>() }
@@ -71,9 +92,11 @@ impl Pattern {
         }
 
         // Check whether the cause of the step is the event.
-        let is_cause = match cause {
-            Cause::Message { message, .. } => self == Pattern::Receives(kind_of::<P>(message)),
-            Cause::Boot => self == Pattern::Boots,
+        let is_cause = match (self, cause) {
+            (Pattern::Receives(kind), Cause::Message { message, .. }) => {
+                is_kind(kind, kind_of::<P>(message))
+            }
+            (Pattern::Boots, Cause::Boot) => true,
             _ => false,
         };
 
@@ -83,7 +106,11 @@ impl Pattern {
             let is_event = match (self, effect) {
                 (Pattern::Fact(event), Effect::Claim(claim)) => claim.fact.event() == event,
                 (Pattern::Sends(kind), Effect::Send { message, .. }) => {
-                    kind_of::<P>(message) == kind
+                    is_kind(kind, kind_of::<P>(message))
+                }
+                (Pattern::Stores, Effect::Append { .. } | Effect::Rewrite { .. }) => true,
+                (Pattern::Stores, Effect::Foreign(effect)) if const { is_foreign::<P>() } => {
+                    matches!(&**effect, ForeignEffect::File(change) if !matches!(change, Change::Sync { .. }))
                 }
                 (Pattern::Syncs, Effect::Sync) => true,
                 (Pattern::Syncs, Effect::Foreign(effect)) if const { is_foreign::<P>() } => {
@@ -148,6 +175,8 @@ pub(crate) struct Schedule {
     tickets: u32,
     /// The bits of their patterns.
     awaited: u64,
+    /// The points that the current step has passed.
+    pub points: Vec<Pattern>,
     /// Faults that found no target and wait for one.
     pub(super) untargeted: Vec<u32>,
     pub(super) active: Vec<Active>,
@@ -223,6 +252,13 @@ impl Schedule {
         self.get(watch.triggers[0].fault).on.as_ref()
     }
 
+    /// Notes that the current step has passed a point.
+    pub(crate) fn pass_point(&mut self, name: &str) {
+        if self.may_await(Pattern::Point(0)) {
+            self.points.push(Pattern::Point(text_hash(name)));
+        }
+    }
+
     /// False if no fault waits for this event.
     #[inline]
     pub(crate) fn may_await(&self, pattern: Pattern) -> bool {
@@ -249,10 +285,17 @@ impl Schedule {
         for effect in effects {
             bits |= match effect {
                 Effect::Claim(claim) => Pattern::Fact(claim.fact.event()).bit(),
-                Effect::Send { message, .. } => Pattern::Sends(kind_of::<P>(message)).bit(),
+                Effect::Send { message, .. } => {
+                    Pattern::Sends(kind_of::<P>(message)).bit() | Pattern::SendsUnsynced.bit()
+                }
+                Effect::Reply { .. } => Pattern::SendsUnsynced.bit(),
+                Effect::Append { .. } | Effect::Rewrite { .. } => Pattern::Stores.bit(),
                 Effect::Sync => Pattern::Syncs.bit(),
                 _ => 0,
             };
+        }
+        if !self.points.is_empty() {
+            bits |= Pattern::Point(0).bit();
         }
 
         self.awaited & bits
@@ -274,7 +317,13 @@ impl Schedule {
         count: &dyn Fn(Pattern) -> u32,
     ) -> Vec<(u32, Span)> {
         let mut due = self.take_due(nodes.identity(machine), bits, &|faults, on, pattern| {
-            let new = if on.before == before { count(pattern) } else { 0 };
+            let new = match pattern {
+                _ if on.before != before => 0,
+                Pattern::Point(_) => {
+                    faults.points.iter().filter(|it| **it == pattern).count() as u32
+                }
+                _ => count(pattern),
+            };
             if new > 0 && faults.waits_for(on, nodes, machine) { new } else { 0 }
         });
 

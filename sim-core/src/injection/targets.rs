@@ -69,6 +69,7 @@ impl View<'_> {
             | Fault::IoError { nodes, .. }
             | Fault::SlowDisk { nodes, .. }
             | Fault::Upgrade { nodes, .. }
+            | Fault::RareChoice { nodes, .. }
             | Fault::FullDisk { nodes }
             | Fault::LyingSync { nodes }
             | Fault::ClockJump { nodes, .. }

@@ -1,6 +1,7 @@
 //! The messages that a fault affects, selected by link and kind, and what it does to them.
 
 use super::Sent;
+use crate::foreign::is_kind;
 use crate::time::{Chance, SpanRange};
 
 /// A set of addresses. Nodes come before clients.
@@ -36,7 +37,7 @@ impl Traffic {
     pub(super) fn has(&self, sent: &Sent) -> bool {
         let is_of_kind = match (&self.kinds, sent.kind) {
             (None, _) => true,
-            (Some(kinds), Some(kind)) => kinds.contains(&kind),
+            (Some(kinds), Some(kind)) => kinds.iter().any(|wanted| is_kind(*wanted, kind)),
             (Some(_), None) => false,
         };
         is_of_kind && self.links.has(sent.from, sent.to)

@@ -7,6 +7,7 @@ use crate::fact::Fact;
 use crate::fault::Role;
 use crate::foreign::{describes_later, hooks, is_foreign, is_local, kind_of};
 use crate::injection::Pattern;
+use crate::marks;
 use crate::network::{Fate, Network, Sent};
 use crate::nodes::{Alarm, Barrier, NodeExtras};
 use crate::observe::{Cause, Detail, Lost, Machine, Observer, Step};
@@ -34,10 +35,18 @@ impl<P: Process> World<P> {
         if const { is_foreign::<P>() } {
             self.take_files(machine, &mut ctx);
         }
+        let has_marks = marks::close();
+        if has_marks {
+            self.env.collect_marks(ctx.id, &mut ctx.actions);
+        }
         if ctx.is_narrating() {
             self.take_actions(&mut ctx);
         }
+
         self.release(machine, event, cause, leaves, &mut ctx.effects, observer);
+        if has_marks {
+            self.env.faults.points.clear();
+        }
         self.context = Some(ctx);
     }
 
@@ -66,16 +75,23 @@ impl<P: Process> World<P> {
             kinds = Kinds::of(effects);
         }
 
+        if self.env.learner.is_some() {
+            self.learn(machine, &cause, effects);
+        }
+
         // Find out which kinds of event in this step a fault waits for, as a set of bits.
         let faults = &self.env.faults;
         let awaited = if faults.is_waiting() { faults.awaited_in(&cause, effects) } else { 0 };
         let may_trigger = awaited != 0;
+        let is_unsynced = awaited & Pattern::SendsUnsynced.bit() != 0
+            && self.sends_unsynced(machine, &cause, effects);
 
         // Start the faults that must occur just before one of the effects, and drop the effects if the node crashes.
         // `handle` has already counted the receipt of the message.
         if may_trigger {
             let count = |pattern| match pattern {
                 Pattern::Receives(_) => 0,
+                Pattern::SendsUnsynced => is_unsynced.into(),
                 _ => pattern.count(&cause, effects),
             };
             let has_started = self.start_faults_before(machine, awaited, &count, observer);
@@ -104,7 +120,10 @@ impl<P: Process> World<P> {
 
         // Schedule the faults that wait for an event of this step, or for a node to take a role.
         if (may_trigger || self.env.faults.roles_changed) && self.env.faults.is_waiting() {
-            let count = |pattern: Pattern| pattern.count(&step.cause, effects);
+            let count = |pattern| match pattern {
+                Pattern::SendsUnsynced => is_unsynced.into(),
+                _ => pattern.count(&step.cause, effects),
+            };
             let before = false;
             let due =
                 self.env.faults.triggered_by_node(&self.nodes, machine, before, awaited, &count);

@@ -47,6 +47,9 @@ impl<P: Process> World<P> {
             Cause::Synced | Cause::Killed => Doing::Sync,
         };
         self.env.note_panic(node, doing);
+        if crate::marks::close() {
+            self.env.collect_marks(node, &mut None);
+        }
 
         // Its state may be half changed, so nothing may read it.
         self.nodes.list[machine as usize].process = None;

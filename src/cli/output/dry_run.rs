@@ -39,6 +39,10 @@ pub(crate) fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit,
     if runner.waits_for_start() {
         lines +=
             "If the servers start slowly, the random faults and the final healing come later.\n";
+        if runner.patterns(&case).iter().any(|(name, _)| *name == scenarios::nemesis::AIMED_SERVERS)
+        {
+            lines += "A real run of this seed has aimed faults instead, for which the servers must first run once.\n";
+        }
     }
 
     app.say(&lines);

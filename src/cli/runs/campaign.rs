@@ -17,9 +17,7 @@ use reports::known::Known;
 use runner::campaign::share::{Hunted, Share, Tracked};
 use runner::campaign::{ENDLESS, RANGE, Search};
 use runner::run::Runner;
-use scenarios::library;
-use sim_core::Span;
-use sim_core::fault::FaultKind;
+use scenarios::{default_swarm, library};
 use sim_core::judge::{self, Check, State};
 use sim_core::summary::{Expectation, Hunt, SeedViolation, Summary};
 use std::path::Path;
@@ -78,7 +76,7 @@ fn swarm_tests(
 
     // The swarm test of a protocol also draws its other forms, so a form gets its own only on request.
     if tests.is_empty() && (is_named || !protocol_names::is_form(app.catalogue, protocol.name())) {
-        tests.push(read(&format!("{}/swarm", protocol.name()), &swarm_of(protocol)));
+        tests.push(read(&format!("{}/swarm", protocol.name()), &default_swarm::text(protocol)));
     }
     tests
 }
@@ -95,72 +93,6 @@ fn of_argument(app: &App, name: &str) -> Result<Vec<Source>, Error> {
         &reports::words::join(&Vec::from_iter(all.iter().map(|source| source.name.clone()))),
     );
     Ok(all)
-}
-
-/// Writes the swarm test for a protocol that ships without one.
-pub(crate) fn swarm_of(protocol: &dyn protocols::DynProtocol) -> String {
-    // Use the usual sizes of cluster that the protocol allows, or else its smallest size.
-    let allowed = &protocol.info().sizes;
-    let mut sizes: Vec<u32> = [3, 4, 5, 7].into_iter().filter(|n| allowed.contains(n)).collect();
-    if sizes.is_empty() {
-        sizes.push(*allowed.start());
-    }
-
-    let name = protocol.name();
-    let clients = if protocol.info().loads.is_empty() { "" } else { "[clients]\ncount = 3\n" };
-    let readers = swarm_readers(protocol);
-    let cuts = swarm_cuts(protocol);
-    let networks = swarm_networks(protocol);
-    format!(
-        "title = \"Swarm test of {name}\"\nprotocol = \"{name}\"\nnodes = {{ any = {sizes:?} }}\n\
-         duration = \"12s\"\nseeds = 1000\n\n[swarm]\nnetwork = [{networks}]\n{readers}{cuts}\n{clients}\n\
-         [nemesis]\nkinds = \"promised\"\nswarm = true\n"
-    )
-}
-
-/// Returns the line of `[swarm]` that gives some seeds many readers, if the workload has any.
-fn swarm_readers(protocol: &dyn protocols::DynProtocol) -> &'static str {
-    // Look at the keys of the load, because a user's own can have the name of one of ours.
-    let generator = schemars::generate::SchemaSettings::default()
-        .with(|settings| settings.inline_subschemas = true);
-    let load = protocol.format().load_schema(&mut generator.into_generator()).to_value();
-    let has = |keys: [&str; 2]| keys.iter().all(|key| load["properties"].get(key).is_some());
-    match protocol.info().loads.first().copied() {
-        Some("kv" | "register") if has(["keys", "gets"]) => {
-            "clients = [{}, {}, {}, { count = 8, keys = 1, gets = 30 }]\n"
-        }
-        Some("decisions") if has(["rivals", "reads"]) => {
-            "clients = [{}, {}, {}, { count = 8, reads = 10 }]\n"
-        }
-        _ => "",
-    }
-}
-
-/// Returns the line of `[swarm]` that adds partitions for an election that may have two leaders during one, and still
-/// promises one leader after it.
-fn swarm_cuts(protocol: &dyn protocols::DynProtocol) -> &'static str {
-    let options = protocol.format().default_options();
-    let recovers_from_cuts = protocol.contract(&options).promises().iter().any(|promise| {
-        promise.property == "leader-again" && promise.under.contains(&FaultKind::Cut)
-    });
-    if recovers_from_cuts
-        && !protocol.contract(&options).tolerated_faults().contains(&FaultKind::Cut)
-    {
-        "nemesis = [{}, {}, {}, { kinds = [\"cut\"], beyond = true }]\n"
-    } else {
-        ""
-    }
-}
-
-/// Returns the networks of `[swarm]`. They keep the protocol's bound on delays, because it promises nothing beyond it.
-fn swarm_networks(protocol: &dyn protocols::DynProtocol) -> String {
-    let Some((bound, _)) = protocol.contract(&protocol.format().default_options()).max_delay else {
-        return r#"{}, { delay = "1ms..5ms" }, { delay = { median = "2ms", p99 = "20ms" } }"#
-            .to_owned();
-    };
-    let shortest = Span(bound.0 / 20);
-    let network = |longest: Span| format!("{{ delay = \"{shortest}..{longest}\" }}");
-    [Span(bound.0), Span(bound.0 / 4)].map(network).join(", ")
 }
 
 /// The result of one target, after its report is printed.
@@ -396,17 +328,4 @@ pub(crate) fn complain(
 ) -> Exit {
     let unwritten = reports.into_iter().flatten().filter_map(Result::err).chain(store);
     unwritten.fold(exit, |exit, problem| exit.and(app.complain(problem)))
-}
-
-#[cfg(all(test, feature = "paxos"))]
-mod tests {
-    #[test]
-    fn a_generated_swarm_draws_many_readers() {
-        for name in ["multi-paxos", "paxos"] {
-            let all = protocols::all();
-            let text = super::swarm_of(all.iter().find(|entry| entry.name() == name).unwrap());
-            assert!(text.contains("count = 8"), "{text}");
-            assert!(scenarios::format::read(text.as_bytes(), name, &all).is_ok(), "{text}");
-        }
-    }
 }

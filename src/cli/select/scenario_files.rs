@@ -2,7 +2,7 @@
 
 use crate::cli::error::Error;
 use crate::cli::output::{invocation, terminal};
-use crate::cli::runs::{campaign, user_programs};
+use crate::cli::runs::user_programs;
 use crate::cli::select::{overrides, protocol_names};
 use crate::cli::{files, host};
 use crate::storage;
@@ -120,7 +120,9 @@ pub(crate) fn or_protocol(catalogue: Catalogue, what: &str) -> Result<Source, Er
         .filter(|_| protocol.info().is_built_in)
     {
         Some(built_in) => read(catalogue, built_in.name, built_in.text.as_bytes())?,
-        None => read(catalogue, protocol.name(), campaign::swarm_of(protocol).as_bytes())?,
+        None => {
+            read(catalogue, protocol.name(), scenarios::default_swarm::text(protocol).as_bytes())?
+        }
     };
     say_choice(
         protocol,

@@ -39,6 +39,8 @@ pub struct Process {
     /// Those of Linux AIO, by their addresses.
     pub contexts: VecMap<u64, Context>,
     pub executable: String,
+    /// The file name of its script or program. None for a shell that only starts others.
+    pub program: Option<String>,
     /// Whether it has loaded the runtime of .NET.
     pub is_dotnet: bool,
     pub piping: Piping,
@@ -91,6 +93,7 @@ impl Process {
             vector: 0,
             contexts: VecMap::new(),
             executable: String::new(),
+            program: None,
             is_dotnet: false,
             piping: Piping::default(),
 
@@ -143,7 +146,16 @@ impl Kernel {
         self.note_host_file(real.as_ref().unwrap_or(&path), is_of_user);
         self.process().executable = path;
         self.process().is_dotnet = false;
+        self.process().program = self.process().name_of_program();
+        self.list_programs();
         self.on_program();
+    }
+
+    /// Reports the programs that run now.
+    fn list_programs(&mut self) {
+        let running = self.processes.values().filter(|process| process.status.is_none());
+        let named = running.filter_map(|process| Some((process.job, process.program.clone()?)));
+        self.turn.programs = Some(named.collect());
     }
 
     /// Ends the real process, and removes its threads.
@@ -193,6 +205,7 @@ impl Kernel {
         for descriptor in std::mem::take(&mut process.descriptors).into_values() {
             self.release(pid, descriptor);
         }
+        self.list_programs();
         self.timers.retain(|key, _| key.process() != Some(pid));
         self.end_vfork(pid);
         self.wake_waiters();

@@ -245,10 +245,34 @@ impl BankOp {
 }
 
 /// The accounts and lists of one site, or of all sites. Items that were never written are left out.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Bank {
     balances: BTreeMap<u32, u64>,
     lists: BTreeMap<u32, Vec<u64>>,
+}
+
+/// Shows only the newest lists and their last numbers, because a trace has this text for each step.
+impl fmt::Debug for Bank {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        const LISTS: usize = 4;
+        const NUMBERS: usize = 4;
+
+        write!(f, "Bank {{ balances: {:?}, lists: {{", self.balances)?;
+        let older = self.lists.len().saturating_sub(LISTS);
+        if older > 0 {
+            write!(f, "{older} more, ")?;
+        }
+        for (index, (key, list)) in self.lists.iter().skip(older).enumerate() {
+            let separator = if index == 0 { "" } else { ", " };
+            match list.len().saturating_sub(NUMBERS) {
+                0 => write!(f, "{separator}{key}: {list:?}")?,
+                earlier => {
+                    write!(f, "{separator}{key}: {earlier} more and {:?}", &list[earlier..])?
+                }
+            }
+        }
+        f.write_str("} }")
+    }
 }
 
 impl Bank {

@@ -176,7 +176,8 @@ impl<S: Service> Pbft<S> {
             && self.next <= self.high()
             && self.next <= self.executed + self.config.in_flight
         {
-            let requests = self.waiting.next(self.config.batch as usize);
+            let size = if ctx.rarely("small batch") { 1 } else { self.config.batch };
+            let requests = self.waiting.next(size as usize);
             if requests.is_empty() {
                 return;
             }

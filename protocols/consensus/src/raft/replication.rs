@@ -236,6 +236,7 @@ impl<S: Service> Raft<S> {
             // Send the next batch without waiting for the answer to the previous one.
             let entries = match shared {
                 Some((from, entries)) if *from == next => entries.clone(),
+                _ if ctx.rarely("small batch") => self.log.batch(next, 1),
                 _ => self.log.batch(next, self.config.batch),
             };
             progress.sent(next + entries.len() as u64 - 1);

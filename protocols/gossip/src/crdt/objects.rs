@@ -169,7 +169,15 @@ impl Replica for Objects {
 
 impl fmt::Debug for Objects {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let text = |object: &Object| format!("{:?}, seen {:?}", object.value(), object.seen);
+        // A trace has this text for each step, so it must not grow with a set or a list.
+        const SHOWN: usize = 12;
+        let text = |object: &Object| {
+            let mut value = object.value();
+            let more = value.1.len().saturating_sub(SHOWN);
+            value.1.truncate(SHOWN);
+            let more = if more == 0 { String::new() } else { format!(" and {more} more") };
+            format!("{value:?}{more}, seen {:?}", object.seen)
+        };
         write_keys(f, self.0.iter().map(|(name, object)| (name, text(object))))
     }
 }

@@ -127,7 +127,7 @@ impl Coordinator {
     /// Replaces a long log by a checkpoint. Undecided transactions are in the log only if their participants
     /// were logged.
     pub(super) fn checkpoint(&mut self, ctx: &mut Ctx) {
-        if self.logged <= self.options.config.checkpoint {
+        if self.logged <= self.options.config.checkpoint && !ctx.rarely("early checkpoint") {
             return;
         }
         self.logged = 1;
@@ -223,7 +223,7 @@ impl Participant {
 
     /// Replaces a long log by a checkpoint.
     pub(super) fn checkpoint(&mut self, ctx: &mut Ctx) {
-        if self.logged <= self.options.config.checkpoint {
+        if self.logged <= self.options.config.checkpoint && !ctx.rarely("early checkpoint") {
             return;
         }
         self.logged = 1;

@@ -69,6 +69,20 @@ impl Process {
         paths.any(|path| path.rsplit(|byte| *byte == b'/').next() == Some(name.as_bytes()))
     }
 
+    /// A name for which [`runs`](Self::runs) is true. None for a shell that only starts others.
+    pub fn name_of_program(&self) -> Option<String> {
+        const SCRIPTS: [&str; 6] = [".py", ".js", ".rb", ".pl", ".sh", ".jar"];
+        const SHELLS: [&str; 4] = ["sh", "dash", "bash", "busybox"];
+        let file_name = |path: &str| path.rsplit('/').next().unwrap_or_default().to_owned();
+
+        let line = String::from_utf8_lossy(&self.command_line()).into_owned();
+        let argument = line.split('\0').filter(|word| !word.starts_with('-')).nth(1);
+        let is_script =
+            |word: &&str| !word.contains(' ') && SCRIPTS.iter().any(|end| word.ends_with(end));
+        let name = file_name(argument.filter(is_script).unwrap_or(&self.executable));
+        (!SHELLS.contains(&&*name)).then_some(name)
+    }
+
     /// Returns the entry for a name such as `fd/3` or `fdinfo/3`, if this descriptor is open.
     fn entry_of_descriptor(
         &self,

@@ -93,6 +93,7 @@ impl Operator {
             | Fault::IoError { .. }
             | Fault::Damage { .. }
             | Fault::Timeout { .. }
+            | Fault::RareChoice { .. }
             | Fault::Reset { .. }
             | Fault::HoldConnection { .. } => {}
         }

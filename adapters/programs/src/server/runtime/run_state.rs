@@ -113,6 +113,8 @@ pub(super) struct Past {
     /// Whether the first start on its disk has yet to end.
     pub has_new_disk: bool,
     pub starts: u32,
+    /// The names of the programs that the processes of its server run.
+    pub programs: sim_core::sorted::VecSet<String>,
     /// When each of its lines was last typed.
     pub typed: sim_core::sorted::VecMap<usize, Time>,
     /// What it has called itself as a leader.
@@ -447,6 +449,9 @@ impl RunState {
     /// Whether a random fault would hit the start.
     pub(super) fn is_too_early(&self, planned: &PlannedFault) -> bool {
         let is_random = self.settings.first_random.is_some_and(|first| planned.id.fault >= first);
+        if is_random && planned.name.as_deref() == Some(sim_core::foreign::DURING_START) {
+            return false;
+        }
         is_random && !self.has_started()
     }
 

@@ -2,7 +2,6 @@
 //! disks draw from a common seed. The faults and the operations always come from the seed of the run.
 
 use crate::launch::tape::{self, Purpose};
-use crate::server::spec::groups;
 use crate::server::spec::options::Options;
 use crate::server::spec::roles::Roles;
 use harness::{DigestDetail, Job};
@@ -43,10 +42,10 @@ pub(crate) struct SharedStart {
     pub is_warming_up: bool,
 }
 
-/// The seeds that have the same start as this one. If the family `grows`, the first ranges are short, so that a short
-/// search has many starts.
-fn family(seed: u64, max: u64, grows: bool) -> Range<u64> {
-    let size = if seed < max && grows { 1 << seed.max(1).ilog2() } else { max };
+/// The seeds that have the same start as this one. Families grow with the seed, so that a short search has many starts:
+/// the first 8 seeds have one each, and the first 32 have 16.
+fn family(seed: u64, max: u64) -> Range<u64> {
+    let size = (1_u64 << seed.max(4).ilog2() >> 2).min(max);
     let first = seed - seed % size;
     first..first.saturating_add(size)
 }
@@ -66,16 +65,7 @@ impl SharedStart {
             && first_nodes().next().is_some()
             && first_nodes().all(|role| role.setup.is_some());
 
-        // Find the family: the seeds that share this start. Families begin small if the start decides something, such
-        // as the first election of an algorithm, or a first command. Other starts of several nodes cost the most, and
-        // decide little.
-        let services = groups::services(options);
-        let start_matters = job.settings.nodes == 1 && !services.is_application()
-            || services.has_terminals
-            || services.algorithm.is_some()
-            || roles.test.as_ref().is_some_and(|test| test.template.is_some());
-        let family = family(job.seed, max, start_matters);
-
+        let family = family(job.seed, max);
         let phase = if has_setup { Phase::Setup } else { Phase::Start };
         let warm_up = job.foreign.warm_up.max(options.warm_up).unwrap_or_default();
 
@@ -146,10 +136,10 @@ mod tests {
 
     #[test]
     fn families_grow_up_to_their_limit() {
-        let mut starts = Vec::from_iter((0..100).map(|seed| family(seed, 32, true).start));
+        let mut starts = Vec::from_iter((0..200).map(|seed| family(seed, 32).start));
         starts.dedup();
-        assert_eq!(starts, [0, 1, 2, 4, 8, 16, 32, 64, 96]);
-        assert!([0, 7, u64::MAX].into_iter().all(|seed| family(seed, 1, true).start == seed));
-        assert_eq!([0, 31, 32].map(|seed| family(seed, 32, false)), [0..32, 0..32, 32..64]);
+        assert_eq!(starts[..17], [0, 1, 2, 3, 4, 5, 6, 7, 8, 10, 12, 14, 16, 20, 24, 28, 32]);
+        assert_eq!(starts[24..], [128, 160, 192]);
+        assert!([0, 7, u64::MAX].into_iter().all(|seed| family(seed, 1).start == seed));
     }
 }

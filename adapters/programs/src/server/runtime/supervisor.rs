@@ -137,6 +137,10 @@ impl Supervisor {
         let runs = self.past(ctx.shared).state().runs();
         self.watch_disk(&turn, ctx);
         self.read_logs(&turn, ctx);
+        if let Some(programs) = &turn.programs {
+            let own = programs.iter().filter(|(job, _)| Some(*job) == self.service.job);
+            self.past_mut(ctx.shared).programs = own.map(|(_, name)| name.clone()).collect();
+        }
         if let Some(end) = &turn.end {
             return Err(self.stop(end, self.is_at_start(ctx)));
         }

@@ -10,6 +10,7 @@ use sim_core::cause::Hit;
 use sim_core::drive::replay::{stable_hash, text_hash};
 use sim_core::fault::{FaultId, FaultKind, Target};
 use sim_core::foreign::{CRASH_POINT, requests};
+use sim_core::moments::{MomentKind, SeenMoment};
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::Outcome;
 use sim_core::sorted::VecMap;
@@ -137,6 +138,8 @@ pub(crate) struct CrashPoints {
     chosen: Vec<(FaultId, Time, NodeId, String)>,
     /// By shown name.
     last_passes: VecMap<String, Time>,
+    /// The passes of the points at which a search can aim, by their events. None unless the job asks for them.
+    moments: Option<VecMap<(MomentKind, String), Vec<Time>>>,
     traffic: Traffic,
     kinds: Kinds,
     pub aim: Aim,
@@ -167,6 +170,21 @@ fn with_request(point: &native::Point, transfer: &native::Transfer, name: &str) 
         _ => ("request", "to"),
     };
     format!("{side} {what} [{name}] {preposition} port {}", transfer.port)
+}
+
+/// The moment to which a point belongs, if a search aims at it. Each node has its own port, so a moment has none.
+fn moment_of(point: &native::Point, shown: &str) -> Option<(MomentKind, String)> {
+    use requests::Stage::{AnswerSent, RequestSent};
+    let (kind, name) = match &point.transfer {
+        None if point.side == Side::After && point.call != Call::Transfer => {
+            (MomentKind::Stores, shown)
+        }
+        Some(transfer) if [RequestSent, AnswerSent].contains(&transfer.stage) => {
+            (MomentKind::Sends, shown.rsplit_once(" port ")?.0)
+        }
+        _ => return None,
+    };
+    Some((kind, format!("{CRASH_POINT} {}", name.trim_end_matches(" while it starts"))))
 }
 
 /// The end of the name of a point, such as ` in db while it starts`.
@@ -209,6 +227,7 @@ impl CrashPoints {
     pub(crate) fn new(job: &Job<'_>, traffic: Traffic) -> CrashPoints {
         let mut all =
             CrashPoints { seed: job.seed, until: job.plan.heal, traffic, ..CrashPoints::default() };
+        all.moments = job.extras.moments.then(VecMap::default);
         for (index, planned) in (0..).zip(&job.plan.faults) {
             let Some(on) = &planned.on else { continue };
             let Some(text) = on.event.strip_prefix(CRASH_POINT).map(str::trim) else { continue };
@@ -240,7 +259,7 @@ impl CrashPoints {
     }
 
     pub(crate) fn is_awaited(&self) -> bool {
-        !self.faults.is_empty()
+        !self.faults.is_empty() || self.moments.is_some()
     }
 
     pub(crate) fn on_sent(&mut self, packet: &Packet, at: Time) {
@@ -269,6 +288,11 @@ impl CrashPoints {
         let service = place.group;
         let Naming { name, short_name, shown, subject, request, is_at_start } =
             self.name_point(place, &reached, at);
+        if let Some(moments) = &mut self.moments
+            && let Some(moment) = moment_of(&reached, &shown)
+        {
+            moments.entry(moment).or_default().push(at);
+        }
         let previous = self.last_passes.insert(shown.clone(), at).or(self.since).unwrap_or(at);
         let point =
             Point::new(shown.clone(), (reached.side, reached.call), is_at_start, service, at);
@@ -557,5 +581,12 @@ impl CrashPoints {
         }
         self.kinds.report(self.aim.has_faults(), &mut outcome.notes);
         outcome.faults.crash_points = self.chosen;
+
+        // The world sees only packets and changes of files, which these points name better.
+        let seen = &mut outcome.faults.seen.moments;
+        seen.retain(|moment| moment.kind == MomentKind::Fact);
+        for ((kind, event), times) in self.moments.unwrap_or_default() {
+            seen.push(SeenMoment { kind, event, times });
+        }
     }
 }

@@ -62,6 +62,11 @@ impl RunState {
     pub(crate) fn conclude(mut self, RunOutput { outcome, trace, .. }: &mut RunOutput) {
         outcome.nodes -= u32::from(self.settings.tester.is_some());
         outcome.program.started_at = self.started_at;
+        for (node, past) in
+            (0..).map(NodeId).zip(&self.nodes).filter(|(_, it)| it.programs.len() > 1)
+        {
+            outcome.program.programs.extend(past.programs.iter().map(|name| (node, name.clone())));
+        }
         outcome.program.has_unfit_test = self.evidence.has_unfit_test;
         self.evidence.coverage.report(self.settings.deadlines.healed, outcome);
 

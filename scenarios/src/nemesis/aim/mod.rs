@@ -1,0 +1,189 @@
+//! Faults that wait for a *moment* of the system, such as the sending of a vote. The time between a vote and its
+//! decision lasts milliseconds, so a fault that comes by the clock rarely meets it.
+//!
+//! A probe shows the moments. Each of them forms *pairs* with the faults that can matter there. The seeds that aim take
+//! these pairs in turn, so the number of a seed decides which ones it tries, and no seed depends on another. Such a run
+//! has few other faults, because they would keep the system from reaching the moment.
+
+mod episode;
+mod moments;
+mod pairs;
+
+pub use moments::Moments;
+pub use pairs::Aims;
+
+use super::draft::{Draft, Setup};
+use super::{MAX, percent};
+use crate::format::FaultKinds;
+use episode::Episodes;
+use moments::Occurs;
+use pairs::Pair;
+use sim_core::fault::{Disturbs, Fault, FaultKind, Lasts, Target};
+use sim_core::moments::MomentKind;
+use sim_core::{NodeId, Rng, Span, Time};
+
+/// Which of each ten seeds aim. Real servers have further schedules in the others.
+pub(super) const SEEDS: &[u64] = &[5, 6, 7, 8, 9];
+pub(super) const SEEDS_OF_SERVERS: &[u64] = &[4, 5, 6, 9];
+
+#[allow(clippy::disallowed_methods)]
+fn tune(name: &str, default: u64) -> u64 {
+    std::env::var(name).map_or(default, |it| it.parse().unwrap())
+}
+
+/// Runs a system to learn about it. Each answer is computed once, when a seed first needs it.
+pub trait Probe {
+    /// The moments of the system.
+    fn moments(&self) -> &Moments;
+    /// The programs of each real server that has several.
+    fn programs(&self) -> &[(NodeId, String)];
+}
+
+impl Setup<'_> {
+    /// The first of these kinds that aimed faults may use. They include cuts even if these have a rhythm of their own.
+    pub(super) fn first_to_aim(&self, kinds: &[FaultKind]) -> Option<FaultKind> {
+        let is_allowed = |kind: &FaultKind| {
+            self.allowed.contains(kind) || *kind == FaultKind::Cut && self.partitions.is_some()
+        };
+        kinds.iter().copied().find(is_allowed)
+    }
+
+    /// Whether the scenario lets its faults aim.
+    pub(super) fn wants_aim(&self) -> bool {
+        let nemesis = self.nemesis;
+        match self.cluster.words.info().adapter.has_unknown_messages() {
+            true => nemesis.aim.unwrap_or(nemesis.swarm && nemesis.moments.is_empty()),
+            false => nemesis.swarm,
+        }
+    }
+
+    pub(super) fn has_pairs(&self) -> bool {
+        self.probe.is_some_and(|probe| !probe.moments().pairs(self).is_empty())
+    }
+
+    /// Whether the nodes have rare choices, and the scenario leaves the kinds of fault open.
+    pub(super) fn has_rare_choices(&self) -> bool {
+        self.nemesis.swarm
+            && self.cluster.words.info().has_marks()
+            && !matches!(self.nemesis.kinds, FaultKinds::These(_))
+            && !self.nemesis.except.contains(&FaultKind::RareChoice)
+            && self.probe.is_some_and(|probe| !probe.moments().rare_choices.is_empty())
+    }
+}
+
+impl Draft<'_> {
+    /// Replaces the faults of a seed by those of its pairs. `seeds` has the last digits of all seeds that aim.
+    pub(super) fn aim(&mut self, seeds: &[u64], rng: &mut Rng) {
+        let setup = self.setup;
+        let Some(moments) = setup.probe.map(Probe::moments) else { return };
+        let mut pairs = moments.pairs(setup);
+        self.aims = Aims::among(&pairs);
+        pairs.retain(|pair| pair.moment.occurs != Occurs::BeforeFaults);
+        if pairs.is_empty() {
+            return;
+        }
+
+        let earlier = seeds.iter().filter(|digit| **digit < self.seed % 10).count();
+        let turn = (self.seed / 10 % 100_000) as usize * seeds.len() + earlier;
+        self.keep_background(rng);
+
+        // Without a reaction of the system, go by the usual length of a fault.
+        let usual = setup.nemesis.lasts;
+        let reaction =
+            moments.reaction.unwrap_or(Span(usual.to.0 / 4)).max(usual.from).min(setup.part(15));
+        let mut episodes = Episodes { draft: self, rng, reaction };
+
+        // What occurs only at the start has one chance in each run.
+        let (once, repeated): (Vec<_>, Vec<_>) =
+            pairs.iter().copied().partition(|pair| pair.moment.occurs == Occurs::AtStart);
+        let mut at = Time::ZERO;
+        if !once.is_empty() {
+            let mut chain = vec![once[turn % once.len()]];
+            if turn >= once.len() && episodes.rng.below(2) == 0 {
+                chain.push(once[episodes.rng.index(once.len())]);
+            }
+            for pair in chain {
+                at = at.max(Time::ZERO + episodes.add(Time::ZERO, &[pair]));
+            }
+        }
+        if !repeated.is_empty() {
+            episodes.repeat(at, &repeated, turn);
+        }
+    }
+
+    /// Removes the faults that would disturb the aimed ones. Byzantine nodes and drifting clocks stay, because many
+    /// mistakes need them too. Some seeds also keep the faults that stop no node.
+    fn keep_background(&mut self, rng: &mut Rng) {
+        let keeps_mild = !self.has_servers() && rng.below(100) < tune("MILD", 33);
+        self.faults.retain(|planned| {
+            let kind = planned.fault.kind();
+            let is_mild = !kind.takes_down() && kind.disturbs() != Disturbs::Links;
+            kind.is_lie() || kind == FaultKind::ClockDrift || keeps_mild && is_mild
+        });
+    }
+
+    /// Turns on some of the rare choices, each at one node or at all.
+    pub(super) fn rare_choices(&mut self, rng: &mut Rng) {
+        let Some(probe) = self.setup.probe else { return };
+        let names = &probe.moments().rare_choices;
+        let sure = rng.index(names.len());
+        for (index, own) in names.iter().enumerate() {
+            if index != sure && rng.below(2) == 0 {
+                continue;
+            }
+            let mut fault = FaultKind::RareChoice.fault();
+            if let Fault::RareChoice { nodes, name, rate, .. } = &mut fault {
+                nodes.push(if rng.below(4) == 0 { self.node(rng) } else { Target::All });
+                (*name, *rate) = (Some(own.clone()), percent(10..=60, rng));
+            }
+            self.add(Time::ZERO, None, fault, Lasts::UntilHealed);
+        }
+    }
+}
+
+impl Episodes<'_, '_> {
+    /// Fills a run with episodes, from `at` on. They go round the pairs that have this turn.
+    fn repeat(&mut self, mut at: Time, pairs: &[Pair<'_>], turn: usize) {
+        // A model tries each pair many times, because its timing decides. A search of real servers has few seeds.
+        let count =
+            if self.draft.has_servers() { tune("SERVER_PAIRS", 8) } else { tune("PAIRS", 3) }
+                as usize;
+        let mut own =
+            Vec::from_iter((0..count).map(|index| pairs[(turn * count + index) % pairs.len()]));
+        let is_new = turn * count < pairs.len();
+
+        // A suspect moment gets more than its turn.
+        let is_suspect = |pair: &Pair<'_>| {
+            matches!(pair.moment.kind, MomentKind::SendsUnsynced | MomentKind::Point)
+        };
+        let suspects = pairs.partition_point(is_suspect);
+        if suspects > 0 && self.rng.below(100) < tune("SUSPECT", 50) {
+            own.push(pairs[self.rng.index(suspects)]);
+        }
+
+        // The pause between episodes, in percent of the reaction time. A real server needs that time to start.
+        let pause = if self.draft.has_servers() { 60 } else { [10, 30, 100][self.rng.index(3)] };
+        let end = Time::ZERO + self.draft.cluster.duration;
+        let can_chain = self.draft.nemesis.at_once > 1;
+
+        for (index, &pair) in own.iter().cycle().enumerate() {
+            at = at + self.reactions(pause / 2, pause * 2);
+            if at >= end || self.draft.faults.len() >= MAX {
+                return;
+            }
+
+            // A new pair first occurs alone. Later it begins chains of two or three.
+            let mut chain = vec![pair];
+            let is_alone = is_new && index < own.len();
+            while can_chain
+                && !is_alone
+                && chain.len() < 3
+                && self.rng.below(100) < tune("CHAIN", 40)
+            {
+                let among = if self.rng.below(2) == 0 { &own } else { pairs };
+                chain.push(among[self.rng.index(among.len())]);
+            }
+            at = at + self.add(at, &chain);
+        }
+    }
+}
