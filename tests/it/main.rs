@@ -57,6 +57,7 @@
 //! | [`tidy`] | dependency rules and file rules |
 //! | [`room`] | runs the program in a temporary directory |
 
+mod aimed;
 mod bad_input;
 mod benchmarks;
 mod catalogue;

@@ -102,7 +102,6 @@ fn long_the_first_seeds_have_each_pattern_of_the_manual() {
     }
     assert_eq!((seeds, seen.iter().filter(|it| *it == "outages").count()), (16, 6));
     let additions = [
-        "chains-of-crashes",
         "outcast",
         "power-failures",
         "lost-clients",

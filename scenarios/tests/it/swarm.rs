@@ -271,22 +271,6 @@ fn swarms_let_clocks_drift_apart_up_to_the_bound() {
 }
 
 #[test]
-fn swarms_strike_the_leader_when_a_node_is_back() {
-    let chained = |seed: &u64| {
-        let faults = faults(&Nemesis { swarm: true, ..Nemesis::default() }, *seed);
-        let follows = |pair: &[PlannedFault]| {
-            let [first, then] = pair else { return false };
-            let crashes = |fault: &Fault| matches!(fault, Fault::Crash { nodes, .. } if *nodes == [Target::Doer]);
-            let is_boot = then.on.as_ref().is_some_and(|on| on.event == "boots");
-            crashes(&first.fault) && first.on.is_some() && first.at == then.at && is_boot
-        };
-        faults.windows(2).any(follows)
-    };
-    let count = (0..200).filter(chained).count();
-    assert!((25..80).contains(&count), "{count} of 200");
-}
-
-#[test]
 fn rare_settings_are_drawn_together_and_written_back() {
     let scenario = good(&format!(
         "{DRAWS}[swarm.rare]\nnodes = [9]\nnetwork.loss = ['9%']\n[explore]\ncrashes = 2"
