@@ -36,6 +36,14 @@ pub(super) fn can_try(setup: &Setup<'_>, actions: &[requests::Action]) -> bool {
     is_free(setup) && has_points(setup) && has_requests && !setup.actions(actions).is_empty()
 }
 
+/// Other servers have crash points and requests, which their runs choose themselves.
+pub(super) fn can_aim_at_servers(setup: &Setup<'_>) -> bool {
+    let services = setup.cluster.services();
+    is_free(setup)
+        && has_points(setup)
+        && (services.algorithm.is_some() || !services.facts.is_empty())
+}
+
 pub(super) fn has_algorithm(setup: &Setup<'_>, kinds: &[FaultKind]) -> bool {
     let is_named = setup.cluster.services().algorithm.is_some();
     is_named && is_free(setup) && setup.has_default_times() && swarm_with(setup, 2, kinds)

@@ -5,8 +5,8 @@
 //! Do not add a row just to catch one bug that was missed, because all rows compete for the same seeds.
 
 use super::conditions::{
-    can_lose_most_nodes, can_lose_node, can_try, exchanges_json, has_algorithm, has_crashes,
-    has_drift_bound, has_points, is_free, needs_points, swarm_with,
+    can_aim_at_servers, can_lose_most_nodes, can_lose_node, can_try, exchanges_json, has_algorithm,
+    has_crashes, has_drift_bound, has_points, is_free, needs_points, swarm_with,
 };
 use super::crash_points::CrashPoints;
 use super::draft::{Draft, Setup};
@@ -388,7 +388,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         about: "Faults wait for moments that a first run has shown, such as the sending of one kind of message. \
                 This replaces most earlier faults.",
         applies: |setup| !setup.has_servers() && setup.wants_aim() && setup.has_pairs(),
-        generate: |draft, rng| draft.aim(aim::SEEDS, rng),
+        generate: |draft, rng| draft.aim(rng),
     },
     Pattern {
         name: "bursts",
@@ -474,12 +474,15 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         share: Added { seeds: OfTen(aim::SEEDS_OF_SERVERS), to: ANY, stream: 48 },
         about: "If servers log events or name their algorithm, faults wait for moments that a first run has shown. \
                 This replaces the earlier faults.",
-        applies: |setup| {
-            let services = setup.cluster.services();
-            let has_events = services.algorithm.is_some() || !services.facts.is_empty();
-            is_free(setup) && has_points(setup) && has_events
-        },
-        generate: |draft, rng| draft.aim(aim::SEEDS_OF_SERVERS, rng),
+        applies: can_aim_at_servers,
+        generate: |draft, rng| draft.aim(rng),
+    },
+    Pattern {
+        name: "aimed-at-start",
+        share: Added { seeds: OfTen(&[2, 3, 7, 8]), to: ANY, stream: 59 },
+        about: "If such servers work only right after their start, these seeds aim too.",
+        applies: |setup| can_aim_at_servers(setup) && setup.works_once(),
+        generate: |draft, rng| draft.aim(rng),
     },
     Pattern {
         name: "interrupted-start",

@@ -41,7 +41,7 @@ impl Episodes<'_, '_> {
             }
             Occurs::Steadily { every } => return every,
             Occurs::AtStart | Occurs::BeforeFaults => return self.reaction,
-            Occurs::InAbsence => (&ABSENCES[..], self.draft.leader(), self.reactions(120, 250)),
+            Occurs::InAbsence => (&ABSENCES[..], self.draft.leader(), self.reactions(110, 200)),
             Occurs::OnReturn => (&ABSENCES[..], self.draft.leader(), self.long()),
             Occurs::OnRestart => {
                 let lasts = if self.rng.below(2) == 0 { self.brief() } else { self.long() };
@@ -69,8 +69,10 @@ impl Episodes<'_, '_> {
         let doer = || vec![Target::Doer];
 
         let lasts = match pair.action {
-            Action::Restart | Action::PowerFailure => self.brief(),
+            action if action.is_brief() => self.brief(),
             Action::HeadStart => self.reactions(200, 350),
+            // The others must have time to go on without the doer.
+            Action::LateResponses => self.reactions(200, 450),
             _ => self.long(),
         };
         let mut faults = Vec::new();
@@ -178,9 +180,9 @@ impl Episodes<'_, '_> {
         self.rng.within(Span::millis(1), longest)
     }
 
-    /// Longer than the reaction time, or as long as other random faults.
+    /// Longer than the reaction time. A model has the seeds to try the usual lengths too, which may outlast a lease.
     fn long(&mut self) -> Span {
-        if self.rng.below(3) == 0 {
+        if !self.draft.has_servers() && self.rng.below(3) == 0 {
             self.draft.nemesis.lasts.draw(self.rng)
         } else {
             self.reactions(120, 400)

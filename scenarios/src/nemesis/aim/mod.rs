@@ -17,19 +17,15 @@ use super::{MAX, percent};
 use crate::format::FaultKinds;
 use episode::Episodes;
 use moments::Occurs;
-use pairs::Pair;
+use pairs::{Pair, Turn};
 use sim_core::fault::{Disturbs, Fault, FaultKind, Lasts, Target};
-use sim_core::moments::MomentKind;
 use sim_core::{NodeId, Rng, Span, Time};
 
 /// Which of each ten seeds aim. Real servers have further schedules in the others.
 pub(super) const SEEDS: &[u64] = &[5, 6, 7, 8, 9];
 pub(super) const SEEDS_OF_SERVERS: &[u64] = &[4, 5, 6, 9];
-
-#[allow(clippy::disallowed_methods)]
-fn tune(name: &str, default: u64) -> u64 {
-    std::env::var(name).map_or(default, |it| it.parse().unwrap())
-}
+/// Those schedules would come too late for servers whose work is over right after their start.
+const SEEDS_OF_ONE_CHANCE: &[u64] = &[2, 3, 4, 5, 6, 7, 8, 9];
 
 /// Runs a system to learn about it. Each answer is computed once, when a seed first needs it.
 pub trait Probe {
@@ -61,6 +57,10 @@ impl Setup<'_> {
         self.probe.is_some_and(|probe| !probe.moments().pairs(self).is_empty())
     }
 
+    pub(super) fn works_once(&self) -> bool {
+        self.probe.is_some_and(|probe| probe.moments().occur_once())
+    }
+
     /// Whether the nodes have rare choices, and the scenario leaves the kinds of fault open.
     pub(super) fn has_rare_choices(&self) -> bool {
         self.nemesis.swarm
@@ -72,8 +72,8 @@ impl Setup<'_> {
 }
 
 impl Draft<'_> {
-    /// Replaces the faults of a seed by those of its pairs. `seeds` has the last digits of all seeds that aim.
-    pub(super) fn aim(&mut self, seeds: &[u64], rng: &mut Rng) {
+    /// Replaces the faults of a seed by those of its pairs.
+    pub(super) fn aim(&mut self, rng: &mut Rng) {
         let setup = self.setup;
         let Some(moments) = setup.probe.map(Probe::moments) else { return };
         let mut pairs = moments.pairs(setup);
@@ -83,6 +83,11 @@ impl Draft<'_> {
             return;
         }
 
+        let seeds = match (setup.has_servers(), moments.occur_once()) {
+            (false, _) => SEEDS,
+            (true, false) => SEEDS_OF_SERVERS,
+            (true, true) => SEEDS_OF_ONE_CHANCE,
+        };
         let earlier = seeds.iter().filter(|digit| **digit < self.seed % 10).count();
         let turn = (self.seed / 10 % 100_000) as usize * seeds.len() + earlier;
         self.keep_background(rng);
@@ -114,7 +119,7 @@ impl Draft<'_> {
     /// Removes the faults that would disturb the aimed ones. Byzantine nodes and drifting clocks stay, because many
     /// mistakes need them too. Some seeds also keep the faults that stop no node.
     fn keep_background(&mut self, rng: &mut Rng) {
-        let keeps_mild = !self.has_servers() && rng.below(100) < tune("MILD", 33);
+        let keeps_mild = !self.has_servers() && rng.below(3) == 0;
         self.faults.retain(|planned| {
             let kind = planned.fault.kind();
             let is_mild = !kind.takes_down() && kind.disturbs() != Disturbs::Links;
@@ -144,27 +149,21 @@ impl Draft<'_> {
 impl Episodes<'_, '_> {
     /// Fills a run with episodes, from `at` on. They go round the pairs that have this turn.
     fn repeat(&mut self, mut at: Time, pairs: &[Pair<'_>], turn: usize) {
-        // A model tries each pair many times, because its timing decides. A search of real servers has few seeds.
-        let count =
-            if self.draft.has_servers() { tune("SERVER_PAIRS", 8) } else { tune("PAIRS", 3) }
-                as usize;
-        let mut own =
-            Vec::from_iter((0..count).map(|index| pairs[(turn * count + index) % pairs.len()]));
-        let is_new = turn * count < pairs.len();
+        let has_servers = self.draft.has_servers();
+        let Turn { own, is_new } = Turn::of(pairs, turn, has_servers);
 
-        // A suspect moment gets more than its turn.
-        let is_suspect = |pair: &Pair<'_>| {
-            matches!(pair.moment.kind, MomentKind::SendsUnsynced | MomentKind::Point)
-        };
-        let suspects = pairs.partition_point(is_suspect);
-        if suspects > 0 && self.rng.below(100) < tune("SUSPECT", 50) {
-            own.push(pairs[self.rng.index(suspects)]);
+        // A few long faults would take most of the time from the brief ones.
+        let mut partners = pairs.to_vec();
+        if own[0].action.is_brief() && self.rng.below(3) > 0 {
+            partners.retain(|pair| {
+                pair.action.is_brief() && matches!(pair.moment.occurs, Occurs::Steadily { .. })
+            });
         }
+        partners.extend(&own);
 
         // The pause between episodes, in percent of the reaction time. A real server needs that time to start.
-        let pause = if self.draft.has_servers() { 60 } else { [10, 30, 100][self.rng.index(3)] };
+        let pause = if has_servers { 60 } else { [10, 30, 100][self.rng.index(3)] };
         let end = Time::ZERO + self.draft.cluster.duration;
-        let can_chain = self.draft.nemesis.at_once > 1;
 
         for (index, &pair) in own.iter().cycle().enumerate() {
             at = at + self.reactions(pause / 2, pause * 2);
@@ -172,16 +171,12 @@ impl Episodes<'_, '_> {
                 return;
             }
 
-            // A new pair first occurs alone. Later it begins chains of two or three.
+            // A new pair first occurs alone, which takes a real server a whole run. Later it begins chains.
+            let is_alone =
+                is_new && (index < own.len() || has_servers) || self.draft.nemesis.at_once == 1;
             let mut chain = vec![pair];
-            let is_alone = is_new && index < own.len();
-            while can_chain
-                && !is_alone
-                && chain.len() < 3
-                && self.rng.below(100) < tune("CHAIN", 40)
-            {
-                let among = if self.rng.below(2) == 0 { &own } else { pairs };
-                chain.push(among[self.rng.index(among.len())]);
+            while !is_alone && chain.len() < 3 && self.rng.below(5) < 2 {
+                chain.push(partners[self.rng.index(partners.len())]);
             }
             at = at + self.add(at, &chain);
         }

@@ -37,6 +37,8 @@ pub(super) struct KnownMoment {
     pub occurs: Occurs,
     /// How often it occurs in a row, such as once for each receiver of a broadcast.
     pub times: u32,
+    /// If it occurs in the absence of a node: how soon.
+    pub after: Span,
 }
 
 /// When a moment occurs, and so what a run must do to reach it.
@@ -75,6 +77,13 @@ impl Draft<'_> {
 }
 
 impl Moments {
+    /// Whether the system works only at its start, and when a node restarts.
+    pub(super) fn occur_once(&self) -> bool {
+        let mut all = self.all.iter().map(|moment| moment.occurs);
+        all.clone().any(|occurs| occurs == Occurs::AtStart)
+            && all.all(|occurs| matches!(occurs, Occurs::AtStart | Occurs::OnRestart))
+    }
+
     /// Adds the new moments of a probe with this duration. Its faults have waited until `start`.
     pub fn learn(&mut self, seen: Seen, start: Span, duration: Span) {
         let probe = Probe { start: Time::ZERO + start, duration };
@@ -86,16 +95,18 @@ impl Moments {
                 continue;
             }
             for (occurs, times) in probe.classify(moment) {
+                let mut after = Span::ZERO;
                 if occurs == Occurs::InAbsence {
-                    let first = probe.between(moment, ABSENCE, RETURN)[0];
-                    reactions.push(first.since(probe.time(ABSENCE)));
+                    after = probe.between(moment, ABSENCE, RETURN)[0].since(probe.time(ABSENCE));
+                    reactions.push(after);
                 }
-                let event = moment.event.clone();
+                let SeenMoment { kind, event, .. } = moment;
                 self.all.push(KnownMoment {
-                    kind: moment.kind,
-                    event,
+                    kind: *kind,
+                    event: event.clone(),
                     occurs,
                     times: times as u32,
+                    after,
                 });
             }
         }

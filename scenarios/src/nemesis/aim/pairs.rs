@@ -16,21 +16,43 @@ pub(super) enum Action {
     Restart,
     /// All nodes do so, which leaves no copy of an unsynced write.
     PowerFailure,
-    /// The doer stays down for longer than the timeouts of the others.
-    Outage,
+    /// The doer is cut off for longer than the timeouts of the others.
     Isolation,
-    Pause,
-    /// The messages of this step miss some nodes, and then the doer disappears.
-    TornBroadcast,
     /// The doer gets the responses to this step only after it has tried again.
     LateResponses,
-    /// The leader fails, whichever node the doer is.
-    LostLeader,
     /// All nodes crash while one is absent. That one has the worst state, and starts first.
     HeadStart,
+    /// The messages of this step miss some nodes, and then the doer disappears.
+    TornBroadcast,
+    /// The doer crashes, and stays down.
+    Outage,
+    /// The leader fails, whichever node the doer is.
+    LostLeader,
+    Pause,
 }
 
 impl Action {
+    /// In the order in which the seeds take them.
+    const ALL: [Action; 9] = {
+        use Action::*;
+        [
+            Restart,
+            PowerFailure,
+            Isolation,
+            LateResponses,
+            HeadStart,
+            TornBroadcast,
+            Outage,
+            LostLeader,
+            Pause,
+        ]
+    };
+
+    /// Whether it is over before any timeout.
+    pub(super) fn is_brief(self) -> bool {
+        matches!(self, Action::Restart | Action::PowerFailure)
+    }
+
     /// The actions that can matter at a kind of moment.
     fn at(kind: MomentKind) -> &'static [Action] {
         use Action::*;
@@ -90,14 +112,18 @@ pub(super) struct Pair<'a> {
 }
 
 impl Pair<'_> {
-    /// Pairs with a lower rank come first. A message that leaves before its write is suspect by itself, and a point is
-    /// what the author worries about. Faults at random times seldom meet a moment that needs another fault.
+    /// A message that leaves before its write is suspect by itself, and a point is what the author worries about.
+    fn is_suspect(&self) -> bool {
+        matches!(self.moment.kind, MomentKind::SendsUnsynced | MomentKind::Point)
+    }
+
+    /// Pairs with a lower rank come first. Faults at random times seldom meet a moment that needs another fault.
     fn rank(&self) -> u8 {
         match (self.moment.kind, self.moment.occurs) {
-            (MomentKind::SendsUnsynced | MomentKind::Point, _) => 0,
-            (MomentKind::Receives | MomentKind::Stores, _) => 2,
-            (_, Occurs::OnRestart) => 2,
-            _ => 1,
+            _ if self.is_suspect() => 0,
+            (MomentKind::Receives | MomentKind::Stores, _) | (_, Occurs::OnRestart) => 3,
+            (_, Occurs::InAbsence | Occurs::OnReturn) => 1,
+            _ => 2,
         }
     }
 }
@@ -105,8 +131,7 @@ impl Pair<'_> {
 impl Moments {
     /// All pairs that a scenario allows, in the order in which a search tries them.
     pub(super) fn pairs(&self, setup: &Setup<'_>) -> Vec<Pair<'_>> {
-        let mut allowed = Action::at(MomentKind::Point).to_vec();
-        allowed.push(Action::LateResponses);
+        let mut allowed = Action::ALL.to_vec();
         allowed.retain(|action| action.is_allowed(setup));
 
         let named = &setup.nemesis.moments;
@@ -125,13 +150,55 @@ impl Moments {
             }
         }
 
-        // Shuffle each rank by hashes, so that most pairs keep their order if a fix adds a moment.
+        // A reaction begins with its requests, whose faults also disturb all that follows. Shuffle the other moments by
+        // hashes, so that most pairs keep their order if a fix adds a moment.
         let shuffled =
             |pair: &Pair<'_>| Rng::named(text_hash(&pair.moment.event), pair.action as u64).bits();
-        let mut keyed =
-            Vec::from_iter(pairs.into_iter().map(|pair| ((pair.rank(), shuffled(&pair)), pair)));
+        let mut keyed = Vec::from_iter(
+            pairs.into_iter().map(|pair| ((pair.rank(), pair.moment.after, shuffled(&pair)), pair)),
+        );
         keyed.compact_sort_by_key(|(key, _)| *key);
         keyed.into_iter().map(|(_, pair)| pair).collect()
+    }
+}
+
+/// The pairs of one run. They have the same action, because a restart would hide what a partition does.
+pub(super) struct Turn<'a> {
+    pub own: Vec<Pair<'a>>,
+    /// Whether no earlier seed has had them.
+    pub is_new: bool,
+}
+
+impl<'a> Turn<'a> {
+    /// The pairs of the seed that aims after `turn` others.
+    pub(super) fn of(pairs: &[Pair<'a>], mut turn: usize, has_servers: bool) -> Turn<'a> {
+        let mut actions = Action::ALL.to_vec();
+        actions.retain(|action| pairs.iter().any(|pair| pair.action == *action));
+
+        // Brief actions get every second turn, because most mistakes of a disk need many restarts. Real servers have
+        // too few seeds for that, and get their restarts at crash points.
+        let brief = actions.iter().filter(|action| action.is_brief()).count();
+        if !has_servers && 0 < brief && brief < actions.len() {
+            actions.retain(|action| action.is_brief() == turn.is_multiple_of(2));
+            turn /= 2;
+        }
+        let action = actions[turn % actions.len()];
+        let mut round = turn / actions.len();
+        let mut own = Vec::from_iter(pairs.iter().copied().filter(|pair| pair.action == action));
+
+        // Suspect moments have every second round to themselves.
+        if own[0].is_suspect() {
+            if round.is_multiple_of(2) {
+                own.retain(Pair::is_suspect);
+            }
+            round /= 2;
+        }
+
+        // Take so few pairs that each occurs several times, because the timing decides.
+        let count = own.len().min(if action.is_brief() { 6 } else { 2 });
+        let first = round * count;
+        let is_new = first < own.len();
+        Turn { own: (first..first + count).map(|index| own[index % own.len()]).collect(), is_new }
     }
 }
 
