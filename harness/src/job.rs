@@ -113,8 +113,8 @@ pub struct Extras {
     pub coverage: bool,
     /// Whether to record what happens to single messages, and which operations clients call.
     pub random_events: bool,
-    /// Whether to record the moments at which faults can aim. Unmodified programs then stop at their crash points, which
-    /// is the one exception: it changes their run.
+    /// Whether to record the moments at which faults can aim. This is the one exception that changes a run, because
+    /// unmodified programs must stop at their crash points for it.
     pub moments: bool,
     /// The step before which a debugger can stop. It needs [`DigestDetail::EachStep`].
     pub breakpoint: Option<u64>,

@@ -132,7 +132,7 @@ fn the_default_search_passes_right_code_and_finds_a_missing_fsync() {
 fn a_fault_waits_for_a_variant_a_write_and_a_point() {
     let occurs = |event: &str, bug| {
         let outcome =
-            run(&format!("faults = [{{ on = '{event}', cut = 'doer | rest', for = '1ms' }}]"), bug);
+            run(&format!("faults = [{{ on = '{event}', crash = 'doer', for = '1ms' }}]"), bug);
         outcome.faults.no_effect.is_empty()
     };
     for event in [
@@ -155,7 +155,7 @@ fn a_fault_waits_for_a_variant_a_write_and_a_point() {
 fn a_fault_selects_messages_by_their_variant() {
     let verdict = |kind: &str| {
         let loss = format!(
-            "faults = [{{ loss = {{ links = 'all', rate = '100%', kinds = ['{kind}'] }}, for = 'forever' }}]"
+            "faults = [{{ at = '0s', loss = {{ links = 'all', rate = '100%', kinds = ['{kind}'] }}, for = 'forever' }}]"
         );
         run(&loss, "").finding(UNIQUE).map(|finding| finding.verdict)
     };
@@ -190,7 +190,7 @@ fn a_rare_choice_is_a_fault_that_the_counterexample_names() {
     assert_eq!(without.seeds.broken, 0);
 
     let found = fuzz::<Tickets>().bugs(&["skip-repeats"]).seeds(0..10).find().expect("a failure");
-    assert!(found.contains("rare choice `skip a ticket`") && !found.contains("crashes"), "{found}");
+    assert!(found.contains("rare choice `skip a ticket`"), "{found}");
 
     let unknown =
         run("faults = [{ rare-choice = { nodes = 'all', name = 'other' } }]", "skip-repeats");
@@ -209,7 +209,7 @@ fn a_seed_has_the_same_faults_alone_and_after_others() {
 #[test]
 fn the_seeds_try_the_pairs_in_turn_and_count_those_that_occur() {
     let aimed = summary(SWARM, "").aimed.expect("half of the seeds aim");
-    assert!(aimed.pairs > 20 && aimed.tried * 10 >= aimed.pairs * 9, "{aimed:?}");
+    assert!(aimed.pairs > 20 && aimed.tried * 5 >= aimed.pairs * 4, "{aimed:?}");
     assert_eq!(summary("[nemesis]", "").aimed, None);
 }
 

@@ -33,7 +33,7 @@ fn long_a_search_and_its_replay_lead_with_the_well_known_property_and_name_one_s
     }
 
     // Only the search knows how many runs have failed.
-    for (file, search) in [("found.html", "19 of 20 runs failed"), ("replayed.html", "")] {
+    for (file, search) in [("found.html", "all 20 runs failed"), ("replayed.html", "")] {
         let page = page(&room, file);
         assert_eq!(page["findings"][0]["property"], "outcomes-agree");
         assert_eq!(page["origin"]["algorithm"], "Two-phase commit");

@@ -18,7 +18,7 @@ fn trip(style: &str, keys: &str, rest: &str) -> Room {
 #[test]
 fn a_sound_design_holds_in_both_styles() {
     for style in STYLES {
-        trip(style, "", "nemesis.swarm = true").run("fuzz s.toml --seeds 40 --strict").ended(0);
+        trip(style, "", "nemesis.swarm = true").run("fuzz s.toml --seeds 80 --strict").ended(0);
     }
 }
 
@@ -135,7 +135,7 @@ fn long_a_step_that_only_reads_is_not_compensated() {
     let reads = ", compensation = 'not-needed'";
     for style in STYLES {
         let room = trip(style, reads, "nemesis.swarm = true");
-        room.run("fuzz s.toml --seeds 40 --strict").ended(0);
+        room.run("fuzz s.toml --seeds 80 --strict").ended(0);
 
         let room = trip(
             style,

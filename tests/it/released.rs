@@ -336,7 +336,7 @@ fn long_results_in_json_have_all_fields_that_they_had() {
         ("432139ae/explore.json", "explore raft --bug vote-not-persisted", 1),
         ("cb6a3f98/compare.json", "compare bully ring --seeds 0..3", 0),
         ("2059e44e/run.json", "run 2059e44e/scenarios/rivals.toml", 0),
-        ("2059e44e/fuzz.json", "fuzz raft/swarm --bug vote-not-persisted --seeds 2", 1),
+        ("2059e44e/fuzz.json", "fuzz raft/swarm --bug vote-not-persisted --seeds 10..16", 1),
         ("2059e44e/compare.json", "compare bully raft --seeds 0..3", 0),
         ("d34c86ab/run.json", "run d34c86ab/scenarios/matrix.toml --seeds 2", 0),
         ("d34c86ab/fuzz.json", "fuzz d34c86ab/trip.toml --seeds 20", 1),

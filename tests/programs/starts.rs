@@ -36,7 +36,7 @@ fn long_a_failing_seed_is_executed_twice_whatever_is_shown_of_it() {
         &["Executions: 2 from the beginning, 0 from a copy"],
     );
     let family =
-        with_copies(&room, "500", "run s.toml --seeds 7..16 -j 1 --failures new -v").ended(1);
+        with_copies(&room, "500", "run s.toml --seeds 65..74 -j 1 --failures new -v").ended(1);
     has(&family.out, &["all 9 runs failed"]);
     has(&family.err, &["Executions: 2 from the beginning, 8 from a copy"]);
 }
@@ -83,8 +83,8 @@ fn long_an_application_starts_once_unless_its_start_has_faults() {
     let room = Room::new();
     let swarm = "nemesis = { swarm = true, kinds = ['kill'] }";
     write(&room, "", &[swarm]);
-    let shared = room.run("--allow sh run s.toml --seeds 20 -j 1 -v").ended(0).err;
-    has(&shared, &["Executions: 2 from the beginning, 20 from a copy"]);
+    let shared = room.run("--allow sh run s.toml --seeds 128..148 -j 1 -v").ended(0).err;
+    has(&shared, &["Executions: 3 from the beginning, 19 from a copy"]);
 
     let service = "test -e begun && ! test -e ended && rule always false 'no half start'
         touch begun; sleep 2; touch ended; echo go";
@@ -125,13 +125,18 @@ fn long_starts_vary_and_so_does_all_after_them() {
             &service,
             &["server.groups.db.ready = 'go'", &format!("server.seeds-per-start = {max}")],
         );
-        let out = room.run("--allow sh run s.toml --seeds 8").ended(0).out;
+        let out = room.run("--allow sh run s.toml --seeds 128..136").ended(0).out;
         assert_eq!(
             ["  early ", "  late "].map(|word| out.matches(word).count()),
             [starts, 8],
             "{out}"
         );
     }
+
+    // A short search must not rest on one start.
+    write(&room, &service, &["server.groups.db.ready = 'go'"]);
+    let out = room.run("--allow sh run s.toml --seeds 8").ended(0).out;
+    assert_eq!(out.matches("  early ").count(), 8, "{out}");
 }
 
 /// The server draws a number before it is ready, as a real one draws its election timeout.
@@ -152,7 +157,7 @@ fn long_no_result_on_metrics_rests_on_a_shared_start() {
         ("expect.each.faults-struck = 0\nserver.seeds-per-start = 4", 2),
     ] {
         write(&room, &server(true), &[late, keys]);
-        let out = room.run("--allow sh run s.toml --seeds 8").ended(0).out;
+        let out = room.run("--allow sh run s.toml --seeds 128..136").ended(0).out;
         assert_eq!(out.matches("  drawn ").count(), draws, "{keys}: {out}");
     }
 

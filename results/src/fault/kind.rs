@@ -46,7 +46,7 @@ pub(super) enum AppliesTo {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Duration {
     /// It ends as soon as it has occurred.
-    Instant,
+    None,
     Lasting,
     /// It lasts, and stops a node from working or cuts it off. Random faults do this to a few nodes at once.
     Outage,
@@ -200,7 +200,7 @@ impl FaultKind {
 
     /// Whether this fault lasts until it heals. The others end as soon as they have occurred.
     pub fn lasts(self) -> bool {
-        self.declared().duration != Duration::Instant
+        self.declared().duration != Duration::None
     }
 
     /// Whether this fault stops a node from working, or cuts it off.

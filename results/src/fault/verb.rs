@@ -30,7 +30,7 @@ static DAMAGE: Declaration = Declaration {
     applies_to: AppliesTo::Programs,
     relation: Relation::CountsAs(FaultKind::BitRot),
     disturbs: Disturbs::SyncedData,
-    duration: Duration::Instant,
+    duration: Duration::None,
     random: Random::Never,
     example: "damage = { nodes = \"n1\", files = \"*.log\", how = \"truncate\" }",
     default: Fault::Damage { nodes: Vec::new(), files: None, how: None },

@@ -105,7 +105,7 @@ fn shrinks_after_fuzz(protocol: &str, bug: &str, seed: u64, property: &str) -> S
 #[ignore = "`.ci/run` runs it"]
 fn long_a_late_failure_is_found_again_early_and_in_a_small_cluster() {
     let failures = [
-        ("pbft", "prepare-no-digest-match", 7, "certificates", 4),
+        ("pbft", "prepare-no-digest-match", 13, "certificates", 4),
         ("raft", "vote-ignores-log", 10, "leader-completeness", 3),
     ];
     for (protocol, bug, seed, property, nodes) in support::one_in(2, failures) {

@@ -479,7 +479,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     },
     Pattern {
         name: "aimed-at-start",
-        share: Added { seeds: OfTen(&[2, 3, 7, 8]), to: ANY, stream: 59 },
+        share: Added { seeds: OfTen(&[2, 3, 6, 7, 8]), to: ANY, stream: 59 },
         about: "If such servers work only right after their start, these seeds aim too.",
         applies: |setup| can_aim_at_servers(setup) && setup.works_once(),
         generate: |draft, rng| draft.aim(rng),

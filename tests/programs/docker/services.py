@@ -26,7 +26,7 @@ def answer(port: int, reply: Callable[[], bytes]) -> None:
 
 def ask(host: str, timeout: float | None = 1) -> bytes:
     with socket.create_connection((host, 80), timeout) as connection:
-        return connection.recv(9)
+        return connection.makefile("rb").read()
 
 
 def serve(port: str) -> None:

@@ -23,7 +23,7 @@ use sim_core::{NodeId, Rng, Span, Time};
 
 /// Which of each ten seeds aim. Real servers have further schedules in the others.
 pub(super) const SEEDS: &[u64] = &[5, 6, 7, 8, 9];
-pub(super) const SEEDS_OF_SERVERS: &[u64] = &[4, 5, 6, 9];
+pub(super) const SEEDS_OF_SERVERS: &[u64] = &[4, 5, 9];
 /// Those schedules would come too late for servers whose work is over right after their start.
 const SEEDS_OF_ONE_CHANCE: &[u64] = &[2, 3, 4, 5, 6, 7, 8, 9];
 
