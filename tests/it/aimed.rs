@@ -192,8 +192,10 @@ fn a_rare_choice_is_a_fault_that_the_counterexample_names() {
     let found = fuzz::<Tickets>().bugs(&["skip-repeats"]).seeds(0..10).find().expect("a failure");
     assert!(found.contains("rare choice `skip a ticket`"), "{found}");
 
-    let unknown =
-        run("faults = [{ rare-choice = { nodes = 'all', name = 'other' } }]", "skip-repeats");
+    let unknown = run(
+        "faults = [{ at = '0s', rare-choice = { nodes = 'all', name = 'other' } }]",
+        "skip-repeats",
+    );
     assert_eq!((unknown.verdict(), unknown.faults.no_effect.len()), (Verdict::Holds, 1));
 }
 

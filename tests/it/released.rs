@@ -342,7 +342,7 @@ fn long_results_in_json_have_all_fields_that_they_had() {
         ("d34c86ab/fuzz.json", "fuzz d34c86ab/trip.toml --seeds 20", 1),
         ("d34c86ab/compare.json", "compare d34c86ab/scenarios/regions.toml --seeds 0..6", 0),
         ("317a4b36/known.json", "run 317a4b36/known.toml", 0),
-        ("317a4b36/fuzz.json", "fuzz two-phase-commit --bug decide-before-force --seeds 20", 1),
+        ("317a4b36/fuzz.json", "fuzz two-phase-commit --bug decide-before-force --seeds 120", 1),
         ("317a4b36/compare.json", "compare 317a4b36/nearest.toml --seeds 0..3", 0),
         ("d222d660/run.json", "run multi-paxos/soak --seeds 3", 0),
         ("d222d660/fuzz.json", "fuzz nightly.toml --bug vote-not-persisted --seeds 12", 1),

@@ -88,9 +88,9 @@ fn long_an_application_starts_once_unless_its_start_has_faults() {
 
     let service = "test -e begun && ! test -e ended && rule always false 'no half start'
         touch begun; sleep 2; touch ended; echo go";
-    let start = [swarm, "server.ready = 'go'", "server.faults-at-start = true"];
-    for (keys, code) in [(&start[..2], 0), (&start[..], 1)] {
-        write(&room, service, keys);
+    let (safe, early) = ("server.first-start = 'safe'", "server.faults-at-start = true");
+    for (key, code) in [(safe, 0), ("", 1), (early, 1)] {
+        write(&room, service, &[swarm, "server.ready = 'go'", key]);
         room.run("--allow sh run s.toml --seeds 8").ended(code);
     }
 }

@@ -51,6 +51,10 @@ impl Draft<'_> {
                 self.add(at, on, fault, Lasts::UntilHealed);
                 break;
             }
+
+            // If another participant were still deaf at the long fault, its transaction would only abort.
+            let would_abort = ends_long && kind == OneWayCut && fact == "logs {votes}";
+            let lasts = if would_abort { lasts.min(self.part(2)) } else { lasts };
             self.add(at, on, fault, Lasts::For(lasts));
 
             // Pause for 6 % of the duration. Before a long fault, the pause does not wait for this fault to end.
