@@ -597,7 +597,8 @@ impl SummaryBuilder {
         summary.untested = self.unmet_checks(runner, &summary, expect, needs);
         let advice = slow_network::advice(runner, &summary);
         let unused = known_failures::without_witness(runner);
-        for note in advice.iter().chain(&unused).chain(&scenario.keys.assumptions) {
+        let unseen = runner.unseen_moments();
+        for note in advice.iter().chain(&unused).chain(&unseen).chain(&scenario.keys.assumptions) {
             summary.notes.add(note, None);
         }
         if !summary.latencies.is_empty() && self.routes.iter().all(|routes| routes.len() <= 1) {

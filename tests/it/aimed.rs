@@ -1,5 +1,6 @@
 //! The default search aims its faults, and a node can speak to it.
 
+use runner::shrink::{Task, shrink_within};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::fault::Fault;
@@ -190,7 +191,7 @@ fn a_rare_choice_is_a_fault_that_the_counterexample_names() {
     assert_eq!(without.seeds.broken, 0);
 
     let found = fuzz::<Tickets>().bugs(&["skip-repeats"]).seeds(0..10).find().expect("a failure");
-    assert!(found.contains("rare choice `skip a ticket`"), "{found}");
+    assert!(found.contains("takes the rare choice `skip a ticket`"), "{found}");
 
     let unknown = run(
         "faults = [{ at = '0s', rare-choice = { nodes = 'all', name = 'other' } }]",
@@ -227,4 +228,40 @@ fn aimed_faults_keep_to_the_keys_of_the_nemesis() {
             assert_eq!(planned.on.unwrap().event, "sends thanks");
         }
     });
+}
+
+#[test]
+fn a_mistyped_moment_is_named() {
+    let notes = |event: &str| {
+        summary(&format!("{SWARM}\nnemesis.moments = ['{event}']"), "").notes.sentences()
+    };
+    assert_eq!(notes("sends thanks"), [""; 0]);
+    assert!(notes("sends thank")[0].contains("`sends thank`"));
+}
+
+#[test]
+fn shrinking_keeps_a_rare_choice_only_if_the_failure_needs_it() {
+    let keys = "faults = [
+        { at = '0s', rare-choice = { nodes = 'n1', rate = '30%' } },
+        { at = '2s', crash = 'n1', for = '1ms' },
+    ]";
+    let kinds = |bug| {
+        with_runner(keys, bug, |runner| {
+            let (catalogue, case) = (runner.catalogue(), &runner.case(0));
+            let task = Task { catalogue, course: runner, case, property: UNIQUE, budget: 500 };
+            let shrunk = shrink_within(&task, None, &false.into(), &|_, _| ()).unwrap();
+            Vec::from_iter(shrunk.scenario.faults.iter().map(|line| line.what.kind()))
+        })
+    };
+    assert_eq!(
+        ["skip-repeats", "no-sync"].map(kinds),
+        [[FaultKind::RareChoice], [FaultKind::Crash]]
+    );
+}
+
+#[test]
+fn explore_finds_a_false_rule() {
+    let search = || explore::<Tickets>().timeouts(2).crashes(1);
+    assert_eq!(search().find(), None);
+    assert!(search().bugs(&["no-sync"]).find().expect("a failure").contains(UNIQUE));
 }

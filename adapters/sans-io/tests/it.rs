@@ -54,6 +54,9 @@ impl Library for Pinger {
     }
     fn on_message(&mut self, _: NodeId, _: Text, _: &mut Io<'_, Self>) {
         let last = self.heard.replace(Instant::now());
+        if last.is_none() {
+            sim_core::marks::point("first ping");
+        }
         assert!(last.is_none_or(|last| last.elapsed().as_secs() < 5), "too late");
     }
     fn describe<'a>(
@@ -87,6 +90,17 @@ fn timers_do_not_replace_each_other_and_a_crash_keeps_only_synced_records() {
         effects.filter_map(|it| if let TraceEffect::Log { text } = it { Some(text) } else { None });
     let log = Vec::from_iter(log.take(5)).join(" ").replace('"', "");
     assert_eq!(log, "[] timer: Text(same) timer: Text(same) timer: Text(last) [Text(synced)]");
+}
+
+#[test]
+fn a_fault_waits_for_a_point_of_a_library() {
+    let missed = |point: &str| {
+        let lines = format!(
+            "nodes = 2\nfaults = [{{ on = 'point {point}', crash = 'doer', for = '1ms' }}]"
+        );
+        run(&lines, 0, false).unwrap().outcome.faults.no_effect.len()
+    };
+    assert_eq!(["first ping", "other"].map(missed), [0, 1]);
 }
 
 #[test]

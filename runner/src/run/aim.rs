@@ -61,6 +61,20 @@ impl Runner<'_> {
         plan::with_patterns(&case.scenario, self.cluster(case), &case.options, case.seed, probe)
     }
 
+    /// A note on the events in `nemesis.moments` that only a run can confirm, and that the probe has not shown.
+    pub(crate) fn unseen_moments(&self) -> Option<String> {
+        let info = self.protocol.info();
+        let mut named = self.scenario.nemesis.as_ref()?.moments.clone();
+        named.retain(|event| info.has_marks() && !info.events.contains(event));
+        named.retain(|event| !Prober { runner: self, monitor: &() }.moments().has(event));
+
+        let names = Vec::from_iter(named.iter().map(|event| format!("`{event}`")));
+        let names = sim_core::words::join(&names);
+        (!named.is_empty()).then(|| {
+            format!("the probe did not show {names} of nemesis.moments; check the spelling")
+        })
+    }
+
     /// Runs the probes. They have the planted bugs, as they would have real ones.
     fn learn_moments(&self, monitor: &dyn Monitor) -> Moments {
         let start =

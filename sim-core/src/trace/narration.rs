@@ -16,7 +16,7 @@ pub(super) fn add_step<P: Process>(
     process: Option<&P>,
     cause: &TraceCause,
 ) {
-    let (Some(phrases), Some(process)) = (&P::REPORTING.phrases, process) else { return };
+    let Some(process) = process else { return };
     let index = trace.steps.len();
     let wants_states = trace.wants_states();
     let narration = &mut trace.details.narration;
@@ -27,6 +27,8 @@ pub(super) fn add_step<P: Process>(
             narration.actions.push((index, action.clone()));
         }
     }
+
+    let Some(phrases) = &P::REPORTING.phrases else { return };
     if let (Cause::Timer(timer), TraceCause::Timer { text }) = (&step.cause, cause) {
         narration.add_phrase(Topic::Timer, text, &|| Some((phrases.timer)(*timer).to_owned()));
     }

@@ -50,6 +50,8 @@ mod endings;
 #[cfg(tokio_unstable)]
 mod files;
 #[cfg(tokio_unstable)]
+mod marks;
+#[cfg(tokio_unstable)]
 mod network;
 #[cfg(tokio_unstable)]
 mod runs;

@@ -3,9 +3,10 @@
 use super::moments::{ABSENCES, CRASHES, Occurs};
 use super::pairs::{Action, Pair};
 use crate::nemesis::draft::{Draft, fault_of, moment};
+use crate::nemesis::percent;
 use sim_core::fault::FaultKind::{self, Crash, Cut, Freeze, Kill, OneWayCut, TornCrash};
 use sim_core::fault::{Fault, FaultId, Lasts, Links, Moment, Sides, Target};
-use sim_core::{Rng, Span, Time};
+use sim_core::{Rng, Span, SpanRange, Time};
 
 /// Adds the faults of episodes to a draft.
 pub(super) struct Episodes<'a, 'b> {
@@ -13,6 +14,10 @@ pub(super) struct Episodes<'a, 'b> {
     pub rng: &'a mut Rng,
     /// How long the system takes to miss a node. All other times follow from it, so they fit any timeouts.
     pub reaction: Span,
+    /// The longest time from a moment to its fault. None: each fault draws it.
+    pub window: Option<Span>,
+    /// The kinds from which each crash is drawn.
+    pub crashes: &'static [FaultKind],
 }
 
 impl Episodes<'_, '_> {
@@ -148,14 +153,45 @@ impl Episodes<'_, '_> {
             if is_first { 1 } else { 1 + self.rng.below(pair.moment.times.clamp(1, most).into()) };
 
         // Nothing says how long the window is in which the fault matters, so each order of magnitude gets its share.
-        let longest = Span(self.reaction.0 >> (3 + self.rng.below(8)));
-        let after =
-            if self.rng.below(2) == 0 { Span::ZERO } else { self.rng.within(Span::ZERO, longest) };
+        let after = match self.window {
+            Some(window) => self.rng.within(Span(window.0 / 4), window),
+            None => {
+                let longest = Span(self.reaction.0 >> (3 + self.rng.below(8)));
+                if self.rng.below(2) == 0 {
+                    Span::ZERO
+                } else {
+                    self.rng.within(Span::ZERO, longest)
+                }
+            }
+        };
         Moment { nth: nth as u32, after, ..moment(&pair.moment.event) }
     }
 
+    /// Prepares a run of a model with many brief faults.
+    pub(super) fn prepare_brief(&mut self, action: Action) {
+        // A torn crash keeps some of the writes whose loss would show a missing fsync.
+        if self.rng.below(4) > 0 && self.draft.allows(&[Crash]) {
+            self.crashes = &[Crash];
+        }
+
+        // A crash in the middle of each request would leave no acknowledged write to lose. So some runs always wait.
+        let is_restart = action == Action::Restart;
+        if self.rng.below(if is_restart { 4 } else { 2 }) == 0 {
+            self.window = Some(Span(self.reaction.0 >> (2 + self.rng.below(4))));
+        }
+
+        // Late messages let operations overlap, and reach a node that has forgotten what came after them.
+        if is_restart && self.rng.below(3) > 0 && self.draft.allows(&[FaultKind::Reorder]) {
+            let by =
+                SpanRange { from: Span::millis(1), to: self.reactions(1, 8).max(Span::millis(2)) };
+            let late =
+                Fault::Reorder { of: Links::All.into(), rate: percent(20..=50, self.rng), by };
+            self.draft.add(Time::ZERO, None, late, Lasts::UntilHealed);
+        }
+    }
+
     fn crash(&mut self, nodes: Vec<Target>) -> Fault {
-        self.any_of(&[Crash, Crash, TornCrash, Kill], nodes)
+        self.any_of(self.crashes, nodes)
     }
 
     /// A fault of one of these kinds. If the scenario allows none of them, any that takes the nodes away.

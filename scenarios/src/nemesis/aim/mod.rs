@@ -17,7 +17,8 @@ use super::{MAX, percent};
 use crate::format::FaultKinds;
 use episode::Episodes;
 use moments::Occurs;
-use pairs::{Pair, Turn};
+use pairs::{Action, Pair, Turn};
+use sim_core::fault::FaultKind::{Crash, Kill, TornCrash};
 use sim_core::fault::{Disturbs, Fault, FaultKind, Lasts, Target};
 use sim_core::{NodeId, Rng, Span, Time};
 
@@ -96,7 +97,13 @@ impl Draft<'_> {
         let usual = setup.nemesis.lasts;
         let reaction =
             moments.reaction.unwrap_or(Span(usual.to.0 / 4)).max(usual.from).min(setup.part(15));
-        let mut episodes = Episodes { draft: self, rng, reaction };
+        let mut episodes = Episodes {
+            draft: self,
+            rng,
+            reaction,
+            window: None,
+            crashes: &[Crash, Crash, TornCrash, Kill],
+        };
 
         // What occurs only at the start has one chance in each run.
         let (once, repeated): (Vec<_>, Vec<_>) =
@@ -152,6 +159,10 @@ impl Episodes<'_, '_> {
         let has_servers = self.draft.has_servers();
         let Turn { own, is_new } = Turn::of(pairs, turn, has_servers);
 
+        if own[0].action.is_brief() && !has_servers {
+            self.prepare_brief(own[0].action);
+        }
+
         // A few long faults would take most of the time from the brief ones.
         let mut partners = pairs.to_vec();
         if own[0].action.is_brief() && self.rng.below(3) > 0 {
@@ -161,8 +172,13 @@ impl Episodes<'_, '_> {
         }
         partners.extend(&own);
 
-        // The pause between episodes, in percent of the reaction time. A real server needs that time to start.
-        let pause = if has_servers { 60 } else { [10, 30, 100][self.rng.index(3)] };
+        // The pause between episodes, in percent of the reaction time. A real server needs that time to start, and a
+        // single node can restart often without stopping the others.
+        let pause = match own[0].action {
+            _ if has_servers => 60,
+            Action::Restart => [5, 10, 30][self.rng.index(3)],
+            _ => [10, 30, 50][self.rng.index(3)],
+        };
         let end = Time::ZERO + self.draft.cluster.duration;
 
         for (index, &pair) in own.iter().cycle().enumerate() {

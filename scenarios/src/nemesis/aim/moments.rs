@@ -77,6 +77,11 @@ impl Draft<'_> {
 }
 
 impl Moments {
+    /// Whether a probe has shown this event.
+    pub fn has(&self, event: &str) -> bool {
+        self.all.iter().any(|moment| moment.event == event)
+    }
+
     /// Whether the system works only at its start, and when a node restarts.
     pub(super) fn occur_once(&self) -> bool {
         let mut all = self.all.iter().map(|moment| moment.occurs);
