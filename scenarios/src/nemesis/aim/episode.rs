@@ -4,7 +4,7 @@ use super::moments::{ABSENCES, CRASHES, Occurs};
 use super::pairs::{Action, Pair};
 use crate::nemesis::draft::{Draft, fault_of, moment};
 use crate::nemesis::percent;
-use sim_core::fault::FaultKind::{self, Crash, Cut, Freeze, Kill, OneWayCut, TornCrash};
+use sim_core::fault::FaultKind::{self, Crash, Cut, Freeze, Kill, OneWayCut};
 use sim_core::fault::{Fault, FaultId, Lasts, Links, Moment, Sides, Target};
 use sim_core::{Rng, Span, SpanRange, Time};
 
@@ -77,7 +77,7 @@ impl Episodes<'_, '_> {
             action if action.is_brief() => self.brief(),
             Action::HeadStart => self.reactions(200, 350),
             // The others must have time to go on without the doer.
-            Action::LateResponses => self.reactions(200, 450),
+            Action::LateResponses => self.reactions(200, 350),
             _ => self.long(),
         };
         let mut faults = Vec::new();

@@ -119,6 +119,10 @@ impl Draft<'_> {
             }
         }
         if !repeated.is_empty() {
+            // Servers have too few episodes to spend one on their first election.
+            if setup.has_servers() {
+                at = at.max(Time::ZERO + setup.part(moments::CALM));
+            }
             episodes.repeat(at, &repeated, turn);
         }
     }

@@ -8,7 +8,7 @@ use sim_core::moments::{MomentKind, Seen, SeenMoment};
 use sim_core::{Span, Time};
 
 // The parts of a probe begin at these percentages of the duration.
-const CALM: u64 = 12;
+pub(super) const CALM: u64 = 12;
 const ABSENCE: u64 = 25;
 const RETURN: u64 = 55;
 const CRASH: u64 = 70;

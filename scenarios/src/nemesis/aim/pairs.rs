@@ -175,16 +175,27 @@ impl<'a> Turn<'a> {
         let mut actions = Action::ALL.to_vec();
         actions.retain(|action| pairs.iter().any(|pair| pair.action == *action));
 
-        // Brief actions get every second turn, because most mistakes of a disk need many restarts. Real servers have
-        // too few seeds for that, and get their restarts at crash points.
-        let brief = actions.iter().filter(|action| action.is_brief()).count();
-        if !has_servers && 0 < brief && brief < actions.len() {
-            actions.retain(|action| action.is_brief() == turn.is_multiple_of(2));
+        // Some actions get every second turn. For a model these are the brief ones, because most mistakes of a disk need
+        // many restarts. Real servers have few seeds, so they favour what none of their other schedules does.
+        let is_favoured = |action: Action| match has_servers {
+            true => matches!(action, Action::LateResponses | Action::HeadStart),
+            false => action.is_brief(),
+        };
+        let favoured = actions.iter().filter(|action| is_favoured(**action)).count();
+        if 0 < favoured && favoured < actions.len() {
+            let is_their_turn = turn.is_multiple_of(2) != has_servers;
+            actions.retain(|action| is_favoured(*action) == is_their_turn);
             turn /= 2;
         }
         let action = actions[turn % actions.len()];
         let mut round = turn / actions.len();
         let mut own = Vec::from_iter(pairs.iter().copied().filter(|pair| pair.action == action));
+
+        // A run of real servers has room for only a few of these, so the first pair gets two of three rounds.
+        if has_servers && is_favoured(action) {
+            let index = if round % 3 < 2 { 0 } else { 1 + round / 3 };
+            return Turn { own: vec![own[index % own.len()]], is_new: index < own.len() };
+        }
 
         // Suspect moments have every second round to themselves.
         if own[0].is_suspect() {
