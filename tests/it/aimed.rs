@@ -4,7 +4,6 @@ use runner::shrink::{Task, shrink_within};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::fault::Fault;
-use sim_core::judge::State;
 use sim_core::outcome::{Outcome, Verdict};
 use splitbrain::prelude::*;
 use splitbrain::testing::{Runner, read};
@@ -177,11 +176,8 @@ fn a_false_rule_fails_under_its_own_name() {
 
 #[test]
 fn a_condition_that_is_never_true_is_not_judged() {
-    let state = |bug| {
-        let checks = summary(SWARM, bug).judgement().checks;
-        checks.iter().find(|check| check.name == EVEN).map(|check| check.state)
-    };
-    assert_eq!(["", "never-even"].map(state), [Some(State::Met), Some(State::Open)]);
+    let verdict = |bug| summary(SWARM, bug).verdict();
+    assert_eq!(["", "never-even"].map(verdict), [Verdict::Holds, Verdict::NotJudged]);
 }
 
 #[test]
@@ -236,7 +232,10 @@ fn a_mistyped_moment_is_named() {
         summary(&format!("{SWARM}\nnemesis.moments = ['{event}']"), "").notes.sentences()
     };
     assert_eq!(notes("sends thanks"), [""; 0]);
-    assert!(notes("sends thank")[0].contains("`sends thank`"));
+    assert!(
+        notes("sends thank")[0]
+            .contains("`sends thank`, because the probe has shown only `sends new-ticket` and")
+    );
 }
 
 #[test]

@@ -10,6 +10,7 @@ pub fn all() -> Vec<Test> {
         Collection long_right_algorithms_hold_and_wrong_ones_fail,
         Collection slow_right_algorithms_hold_in_a_hundred_seeds,
         Collection long_nothing_holds_without_evidence,
+        Collection long_work_that_ends_before_the_faults_is_not_judged,
         Collection long_a_participant_that_forgets_its_vote_does_not_hold,
         Collection long_no_limit_holds_for_a_doubt_without_a_known_end,
         Collection long_a_mistyped_pattern_neither_holds_nor_fails,
@@ -146,6 +147,21 @@ fn long_no_limit_holds_for_a_doubt_without_a_known_end() {
     // No program can keep its vote without its disk.
     let wiped = verdict("{ nodes = 'n2', disk = 'wiped' }", "0ms", "", "./node #");
     assert!(!wiped["claims"].to_string().contains("votes survive"), "{wiped}");
+}
+
+fn long_work_that_ends_before_the_faults_is_not_judged() {
+    const WORK: &str = "faults during the work";
+    let room = with_program("paxos");
+    let once = three("./node #")
+        + "decides = 'chosen: {slot} {value}'\ntyping = [{ on = 'n3', line = '7' }]";
+    claim(&run(&room, 16, SWARM, &once), "not-judged", WORK, "open");
+
+    let early = run(&room, 16, SWARM, &format!("{once}\nfaults-at-start = true"));
+    assert!(
+        early["claims"].as_array().unwrap().iter().all(|claim| claim["name"] != WORK),
+        "{early}"
+    );
+    assert!(early["aimed"]["tried"].as_u64() > Some(0), "{early}");
 }
 
 fn long_nothing_holds_without_evidence() {

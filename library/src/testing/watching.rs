@@ -6,6 +6,7 @@ use super::known::note;
 use crate::failures::FailureStore;
 use runner::campaign::{Run, Watch};
 use sim_core::judge::{Source, State};
+use sim_core::outcome::RuleKind;
 use sim_core::outcome::Verdict;
 use sim_core::summary::{PropertyCounts, Summary};
 use std::collections::BTreeMap;
@@ -63,9 +64,12 @@ pub(super) fn why_test_fails(test: &str, summary: &Summary) -> Option<String> {
 
     // A promise holds as soon as one run has checked it, so say how many could not. The reason is that of the first.
     let mut unchecked: BTreeMap<(u64, &str), Vec<String>> = BTreeMap::new();
-    for PropertyCounts { property, promised, held, not_judged, why_not, .. } in &summary.properties
+    for PropertyCounts { property, promised, held, not_judged, why_not, rule, .. } in
+        &summary.properties
     {
-        if *promised && *held > 0 && *not_judged > 0 {
+        // One run is all that a `sometimes` asks for.
+        let is_condition = rule.as_ref().is_some_and(|rule| rule.kind == RuleKind::Sometimes);
+        if !is_condition && *promised && *held > 0 && *not_judged > 0 {
             unchecked.entry((*not_judged, why_not)).or_default().push(format!("`{property}`"));
         }
     }

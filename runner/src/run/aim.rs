@@ -2,10 +2,12 @@
 
 use super::{Case, Extras, Runner};
 use harness::{Confirm, Monitor, RunMode};
+use scenarios::format::Scenario;
 use scenarios::nemesis::{Moments, Probe};
 use scenarios::plan::{self, Drawn};
 use sim_core::NodeId;
 use sim_core::outcome::Outcome;
+use sim_core::words::join;
 
 /// The number of probes of a model whose seeds draw their settings. One setting may lack whole mechanisms.
 const PROBES_OF_SWARM: u64 = 2;
@@ -61,18 +63,38 @@ impl Runner<'_> {
         plan::with_patterns(&case.scenario, self.cluster(case), &case.options, case.seed, probe)
     }
 
-    /// A note on the events in `nemesis.moments` that only a run can confirm, and that the probe has not shown.
-    pub(crate) fn unseen_moments(&self) -> Option<String> {
-        let info = self.protocol.info();
-        let mut named = self.scenario.nemesis.as_ref()?.moments.clone();
-        named.retain(|event| info.has_marks() && !info.events.contains(event));
-        named.retain(|event| !Prober { runner: self, monitor: &() }.moments().has(event));
+    /// A note for each written event that only a run can confirm, and that the probe has not shown. Those of the faults
+    /// count only if one of them never had an effect.
+    pub(crate) fn unseen_moments(&self, has_idle_fault: bool) -> Vec<String> {
+        let Scenario { nemesis, faults, .. } = self.scenario;
+        let mut named = Vec::from_iter(nemesis.iter().flat_map(|nemesis| &nemesis.moments));
+        named.extend(
+            faults
+                .iter()
+                .filter(|_| has_idle_fault)
+                .filter_map(|line| Some(&line.on.as_ref()?.event)),
+        );
 
-        let names = Vec::from_iter(named.iter().map(|event| format!("`{event}`")));
-        let names = sim_core::words::join(&names);
-        (!named.is_empty()).then(|| {
-            format!("the probe did not show {names} of nemesis.moments; check the spelling")
-        })
+        let info = self.protocol.info();
+        named.retain(|event| info.has_marks() && !info.events.contains(event));
+        let prober = Prober { runner: self, monitor: &() };
+
+        let mut notes = Vec::new();
+        for event in named {
+            let seen = prober.moments().like(event);
+            if !seen.contains(&event.as_str()) {
+                let others = Vec::from_iter(seen.iter().map(|seen| format!("`{seen}`")));
+                let others = if others.is_empty() {
+                    "none of its kind".to_owned()
+                } else {
+                    format!("only {}", join(&others))
+                };
+                notes.push(format!(
+                    "check the event `{event}`, because the probe has shown {others}"
+                ));
+            }
+        }
+        notes
     }
 
     /// Runs the probes. They have the planted bugs, as they would have real ones.

@@ -9,6 +9,7 @@ use crate::run::{Extras, Runner};
 use scenarios::format::{Count, Expect, FaultKinds};
 use sim_core::fault::FaultKind;
 use sim_core::judge::{Check, Source, State};
+use sim_core::outcome::RuleKind;
 use sim_core::summary::{Summary, WarningSummary};
 
 impl SummaryBuilder {
@@ -30,6 +31,7 @@ impl SummaryBuilder {
         if runner.regression().is_none() {
             checks.append(&mut missing_kinds(runner, summary));
             checks.append(&mut self.bugs_without_effect(runner));
+            checks.append(&mut unmet_conditions(runner, summary));
             checks.extend(
                 summary.warnings.iter().filter_map(|it| unused_setting(runner, it, summary)),
             );
@@ -208,6 +210,25 @@ fn untested_in(runner: &Runner<'_>, seed: u64) -> Vec<String> {
         FaultKind::ALL.into_iter().filter(|kind| !possible.contains(kind)).map(Check::of_kind),
     );
     untested
+}
+
+/// The `sometimes` of Rust nodes that no run has met. Those of programs count only with `--strict`, because they may
+/// come from a library that the user does not test.
+fn unmet_conditions(runner: &Runner<'_>, summary: &Summary) -> Vec<Check> {
+    let mut checks = Vec::new();
+    for counts in summary.properties.iter().filter(|_| runner.protocol().info().has_marks()) {
+        let is_condition =
+            counts.rule.as_ref().is_some_and(|rule| rule.kind == RuleKind::Sometimes);
+        if is_condition && counts.held == 0 {
+            let check = Check::open(Source::Evidence, &counts.property, "it was never true");
+            checks.push(
+                check.advising(
+                    "raise `seeds`, or change the workload or the faults so that it occurs",
+                ),
+            );
+        }
+    }
+    checks
 }
 
 /// The kinds in `nemesis.kinds` that have occurred in no run.

@@ -180,6 +180,13 @@ impl Episodes<'_, '_> {
             self.window = Some(Span(self.reaction.0 >> (2 + self.rng.below(4))));
         }
 
+        // An fsync that follows its message is over before the message arrives, unless the disk is slow.
+        if !is_restart && self.rng.below(3) == 0 && self.draft.allows(&[FaultKind::SlowDisk]) {
+            let slow = Fault::SlowDisk { nodes: vec![Target::All], factor: 10 };
+            self.draft.add(Time::ZERO, None, slow, Lasts::UntilHealed);
+            self.window = Some(Span(self.reaction.0 >> (4 + self.rng.below(3))));
+        }
+
         // Late messages let operations overlap, and reach a node that has forgotten what came after them.
         if is_restart && self.rng.below(3) > 0 && self.draft.allows(&[FaultKind::Reorder]) {
             let by =

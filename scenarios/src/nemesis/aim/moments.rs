@@ -4,6 +4,7 @@
 use crate::nemesis::draft::{Draft, Setup, fault_of};
 use sim_core::fault::FaultKind::{self, Crash, Cut, Freeze, Kill, Pause};
 use sim_core::fault::{Lasts, PlannedFault, Target};
+use sim_core::foreign::CRASH_POINT;
 use sim_core::moments::{MomentKind, Seen, SeenMoment};
 use sim_core::{Span, Time};
 
@@ -17,6 +18,9 @@ const RESTART: u64 = 85;
 /// The faults that take a node away, the mildest first.
 pub(super) const ABSENCES: [FaultKind; 5] = [Cut, Crash, Kill, Pause, Freeze];
 pub(super) const CRASHES: [FaultKind; 2] = [Crash, Kill];
+
+/// The event that a real server sends anything.
+const SENDS_DATA: &str = "sends data";
 
 /// A system with more moments has names that we cannot recognise as random.
 const MAX_MOMENTS: usize = 200;
@@ -77,9 +81,12 @@ impl Draft<'_> {
 }
 
 impl Moments {
-    /// Whether a probe has shown this event.
-    pub fn has(&self, event: &str) -> bool {
-        self.all.iter().any(|moment| moment.event == event)
+    /// The events of the probes that have the same first word as this one.
+    pub fn like(&self, event: &str) -> Vec<&str> {
+        let mut all = Vec::from_iter(self.all.iter().map(|moment| moment.event.as_str()));
+        all.retain(|seen| seen.split(' ').next() == event.split(' ').next());
+        all.dedup();
+        all
     }
 
     /// Whether the system works only at its start, and when a node restarts.
@@ -95,11 +102,19 @@ impl Moments {
         let mut reactions = Vec::new();
         let known = self.all.len();
 
+        // The crash points of real servers name their requests, but only over TCP, and only after the start.
+        let has_requests =
+            |it: &SeenMoment| it.kind == MomentKind::Sends && it.event.starts_with(CRASH_POINT);
+        let has_requests = seen.moments.iter().any(has_requests);
+
         for moment in &seen.moments {
             if self.all[..known].iter().any(|known| known.event == moment.event) {
                 continue;
             }
             for (occurs, times) in probe.classify(moment) {
+                if has_requests && moment.event == SENDS_DATA && occurs != Occurs::BeforeFaults {
+                    continue;
+                }
                 let mut after = Span::ZERO;
                 if occurs == Occurs::InAbsence {
                     after = probe.between(moment, ABSENCE, RETURN)[0].since(probe.time(ABSENCE));
@@ -173,7 +188,7 @@ impl Probe {
         let is_early = moment.times.first().is_some_and(|at| *at < self.start);
         if count(0, ABSENCE) > 0 && moment.kind != MomentKind::Boots {
             all.push((Occurs::AtStart, count(0, ABSENCE)));
-        } else if is_early && moment.kind == MomentKind::Fact {
+        } else if is_early && matches!(moment.kind, MomentKind::Fact | MomentKind::Sends) {
             all.push((Occurs::BeforeFaults, 1));
         }
         if count(CRASH, 100) > 0 {

@@ -582,9 +582,9 @@ impl CrashPoints {
         self.kinds.report(self.aim.has_faults(), &mut outcome.notes);
         outcome.faults.crash_points = self.chosen;
 
-        // The world sees only packets and changes of files, which these points name better.
+        // The world sees only packets and changes of files, most of which these points name better.
         let seen = &mut outcome.faults.seen.moments;
-        seen.retain(|moment| moment.kind == MomentKind::Fact);
+        seen.retain(|moment| moment.kind == MomentKind::Fact || moment.event == "sends data");
         for ((kind, event), times) in self.moments.unwrap_or_default() {
             seen.push(SeenMoment { kind, event, times });
         }
