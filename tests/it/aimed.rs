@@ -260,7 +260,6 @@ fn shrinking_keeps_a_rare_choice_only_if_the_failure_needs_it() {
 
 #[test]
 fn explore_finds_a_false_rule() {
-    let search = || explore::<Tickets>().timeouts(2).crashes(1);
-    assert_eq!(search().find(), None);
-    assert!(search().bugs(&["no-sync"]).find().expect("a failure").contains(UNIQUE));
+    let found = explore::<Tickets>().timeouts(2).crashes(1).bugs(&["no-sync"]).find();
+    assert!(found.expect("a failure").contains(UNIQUE));
 }

@@ -33,8 +33,12 @@ impl<'a> Judge<'a> {
         self.runner.name_nodes();
         let case = Case { mode: harness::RunMode::Follow(order.clone()), ..self.case.clone() };
         let mut outcome = self.runner.run_case(&case, Extras::default(), &()).outcome;
+
+        // The search notices a rule of a node only if it is false, and no fault excuses that.
+        outcome.findings.retain(|it| it.rule.is_none() || it.verdict == Verdict::Broken);
+
         // A run does not know for which faults its order stands.
-        for finding in outcome.findings.iter_mut() {
+        for finding in outcome.findings.iter_mut().filter(|it| it.rule.is_none()) {
             finding.promised = finding.property == DETERMINISTIC
                 || self.properties.promised.contains(&&*finding.property)
                     && (finding.promised || !self.is_goal(finding));
@@ -133,7 +137,7 @@ impl<'a> Watching<'a> {
 
         // Judge goals only on orders that continue, and other properties only on orders that do not. But always count a
         // violation within the order, and a panic, after which no goal is reached.
-        let is_panic = is_broken && finding.property == "no-panic";
+        let is_panic = is_broken && (finding.property == "no-panic" || finding.rule.is_some());
         let is_fatal = is_panic || finding.property == DETERMINISTIC;
         let is_broken_within = is_broken && is_within;
         let applies = is_goal == continues || is_broken_within || is_fatal;

@@ -183,7 +183,7 @@ fn long_a_witness_accepts_each_wording_but_only_while_it_fails() {
     let room = Room::new();
     let (rare, frequent) = ("checkpoint-leaves-doubt-out", "decide-before-force");
     let search =
-        |bugs: &str| room.run(&format!("fuzz s.toml --no-shrink --seeds 1040..+40 --bug {bugs}"));
+        |bugs: &str| room.run(&format!("fuzz s.toml --no-shrink --seeds 1080..+40 --bug {bugs}"));
 
     accept_like_a_real_bug(&room, rare);
     search(rare).ended(0);

@@ -175,8 +175,8 @@ impl<'a> Turn<'a> {
         let mut actions = Action::ALL.to_vec();
         actions.retain(|action| pairs.iter().any(|pair| pair.action == *action));
 
-        // Some actions get every second turn. For a model these are the brief ones, because most mistakes of a disk need
-        // many restarts. Real servers have few seeds, so they favour what none of their other schedules does.
+        // Some actions get every second turn. For a model these are the brief ones, because most mistakes of a disk
+        // need many restarts. Real servers have few seeds, so they favour what none of their other schedules does.
         let is_favoured = |action: Action| match has_servers {
             true => matches!(action, Action::LateResponses | Action::HeadStart),
             false => action.is_brief(),
