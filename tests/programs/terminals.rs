@@ -154,7 +154,7 @@ fn long_work_that_ends_before_the_faults_is_not_judged() {
     let room = with_program("paxos");
     let once = three("./node #")
         + "decides = 'chosen: {slot} {value}'\ntyping = [{ on = 'n3', line = '7' }]";
-    claim(&run(&room, 32, SWARM, &once), "not-judged", WORK, "open");
+    claim(&run(&room, 32, &format!("{SWARM}\nseeds = 32"), &once), "not-judged", WORK, "open");
 
     let early = run(&room, 16, SWARM, &format!("{once}\nfaults-at-start = true"));
     assert!(
