@@ -227,15 +227,18 @@ fn aimed_faults_keep_to_the_keys_of_the_nemesis() {
 }
 
 #[test]
-fn a_mistyped_moment_is_named() {
-    let notes = |event: &str| {
-        summary(&format!("{SWARM}\nnemesis.moments = ['{event}']"), "").notes.sentences()
-    };
-    assert_eq!(notes("sends thanks"), [""; 0]);
-    assert!(
-        notes("sends thank")[0]
-            .contains("`sends thank`, because the probe has shown only `sends new-ticket` and")
-    );
+fn a_mistyped_moment_is_not_judged() {
+    let verdict = |event| summary(&format!("{SWARM}\nnemesis.moments = [{event}]"), "").verdict();
+    let events = ["'sends thanks'", "'sends thank'", "'sends thanks', 'point nowhere'"];
+    assert_eq!(events.map(verdict), [Verdict::Holds, Verdict::NotJudged, Verdict::NotJudged]);
+}
+
+#[test]
+fn a_fault_that_waits_for_a_mistyped_event_gets_the_right_names() {
+    let summary = summary("faults = [{ on = 'sends thank', crash = 'doer', for = '1ms' }]", "");
+    assert_eq!(summary.verdict(), Verdict::NotJudged);
+    let notes = summary.notes.sentences().join("\n");
+    assert!(notes.contains("has shown only `sends new-ticket` and"), "{notes}");
 }
 
 #[test]

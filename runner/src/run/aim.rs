@@ -2,7 +2,6 @@
 
 use super::{Case, Extras, Runner};
 use harness::{Confirm, Monitor, RunMode};
-use scenarios::format::Scenario;
 use scenarios::nemesis::{Moments, Probe};
 use scenarios::plan::{self, Drawn};
 use sim_core::NodeId;
@@ -63,35 +62,42 @@ impl Runner<'_> {
         plan::with_patterns(&case.scenario, self.cluster(case), &case.options, case.seed, probe)
     }
 
-    /// A note for each written event that only a run can confirm, and that the probe has not shown. Those of the faults
-    /// count only if one of them never had an effect.
-    pub(crate) fn unseen_moments(&self, has_idle_fault: bool) -> Vec<String> {
-        let Scenario { nemesis, faults, .. } = self.scenario;
-        let mut named = Vec::from_iter(nemesis.iter().flat_map(|nemesis| &nemesis.moments));
-        named.extend(
-            faults
-                .iter()
-                .filter(|_| has_idle_fault)
-                .filter_map(|line| Some(&line.on.as_ref()?.event)),
-        );
-
+    /// What the probe has shown instead of a written event. None if the probe or the protocol has the event.
+    pub(crate) fn seen_instead_of(&self, event: &String) -> Option<String> {
         let info = self.protocol.info();
-        named.retain(|event| info.has_marks() && !info.events.contains(event));
+        if !info.has_marks() || info.events.contains(event) {
+            return None;
+        }
+
         let prober = Prober { runner: self, monitor: &() };
+        let seen = prober.moments().like(event);
+        if seen.contains(&event.as_str()) {
+            return None;
+        }
+        if seen.is_empty() {
+            return Some("the probe has shown none of its kind".to_owned());
+        }
+        let others = Vec::from_iter(seen.iter().map(|seen| format!("`{seen}`")));
+        Some(format!("the probe has shown only {}", join(&others)))
+    }
+
+    /// A note for each event that faults wait for although the probe has not shown it. Another run may still have it.
+    pub(crate) fn unseen_events(&self, has_idle_fault: bool) -> Vec<String> {
+        let mut events = Vec::new();
+        if let Some(nemesis) = &self.scenario.nemesis
+            && self.protocol.info().is_foreign
+        {
+            events.extend(&nemesis.moments);
+        }
+        if has_idle_fault {
+            let faults = self.scenario.faults.iter();
+            events.extend(faults.filter_map(|line| Some(&line.on.as_ref()?.event)));
+        }
 
         let mut notes = Vec::new();
-        for event in named {
-            let seen = prober.moments().like(event);
-            if !seen.contains(&event.as_str()) {
-                let others = Vec::from_iter(seen.iter().map(|seen| format!("`{seen}`")));
-                let others = if others.is_empty() {
-                    "none of its kind".to_owned()
-                } else {
-                    format!("only {}", join(&others))
-                };
-                notes.push(format!(
-                    "check the event `{event}`, because the probe has shown {others}"
-                ));
+        for event in events {
+            if let Some(why) = self.seen_instead_of(event) {
+                notes.push(format!("check the event `{event}`, because {why}"));
             }
         }
         notes

@@ -32,6 +32,7 @@ impl SummaryBuilder {
             checks.append(&mut missing_kinds(runner, summary));
             checks.append(&mut self.bugs_without_effect(runner));
             checks.append(&mut unmet_conditions(runner, summary));
+            checks.append(&mut unseen_moments(runner));
             checks.extend(
                 summary.warnings.iter().filter_map(|it| unused_setting(runner, it, summary)),
             );
@@ -226,6 +227,23 @@ fn unmet_conditions(runner: &Runner<'_>, summary: &Summary) -> Vec<Check> {
                     "raise `seeds`, or change the workload or the faults so that it occurs",
                 ),
             );
+        }
+    }
+    checks
+}
+
+/// The events in `nemesis.moments` at which no fault could aim, because neither the protocol nor the probe has them.
+fn unseen_moments(runner: &Runner<'_>) -> Vec<Check> {
+    // In foreign code, random faults wait for these events even without the probe.
+    if runner.protocol().info().is_foreign {
+        return Vec::new();
+    }
+
+    let mut checks = Vec::new();
+    for event in runner.scenario.nemesis.iter().flat_map(|nemesis| &nemesis.moments) {
+        if let Some(why) = runner.seen_instead_of(event) {
+            let check = Check::open(Source::Fault, &format!("the moment `{event}`"), &why);
+            checks.push(check.advising("correct it, or remove it from nemesis.moments"));
         }
     }
     checks
