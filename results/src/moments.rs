@@ -3,6 +3,7 @@
 use crate::time::Time;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// What a node does at a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,6 +50,9 @@ pub struct Pairs {
     pub runs_with_work: u64,
     /// Whether a fault has occurred at a moment of that work.
     pub has_met_work: bool,
+    /// The events in `nemesis.moments` at which a fault has occurred.
+    #[serde(default)]
+    pub met_events: BTreeSet<String>,
 }
 
 impl Pairs {
@@ -63,6 +67,7 @@ impl Pairs {
         }
         self.runs_with_work += other.runs_with_work;
         self.has_met_work |= other.has_met_work;
+        self.met_events.extend(other.met_events.iter().cloned());
     }
 
     pub fn is_empty(&self) -> bool {

@@ -597,7 +597,7 @@ impl SummaryBuilder {
         summary.untested = self.unmet_checks(runner, &summary, expect, needs);
         let advice = slow_network::advice(runner, &summary);
         let unused = known_failures::without_witness(runner);
-        let unseen = runner.unseen_events(!summary.idle.is_empty());
+        let unseen = if summary.idle.is_empty() { Vec::new() } else { runner.unseen_events() };
         for note in advice.iter().chain(&unused).chain(&unseen).chain(&scenario.keys.assumptions) {
             summary.notes.add(note, None);
         }

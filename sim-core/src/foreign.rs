@@ -345,5 +345,8 @@ pub const DURING_START: &str = "first-start";
 /// The event of [`Foreign::is_at_crash_point`]. A part of the name of a point can follow it.
 pub const CRASH_POINT: &str = "crash-point";
 
+/// The event that a real server sends anything.
+pub const SENDS_DATA: &str = "sends data";
+
 /// The words for writes in requests. The short name of a crash point has the first one that its request contains.
 pub const WRITES: &[&str] = &["INSERT", "UPDATE", "DELETE", "EXEC", "POST", "PUT", "PATCH"];

@@ -104,6 +104,21 @@ fn a_fault_waits_for_a_point_of_a_library() {
 }
 
 #[test]
+fn a_moment_that_no_run_has_is_not_judged() {
+    let catalogue = catalogue! { "pinger" => SansIo<Pinger> };
+    let verdict = |point: &str| {
+        let text = format!(
+            "title = 't'\nprotocol = 'pinger'\nnodes = 2\nduration = '2s'\nseeds = 20\n\
+             nemesis = {{ swarm = true, kinds = ['crash'], moments = ['point {point}'] }}"
+        );
+        let scenario = scenarios::format::read(text.as_bytes(), "test", &catalogue).unwrap();
+        let runner = Runner::new(catalogue, "test", &scenario, &scenario.subjects[0], &[]).unwrap();
+        runner.run_seeds(0..20, &(), &|_, _| {}).verdict()
+    };
+    assert_eq!(["first ping", "first pong"].map(verdict), [Verdict::Holds, Verdict::NotJudged]);
+}
+
+#[test]
 fn a_deadline_is_promised() {
     let verdict = |lines| run(lines, 0, false).unwrap().outcome.verdict();
     assert_eq!([verdict("nodes = 1"), verdict("nodes = 2")], [Verdict::Broken, Verdict::Holds]);

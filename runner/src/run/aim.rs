@@ -81,21 +81,10 @@ impl Runner<'_> {
         Some(format!("the probe has shown only {}", join(&others)))
     }
 
-    /// A note for each event that faults wait for although the probe has not shown it. Another run may still have it.
-    pub(crate) fn unseen_events(&self, has_idle_fault: bool) -> Vec<String> {
-        let mut events = Vec::new();
-        if let Some(nemesis) = &self.scenario.nemesis
-            && self.protocol.info().is_foreign
-        {
-            events.extend(&nemesis.moments);
-        }
-        if has_idle_fault {
-            let faults = self.scenario.faults.iter();
-            events.extend(faults.filter_map(|line| Some(&line.on.as_ref()?.event)));
-        }
-
+    /// A note for each event that a written fault waits for although the probe has not shown it.
+    pub(crate) fn unseen_events(&self) -> Vec<String> {
         let mut notes = Vec::new();
-        for event in events {
+        for event in self.scenario.faults.iter().filter_map(|line| Some(&line.on.as_ref()?.event)) {
             if let Some(why) = self.seen_instead_of(event) {
                 notes.push(format!("check the event `{event}`, because {why}"));
             }
@@ -131,4 +120,14 @@ pub(super) fn add_pairs(case: &Case<'_>, outcome: &mut Outcome) {
     let mut aims = case.aims.clone();
     aims.retain(&|id| is_whole && case.plan.faults.iter().any(|planned| planned.id == id));
     outcome.faults.pairs = aims.tried(&outcome.faults.no_effect);
+
+    let named = case.scenario.nemesis.as_ref().map_or(&[][..], |nemesis| &nemesis.moments);
+    for planned in case.plan.faults.iter().filter(|_| is_whole) {
+        let has_occurred = || outcome.faults.no_effect.iter().all(|it| it.id != planned.id);
+        if let Some(on) =
+            planned.on.as_ref().filter(|on| named.contains(&on.event) && has_occurred())
+        {
+            outcome.faults.pairs.met_events.insert(on.event.clone());
+        }
+    }
 }

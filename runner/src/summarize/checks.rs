@@ -11,6 +11,7 @@ use sim_core::fault::FaultKind;
 use sim_core::judge::{Check, Source, State};
 use sim_core::outcome::RuleKind;
 use sim_core::summary::{Summary, WarningSummary};
+use std::collections::BTreeSet;
 
 impl SummaryBuilder {
     /// The checks that are not met, besides those of properties and expectations. The scenario has `needs` seeds.
@@ -32,7 +33,7 @@ impl SummaryBuilder {
             checks.append(&mut missing_kinds(runner, summary));
             checks.append(&mut self.bugs_without_effect(runner));
             checks.append(&mut unmet_conditions(runner, summary));
-            checks.append(&mut unseen_moments(runner));
+            checks.append(&mut unseen_moments(runner, &self.pairs.met_events));
             checks.extend(
                 summary.warnings.iter().filter_map(|it| unused_setting(runner, it, summary)),
             );
@@ -232,15 +233,12 @@ fn unmet_conditions(runner: &Runner<'_>, summary: &Summary) -> Vec<Check> {
     checks
 }
 
-/// The events in `nemesis.moments` at which no fault could aim, because neither the protocol nor the probe has them.
-fn unseen_moments(runner: &Runner<'_>) -> Vec<Check> {
-    // In foreign code, random faults wait for these events even without the probe.
-    if runner.protocol().info().is_foreign {
-        return Vec::new();
-    }
-
+/// The events in `nemesis.moments` that neither the protocol nor the probe has, and that no fault has met. In foreign
+/// code, random faults wait for such an event even without the probe.
+fn unseen_moments(runner: &Runner<'_>, met: &BTreeSet<String>) -> Vec<Check> {
+    let named = runner.scenario.nemesis.iter().flat_map(|nemesis| &nemesis.moments);
     let mut checks = Vec::new();
-    for event in runner.scenario.nemesis.iter().flat_map(|nemesis| &nemesis.moments) {
+    for event in named.filter(|event| !met.contains(*event)) {
         if let Some(why) = runner.seen_instead_of(event) {
             let check = Check::open(Source::Fault, &format!("the moment `{event}`"), &why);
             checks.push(check.advising("correct it, or remove it from nemesis.moments"));

@@ -4,7 +4,7 @@
 use crate::nemesis::draft::{Draft, Setup, fault_of};
 use sim_core::fault::FaultKind::{self, Crash, Cut, Freeze, Kill, Pause};
 use sim_core::fault::{Lasts, PlannedFault, Target};
-use sim_core::foreign::CRASH_POINT;
+use sim_core::foreign::{CRASH_POINT, SENDS_DATA};
 use sim_core::moments::{MomentKind, Seen, SeenMoment};
 use sim_core::{Span, Time};
 
@@ -18,9 +18,6 @@ const RESTART: u64 = 85;
 /// The faults that take a node away, the mildest first.
 pub(super) const ABSENCES: [FaultKind; 5] = [Cut, Crash, Kill, Pause, Freeze];
 pub(super) const CRASHES: [FaultKind; 2] = [Crash, Kill];
-
-/// The event that a real server sends anything.
-const SENDS_DATA: &str = "sends data";
 
 /// A system with more moments has names that we cannot recognise as random.
 const MAX_MOMENTS: usize = 200;

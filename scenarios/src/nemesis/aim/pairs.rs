@@ -258,7 +258,7 @@ impl Aims {
             possible: self.possible.clone(),
             tried: vec![0; self.possible.len()],
             runs_with_work: self.has_work.into(),
-            has_met_work: false,
+            ..Pairs::default()
         };
         for aim in &self.faults {
             if no_effect.iter().all(|missed| missed.id != aim.fault) {

@@ -9,7 +9,7 @@ use native::{Call, Side};
 use sim_core::cause::Hit;
 use sim_core::drive::replay::{stable_hash, text_hash};
 use sim_core::fault::{FaultId, FaultKind, Target};
-use sim_core::foreign::{CRASH_POINT, requests};
+use sim_core::foreign::{CRASH_POINT, SENDS_DATA, requests};
 use sim_core::moments::{MomentKind, SeenMoment};
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::Outcome;
@@ -584,7 +584,7 @@ impl CrashPoints {
 
         // The world sees only packets and changes of files, most of which these points name better.
         let seen = &mut outcome.faults.seen.moments;
-        seen.retain(|moment| moment.kind == MomentKind::Fact || moment.event == "sends data");
+        seen.retain(|moment| moment.kind == MomentKind::Fact || moment.event == SENDS_DATA);
         for ((kind, event), times) in self.moments.unwrap_or_default() {
             seen.push(SeenMoment { kind, event, times });
         }
